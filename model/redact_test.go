@@ -20,7 +20,7 @@ var clearFields = map[string][]string{
 	"it is one of the fixed words of settle or of a type": {
 		"Report.Schema", "Report.Version", "Report.Mode", "ResourceReport.Action", "ResourceReport.Signal",
 		"Verb.Future", "Verb.Past", "Presentation.Expects", "GuardResult.Property", "Cause.Kind", "Cause.Property",
-		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo",
+		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo", "AccessRow.Result",
 	},
 	"it is the id of a run": {
 		"Report.Run", "Report.Continues", "ResourceReport.OutsideSince", "UndoReport.Run", "Held.Run",
@@ -29,7 +29,7 @@ var clearFields = map[string][]string{
 		"Declaration.ID", "Declaration.Type", "Declaration.Name", "Declaration.Alias", "Declaration.Tags",
 		"Declaration.Instances", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
-		"Report.Withheld", "UndoReport.Broken", "Held.Worse",
+		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted",
 	},
 	"it says where the manifest, the host or the state is": {
 		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir",

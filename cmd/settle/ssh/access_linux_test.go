@@ -28,13 +28,14 @@ ip link add lan type veth peer name lan-peer
 ip address add 203.0.113.1/24 dev wan; ip address add 2001:db8::1/64 dev wan nodad; ip link set wan up
 ip -n office address add 203.0.113.10/24 dev uplink; ip -n office link set uplink up
 for name in ana ben eve; do ssh-keygen -qN '' -t ed25519 -C '' -f $name.key; done
+sed -i /pam_systemd/d /etc/pam.d/common-session # an admin who has just logged in could not be removed
 systemctl start systemd-user-sessions ssh
 `
 
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	m := machine.StartOffline(t)
-	m.Install(t, "openssh-server sudo iproute2 nftables iptables ufw")
+	m.Install(t, "openssh-server sudo iproute2 nftables iptables ufw libpam-systemd")
 	m.Shell(t, accessShell+accessSetup)
 	t.Run("runs", func(t *testing.T) { tryRunsWithAccess(t, m) })
 	t.Run("rows", func(t *testing.T) { tryRowsOfAccess(t, m) })
@@ -77,6 +78,9 @@ var accessRows = []struct {
 	{change: "usermod -e 1 ana", want: "no: the account is locked"},
 	{change: "echo 'ana ALL=(ALL) !ALL' >/etc/sudoers.d/zz", want: "no: sudo gives the user no shell$"},
 	{change: "echo 'ana ALL=(ALL) ALL' >/etc/sudoers.d/zz", want: "no: sudo asks for a password"},
+	{change: "printf 'Defaults rootpw\nana ALL=(ALL) ALL\n' >/etc/sudoers.d/admins; usermod -p '*' root", want: "no: sudo asks for the password of root"},
+	{change: "usermod -e 1 root", want: "root"},
+	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
 	{change: `rules 'iif lan reject; iif wan ip saddr 203.0.113.10 accept; reject'`, want: "root"},
@@ -91,7 +95,7 @@ systemctl show -p UnitFileState ssh | grep -q =enabled || systemctl daemon-reloa
 
 func tryRowsOfAccess(t *testing.T, m *machine.Machine) {
 	t.Helper()
-	m.Shell(t, accessShell+`rm /etc/ssh/sshd_config.d/*; tar -C / -cf saved.tar home/ana etc/shadow etc/pam.d etc/systemd/system
+	m.Shell(t, accessShell+`rm /etc/ssh/sshd_config.d/*; tar -C / -cf saved.tar home/ana etc/shadow etc/sudoers.d etc/pam.d etc/systemd/system
 echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.10, "2001:db8::10"], login: "${var.login}"}}' >rows.yaml`)
 	for _, row := range accessRows {
 		test := "settle access rows.yaml"
@@ -106,15 +110,18 @@ echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.
 		expectMatch(t, row.change, out, `^ana +203.0.113.10 +`+row.want, entered)
 	}
 	out := m.Shell(t, accessShell+accessReset+`rules 'meta nfproto ipv4 drop'; settle access rows.yaml; echo "one address: $?"
-rules drop; settle access rows.yaml -o json || echo "none: $?"; nft flush ruleset
+rules 'tcp dport 22 accept; drop'; settle access rows.yaml | sed 's/^/without ICMPv6: /'
+nft flush ruleset; rules drop; settle access rows.yaml -o json || echo "none: $?"; nft flush ruleset
 setpriv --bounding-set -sys_admin settle access rows.yaml; echo "unknown: $?"`)
-	expectMatch(t, "exit codes", out, `^ana +2001:db8::10 +root`, "one address: 0", `"result": "no"`, "none: 1", "unknown: .*no namespaces", "unknown: 0")
+	expectMatch(t, "exit codes", out, `^ana +2001:db8::10 +root`, "one address: 0", "without ICMPv6: .*::10 +no", `"result": "no"`, "none: 1", "unknown: .*no namespaces", "unknown: 0")
 }
 
 // tryTracesOfAccess looks for what fail2ban would count, and for what is left when settle is killed beside a private sshd.
 func tryTracesOfAccess(t *testing.T, m *machine.Machine) {
 	t.Helper()
-	out := m.Shell(t, accessShell+`conf 'DenyUsers ana'; echo 'sshd: 203.0.113.10' >/etc/hosts.deny
+	out := m.Shell(t, accessShell+`systemctl start dbus systemd-logind; echo session optional pam_systemd.so >>/etc/pam.d/sshd
+settle access rows.yaml --var login=true; pgrep -u ana && exit 1
+conf 'DenyUsers ana'; echo 'sshd: 203.0.113.10' >/etc/hosts.deny
 journalctl --sync; journalctl -q -n1 --cursor-file=cursor >/dev/null
 settle access rows.yaml || :
 journalctl --sync; journalctl -q --cursor-file=cursor | sed 's/^/logged: /'

@@ -50,6 +50,10 @@ var accessRuns = []struct {
 		"a broken site gives a leaver nothing back", "apply; apply admins=ana allow=ana site=down port=22; cat /etc/site",
 		[]string{"^stays: .*leaves sshd, PAM and sudo alone", "^up", "in: ana$"},
 	},
+	{
+		"without undo: auto a lock-out stays, and is said", "settle apply -q --undo manual --again --var-file keys.yaml --var allow=x",
+		[]string{"warning: .*no admin gets in any more", "in:$"},
+	},
 	{"a lock-out and a broken site both go back", "apply; apply allow=x site=down", []string{"no check fails now", "in: ana ben$"}},
 	{
 		"a timer narrows ufw without a known login", "apply ufw=any; journalctl -q --rotate --vacuum-time=1us; apply ufw=203.0.113.10; ufw status",

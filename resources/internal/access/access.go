@@ -52,8 +52,8 @@ type tester struct {
 	accounts func() (*passwd.Table, error)
 	daemon   func() (*daemon, error)
 	firewall func() ([]ruleset, error)
-	sudo     map[string]func() (passwd.Grant, error) // by admin
-	turns    chan struct{}                           // bounds the rows that are tested at one time
+	sudo     map[string]func() (bool, error) // askSudo, by admin
+	turns    chan struct{}                   // bounds the rows that are tested at one time
 }
 
 // Test returns a row for each admin and each address, in the order of the lists.
@@ -65,10 +65,10 @@ func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRow
 		accounts: sync.OnceValues(func() (*passwd.Table, error) {
 			return passwd.New(env).Read(ctx, model.Ask{}, passwd.Names{Users: list.Admins})
 		}),
-		sudo: map[string]func() (passwd.Grant, error){},
+		sudo: map[string]func() (bool, error){},
 	}
 	for _, name := range list.Admins {
-		t.sudo[name] = sync.OnceValues(func() (passwd.Grant, error) { return t.askSudo(ctx, name) })
+		t.sudo[name] = sync.OnceValues(func() (bool, error) { return t.askSudo(ctx, name) })
 	}
 	addresses := list.ListAddresses()
 	rows := make(model.AccessRows, len(list.Admins)*len(addresses))
@@ -127,12 +127,12 @@ func (t *tester) testAdmin(ctx context.Context, name string, p path) error {
 	if closed := user.ExplainClosed(u); closed != "" {
 		return refusal(closed)
 	}
-	grant, unprivileged := t.sudo[name]()
+	isFree, unprivileged := t.sudo[name]()
 	if len(p.doors) == 0 {
 		return unprivileged
 	}
 	unadmitted := needOne(p.doors, func(d door) error {
-		v := visitor{user: u, wire: p.wire, door: d, logsIn: t.logsIn, hasFreeSudo: grant == passwd.GrantWithoutPassword}
+		v := visitor{user: u, wire: p.wire, door: d, logsIn: t.logsIn, hasFreeSudo: isFree}
 		return v.test(ctx)
 	})
 	return needAll(unadmitted, unprivileged)

@@ -38,7 +38,7 @@ func (t *tester) passFirewall(ctx context.Context, r route, doors []door) (open 
 	}
 	defer w.close()
 	if err = w.knock(ctx, doors[0].at, programLimit); err == nil { // so a later failure is the work of the rules
-		err = loadFirewall(ctx, w.inside, rules, r.device)
+		err = loadFirewall(ctx, w.inside, rules, r)
 	}
 	if err != nil {
 		return doors, fmt.Errorf("copy the firewall: %w", err)
@@ -59,8 +59,12 @@ func (t *tester) passFirewall(ctx context.Context, r route, doors []door) (open 
 	return open, nil
 }
 
-func loadFirewall(ctx context.Context, n *namespace, rules []ruleset, present string) error {
-	if lines := addDevices(rules, present); lines != nil {
+func loadFirewall(ctx context.Context, n *namespace, rules []ruleset, r route) error {
+	lines := addDevices(rules, r.device)
+	if r.neighbour.IsValid() {
+		lines = append(lines, "neighbour flush dev "+r.device)
+	}
+	if lines != nil {
 		if err := configure(ctx, n, lines); err != nil {
 			return err
 		}
@@ -96,8 +100,9 @@ func readFirewall(ctx context.Context) (rules []ruleset, _ error) {
 			if err != nil && !hasOthers {
 				return nil, err
 			}
+			isOfNFT := strings.HasSuffix(program, "-nft") || strings.Contains(out, "(nf_tables)")
 			for _, name := range tables {
-				copied[family+" "+name] = copied[family+" "+name] || strings.Contains(out, "(nf_tables)")
+				copied[family+" "+name] = copied[family+" "+name] || isOfNFT
 			}
 			needsNFT = needsNFT || hasOthers
 			rules = append(rules, ruleset{text, []string{program + "-restore"}})

@@ -16,21 +16,24 @@ type namespace struct {
 // newNetwork returns an empty network namespace.
 func newNetwork() (*namespace, error) { return newNamespace(syscall.CLONE_NEWNET) }
 
-// newSilentMounts returns a mount namespace that differs from the machine's only in that syslog takes nothing.
-func newSilentMounts() (*namespace, error) {
+// newMountsWithout returns a mount namespace that differs from the machine's only in that some sockets do not answer.
+func newMountsWithout(sockets []string) (*namespace, error) {
 	n, err := newNamespace(syscall.CLONE_NEWNS)
-	if err != nil || !exists("/dev/log") {
-		return n, err
+	if err != nil {
+		return nil, err
 	}
 	err = n.do(func() error {
-		if err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, ""); err != nil { // so no mount gets out
-			return err
+		err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, "") // so no mount gets out
+		for _, socket := range sockets {
+			if err == nil && exists(socket) {
+				err = syscall.Mount("/dev/null", socket, "", syscall.MS_BIND, "")
+			}
 		}
-		return syscall.Mount("/dev/null", "/dev/log", "", syscall.MS_BIND, "")
+		return err
 	})
 	if err != nil {
 		n.close()
-		return nil, fmt.Errorf("keep the test out of the logs: %w", err)
+		return nil, fmt.Errorf("mount in a namespace: %w", err)
 	}
 	return n, nil
 }

@@ -11,8 +11,8 @@ var errNoNamespaces = errors.New("only Linux has namespaces")
 
 type namespace struct{ thread int }
 
-func newNetwork() (*namespace, error)      { return nil, errNoNamespaces }
-func newSilentMounts() (*namespace, error) { return nil, errNoNamespaces }
-func (*namespace) do(func() error) error   { return errNoNamespaces }
-func (*namespace) close()                  {}
-func isolate(*exec.Cmd)                    {}
+func newNetwork() (*namespace, error)               { return nil, errNoNamespaces }
+func newMountsWithout([]string) (*namespace, error) { return nil, errNoNamespaces }
+func (*namespace) do(func() error) error            { return errNoNamespaces }
+func (*namespace) close()                           {}
+func isolate(*exec.Cmd)                             {}

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,6 +20,8 @@ type route struct {
 	device  string
 	servers []netip.Addr // the addresses of that device, the one of the route first
 	own     []netip.Addr // all addresses of the machine
+	// neighbour is the next hop, if the machine has to discover it by ICMPv6. A firewall can drop that.
+	neighbour netip.Addr
 }
 
 // maxServers bounds the addresses of a device that are tried.
@@ -38,17 +41,26 @@ func findRoute(ctx context.Context, client netip.Addr) (route, error) {
 	var found []struct {
 		Dev     string     `json:"dev"`
 		Prefsrc netip.Addr `json:"prefsrc"`
+		Gateway netip.Addr `json:"gateway"`
 	}
 	if json.Unmarshal([]byte(out), &found) != nil || len(found) == 0 || !found[0].Prefsrc.IsValid() {
 		return route{}, fmt.Errorf("ip names no source for the route: %s", firstLine(out))
 	}
 	r := route{client: client, device: found[0].Dev, servers: []netip.Addr{found[0].Prefsrc}, own: listAddresses(net.InterfaceAddrs)}
+	return r.addDevice(cmp.Or(found[0].Gateway, client))
+}
+
+// addDevice completes a route with what its device has.
+func (r route) addDevice(nextHop netip.Addr) (route, error) {
 	device, err := net.InterfaceByName(r.device)
 	if err != nil {
 		return route{}, err
 	}
+	if r.client.Is6() && device.Flags&net.FlagBroadcast != 0 {
+		r.neighbour = nextHop
+	}
 	for _, address := range listAddresses(device.Addrs) {
-		if address.Is4() == client.Is4() && address.IsGlobalUnicast() && address != r.servers[0] {
+		if address.Is4() == r.client.Is4() && address.IsGlobalUnicast() && address != r.servers[0] {
 			r.servers = append(r.servers, address)
 		}
 	}

@@ -72,7 +72,7 @@ func (v *visitor) test(ctx context.Context) (err error) {
 // offerKeys gives each key a connection of its own, so that MaxAuthTries does not decide.
 func (v *visitor) offerKeys(ctx context.Context) error {
 	keys, hasAuthority := v.readKeys()
-	if len(keys) > 0 && v.settings.get("pubkeyauthentication") != "no" {
+	if len(keys) > 0 && v.beginsWithPlainKey() {
 		return needOne(keys, func(key ssh.PublicKey) error { return v.offer(ctx, key) })
 	}
 	if err := v.offer(ctx, nil); err != nil {
@@ -83,12 +83,31 @@ func (v *visitor) offerKeys(ctx context.Context) error {
 		return errors.New("the user has no key that sshd takes, and the test tries no password")
 	case v.settings.get("pubkeyauthentication") == "no":
 		return refusal("sshd takes no keys (PubkeyAuthentication)")
+	case len(keys) > 0 && strings.Contains(v.settings.get("authenticationmethods"), ",publickey"):
+		return errors.New("sshd asks for another factor before the key (AuthenticationMethods)")
 	case hasAuthority || v.settings.isSet("trustedusercakeys"):
-		return errors.New("the user has no key, and the test tries no certificate")
+		return errors.New("the user has no key that sshd takes, and the test tries no certificate")
 	case v.settings.isSet("authorizedkeyscommand"):
 		return errors.New("the keys of the user come from a program (AuthorizedKeysCommand)")
+	case len(keys) > 0:
+		return refusal("sshd takes no plain key (AuthenticationMethods, PubkeyAcceptedAlgorithms)")
 	}
 	return refusal("the user has no key for a shell in " + v.settings.get("authorizedkeysfile"))
+}
+
+// beginsWithPlainKey reports whether sshd looks at a key that is no certificate before any other proof.
+func (v *visitor) beginsWithPlainKey() bool {
+	beginsWithKey := func(list string) bool { return list == "any" || strings.HasPrefix(list, "publickey") }
+	isPlain := func(algorithm string) bool { return !strings.Contains(algorithm, "-cert-") }
+	if v.settings.get("pubkeyauthentication") == "no" {
+		return false
+	}
+	return slices.ContainsFunc(v.settings["authenticationmethods"], beginsWithKey) && slices.ContainsFunc(v.listAlgorithms(), isPlain)
+}
+
+// listAlgorithms returns the signatures that sshd accepts.
+func (v *visitor) listAlgorithms() []string {
+	return strings.Split(cmp.Or(v.settings.get("pubkeyacceptedalgorithms"), v.settings.get("pubkeyacceptedkeytypes")), ",")
 }
 
 func (v *visitor) mayHavePassword() bool { return v.user.Remote || user.HasPassword(v.user) }

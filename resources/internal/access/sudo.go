@@ -15,49 +15,77 @@ import (
 // shells are the commands of which one makes a user root.
 var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
-// askSudo returns an error unless sudo gives a user a shell. It runs no command. The grant is known only
-// where the test needs it.
-func (t *tester) askSudo(ctx context.Context, name string) (passwd.Grant, error) {
+var (
+	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
+	fullRule     = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
+	rootPassword = model.Pattern(`[ ,](rootpw|targetpw|runaspw)\b`)
+	ownPassword  = model.Pattern(`!(rootpw|targetpw|runaspw|authenticate)\b|NOPASSWD:`)
+)
+
+const errNoPassword = refusal("sudo asks for a password, and the account has none")
+
+// askSudo returns an error unless sudo gives a user a shell. It runs no command. isFree says that sudo runs
+// each command without a password.
+func (t *tester) askSudo(ctx context.Context, name string) (isFree bool, _ error) {
 	u, err := t.findUser(name)
 	if err != nil || u.UID == 0 {
-		return passwd.GrantUnknown, err
+		return false, err
 	}
-	err = needOne(shells, func(shell string) error {
-		_, err := listSudo(ctx, name, strings.Fields(shell)...)
-		return err
-	})
-	if err != nil && exists("/etc/doas.conf") {
-		return passwd.GrantUnknown, errors.New("the test cannot ask doas")
+	root, err := t.findUser("root")
+	if err != nil {
+		return false, err
 	}
-	canAnswer := u.Remote || user.HasPassword(u) || hasOtherProof()
-	if err != nil || canAnswer && !t.logsIn {
-		return passwd.GrantUnknown, err
+	listing, err := listSudo(ctx, u, root)
+	isFull := fullRule().MatchString(lastLine(listing))
+	if err == nil && !isFull {
+		err = needOne(shells, func(shell string) error {
+			_, err := listSudo(ctx, u, root, strings.Fields(shell)...)
+			return err
+		})
 	}
-	listing, err := listSudo(ctx, name)
-	grant := passwd.ParseGrant(listing)
-	if grant == passwd.GrantWithPassword && !canAnswer {
-		return grant, refusal("sudo asks for a password, and the account has none")
+	switch {
+	case err != nil && exists("/etc/doas.conf"):
+		return false, errors.New("the test cannot ask doas")
+	case err != nil:
+		return false, err
 	}
-	if !freeRule().MatchString(lastLine(listing)) { // sudo may ask for the password of root, or allow only su
-		return passwd.GrantUnknown, err
-	}
-	return grant, err
+	return isFull && strings.Contains(lastLine(listing), "NOPASSWD:"), judgePassword(listing, u, root)
 }
 
-var freeRule = model.Pattern(`\((ALL|root)\b.*NOPASSWD: ALL$`)
+// judgePassword refuses rules that ask for a password which does not exist.
+func judgePassword(listing string, u, root *passwd.User) error {
+	asksForRoot := rootPassword().MatchString(listing) && !ownPassword().MatchString(listing)
+	switch {
+	case asksForRoot && !canAnswer(root):
+		return refusal("sudo asks for the password of root, which has none")
+	case passwd.ParseGrant(listing) == passwd.GrantWithPassword && !canAnswer(u):
+		return errNoPassword
+	}
+	return nil
+}
+
+func canAnswer(u *passwd.User) bool { return u.Remote || user.HasPassword(u) || hasOtherProof() }
 
 // listSudo asks for the rules of a user, or whether they allow a command.
-func listSudo(ctx context.Context, name string, command ...string) (string, error) {
+func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (string, error) {
 	if !isInstalled("sudo") {
 		return "", refusal("sudo is not installed")
 	}
-	out, err := run(ctx, "", append([]string{"sudo", "--non-interactive", "--list", "--other-user", name}, command...)...)
+	argv := []string{"sudo", "--non-interactive", "--list", "--other-user", u.Name}
+	if user.IsExpired(root) { // PAM then refuses root as a caller, so the user has to ask
+		argv = append([]string{"setpriv", "--reuid", passwd.FormatID(u.UID), "--regid", passwd.FormatID(u.GID), "--init-groups"}, argv[:3]...)
+	}
+	out, err := run(ctx, "", append(argv, command...)...)
 	failed, hasFailed := errors.AsType[failure](err)
-	switch {
+	switch asksForPassword := strings.Contains(failed.said, " is required"); {
 	case !hasFailed:
 		return out, err
 	case strings.Contains(failed.said, "must have a tty"):
 		return "", errors.New("sudo does not answer without a terminal (requiretty)")
+	case asksForPassword && canAnswer(u):
+		return "", errors.New("while root is locked, sudo answers only after the password of the user")
+	case asksForPassword:
+		return "", errNoPassword
 	}
 	return "", refusal("sudo gives the user no shell" + inBrackets(firstLine(sudoChatter().ReplaceAllString(failed.said, ""))))
 }

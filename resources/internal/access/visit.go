@@ -119,8 +119,7 @@ func enforcesSELinux() bool {
 
 func (v *visitor) newKey() (_ ssh.Signer, err error) {
 	var private crypto.Signer
-	accepted := cmp.Or(v.settings.get("pubkeyacceptedalgorithms"), v.settings.get("pubkeyacceptedkeytypes"))
-	if slices.Contains(strings.Split(accepted, ","), ssh.KeyAlgoED25519) {
+	if slices.Contains(v.listAlgorithms(), ssh.KeyAlgoED25519) {
 		_, private, err = ed25519.GenerateKey(rand.Reader)
 	} else {
 		private, err = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -173,10 +172,11 @@ func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, 
 	}
 	defer socket.Close()
 	sshd.Stdin, sshd.Stdout, sshd.Stderr = socket, socket, log
-	if c.command != "" {
-		return sshd, sshd.Start()
+	hidden := []string{"/dev/log"} // -e does not hold for hosts.deny, whose refusals fail2ban counts
+	if c.command != "" {           // logind would start the services of the user, which outlive the test and keep the account busy
+		hidden = []string{"/run/dbus/system_bus_socket", "/run/systemd/io.systemd.Login"}
 	}
-	mounts, err := newSilentMounts() // -e does not hold for hosts.deny, whose refusals fail2ban counts
+	mounts, err := newMountsWithout(hidden)
 	if err != nil {
 		return nil, err
 	}

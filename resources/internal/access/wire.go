@@ -22,7 +22,7 @@ type listener struct {
 	turn   sync.Mutex // so that each caller accepts its own connection
 }
 
-// The ends know each other's hardware address, so that no connection waits for the discovery of neighbours.
+// The ends know each other's hardware address, except for route.neighbour.
 const insideHardware, outsideHardware = "02:00:00:00:00:01", "02:00:00:00:00:02"
 
 // newWire returns a wire that listens on some doors.
@@ -32,7 +32,7 @@ func newWire(ctx context.Context, r route, doors []door) (_ *wire, err error) {
 		return nil, err
 	}
 	w.outside = w.inside
-	if err = w.link(ctx, r.device, doors); err == nil {
+	if err = w.link(ctx, r, doors); err == nil {
 		err = w.inside.do(func() error { return w.listen(ctx, doors) })
 	}
 	if err != nil {
@@ -42,8 +42,8 @@ func newWire(ctx context.Context, r route, doors []door) (_ *wire, err error) {
 	return w, nil
 }
 
-func (w *wire) link(ctx context.Context, device string, doors []door) error {
-	inside := []string{"link set lo up"}
+func (w *wire) link(ctx context.Context, r route, doors []door) error {
+	device, inside := r.device, []string{"link set lo up"}
 	if device == "lo" {
 		for _, d := range doors {
 			inside = append(inside, addAddress(d.at.Addr(), device))
@@ -63,7 +63,12 @@ func (w *wire) link(ctx context.Context, device string, doors []door) error {
 		inside = append(inside, addAddress(d.at.Addr(), device))
 		outside = append(outside, addNeighbour(d.at.Addr(), insideHardware, "client"))
 	}
-	if err := configure(ctx, w.inside, append(inside, addNeighbour(w.client, outsideHardware, device))); err != nil {
+	back := addNeighbour(w.client, outsideHardware, device)
+	if r.neighbour.IsValid() {
+		back = fmt.Sprintf("route replace %s via %s dev %s onlink", w.client, r.neighbour, device)
+		outside = append(outside, addAddress(r.neighbour, "client"))
+	}
+	if err := configure(ctx, w.inside, append(inside, back)); err != nil {
 		return err
 	}
 	return configure(ctx, w.outside, outside)

@@ -105,19 +105,21 @@ func (c *comparison) isClosedByEntry() bool {
 
 // ExplainClosed returns why the entry of an account ends its logins, whatever sshd says, or "".
 func ExplainClosed(u *passwd.User) string {
-	c := comparison{have: *u}
 	switch {
 	case refusesLogin(u.Shell):
 		return "the shell is " + u.Shell
 	case u.Remote: // the directory service judges its accounts
 		return ""
-	case c.isExpired():
+	case IsExpired(u):
 		return "the account is locked or has expired"
 	case isShutOut(*u, HasPassword(u)), u.PasswordSet == 0 && !HasPassword(u):
 		return "the password has expired, and the user cannot change it"
 	}
 	return ""
 }
+
+// IsExpired reports whether a local account has expired, as by locked: true.
+func IsExpired(u *passwd.User) bool { return (&comparison{have: *u}).isExpired() }
 
 // HasPassword reports whether a local account has a password that works.
 func HasPassword(u *passwd.User) bool { return isHash(u.Password) }

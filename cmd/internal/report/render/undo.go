@@ -212,10 +212,11 @@ func undoResult(r *model.Report) string {
 // describeAfterUndo says what an undo has made of a check, or "".
 func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	failed := c.Status == model.CheckFailed
+	wasLockedOut := c.ID == model.CheckAccess && slices.Contains(r.Undo.Worse, c.ID) // also by a part of the undo
 	switch {
 	case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
 		return "passes again in its former form"
-	case c.AfterUndo == model.CheckPassed && (failed || slices.Contains(r.Undo.Worse, c.ID)):
+	case c.AfterUndo == model.CheckPassed && (failed || wasLockedOut):
 		return "passes again"
 	case c.AfterUndo == model.CheckFailed && failed:
 		return "still fails"

@@ -13,8 +13,8 @@ type Memory struct {
 	GetsIn bool          `json:"gets_in,omitempty"` // an admin got in at the last test
 
 	// These two let the next run finish the work of one that is killed.
-	Before    model.AccessRows `json:"before,omitempty"`     // the test before changes that have had no verdict
-	LockedOut string           `json:"locked_out,omitempty"` // the run whose lock-out is being undone
+	Before  model.AccessRows `json:"before,omitempty"`  // the test before changes that have had no verdict
+	Undoing string           `json:"undoing,omitempty"` // the run that is being undone
 }
 
 // DecodeMemory reverses Encode.

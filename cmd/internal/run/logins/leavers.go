@@ -20,10 +20,7 @@ type edit struct {
 }
 
 // FindLeavers also chooses the admin who returns after a lock-out.
-func (g *guesser) FindLeavers(order undo.Order, changes []undo.Change) undo.Leavers {
-	if g.isOff() {
-		return undo.Leavers{}
-	}
+func (*guesser) FindLeavers(order undo.Order, changes []undo.Change) undo.Leavers {
 	edits := make([]edit, len(changes))
 	for n, change := range changes {
 		edits[n] = compareGrants(change)

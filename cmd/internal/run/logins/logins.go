@@ -56,8 +56,8 @@ type Options struct {
 	HasLogin func() bool
 	// FollowsLockOut reports whether an undone lock-out has its hold.
 	FollowsLockOut func() bool
-	// IsOff reports whether the test of the key access takes the place of the last admin and of the leavers. It may be nil.
-	// FindUnseen still answers: only a lock-out that this test has missed leaves such a hold.
+	// IsOff reports whether the test of the key access takes the place of the last admin. It may be nil.
+	// FindLeavers and FindUnseen still answer: they matter only after a lock-out that this test has missed.
 	IsOff func() bool
 }
 

@@ -103,7 +103,7 @@ func (s *Supervisor) listAccessFailures() model.AccessRows {
 
 // giveOwedRefresh has sshd read its files if the run has left out its refresh. The test sees only these files.
 func (s *Supervisor) giveOwedRefresh(ctx context.Context) {
-	if !s.hasAccess() || !s.NeedsVerdict() {
+	if !s.hasAccess() || !s.undoes() || !s.NeedsVerdict() {
 		return
 	}
 	postponed := s.listPostponed()
@@ -206,12 +206,12 @@ func (s *Supervisor) notePAM() {
 var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
 
 // saveOpenAccess saves what the next run needs if this one is killed.
-func (s *Supervisor) saveOpenAccess(lockedOut string) {
-	if s.opts.Journal == nil {
+func (s *Supervisor) saveOpenAccess(undoing string) {
+	if s.opts.Journal == nil || !s.hasAccess() {
 		return
 	}
 	open := s.access.tests.Former
-	open.Before, open.LockedOut = s.access.tests.Before, lockedOut
+	open.Before, open.Undoing = s.access.tests.Before, undoing
 	s.access.unsaved = s.opts.Journal.SaveAccess(open.Encode())
 }
 

@@ -38,40 +38,50 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 
 // undoLayers takes a record back one layer at a time, until an admin gets in.
 func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error {
-	tests := &s.access.tests
 	s.saveOpenAccess(record.Run())
-	order := undo.Order{
-		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: s.opts.Selection, Admins: access.ListAdmins(tests.ListRelied()),
-		Sight: undo.SeesFiles, // each run makes this test
-	}
 	var errs []error
-	for order.Layer = undo.LayerNetwork; order.Layer <= undo.LayerRest; order.Layer++ {
-		if order.Layer == undo.LayerRest { // a leaver is better than nobody
-			order.Admins = access.ListAdmins(tests.Before.Filter(access.IsRoot))
-		} else if !record.HasLayer(order.Layer) {
-			continue
-		}
+	for _, order := range s.listLayers(record) {
 		err := s.takeBack(ctx, record, order)
 		errs = append(errs, err)
 		if order.Layer == undo.LayerLogin && record.HasChangedSSHD() {
 			_ = sshd.Reload() // a command may have had sshd read the wrong files; the test tells whether it listens
 		}
-		if isTested := s.testAccess(ctx); !isTested || tests.GetsIn() {
+		if isTested := s.testAccess(ctx); !isTested || s.access.tests.GetsIn() {
 			break
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// continueLayers goes on with the undo of a lock-out that was killed, before the walk.
+// listLayers returns an order for each layer that has a change, and one for the rest.
+func (s *Supervisor) listLayers(record *undo.Record) (orders []undo.Order) {
+	tests := &s.access.tests
+	order := undo.Order{
+		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: s.opts.Selection, Admins: access.ListAdmins(tests.ListRelied()),
+		Sight: undo.SeesFiles, // each run makes this test
+	}
+	for order.Layer < undo.LayerRest {
+		order.Layer++
+		if order.Layer == undo.LayerRest || record.HasLayer(order.Layer) {
+			orders = append(orders, order)
+		}
+	}
+	if all := access.ListAdmins(tests.Before.Filter(access.IsRoot)); len(all) > len(order.Admins) { // a leaver is better than nobody
+		order.Admins = all
+		orders = append(orders, order)
+	}
+	return orders
+}
+
+// continueLayers ends a lock-out that a killed undo has left, before the walk. A saved plan has not shown that work.
 func (s *Supervisor) continueLayers(ctx context.Context) error {
 	tests := &s.access.tests
-	if !s.hasAccess() || tests.Former.LockedOut == "" {
+	if !s.hasAccess() || tests.Former.Undoing == "" {
 		return nil
 	}
 	tests.Before = tests.Former.Before
 	record, _ := undo.Locate(s.opts.State).FindNext(true) // without it, the test at the end tells of the lock-out
-	if record == nil || record.Run() != tests.Former.LockedOut {
+	if record == nil || record.Run() != tests.Former.Undoing || s.opts.HasSavedPlan {
 		return nil
 	}
 	if isLockedOut := s.isLockedOut(ctx); !isLockedOut {

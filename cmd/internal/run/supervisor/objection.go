@@ -44,7 +44,6 @@ func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) s
 
 func (s *Supervisor) askForObjection(ctx context.Context) string {
 	s.proveLogin(ctx)
-	s.beginAccess(ctx)
 	return s.judge.FindObjection(ctx)
 }
 

@@ -97,6 +97,7 @@ func (s *Supervisor) findLockOut(answers []verdict.Answer) *verdict.Answer {
 // followOrder takes back a part of this run. What has stayed may then lock the admins out.
 func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
 	wasLockedOut := s.access.tests.IsLockOut()
+	s.saveOpenAccess(s.recorder.Record().Run())
 	err := s.takeBack(ctx, s.recorder.Record(), order)
 	if isLockedOut := s.isLockedOut(ctx); wasLockedOut || !isLockedOut {
 		return err

@@ -74,7 +74,7 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	}
 	c.pins = r.findPins()
 	c.followers = c.listFollowers()
-	if order.IsAutomatic && order.Layer == 0 {
+	if order.IsAutomatic && order.Layer == 0 && !order.KeepsLogin {
 		c.askForLeavers(ctx, opts.Leavers)
 	}
 	for _, s := range steps {
