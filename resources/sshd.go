@@ -70,6 +70,9 @@ func startsBySocket() bool {
 // listNewPorts returns the ports to which a change of its configuration moves sshd. The default counts
 // only with a generator for the socket, because elsewhere a Port that goes has had no effect either.
 func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
+	if former == nil && present == nil {
+		return nil // the search below reads every directory at the top, and each verdict asks
+	}
 	generators, _ := filepath.Glob("/*/systemd/system-generators/sshd*") // the pattern is valid
 	if former == nil {
 		former = []netip.AddrPort{service.DefaultSSHD}
