@@ -47,8 +47,8 @@ var accessRuns = []struct {
 		[]string{"in force again: file#sudo, user#ana$", "in: ana$"},
 	},
 	{
-		"a broken site gives a leaver nothing back", "apply; apply admins=ana allow=ana site=down port=22; cat /etc/site",
-		[]string{"^stays: .*leaves sshd, PAM and sudo alone", "^up", "in: ana$"},
+		"a broken site gives a leaver nothing back", "apply; apply admins=ana users=ana allow=ana site=down; cat /etc/site",
+		[]string{"^stays: .*leaves sshd, PAM and sudo alone", `user#ben \(login\) .*expired`, "^up", "in: ana$"},
 	},
 	{
 		"without undo: auto a lock-out stays, and is said", "settle apply -q --undo manual --again --var-file keys.yaml --var allow=x",

@@ -40,6 +40,7 @@ type choice struct {
 	pins      map[string]string   // see findPins
 	followers map[string][]string // see listFollowers
 	leavers   map[int]string      // see Leavers.Kept
+	layers    []Layer             // of each item, if the order has a layer
 
 	chosen  []int        // without refreshes
 	foreign map[int]bool // those of chosen that something else may have changed since the run
@@ -74,7 +75,9 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	}
 	c.pins = r.findPins()
 	c.followers = c.listFollowers()
-	if order.IsAutomatic && order.Layer == 0 && !order.KeepsLogin {
+	if order.Layer > 0 {
+		c.layers = r.listLayers()
+	} else if order.IsAutomatic && !order.KeepsLogin {
 		c.askForLeavers(ctx, opts.Leavers)
 	}
 	for _, s := range steps {

@@ -84,6 +84,14 @@ var choices = []struct {
 		name: "then the accounts of the admins, without the leaver", changes: gates[3:], order: layer(undo.LayerAccounts),
 		want: "user#ann; " + later("path#motd") + benStays,
 	},
+	{
+		name: "a revoked key waits for the next layer", order: layer(undo.LayerAccounts), want: later("path#/.ssh/authorized_keys") + benStays,
+		changes: []change{{id: "path#/.ssh/authorized_keys", from: "old", to: "new", isGate: true, account: "ann"}, gates[5]},
+	},
+	{
+		name: "a file that refreshes the firewall belongs to it", order: layer(undo.LayerNetwork), want: "path#conf; refresh unit#nftables",
+		changes: []change{conf, {id: "unit#nftables", subscribes: "path#conf", refreshes: true, isRefresh: true, isGate: true}},
+	},
 	{name: "then the rest, pinned or not", changes: []change{schema, migrate}, order: layer(undo.LayerRest), want: "path#schema; " + migrateStays},
 	{
 		name: "while an admin gets in, sshd and sudo stay", changes: gates[:3], order: undo.Order{IsAutomatic: true, KeepsLogin: true},

@@ -2,6 +2,7 @@ package undo
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -16,7 +17,8 @@ type Layer int
 const (
 	LayerNetwork  Layer = iota + 1 // the firewall and the network
 	LayerLogin                     // sshd, PAM and sudo
-	LayerAccounts                  // groups, homes, and the accounts and keys of Order.Admins
+	LayerAccounts                  // groups, homes, and the accounts of Order.Admins
+	LayerKeys                      // their keys, of which one may be stolen
 	LayerRest
 )
 
@@ -28,11 +30,14 @@ var (
 	ofClient = model.Pattern(`^/etc/ssh/ssh_(config|known_hosts)`)
 )
 
+// findLayer returns the layer that the kind and the name of an item tell.
 func (it *item) findLayer() Layer {
 	isSoftware := slices.Contains([]string{model.ObjectPath, model.ObjectUnit, model.ObjectPackage}, it.Kind)
 	switch {
 	case !it.IsGate || it.Kind == model.ObjectCommand || ofClient().MatchString(it.Name):
 		return LayerRest
+	case it.Account != "" && strings.Contains(it.Name, "/authorized_"):
+		return LayerKeys
 	case it.Account != "" || it.Kind == model.ObjectGroup || it.Kind == model.ObjectUser:
 		return LayerAccounts
 	case !isSoftware: // an object of a program, such as a rule of the firewall, under any name
@@ -47,7 +52,32 @@ func (it *item) findLayer() Layer {
 
 // HasLayer reports whether the run has changed something in a layer that could still go back.
 func (r *Record) HasLayer(layer Layer) bool {
-	return slices.ContainsFunc(r.items, func(it *item) bool { return it.canReturn() && it.findLayer() == layer })
+	for n, own := range r.listLayers() {
+		if own == layer && r.items[n].canReturn() {
+			return true
+		}
+	}
+	return false
+}
+
+// listLayers returns the layer of each item. Under any name, what refreshes a service of the network belongs to that.
+func (r *Record) listLayers() []Layer {
+	layers, isOfNetwork := make([]Layer, len(r.items)), map[string]bool{}
+	for n, it := range r.items {
+		layers[n] = it.findLayer()
+		if it.isRefresh() && layers[n] == LayerNetwork {
+			isOfNetwork[it.ID] = true
+		}
+	}
+	for _, s := range r.listSteps() {
+		refreshesNetwork := slices.ContainsFunc(s.Subscribers, func(id string) bool { return isOfNetwork[id] })
+		for _, n := range s.Items {
+			if refreshesNetwork && layers[n] == LayerRest {
+				layers[n] = LayerNetwork
+			}
+		}
+	}
+	return layers
 }
 
 // HasChangedSSHD reports whether the run has changed a file, a unit or a package of sshd.
@@ -57,7 +87,7 @@ func (it *item) isOfSSHD() bool { return it.findLayer() == LayerLogin && ofSSHD(
 
 // keepLaterLayers keeps what has to go back only if this layer lets nobody in.
 func (c *choice) keepLaterLayers(cand *candidate) *model.Stayed {
-	if c.order.Layer == 0 || cand.item.findLayer() <= c.order.Layer {
+	if c.order.Layer == 0 || c.layers[cand.number] <= c.order.Layer {
 		return nil
 	}
 	return cand.stay("the undo of a lock-out ends as soon as an admin gets in")

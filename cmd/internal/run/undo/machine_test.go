@@ -171,7 +171,7 @@ func declare(hash string, changes []change) *model.Manifest {
 			r.Objects = []model.Claim{{Object: c.subject().Object}}
 		}
 		if c.refreshes {
-			r.Footprint.Refresh = &model.Subject{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table"}
+			r.Footprint.Refresh = &model.Subject{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table", IsGate: c.isGate}
 		}
 		for on := range m.Resources {
 			subscribes := slices.Contains(strings.Fields(c.subscribes), changes[on].id)

@@ -99,8 +99,14 @@ func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
 	return w.opts.Supervisor.FindObjection(ctx, &model.Result{})
 }
 
+// mayNeedLeaver is false when the test of the key access says who gets in. No leaver then stays as a precaution.
+func (w *Walk) mayNeedLeaver() bool { return w.opts.TestsAccess == nil || !w.opts.TestsAccess() }
+
 // findAccessFailure returns the id of what may keep the other admins out, or "".
 func (w *Walk) findAccessFailure() string {
+	if !w.mayNeedLeaver() {
+		return ""
+	}
 	for _, f := range w.listFailures() {
 		isCertain := !f.result.Pending || willFail(f.result)
 		if isCertain && w.Schedule.DelaysClosing(f.index) {
@@ -137,6 +143,9 @@ func isLockOut(check string) bool { return check == model.CheckSudo || check == 
 // hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their
 // former rules, but not the accounts and memberships that these name.
 func (w *Walk) hasChangedAccess() bool {
+	if !w.mayNeedLeaver() {
+		return false
+	}
 	for n := range w.declared {
 		typ := w.declared[n].Type
 		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup
