@@ -65,7 +65,7 @@ resources:
 `
 	var file string
 	for _, input := range [][2]string{
-		{"hosts.ini", "[db]\nreader\n[web]\n" + hosts.String()}, {"hosts.ini.facts.yaml", "peers:\n" + facts.String()}, {"settle.yaml", manifest},
+		{"hosts.ini", "[db]\nreader\n[web]\n" + hosts.String()}, {"hosts.ini.facts.yaml", "# settle gather writes this file.\npeers:\n" + facts.String()}, {"settle.yaml", manifest},
 	} {
 		var err error
 		if file, err = l.write("settle", "site-load", n, input[0], input[1]); err != nil {

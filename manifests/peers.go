@@ -118,19 +118,40 @@ func (l *loaded) listAwaited() map[string]bool {
 	return awaited
 }
 
-var namedFact = model.Pattern(`\binventory\.hosts(\.[\w-]+|\[.+\])\??\.facts\b`)
+var (
+	namedFact  = model.Pattern(`(^|[^\w."'])inventory\.hosts(\.[\w-]+|\[([^\[\]]|\[[^\[\]]*\])+\])\??\.facts\b`)
+	codeInText = model.Pattern(`\$\{([^{}]|\{[^{}]*\})*\}`)
+)
 
 // findNamedFact searches the text, because a loop over a group evaluates nothing in a run that knows no groups.
 func (l *loaded) findNamedFact() model.Pos {
 	for _, f := range append(l.sources.parsed(), l.typeFiles...) {
-		if f.Root == nil || !strings.Contains(f.Text.All, ".facts") {
+		if f.Root == nil || !strings.Contains(f.Text.All, ".facts") || !model.ShowsInventory.In(cmp.Or(f.Edition, l.manifest.Edition)) {
 			continue
 		}
-		for queue := []*yaml.Node{f.Root}; len(queue) > 0; queue = append(queue[1:], queue[0].Content...) {
-			if namedFact().MatchString(strings.ReplaceAll(queue[0].Value, "$${inventory", "")) {
-				return f.Pos(queue[0])
-			}
+		if n := findFactInCode(f.Root, false); n != nil {
+			return f.Pos(n)
 		}
 	}
 	return model.Pos{}
+}
+
+// findFactInCode returns the first expression or condition below a node that names a fact of a host, or nil.
+func findFactInCode(n *yaml.Node, isCondition bool) *yaml.Node {
+	code := []string{n.Value}
+	if !isCondition {
+		code = codeInText().FindAllString(strings.ReplaceAll(n.Value, "$${", ""), -1)
+	}
+	if slices.ContainsFunc(code, namedFact().MatchString) {
+		return n
+	}
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode {
+			isCondition = i%2 == 1 && n.Content[i-1].Value == "when"
+		}
+		if found := findFactInCode(child, isCondition); found != nil {
+			return found
+		}
+	}
+	return nil
 }

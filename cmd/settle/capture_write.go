@@ -60,6 +60,9 @@ func (c *captureCommand) readProject(a *app, p *capture.Project) {
 
 // write puts a capture into the project, and plans what it has written.
 func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
+	if c.Remote.Self() != "" {
+		return a.printRefusal(exit.Refuse(exit.Usage, "what is written is for one host: select it with --limit, without --as and %s", operator.AsVariable))
+	}
 	var own operator.Targets
 	if c.Remote.Hosts == nil && own.Resolve(p.Manifest) == nil && own.IsRemote() {
 		return a.printRefusal(exit.Refuse(exit.Usage, "%s names hosts, and what is written is for one of them: select it with --limit, without --ssh and --local", p.Manifest))

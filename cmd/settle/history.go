@@ -77,8 +77,10 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 			Runs    []model.RunRecord  `json:"runs"`
 			Refused []model.RefusedRun `json:"refused,omitempty"`
 		}{append([]model.RunRecord{}, runs...), refused}))
+	case a.Verbose:
+		a.print(render.VerboseHistory(runs, refused, a.columns))
 	default:
-		a.print(render.History(runs, a.columns, refused...))
+		a.print(render.History(runs, a.columns))
 	}
 	return []exit.Ending{o.end}
 }

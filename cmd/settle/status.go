@@ -103,7 +103,7 @@ func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Endin
 	h := status.Read(context.Background(), o.store, status.Options{
 		Now: l.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
-	h.Host = l.Report.Host
+	h.Host = cmp.Or(c.Remote.Self(), l.Report.Host)
 	if h.State == render.HostNew { // perhaps only sudo is missing
 		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)

@@ -33,4 +33,6 @@ type Group struct {
 type HostValue struct {
 	YAML    string `json:"yaml"`    // in which nothing is left to render
 	Problem string `json:"problem"` // why it is not known
+	// IsClosed says that no readable file has the variable, and that the problem is a file for which there is no key.
+	IsClosed bool `json:"closed,omitempty"`
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/facts"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/tally"
@@ -46,7 +47,8 @@ type Loaded struct {
 	facts    facts.Facts
 	peers    manifests.Peers
 	shared   map[string]manifests.SharedFact
-	lookedAt string // the position of the journal at the look-ahead
+	lookedAt string        // the position of the journal at the look-ahead
+	checkout *checkout.Dir // see readCheckout
 
 	testsAccess func() bool // as in resources.World; nil until the state is open
 }

@@ -1,8 +1,10 @@
 package run
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,14 +20,30 @@ import (
 // describeRun returns this process as the holder of the lock, with what the history keeps of its origin.
 func (j *Request) describeRun(ctx context.Context, l *Loaded) journal.Holder {
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
-	project := l.findCheckout(ctx)
-	h.Commit, h.IsPartial = project.Commit, !j.Selection.SelectsAll()
-	if l.options.Guest == nil {
-		h.Timer = timer.FindOwn()
-	} else {
-		h.Operator = project.By
+	h.IsPartial = !j.Selection.SelectsAll()
+	if l.options.Guest != nil {
+		project := l.findCheckout(ctx)
+		h.Commit, h.Operator = project.Commit, project.By
+		return h
+	}
+	if h.Timer = timer.FindOwn(); h.Timer != "" || l.hasHosts() { // any other apply is spared the time for git
+		h.Commit = l.findCheckout(ctx).Commit
 	}
 	return h
+}
+
+// hasHosts reports whether the manifest, which may be broken, or the command names a file of hosts.
+func (l *Loaded) hasHosts() bool {
+	text := l.Source.Bytes
+	return l.inventory().IsListed || bytes.Contains(text, []byte("hosts")) && len(bytes.TrimSpace(source.KeepKeys(text, "hosts"))) > 0
+}
+
+// readCheckout asks git about the directory of the manifest, once.
+func (l *Loaded) readCheckout(ctx context.Context) *checkout.Dir {
+	if l.checkout == nil {
+		l.checkout = new(checkout.Read(ctx, l.Source.Dir))
+	}
+	return l.checkout
 }
 
 // findCheckout returns the checkout of the operator, or the one in which the manifest lies.
@@ -34,7 +52,7 @@ func (l *Loaded) findCheckout(ctx context.Context) (project model.Checkout) {
 	case l.options.Guest != nil:
 		_, project = l.options.Guest.Visitor()
 	case l.Source.Identity != "" && checkout.MayBeInGit(l.Source.Dir):
-		project = checkout.Read(ctx, l.Source.Dir).Checkout
+		project = l.readCheckout(ctx).Checkout
 	}
 	return project
 }
@@ -84,7 +102,21 @@ func (r *run) recordRefusal(ctx context.Context) {
 	if len(report.Problems) > 0 {
 		refused.Problem = &report.Problems[0].Pos
 	}
+	if at := r.findRefusedLine(); at != nil { // the message may quote a secret, and none is known yet
+		refused.Problem, refused.Error = at, "a problem at "+at.String()
+	}
 	_ = store.SaveRefused(refused)
+}
+
+// findRefusedLine returns the line that has stopped a run before its load, as in a file of hosts, or nil.
+func (r *run) findRefusedLine() *model.Pos {
+	if r.l.Refused == nil {
+		return nil
+	}
+	if problems, _ := errors.AsType[model.Problems](r.l.Refused); len(problems) > 0 && problems[0].Line > 0 {
+		return &problems[0].Pos
+	}
+	return nil
 }
 
 // IsOtherCheckout reports whether the state was last applied from another checkout of the same manifest, such as

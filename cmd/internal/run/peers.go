@@ -9,7 +9,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -18,13 +20,16 @@ type Gathering struct {
 	Offers  map[string]Offer     `json:"offers"` // by the name of the fact
 	Reads   []manifests.PeerFact `json:"reads"`  // as in manifests.Peers
 	Missing []manifests.PeerFact `json:"missing"`
+
+	IsIncomplete bool `json:"incomplete"` // a value was not known, so the manifest may read more
 }
 
 // Offer is the value of a fact for other hosts, or why there is none.
 type Offer struct {
-	JSON      string `json:"json"`
-	IsDefault bool   `json:"default"`
-	Problem   string `json:"problem"`
+	JSON       string `json:"json"`
+	IsDefault  bool   `json:"default"`
+	IsDeclared bool   `json:"declared"` // under facts; a built-in fact is never a secret
+	Problem    string `json:"problem"`
 }
 
 // Gather returns some facts of this host, and what its manifest reads of the others. It reads the
@@ -42,6 +47,7 @@ func (l *Loaded) Gather(ctx context.Context, names []string) Gathering {
 		l.decode(ctx)
 	}
 	g := Gathering{Offers: map[string]Offer{}, Reads: l.peers.Reads, Missing: l.peers.Missing}
+	g.IsIncomplete = l.IsIncomplete || len(l.facts.Unread) > 0
 	for _, name := range names {
 		g.Offers[name] = l.offer(ctx, name, l.facts.Readings)
 	}
@@ -72,16 +78,28 @@ func (l *Loaded) offer(ctx context.Context, name string, readings map[string]mod
 		return Offer{Problem: "the manifest does not load on the host"}
 	case v == nil:
 		return Offer{Problem: "the host has no such fact to share"}
-	case isDeclared && l.hasSecret(v):
-		return Offer{Problem: "its value contains a secret"}
 	}
-	return Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing}
+	return Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.Screen(l.Redactor.Redact)
 }
 
-func (l *Loaded) hasSecret(v any) (has bool) {
+// Screen withdraws an offer that has a secret. Both the host and the operator call it, because each knows
+// secrets that the other lacks.
+func (o Offer) Screen(redact func(string) string) Offer {
+	if o.Problem != "" {
+		return Offer{Problem: redact(o.Problem)}
+	}
+	if o.IsDeclared && hasSecret(o.JSON, redact) {
+		return Offer{Problem: "its value contains a secret"}
+	}
+	return o
+}
+
+func hasSecret(encoded string, redact func(string) string) bool {
+	has := redact(encoded) != encoded                            // also in the keys of a map
+	v, _ := outside.ParseFact(encoded, "json", &budget.Budget{}) // the file takes no value that does not parse
 	value.EachScalar(v, func(scalar any) {
 		text, _ := value.Text(scalar)
-		has = has || l.Redactor.Redact(text) != text
+		has = has || redact(text) != text
 	})
 	return has
 }
@@ -130,13 +148,17 @@ func (r *run) compareGathered(ctx context.Context) {
 		readings = nil
 	}
 	for _, name := range l.Source.Shared {
-		if reader := l.shared[name].Reader; r.SkipGuards && reader != nil && reader.About().Guarded {
+		reader := l.shared[name].Reader
+		if r.SkipGuards && reader != nil && reader.About().Guarded {
 			continue
 		}
-		if now := l.offer(ctx, name, readings); now.Problem == "" && now.JSON != inv.Gathered[name] {
-			message := "the fact " + name + " of " + inv.Name + " is " + value.Short(l.Redactor.Redact(now.JSON)) +
-				", but other hosts read " + value.Short(l.Redactor.Redact(inv.Gathered[name])) + " from " + inv.FactsFile
-			l.warn(message, "run settle gather")
+		subject := "the fact " + name + " of " + inv.Name
+		contrast := ", but other hosts read " + value.Short(l.Redactor.Redact(inv.Gathered[name])) + " from " + inv.FactsFile
+		switch now := l.offer(ctx, name, readings); {
+		case now.Problem == "" && now.JSON != inv.Gathered[name]:
+			l.warn(subject+" is "+value.Short(l.Redactor.Redact(now.JSON))+contrast, "run settle gather")
+		case now.Problem != "" && reader != nil:
+			l.warn(subject+" has no value to share"+contrast, "settle gather names the cause")
 		}
 	}
 }

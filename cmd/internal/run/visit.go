@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -79,7 +78,7 @@ func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
 	if r.visit.Commit == "" && r.l.inventory().FactsFile == "" || manifestPath(r.l) == "" {
 		return nil
 	}
-	dir := checkout.Read(ctx, r.l.Source.Dir)
+	dir := r.l.readCheckout(ctx)
 	if dir.Commit == "" {
 		return nil
 	}

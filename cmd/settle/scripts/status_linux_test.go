@@ -27,7 +27,9 @@ func TestStatusOfThePackagedTimer(t *testing.T) {
 		{"systemctl enable settle.timer", `new  settle.timer is enabled, but stopped`},
 		{"systemctl start settle.timer", `new`},
 		{"systemctl start settle.service", `new  settle.timer is silent.*`},
-		{"cp " + site + " /etc/settle/settle.yaml; systemctl start settle.service", `ok .* timer`},
+		{`cd /run/systemd/system; mkdir settle.service.d; printf '[Unit]\nConditionPathExists=\n[Service]\nExecStart=\nExecStart=true\n' >settle.service.d/other.conf
+			systemctl daemon-reload; systemctl start settle.service`, `new`},
+		{"rm -r /run/systemd/system/settle.service.d; systemctl daemon-reload; cp " + site + " /etc/settle/settle.yaml; systemctl start settle.service", `ok .* timer`},
 		{"cd /etc/systemd/system; cp settle.service other.service; systemctl start other.service", `ok .* root`}, // a service without a timer
 		{"touch /pull-fails; ! systemctl start settle.service", `ok .* root  settle.service has failed`},
 		{"rm /pull-fails; echo 'vars: [' >>/etc/settle/settle.yaml; ! systemctl start settle.service", `failed .* timer  the manifest does not load.*has failed`},

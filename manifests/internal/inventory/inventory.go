@@ -51,11 +51,6 @@ func Single(name string, groups []string) *Inventory {
 	}}
 }
 
-// read returns a variable of one host, nil when the host does not have it.
-func read(inv *Inventory, host, name string) (*yaml.Node, error) {
-	return parseValue(inv.Values(name, []string{host})[0])
-}
-
 func parseValue(v Value) (*yaml.Node, error) {
 	var document yaml.Node
 	if v.Problem != "" {

@@ -80,8 +80,10 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 	if name == "groups" {
 		return j.Lookup(name)
 	}
-	n, err := read(j.Inventory, host, name)
-	if n == nil && j.Facts != nil && !Defines(name) { // also after an error: a timer cannot open the encrypted files of other hosts
+	found := j.Values(name, []string{host})[0]
+	n, err := parseValue(found)
+	isUnset := n == nil && (err == nil || found.IsClosed) // a timer cannot open the encrypted files of other hosts
+	if isUnset && j.Facts != nil && !Defines(name) {
 		if v, isShared := j.Facts.Declared(host, name); isShared {
 			return v
 		}

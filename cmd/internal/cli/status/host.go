@@ -68,7 +68,8 @@ func newUnknown(reason string) render.HostStatus {
 // addLastApply sets the state by the last apply without a selection.
 func (p *past) addLastApply(h *render.HostStatus) {
 	h.Last = p.snap.LastWhole()
-	if refused := p.findRefusedAfter(h.Last); refused != nil {
+	h.Rejected = p.findRefusedAfter(h.Last, isRejection)
+	if refused := p.findRefusedAfter(h.Last, isFailure); refused != nil {
 		h.State, h.Last, h.IsRefused = render.HostFailed, &refused.RunRecord, true
 		h.Error, h.Problem = refused.Error, refused.Problem
 		return
@@ -93,15 +94,22 @@ func judgeRun(run *model.RunRecord) render.HostState {
 	return render.HostFailed
 }
 
-// findRefusedAfter returns the newest whole apply that was refused after a run, which may be nil. One that
-// has met a lock or a pause says nothing about the host.
-func (p *past) findRefusedAfter(last *model.RunRecord) *model.RefusedRun {
+// isRejection reports whether the caller was at fault: by an older checkout or plan, or by a command line that a person has typed.
+func isRejection(r *model.RefusedRun) bool {
+	return *r.ExitCode == exit.Stale || *r.ExitCode == exit.Usage && r.Timer == ""
+}
+
+// isFailure reports whether a refusal says something about the host. Meeting a lock or a pause does not.
+func isFailure(r *model.RefusedRun) bool { return *r.ExitCode != exit.Later && !isRejection(r) }
+
+// findRefusedAfter returns the newest whole apply of a kind that was refused after a run, which may be nil.
+func (p *past) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.RefusedRun) bool) *model.RefusedRun {
 	id := ""
 	if last != nil {
 		id = last.Run
 	}
 	for _, r := range slices.Backward(p.refused) {
-		if r.Follows == id && r.IsWhole() && *r.ExitCode != exit.Later {
+		if r.Follows == id && r.IsWhole() && isOfKind(&r) {
 			return &r
 		}
 	}

@@ -26,9 +26,18 @@ func (s *Site) Receive(outcome *render.HostRun, answer string, redact func(strin
 		h = newUnknown(cmp.Or(outcome.Error, "the host has sent no status"))
 	}
 	h.Host = outcome.Host
+	if h.Last != nil && h.Error != "" { // redact may have to open vaults
+		h.Error = redact(h.Error)
+	}
+	if h.Rejected != nil {
+		h.Rejected.Error = redact(h.Rejected.Error)
+	}
 	for i := range h.Runs {
 		run := &h.Runs[i]
 		run.Running = h.Running != nil && h.Running.Run == run.Run // JSON does not carry it
+		if run.Refusal != "" {
+			run.Refusal = redact(run.Refusal)
+		}
 		if run.Report != nil {
 			run.Report.Redact(redact)
 		}

@@ -15,10 +15,10 @@ import (
 // judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled.
 func (p *past) judgeTimer(ctx context.Context, identity string) *render.TimerStatus {
 	unit, heard := p.findTimer()
-	if unit == "" && mayBePackaged(identity) {
-		unit = timer.Packaged
-	}
 	found := timer.Ask(ctx, unit)
+	if unit == "" {
+		unit, found = timer.Packaged, askPackaged(ctx, identity)
+	}
 	if found == nil {
 		return nil
 	}
@@ -50,12 +50,15 @@ func (p *past) findTimer() (unit string, heard time.Time) {
 	return unit, heard
 }
 
-// mayBePackaged reports whether the packaged timer may be meant for a manifest that it has never applied.
-func mayBePackaged(identity string) bool {
+// askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.
+func askPackaged(ctx context.Context, identity string) *timer.State {
 	text, err := os.ReadFile(timer.PackagedManifest)
-	if err != nil { // then it applies nothing, which is worth telling
-		return true
+	if name, _ := source.ReadPlainName(text); err == nil && identity != name && identity != timer.PackagedManifest {
+		return nil
 	}
-	name, _ := source.ReadPlainName(text)
-	return identity == name || identity == timer.PackagedManifest
+	found := timer.Ask(ctx, timer.Packaged)
+	if os.IsNotExist(err) && found != nil && found.HasStarted { // a drop-in has given it another manifest
+		return nil
+	}
+	return found
 }

@@ -41,6 +41,7 @@ type Options struct {
 	AllowRelative bool
 	Words         []string // the arguments of the command before the manifest
 	IsLenient     bool     // the command works for a manifest with problems, or reports them itself
+	IsLocal       bool     // the only host is this machine, so nothing is sent
 
 	Loader site.Loader
 	// CheckSelection refuses names of resources in flags that a manifest does not have.
@@ -67,7 +68,7 @@ type Cargo struct {
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
 func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
 	i := &inspector{
-		loader: o.Loader, vault: o.Vault, given: o.Inputs, files: map[string][]byte{}, words: map[string]bool{},
+		loader: o.Loader, vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
 	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
@@ -87,7 +88,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)
 	}
-	if hasHome(i.src.Dir) {
+	if !o.IsLocal && hasHome(i.src.Dir) {
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	head := site.ReadHead(i.src)
@@ -105,10 +106,11 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true, Vault: o.Vault})
-	return &Cargo{
-		Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected,
-		checkout: checkout.Read(ctx, i.src.Dir), began: time.Now().UTC(),
-	}, nil
+	c := &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, began: time.Now().UTC()}
+	if !o.IsLocal {
+		c.checkout = checkout.Read(ctx, i.src.Dir)
+	}
+	return c, nil
 }
 
 // listHostFiles returns the files under the key hosts, and those of the inventory of an ansible.cfg among them.
@@ -193,6 +195,9 @@ func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Re
 	found, err := c.inspector.inspect(ctx, h, nil, c.inspector.peers.keys)
 	if err != nil {
 		return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
+	}
+	if c.IsLocal {
+		return found, nil
 	}
 	pack, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name))
 	if err != nil {

@@ -35,7 +35,7 @@ func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue 
 // A load cannot tell: without the groups, a template never comes to another host.
 func CheckWithoutHosts(manifest string, head site.Head) model.Problems {
 	f := gathered.Open(head.Hosts, manifest, head.Name)
-	if len(f.Values) > 0 || f.IsOurs && len(f.Problems) > 0 {
+	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0) {
 		return model.Problems{manifests.RefuseWithoutHosts(model.Pos{File: manifest})}
 	}
 	return nil

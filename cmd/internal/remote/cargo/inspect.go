@@ -29,6 +29,7 @@ type inspector struct {
 	environ []string         // the values in the operator's environment
 	peers   *peers
 	vault   *vault.Passwords
+	isLocal bool // as in Options
 
 	mu      sync.Mutex
 	files   map[string][]byte // of values, by path
@@ -179,7 +180,7 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	if found.Inspection, src, err = i.site.Inspect(ctx, i.loader, src); err != nil || found.Manifest == nil {
 		return found, err
 	}
-	if machine == nil {
+	if machine == nil && !i.isLocal {
 		found.relative, err = i.loader.FindRelative(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
 			return found.Incomplete && p.Property == "creates" // its cwd may be unknown

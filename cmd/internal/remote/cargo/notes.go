@@ -11,7 +11,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/model"
@@ -171,7 +170,7 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 			return nil, false
 		}
 		text, _ := os.ReadFile(file)                                           // packing reports what cannot be read
-		if strings.HasSuffix(file, gathered.Ending) && gathered.IsOurs(text) { // it belongs to an inventory
+		if strings.HasSuffix(file, hosts.FactsEnding) && hosts.IsGathered(text) { // it belongs to an inventory
 			return nil, true
 		}
 		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})

@@ -51,23 +51,23 @@ func (p *peers) values(name string, ids []string) []manifests.InventoryValue {
 	return p.reader.Values(name, ids)
 }
 
-func (p *peers) withhold(h *hosts.Host, name string) string {
+func (p *peers) withhold(h *hosts.Host, name string) (reason string, isClosed bool) {
 	const advice = ", and the inventory shows no secrets"
 	if p.secrets[name] || passwordName().MatchString(name) {
-		return "is secret" + advice
+		return "is secret" + advice, false
 	}
 	for _, l := range slices.Backward(h.Layers) {
 		switch {
 		case l.Has(name) && h.MergedBy == "":
-			return ""
+			return "", false
 		case !l.IsEncrypted() && (l.IsAnsible || !l.IsVault()):
 		case slices.Contains(p.listEncrypted(l.Path), name):
-			return "is in " + l.Path + advice
+			return "is in " + l.Path + advice, false
 		case p.listEncrypted(l.Path) == nil && !strings.HasPrefix(name, "ansible_") && !slices.Contains(h.Names(), name):
-			return "may be in " + l.Path + advice
+			return "may be in " + l.Path + advice, true
 		}
 	}
-	return ""
+	return "", false
 }
 
 func (p *peers) listEncrypted(path string) []string {
@@ -127,8 +127,10 @@ func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, ne
 	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {
 		return p.answer(q)
 	}
-	if a := p.answer(q); strings.HasPrefix(q.Name, "ansible_") && !slices.ContainsFunc(a.Values, isSet) { // a fact with a computed name, such as that of an interface
-		return a
+	if strings.HasPrefix(q.Name, "ansible_") { // a fact with a computed name, such as that of an interface
+		if a := p.answer(q); !slices.ContainsFunc(a.Values, isSet) {
+			return a
+		}
 	}
 	refusal := manifests.InventoryValue{Problem: "no file of the manifest names " + q.Name + ", so the hosts do not get it"}
 	return wire.Answer{Question: q, Values: slices.Repeat([]manifests.InventoryValue{refusal}, len(q.Hosts))}

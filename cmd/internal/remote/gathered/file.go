@@ -15,15 +15,13 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
-
-// Ending ends the name of a file of facts.
-const Ending = ".facts.yaml"
 
 const header = "# Facts that the hosts read of each other, by manifest and host. settle gather writes this file: review it, and commit it."
 
@@ -77,15 +75,15 @@ func Open(sources []string, manifest, name string) *File {
 	case err != nil:
 		f.Problems = model.Problems{{Pos: model.Pos{File: f.Path}, Advice: model.AdviceOf(model.WithoutPath(err))}}
 	default:
-		f.IsOurs = IsOurs(text)
+		f.IsOurs = hosts.IsGathered(text)
 		f.sections, f.Problems = decode(f.Path, text)
 		maps.Copy(f.Values, f.sections[f.section])
 	}
 	return f
 }
 
-// IsOurs reports whether a text has the comment that settle gather writes.
-func IsOurs(text []byte) bool { return bytes.Contains(text, []byte("settle gather writes")) }
+// IsForeign reports whether the file has content that settle has not written.
+func (f *File) IsForeign() bool { return !f.IsOurs && len(f.sections) > 0 }
 
 // Locate returns the path of the file, which lies beside the first source and has all sources in
 // its name. It returns "" without sources, and for a pipe.
@@ -106,7 +104,7 @@ func Locate(sources []string) string {
 	if names == nil {
 		return ""
 	}
-	return filepath.Join(dir, strings.Join(names, "+")+Ending)
+	return filepath.Join(dir, strings.Join(names, "+")+hosts.FactsEnding)
 }
 
 // followConfig replaces an ansible.cfg by its inventories.
@@ -136,12 +134,12 @@ func (f *File) Encode(values Values) ([]byte, error) {
 	sections[f.section] = values
 	var all value.Map
 	for _, section := range slices.Sorted(maps.Keys(sections)) {
-		hosts, err := sections[section].toMap()
+		byHost, err := sections[section].toMap()
 		if err != nil {
 			return nil, err
 		}
-		if len(hosts) > 0 {
-			all = append(all, value.Entry{Key: section, Value: hosts})
+		if len(byHost) > 0 {
+			all = append(all, value.Entry{Key: section, Value: byHost})
 		}
 	}
 	text := bytes.NewBufferString(header + "\n")
@@ -156,7 +154,7 @@ func (f *File) Encode(values Values) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-func (v Values) toMap() (hosts value.Map, err error) {
+func (v Values) toMap() (byHost value.Map, err error) {
 	for _, host := range slices.Sorted(maps.Keys(v)) {
 		var facts value.Map
 		for _, name := range slices.Sorted(maps.Keys(v[host])) {
@@ -166,9 +164,9 @@ func (v Values) toMap() (hosts value.Map, err error) {
 			}
 			facts = append(facts, value.Entry{Key: name, Value: parsed})
 		}
-		hosts = append(hosts, value.Entry{Key: host, Value: facts})
+		byHost = append(byHost, value.Entry{Key: host, Value: facts})
 	}
-	return hosts, nil
+	return byHost, nil
 }
 
 func parseJSON(text string) (any, error) { return outside.ParseFact(text, "json", &budget.Budget{}) }

@@ -1,6 +1,7 @@
 package hosts
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -21,7 +22,7 @@ func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 	if c.IgnoredEndings != nil {
 		endings = append([]string{".age"}, c.IgnoredEndings...)
 	}
-	patterns := append(slices.Clone(c.IgnoredPatterns), `\.facts\.yaml$`) // settle gather writes it beside an inventory
+	patterns := slices.Clone(c.IgnoredPatterns)
 	for _, ending := range endings {
 		patterns = append(patterns, regexp.QuoteMeta(ending)+"$")
 	}
@@ -30,6 +31,7 @@ func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 		return nil, fmt.Errorf("ignore_patterns in %s: %w", c.Path, err)
 	}
 	files, err := listInventories(dir, ignored)
+	files = slices.DeleteFunc(files, isFactsFile)
 	isINI := func(file string) bool { return filepath.Ext(file) == ".ini" }
 	switch at := slices.IndexFunc(files, isINI); {
 	case err != nil:
@@ -59,4 +61,18 @@ func listInventories(dir string, ignored *regexp.Regexp) (files []string, err er
 		}
 	}
 	return files, err
+}
+
+// FactsEnding ends the name of the file that settle gather writes beside an inventory.
+const FactsEnding = ".facts.yaml"
+
+// IsGathered reports whether a text has the comment that settle gather writes.
+func IsGathered(text []byte) bool { return bytes.Contains(text, []byte("settle gather writes")) }
+
+func isFactsFile(path string) bool {
+	if !strings.HasSuffix(path, FactsEnding) {
+		return false
+	}
+	text, _ := os.ReadFile(path) // reading it as an inventory reports the error
+	return IsGathered(text)
 }

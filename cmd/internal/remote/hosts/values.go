@@ -102,7 +102,8 @@ func isTemplate(n *yaml.Node) bool {
 // Reader finds the values of hosts. It is for one goroutine at a time.
 type Reader struct {
 	// Withhold returns why a variable of a host is not to be read, or "". It may be nil.
-	Withhold func(h *Host, name string) string
+	// isClosed is as in manifests.InventoryValue.
+	Withhold func(h *Host, name string) (reason string, isClosed bool)
 
 	inv   *Inventory
 	known map[[2]string]manifests.InventoryValue // by host and name
@@ -187,8 +188,8 @@ func (r *Reader) compute(h *Host, name string) manifests.InventoryValue {
 
 func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	if r.Withhold != nil {
-		if reason := r.Withhold(h, name); reason != "" {
-			return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s %s", name, h.ID, reason)}
+		if reason, isClosed := r.Withhold(h, name); reason != "" {
+			return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s %s", name, h.ID, reason), IsClosed: isClosed && r.inv.findDamage(h, name) == nil}
 		}
 	}
 	if err := r.inv.findDamage(h, name); err != nil {
@@ -196,7 +197,7 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	}
 	v, layer := h.findMerged(name)
 	if closed := r.findClosedAbove(h, name, layer); closed != nil {
-		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s may be in %s, but %s", name, h.ID, closed.Path, model.AdviceOf(closed.Locked()))}
+		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s may be in %s, but %s", name, h.ID, closed.Path, model.AdviceOf(closed.Locked())), IsClosed: v == nil}
 	}
 	if v == nil {
 		return r.readLogin(h, name)

@@ -81,6 +81,7 @@ func (t Targets) SupplySelf(ctx context.Context, o cargo.Options, in *manifests.
 		return exit.Refuse(exit.Invalid, "%s: %w", t.describeSelf(), err)
 	}
 	o.Sources, o.Private, o.IsLenient = t.Hosts, slices.Concat(inv.files, inv.Files), true // the load reports the problems
+	o.IsLocal = true
 	load, refused := cargo.Open(ctx, o, inv.Inventory, inv.selected)
 	if refused != nil {
 		return refused

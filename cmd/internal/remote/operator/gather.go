@@ -49,6 +49,8 @@ type reply struct {
 
 func (r *reply) hasLoaded() bool { return r != nil && r.Offers != nil && r.outcome.ExitCode == exit.OK }
 
+func (r *reply) hasAllReads() bool { return r.hasLoaded() && !r.IsIncomplete }
+
 // gather asks the hosts for the facts that they read of each other, and writes the file.
 func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo) exit.Ending {
 	file, report := load.Facts(), c.Blank()
@@ -57,13 +59,17 @@ func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo
 		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Usage, "the file of facts is named after the file of hosts, so that cannot be a pipe: name a file")})
 	case len(file.Problems) > 0:
 		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Invalid, "%s is not valid, and stays as it is", file.Path)})
+	case file.IsForeign():
+		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Invalid, "%s lacks the comment that settle gather writes, and stays as it is: rename the file", file.Path)})
 	}
+	load.StopForVaults() // a fact may depend on a value in them
 	g := &gathering{Command: c, load: load, base: base, replies: map[string]*reply{}}
 	g.Survey = gathered.NewSurvey(file.Values, c.Gather.inventory.Groups[0].Hosts)
 	file.Values = g.Known
 	if refused := g.askInRounds(ctx); refused != nil {
 		return c.refuseAll(exit.Ending{Report: &report, Refused: refused, Cause: context.Cause(ctx)})
 	}
+	g.failLeftOut()
 	return g.conclude()
 }
 
@@ -148,14 +154,25 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 	for n := range due {
 		r := newReply(round.Outcomes[n], round.Outputs[n])
 		g.replies[due[n].ID] = r
+		redact := func(text string) string { return g.load.Redactor(&due[n], true).Redact(text) }
 		for _, name := range names {
 			fact := manifests.PeerFact{Host: due[n].ID, Name: name}
-			if offer, has := r.Offers[name]; has && g.Take(fact, offer) {
+			if offer, has := r.Offers[name]; has && g.Take(fact, offer.Screen(redact)) {
 				changed[fact] = true
 			}
 		}
 	}
 	return changed
+}
+
+// failLeftOut fails the missing facts of the hosts that are not reached over ssh, such as a local one.
+func (g *gathering) failLeftOut() {
+	for _, fact := range g.ListRead().List() {
+		isLeftOut := g.Gather.inventory.isAsked[fact.Host] && g.replies[fact.Host] == nil
+		if isLeftOut && g.Known.Get(fact) == "" {
+			g.Take(fact, run.Offer{Problem: "the host was not asked, because its connection is not ssh"})
+		}
+	}
 }
 
 func newReply(o render.HostRun, output wire.Output) *reply {

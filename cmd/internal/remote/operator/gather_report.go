@@ -37,7 +37,7 @@ type factChange struct {
 
 // conclude writes the file, and tells what has changed and what is missing.
 func (g *gathering) conclude() exit.Ending {
-	isWhole := !slices.ContainsFunc(g.base.Hosts, func(h hosts.Host) bool { return !g.replies[h.ID].hasLoaded() })
+	isWhole := !slices.ContainsFunc(g.base.Hosts, func(h hosts.Host) bool { return !g.replies[h.ID].hasAllReads() })
 	values := g.Conclude(isWhole)
 	changes := g.Compare(values)
 	report := gatherReport{File: g.load.Facts().Path, Changes: []factChange{}, Failures: g.ListFailures(values), Hosts: []relayed{}}
@@ -89,6 +89,9 @@ func (g *gathering) reportHosts(report *gatherReport) (outcomes []render.HostRun
 	}
 	for _, f := range report.Failures {
 		advice := "apply what creates it, or declare a fact with a default"
+		if g.replies[f.Host] == nil {
+			advice = "read the facts of a group without that host"
+		}
 		if f.IsKept {
 			advice = "the former value stays until the host has a new one, or you delete it from " + report.File
 		}

@@ -12,8 +12,17 @@ import (
 )
 
 // History returns a list of runs for people, in the order given. It wraps the lines at
-// the columns of a terminal, and not at all with 0. refused is as for AddRefused.
-func History(records []model.RunRecord, columns int, refused ...model.RefusedRun) []byte {
+// the columns of a terminal, and not at all with 0.
+func History(records []model.RunRecord, columns int) []byte {
+	return listHistory(records, nil, columns, func(r *model.RunRecord) string { return model.DescribeUser(r.User, r.Admin) })
+}
+
+// VerboseHistory is History with timers and operators, and with the runs that AddRefused adds.
+func VerboseHistory(records []model.RunRecord, refused []model.RefusedRun, columns int) []byte {
+	return listHistory(records, refused, columns, describeRunUser)
+}
+
+func listHistory(records []model.RunRecord, refused []model.RefusedRun, columns int, nameUser func(*model.RunRecord) string) []byte {
 	runs := make([]PastRun, len(records))
 	for i := range records {
 		runs[i].RunRecord = records[i]
@@ -25,7 +34,7 @@ func History(records []model.RunRecord, columns int, refused ...model.RefusedRun
 	var rows [][]string
 	for i := range runs {
 		p := &runs[i].RunRecord
-		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), describeRunUser(p), endOfRun(p)}
+		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), nameUser(p), endOfRun(p)}
 		if runs[i].Refusal != "" {
 			row[0] = "(not started)" // settle show does not know its id
 			row = append(row, runs[i].Refusal)
@@ -83,7 +92,7 @@ func endOfRun(p *model.RunRecord) string {
 func RunHeader(p *model.RunRecord) []byte {
 	line := "run " + p.Run + " of " + p.Started.UTC().Format(time.DateTime)
 	if p.User != "" {
-		line += " by " + describeRunUser(p)
+		line += " by " + model.DescribeUser(p.User, p.Admin)
 	}
 	return []byte(escape.Text(line+": "+endOfRun(p)) + "\n")
 }

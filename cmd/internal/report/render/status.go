@@ -39,6 +39,8 @@ type HostStatus struct {
 	Problem   *model.Pos       `json:"problem,omitempty"` // because the manifest has a problem here
 	Failed    []string         `json:"failed,omitempty"`  // ids of its resources and checks
 
+	Rejected *model.RefusedRun `json:"rejected,omitempty"` // an apply that was refused for a mistake of its caller
+
 	Behind      int  `json:"behind,omitempty"`          // commits of this checkout after that of Last
 	LacksCommit bool `json:"not_in_checkout,omitempty"` // this checkout does not descend from it
 
@@ -55,6 +57,10 @@ type HostStatus struct {
 	Kept []model.LeftBehind `json:"kept,omitempty"` // firewall rules whose removal could close ssh
 
 	Runs []PastRun `json:"runs,omitempty"` // newest first; only for the page
+}
+
+func (h *HostStatus) needsAttention() bool {
+	return h.ExitCode != 0 || h.Timer != nil && h.Timer.State != TimerOK
 }
 
 // TimerState says how an enabled timer is doing.
@@ -95,7 +101,7 @@ func newStatusLine(h *HostStatus) statusLine {
 	return line
 }
 
-// StatusText returns one line for each host. Quiet leaves out the hosts whose exit code is 0.
+// StatusText returns one line for each host. Quiet leaves out the hosts that need no attention.
 func StatusText(hosts []HostStatus, o Options) (text []byte) {
 	const gap, stateColumn, leastRemark = 2, 1, 30
 	var widths [5]int
@@ -110,7 +116,7 @@ func StatusText(hosts []HostStatus, o Options) (text []byte) {
 		}
 	}
 	for i, row := range rows {
-		if o.Quiet && hosts[i].ExitCode == 0 {
+		if o.Quiet && !hosts[i].needsAttention() {
 			continue
 		}
 		line, used := "", 0

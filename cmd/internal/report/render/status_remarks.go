@@ -11,7 +11,7 @@ import (
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
-	remarkOnFailure, remarkOnHold, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnFailure, remarkOnHold, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
@@ -48,6 +48,14 @@ func remarkOnHold(h *HostStatus) string {
 		text += ": " + listSome(h.Held.Worse) + " failed"
 	}
 	return text
+}
+
+func remarkOnRejected(h *HostStatus) string {
+	r := h.Rejected
+	if r == nil {
+		return ""
+	}
+	return fmt.Sprintf("an apply was rejected (%s, %s): %s", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())), r.Error)
 }
 
 func remarkOnPartial(h *HostStatus) string {

@@ -53,6 +53,15 @@ web3  unreachable                                      <img src=x>
 	}
 }
 
+func TestQuietStatusShowsABadTimer(t *testing.T) {
+	for state, want := range map[TimerState]string{TimerOK: "", TimerFailed: "db1  ok  settle.service has failed\n"} {
+		hosts := []HostStatus{{Host: "db1", State: HostOK, Timer: &TimerStatus{Service: "settle.service", State: state}}}
+		if got := string(StatusText(hosts, Options{Quiet: true})); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}
+
 func walkTheSite(t *testing.T, c *chromium) {
 	t.Helper()
 	shows := func(want string) {

@@ -70,11 +70,12 @@ func isEnabled(unit string) bool {
 
 // State is what systemd knows of an enabled timer.
 type State struct {
-	Service   string
-	IsStopped bool      // the timer will not start the service
-	IsRunning bool      // the service is at work
-	HasFailed bool      // the last run of the service
-	Tried     time.Time // when systemd last tried to start the service; zero if not since the boot
+	Service    string
+	IsStopped  bool      // the timer will not start the service
+	IsRunning  bool      // the service is at work
+	HasFailed  bool      // the last run of the service
+	HasStarted bool      // the conditions of the service held at the last try
+	Tried      time.Time // when systemd last tried to start the service; zero if not since the boot
 }
 
 // Ask returns the state of a timer. It returns nil for a timer that is not enabled, and when systemd does not answer.
@@ -91,13 +92,13 @@ func Ask(ctx context.Context, unit string) *State {
 	service := showUnit(ctx, timer["Unit"])
 	tried, _ := time.Parse("Mon 2006-01-02 15:04:05 MST", service["ConditionTimestamp"]) // empty before the first start
 	return &State{
-		Service: timer["Unit"], IsStopped: timer["ActiveState"] != "active", Tried: tried,
+		Service: timer["Unit"], IsStopped: timer["ActiveState"] != "active", Tried: tried, HasStarted: service["ConditionResult"] == "yes",
 		IsRunning: service["MainPID"] != "0" || service["ActiveState"] == "activating", HasFailed: service["ActiveState"] == "failed",
 	}
 }
 
 func showUnit(ctx context.Context, unit string) map[string]string {
-	cmd := exec.CommandContext(ctx, "systemctl", "show", "--property=Unit,ActiveState,MainPID,ConditionTimestamp", "--", unit)
+	cmd := exec.CommandContext(ctx, "systemctl", "show", "--property=Unit,ActiveState,MainPID,ConditionResult,ConditionTimestamp", "--", unit)
 	cmd.Env = append(os.Environ(), "TZ=UTC", "LC_ALL=C")
 	out, _ := cmd.Output() // the caller misses the properties
 	properties := map[string]string{}
