@@ -13,11 +13,9 @@ func (h host) testSudoers(t *testing.T) {
 	file := func(name, rule string) string {
 		return fmt.Sprintf(`file: [/etc/sudoers.d/%s: {content: "%s\n"}]`, name, rule)
 	}
-	run := func(name string, test func(*testing.T)) {
-		t.Run(name, test)
-		h.Shell(t, "rm -f /etc/sudoers.d/*")
-	}
-	run("only the wrong file goes back", func(t *testing.T) {
+	const cleanUp = "rm -f /etc/sudoers.d/*"
+	t.Run("only the wrong file goes back", func(t *testing.T) {
+		defer h.Shell(t, cleanUp)
 		h.declare(t, auto, file("a", right), file("b", wrong))
 		h.expect(t, "settle apply -q", 1, "check:settle/sudoers passes again", "/etc/sudoers.d/b:1:", "!note:")
 		h.expect(t, "settle apply", 1, "held")
@@ -25,7 +23,8 @@ func (h host) testSudoers(t *testing.T) {
 		h.declare(t, auto, file("a", right), file("b", right))
 		h.expect(t, "settle apply", 0, "1 changed", "!visudo")
 	})
-	run("the former rule survives", func(t *testing.T) {
+	t.Run("the former rule survives", func(t *testing.T) {
+		defer h.Shell(t, cleanUp)
 		h.declare(t, auto, file("a", right))
 		h.expect(t, "settle apply", 0)
 		for _, name := range []string{"a", "renamed"} {
@@ -40,18 +39,21 @@ func (h host) testSudoers(t *testing.T) {
 		"tree":       `file: [/etc/sudoers.d: {source: rules, recurse: true}]`,
 		"after fact": file("a", "${host.rule}"),
 	} {
-		run(name, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
+			defer h.Shell(t, cleanUp)
 			h.declare(t, auto+"\nfacts: {rule: {command: echo nonsense, require: file#first}}",
 				fmt.Sprintf("file: [first: {path: /srv/first, content: %s}]", name), resource)
 			h.expect(t, "settle apply", 1, "check:settle/sudoers passes again")
 		})
 	}
-	run("a note without undo", func(t *testing.T) {
+	t.Run("a note without undo", func(t *testing.T) {
+		defer h.Shell(t, cleanUp)
 		h.declare(t, "edition: 1", file("a", wrong))
 		h.expect(t, "settle apply --strict", 0, "note:", "visudo refuses /etc/sudoers.d/a:1:")
 		h.expect(t, "settle apply", 0, "!visudo")
 	})
-	run("a file that was wrong before", func(t *testing.T) {
+	t.Run("a file that was wrong before", func(t *testing.T) {
+		defer h.Shell(t, cleanUp)
 		h.Shell(t, "echo nonsense | tee /etc/sudoers.d/a /etc/sudoers.d/foreign")
 		line := fmt.Sprintf("line: [a: {path: /etc/sudoers.d/a, line: %q}]", right)
 		h.declare(t, auto, line)
@@ -59,7 +61,8 @@ func (h host) testSudoers(t *testing.T) {
 		h.declare(t, auto, line, file("b", wrong))
 		h.expect(t, "settle apply", 1, "visudo refuses /etc/sudoers.d/b:1:")
 	})
-	run("what sudo accepts or skips", func(t *testing.T) {
+	t.Run("what sudo accepts or skips", func(t *testing.T) {
+		defer h.Shell(t, cleanUp)
 		h.Shell(t, "echo Defaults no_such_flag >/etc/sudoers.d/foreign")
 		h.declare(t, auto, file("a", `Cmnd_Alias USED = /bin/true\nCmnd_Alias UNUSED = /bin/false`),
 			file("b", "backup ALL = USED, UNDEFINED"), file("notes.txt", "nonsense"))

@@ -27,7 +27,7 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 		if r.unknown = r.unknown || inv == nil; inv == nil {
 			return nil, true
 		}
-		if name == "groups" || name == "group_names" || name == "hostvars" {
+		if slices.Contains([]string{"groups", "group_names", "hostvars"}, name) {
 			r.Values.NoteGroups()
 		}
 		return inventory.Jinja{Inventory: inv, Facts: hostFacts{r, inv}}.Lookup(name), true
