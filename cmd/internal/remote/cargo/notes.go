@@ -169,8 +169,8 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 		if err != nil || info.Size() > largest {
 			return nil, false
 		}
-		text, _ := os.ReadFile(file)                                           // packing reports what cannot be read
-		if strings.HasSuffix(file, hosts.FactsEnding) && hosts.IsGathered(text) { // it belongs to an inventory
+		text, _ := os.ReadFile(file) // packing reports what cannot be read
+		if hosts.IsFactsFile(file) { // it belongs to an inventory
 			return nil, true
 		}
 		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})

@@ -31,7 +31,7 @@ func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 		return nil, fmt.Errorf("ignore_patterns in %s: %w", c.Path, err)
 	}
 	files, err := listInventories(dir, ignored)
-	files = slices.DeleteFunc(files, isFactsFile)
+	files = slices.DeleteFunc(files, IsFactsFile)
 	isINI := func(file string) bool { return filepath.Ext(file) == ".ini" }
 	switch at := slices.IndexFunc(files, isINI); {
 	case err != nil:
@@ -69,7 +69,8 @@ const FactsEnding = ".facts.yaml"
 // IsGathered reports whether a text has the comment that settle gather writes.
 func IsGathered(text []byte) bool { return bytes.Contains(text, []byte("settle gather writes")) }
 
-func isFactsFile(path string) bool {
+// IsFactsFile reports whether settle gather has written a file.
+func IsFactsFile(path string) bool {
 	if !strings.HasSuffix(path, FactsEnding) {
 		return false
 	}
