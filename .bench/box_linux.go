@@ -56,7 +56,8 @@ func (b *box) boot() (err error) {
 		text, readErr := os.ReadFile(from)
 		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(b.machine.Share, name), text, 0o755))
 	}
-	return err
+	// Tests tune the garbage collector of Python, which a server does not.
+	return errors.Join(err, b.shell("find /etc -maxdepth 2 -name sitecustomize.py -exec sed -i /gc.set_threshold/d {} +"))
 }
 
 func (b *box) stop() {
