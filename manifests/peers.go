@@ -30,8 +30,8 @@ type Peers struct {
 
 // RefuseWithoutHosts returns the problem of a manifest that reads facts of other hosts at a place, in a run without a file of hosts.
 func RefuseWithoutHosts(at model.Pos) model.Problem {
-	return entry.Subject{}.Problem(at, "the manifest reads facts of other hosts, so it needs a file of hosts",
-		"on one of the hosts give --as NAME; over ssh select hosts with --limit, not with --ssh")
+	return entry.Subject{}.Problem(at, "the manifest reads facts of other hosts, so the run has to know which host of a file of hosts it is for",
+		"on one of the hosts give --as NAME, or for the timer SETTLE_AS=NAME in /etc/default/settle; over ssh select hosts with --limit, not with --ssh")
 }
 
 // SharedFact is a declared fact with share: true.

@@ -147,6 +147,7 @@ func (r *run) compareGathered(ctx context.Context) {
 	if slices.ContainsFunc(r.results, func(o model.Result) bool { return o.Status == model.Changed }) {
 		readings = nil
 	}
+	var differing []string
 	for _, name := range l.Source.Shared {
 		reader := l.shared[name].Reader
 		if r.SkipGuards && reader != nil && reader.About().Guarded {
@@ -159,7 +160,14 @@ func (r *run) compareGathered(ctx context.Context) {
 			l.warn(subject+" is "+value.Short(l.Redactor.Redact(now.JSON))+contrast, "run settle gather")
 		case now.Problem != "" && reader != nil:
 			l.warn(subject+" has no value to share"+contrast, "settle gather names the cause")
+		default:
+			continue
 		}
+		differing = append(differing, name)
+	}
+	if ctx.Err() == nil && !slices.Equal(differing, r.visit.Differing) {
+		r.visit.Differing = differing
+		_ = r.saveVisit() // only settle status reads it, and the report has the warnings
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // visit is what a host remembers since its first apply over ssh or with --as. Only new keys may be added.
@@ -30,6 +31,8 @@ type visit struct {
 	HasGroups  bool `json:"groups,omitempty"` // as in manifests.Inventory
 	ReadsPeers bool `json:"peers,omitempty"`  // the manifest has read facts of other hosts
 	WasTold    bool `json:"told,omitempty"`   // a run without the groups has named --as
+	// Differing are the facts of this host that had another value at the last apply than other hosts read.
+	Differing []string `json:"differing,omitempty"`
 
 	otherName string // as in schedule.Input
 	// isSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
@@ -69,6 +72,9 @@ func (r *run) admitNamed(name string) *exit.Refusal {
 
 // admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh.
 func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
+	if refused := r.compareOwnName(); refused != nil {
+		return refused
+	}
 	if refused := r.compareValues(); refused != nil {
 		return refused
 	}
@@ -87,6 +93,28 @@ func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
 	}
 	r.takeCommit(dir.Checkout)
 	return state.Refuse(r.saveVisit())
+}
+
+// compareOwnName refuses --as with the name of another host, as from a copied file. A plan warns.
+func (r *run) compareOwnName() *exit.Refusal {
+	inv, own := r.l.inventory(), r.visit.ownName()
+	isOther := inv.FactsFile != "" && len(r.visit.Names) > 0 && inv.Name != own
+	if !isOther || r.Adopt {
+		return nil
+	}
+	message, advice := "this machine is "+own+", not "+inv.Name, "correct --as or SETTLE_AS, or give it the new name with apply --adopt"
+	if r.Mode == "plan" {
+		r.l.warn(willRefuse+message, advice)
+		return nil
+	}
+	return exit.Refuse(exit.Usage, "%s: %s; %s", r.l.Report.Manifest, message, advice).See("hosts-together")
+}
+
+// ListDifferingFacts returns the facts that the last apply has found to differ from the file of facts.
+func ListDifferingFacts(store journal.Store) []string {
+	var v visit
+	_ = json.Unmarshal(store.ReadVisit(), &v) // without it, none is known
+	return v.Differing
 }
 
 // compareValues refuses a local run without the values of the inventory: a default may take an admin's keys away.

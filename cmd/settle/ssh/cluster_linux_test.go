@@ -134,7 +134,7 @@ func (c cluster) runTimers(t *testing.T) {
 		service := m.Write(t, "settle.service", string(unit)+string(lines)+"Environment="+clusterPassword+"\nStandardOutput=file:/run/settle.out\n")
 		out := m.Shell(t, "git clone -q -b deployed /srv/site.git /etc/settle; cp /share/settle /usr/bin; cp "+service+` /etc/systemd/system
 			systemctl start settle || echo failed; cat /run/settle.out`)
-		if !strings.Contains(out, "0 changed") || regexp.MustCompile("failed|warning").MatchString(out) {
+		if !regexp.MustCompile(`\b0 changed`).MatchString(out) || regexp.MustCompile("failed|warning").MatchString(out) {
 			t.Errorf("the timer of %s prints:\n%s", name, out)
 		}
 	}

@@ -51,7 +51,7 @@ func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus
 	p.addLaterRun(&h)
 	addHold(&h, undo.DecodeHold(store.ReadHold()))
 	addDueWork(&h, snap.Memory())
-	h.Kept = p.listKept(store)
+	p.addDeviations(&h, store)
 	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))
 	h.Timer = p.judgeTimer(ctx, store.Identity)
 	h.ExitCode = chooseExitCode(&h)

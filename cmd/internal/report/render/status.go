@@ -54,13 +54,15 @@ type HostStatus struct {
 	NeedsReboot    bool             `json:"reboot_due,omitempty"`
 	Timer          *TimerStatus     `json:"timer,omitempty"`
 
-	Kept []model.LeftBehind `json:"kept,omitempty"` // firewall rules whose removal could close ssh
+	Kept           []model.LeftBehind `json:"kept,omitempty"`            // firewall rules whose removal could close ssh
+	DifferingFacts []string           `json:"differing_facts,omitempty"` // other hosts read another value
 
 	Runs []PastRun `json:"runs,omitempty"` // newest first; only for the page
 }
 
 func (h *HostStatus) needsAttention() bool {
-	return h.ExitCode != 0 || h.Timer != nil && h.Timer.State != TimerOK
+	hasBadTimer := h.Timer != nil && h.Timer.State != TimerOK
+	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0
 }
 
 // TimerState says how an enabled timer is doing.

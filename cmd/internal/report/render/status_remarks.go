@@ -12,7 +12,7 @@ import (
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
 	remarkOnFailure, remarkOnHold, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
-	remarkOnService, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
 func remarkOnFailure(h *HostStatus) string {
@@ -56,6 +56,10 @@ func remarkOnRejected(h *HostStatus) string {
 		return ""
 	}
 	return fmt.Sprintf("an apply was rejected (%s, %s): %s", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())), r.Error)
+}
+
+func remarkOnFacts(h *HostStatus) string {
+	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+listSome(h.DifferingFacts)+": gather and apply")
 }
 
 func remarkOnPartial(h *HostStatus) string {
