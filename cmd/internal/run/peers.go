@@ -165,7 +165,7 @@ func (r *run) compareGathered(ctx context.Context) {
 		}
 		differing = append(differing, name)
 	}
-	if ctx.Err() == nil && !slices.Equal(differing, r.visit.Differing) {
+	if inv.FactsFile != "" && ctx.Err() == nil && !slices.Equal(differing, r.visit.Differing) {
 		r.visit.Differing = differing
 		_ = r.saveVisit() // only settle status reads it, and the report has the warnings
 	}

@@ -78,7 +78,7 @@ var accessRows = []struct {
 	{change: "usermod -e 1 ana", want: "no: the account is locked"},
 	{change: "echo 'ana ALL=(ALL) !ALL' >/etc/sudoers.d/zz", want: "no: sudo gives the user no shell$"},
 	{change: "echo 'ana ALL=(ALL) ALL' >/etc/sudoers.d/zz", want: "no: sudo asks for a password"},
-	{change: "printf 'Defaults rootpw\nana ALL=(ALL) ALL\n' >/etc/sudoers.d/admins; usermod -p '*' root", want: "no: sudo asks for the password of root"},
+	{change: "printf 'Defaults rootpw\nana ALL=(ALL) ALL\nana ALL=NOPASSWD: /bin/true\n' >/etc/sudoers.d/admins; usermod -p '*' root", want: "no: sudo asks for the password of root"},
 	{change: "usermod -e 1 root", want: "root"},
 	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
@@ -111,9 +111,12 @@ echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.
 	}
 	out := m.Shell(t, accessShell+accessReset+`rules 'meta nfproto ipv4 drop'; settle access rows.yaml; echo "one address: $?"
 rules 'tcp dport 22 accept; drop'; settle access rows.yaml | sed 's/^/without ICMPv6: /'
-nft flush ruleset; rules drop; settle access rows.yaml -o json || echo "none: $?"; nft flush ruleset
+nft flush ruleset; ip route add 2001:db8::10 via 2001:db8::2
+nft 'table ip6 t { chain c { type filter hook prerouting priority 0; fib saddr . iif oif missing drop; }; }'; settle access rows.yaml | sed 's/^/by a gateway: /'
+rules drop; settle access rows.yaml -o json || echo "none: $?"; nft flush ruleset
 setpriv --bounding-set -sys_admin settle access rows.yaml; echo "unknown: $?"`)
-	expectMatch(t, "exit codes", out, `^ana +2001:db8::10 +root`, "one address: 0", "without ICMPv6: .*::10 +no", `"result": "no"`, "none: 1", "unknown: .*no namespaces", "unknown: 0")
+	expectMatch(t, "exit codes", out, `^ana +2001:db8::10 +root`, "one address: 0", "without ICMPv6: .*::10 +no", "by a gateway: .*::10 +root",
+		`"result": "no"`, "none: 1", "unknown: .*no namespaces", "unknown: 0")
 }
 
 // tryTracesOfAccess looks for what fail2ban would count, and for what is left when settle is killed beside a private sshd.

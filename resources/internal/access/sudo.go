@@ -18,8 +18,8 @@ var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 var (
 	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
 	fullRule     = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
+	ownPassword  = model.Pattern(`!(rootpw|targetpw|runaspw)\b`)
 	rootPassword = model.Pattern(`[ ,](rootpw|targetpw|runaspw)\b`)
-	ownPassword  = model.Pattern(`!(rootpw|targetpw|runaspw|authenticate)\b|NOPASSWD:`)
 )
 
 const errNoPassword = refusal("sudo asks for a password, and the account has none")
@@ -54,11 +54,19 @@ func (t *tester) askSudo(ctx context.Context, name string) (isFree bool, _ error
 
 // judgePassword refuses rules that ask for a password which does not exist.
 func judgePassword(listing string, u, root *passwd.User) error {
-	asksForRoot := rootPassword().MatchString(listing) && !ownPassword().MatchString(listing)
+	const rulesBegin = " may run the following commands"
+	defaults, rules, isListed := strings.Cut(listing, rulesBegin)
+	if !isListed {
+		return nil
+	}
+	defaults, _, _ = strings.Cut(defaults, "Runas and Command-specific defaults") // these are not for a shell as root
+	asksForRoot := rootPassword().MatchString(defaults) && !ownPassword().MatchString(defaults)
 	switch {
+	case strings.Contains(defaults, "!authenticate") || passwd.ParseGrant(rulesBegin+rules) != passwd.GrantWithPassword:
+		return nil
 	case asksForRoot && !canAnswer(root):
 		return refusal("sudo asks for the password of root, which has none")
-	case passwd.ParseGrant(listing) == passwd.GrantWithPassword && !canAnswer(u):
+	case !asksForRoot && !canAnswer(u):
 		return errNoPassword
 	}
 	return nil
@@ -78,7 +86,7 @@ func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (str
 	out, err := run(ctx, "", append(argv, command...)...)
 	failed, hasFailed := errors.AsType[failure](err)
 	switch asksForPassword := strings.Contains(failed.said, " is required"); {
-	case !hasFailed:
+	case !hasFailed || strings.HasPrefix(failed.said, "setpriv:"):
 		return out, err
 	case strings.Contains(failed.said, "must have a tty"):
 		return "", errors.New("sudo does not answer without a terminal (requiretty)")

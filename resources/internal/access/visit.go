@@ -212,7 +212,7 @@ func (c *visit) talk(connection net.Conn, name string) error {
 var (
 	refusedUser = model.Pattern(`not allowed because (?:.*listed in )?([^\r\n]*)`)
 	chatter     = model.Pattern(`^(debug\d|Connection (from|closed|reset)|Received disc|Disconnected|Failed |Postponed |Accepted |` +
-		`User child|Starting session|Close session|Closing conn|Transferred|Read error|Environment:|  |sudo: unable to resolve)`)
+		`WARNING: connection from|User child|Starting session|Close session|Closing conn|Transferred|Read error|Environment:|  |sudo: unable to resolve)`)
 )
 
 // explainRefusal returns why the log of sshd says that it refuses a user with any key, or "".

@@ -65,7 +65,7 @@ func (w *wire) link(ctx context.Context, r route, doors []door) error {
 	}
 	back := addNeighbour(w.client, outsideHardware, device)
 	if r.neighbour.IsValid() {
-		back = fmt.Sprintf("route replace %s via %s dev %s onlink", w.client, r.neighbour, device)
+		back = fmt.Sprintf("route replace %s dev %s\nroute replace %s via %[1]s dev %[2]s onlink", r.neighbour, device, w.client)
 		outside = append(outside, addAddress(r.neighbour, "client"))
 	}
 	if err := configure(ctx, w.inside, append(inside, back)); err != nil {

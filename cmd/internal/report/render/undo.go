@@ -224,6 +224,8 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 		return "fails as before the run"
 	case c.AfterUndo == model.CheckFailed:
 		return "fails since the undo"
+	case c.AfterUndo == model.CheckUnasked && wasLockedOut:
+		return "cannot tell whether an admin gets in"
 	case slices.Contains(r.Undo.Worse, c.ID):
 		return "was not asked again"
 	}

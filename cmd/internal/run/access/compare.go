@@ -35,10 +35,15 @@ func (c *Comparison) ListFailures() model.AccessRows {
 	})
 }
 
+// MayGetIn reports whether a row counts as open. Where no row said root before, as with certificates, unknown has to do.
+func (c *Comparison) MayGetIn(r model.AccessRow) bool {
+	return IsRoot(r) || r.Result == model.AccessUnknown && !c.Before.Has(model.AccessRoot)
+}
+
 // ListRelied returns the present rows of the ways in on which the machine has relied: those of the present list
-// that said root before. Only without such a row do those of the former list count, as when a new admin takes over.
+// that were open before. Only without such a row do those of the former list count, as when a new admin takes over.
 func (c *Comparison) ListRelied() model.AccessRows {
-	relied := c.Before.Filter(IsRoot)
+	relied := c.Before.Filter(c.MayGetIn)
 	if listed := relied.Filter(c.isListed); len(listed) > 0 {
 		relied = listed
 	}
@@ -52,8 +57,13 @@ func (c *Comparison) GetsIn() bool {
 	return c.ListRows().Has(model.AccessRoot) || c.ListRelied().Has(model.AccessRoot)
 }
 
-// IsLockOut reports whether nobody gets in, and a way in has turned to no.
-func (c *Comparison) IsLockOut() bool { return !c.GetsIn() && c.ListRelied().Has(model.AccessNo) }
+// IsOpen is GetsIn, as far as the test could tell that before the run.
+func (c *Comparison) IsOpen() bool {
+	return slices.ContainsFunc(slices.Concat(c.ListRows(), c.ListRelied()), c.MayGetIn)
+}
+
+// IsLockOut reports whether no way in is open, and one has turned to no.
+func (c *Comparison) IsLockOut() bool { return !c.IsOpen() && c.ListRelied().Has(model.AccessNo) }
 
 // Remember returns the memory for the next run. An edited list that lets nobody in is not accepted, so the
 // next run still knows who got in, and tests again.

@@ -44,6 +44,8 @@ func TestWhatFollowsFromTwoTests(t *testing.T) {
 		{"all are lost", "ana ben", "ana ben", "root root", "no no", "fails ana ben, lock-out, keeps ana ben"},
 		{"an admin with a certificate is no proof", "ana ben", "ana ben", "root unknown", "no unknown", "fails ana, lock-out, keeps ana ben"},
 		{"a move to certificates is no lock-out", "ana", "ana", "root", "unknown", "keeps ana"},
+		{"a firewall closes for admins with certificates", "ana ben", "ana ben", "unknown unknown", "no no", "lock-out, keeps ana ben"},
+		{"one of these may still get in", "ana ben", "ana ben", "unknown unknown", "no unknown", "keeps ana ben"},
 		{"a ban from before the run undoes nothing", "ana", "ana", "no", "no", "keeps ana"},
 		{"a first run that lets nobody in is tested again", "", "ana", "no", "no", "fails ana"},
 		{"the run that adds the key is protected", "", "ana", "root", "no", "fails ana, lock-out"},

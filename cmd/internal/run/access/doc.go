@@ -5,6 +5,6 @@
 //  1. [Memory] has the former list, so the tests before and after the run have rows for both admins.
 //  2. ana got in before and is refused now, so [Comparison.ListFailures] has her rows, and the run fails.
 //  3. Nobody of the new list gets in, so [Comparison.IsLockOut] holds. It does not help that ben may still get in.
-//  4. The supervisor takes the run back layer by layer (undo.Layer), until [Comparison.GetsIn] holds.
+//  4. The supervisor takes the run back layer by layer (undo.Layer), until [Comparison.IsOpen] holds.
 //  5. [Comparison.Remember] returns the memory for the next run.
 package access

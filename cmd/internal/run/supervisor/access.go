@@ -75,9 +75,9 @@ func (s *Supervisor) testAccess(ctx context.Context) bool {
 			pause(ctx, time.Second)
 			tests.Now = s.runAccessTest(ctx)
 		}
-		s.access.isFresh.Store(true)
+		s.access.isFresh.Store(ctx.Err() == nil)
 	}
-	return ctx.Err() == nil
+	return s.access.isFresh.Load()
 }
 
 func pause(ctx context.Context, d time.Duration) {
@@ -133,13 +133,13 @@ func (s *Supervisor) judgeAccess(ctx context.Context) {
 	check := model.CheckReport{ID: model.CheckAccess, Pos: tests.List.Pos, Status: s.findAccessStatus(), DurationMS: s.access.duration.Milliseconds()}
 	check.Reason = s.opts.Project().Redactor.Redact(strings.Join(access.Describe(failures), "; "))
 	gotIn := func(r model.AccessRow) bool { return tests.Before.OfAdmin(r.Admin).Has(model.AccessRoot) }
-	if tests.IsLockOut() || slices.ContainsFunc(failures, gotIn) {
+	if tests.IsLockOut() && tests.Before.Has(model.AccessRoot) || slices.ContainsFunc(failures, gotIn) {
 		check.Before = model.CheckPassed
 	}
 	s.opts.Report.Checks = append(s.opts.Report.Checks, check)
 	s.noteRows(model.AccessNo, "no access for ", failures)
 	s.noteRows(model.AccessUnknown, "settle cannot test the access of ", failures)
-	if len(tests.ListRelied()) > 0 && !tests.GetsIn() && !tests.IsLockOut() {
+	if len(tests.ListRelied()) > 0 && !tests.IsOpen() && !tests.IsLockOut() {
 		s.opts.Insist("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
 	}
 }
@@ -220,7 +220,7 @@ func (s *Supervisor) saveAccess() error {
 	switch tests := &s.access.tests; {
 	case tests.List == nil:
 		return s.opts.Journal.SaveAccess(nil)
-	case !s.access.hasVerdict:
+	case !s.access.hasVerdict || s.NeedsVerdict(): // the next run judges the changes
 		return s.access.unsaved
 	default:
 		next := tests.Remember()

@@ -38,6 +38,7 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 
 // undoLayers takes a record back one layer at a time, until an admin gets in.
 func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error {
+	ctx = context.WithoutCancel(ctx) // after a signal, nobody could log in to start the next run
 	s.saveOpenAccess(record.Run())
 	var errs []error
 	for _, order := range s.listLayers(record) {
@@ -46,7 +47,7 @@ func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error 
 		if order.Layer == undo.LayerLogin && record.HasChangedSSHD() {
 			_ = sshd.Reload() // a command may have had sshd read the wrong files; the test tells whether it listens
 		}
-		if isTested := s.testAccess(ctx); !isTested || s.access.tests.GetsIn() {
+		if isTested := s.testAccess(ctx); !isTested || s.access.tests.IsOpen() {
 			break
 		}
 	}
@@ -66,7 +67,7 @@ func (s *Supervisor) listLayers(record *undo.Record) (orders []undo.Order) {
 			orders = append(orders, order)
 		}
 	}
-	if all := access.ListAdmins(tests.Before.Filter(access.IsRoot)); len(all) > len(order.Admins) { // a leaver is better than nobody
+	if all := access.ListAdmins(tests.Before.Filter(tests.MayGetIn)); len(all) > len(order.Admins) { // a leaver is better than nobody
 		order.Admins = all
 		orders = append(orders, order)
 	}
