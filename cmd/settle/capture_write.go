@@ -58,14 +58,22 @@ func (c *captureCommand) readProject(a *app, p *capture.Project) {
 	}
 }
 
-// write puts a capture into the project, and plans what it has written.
-func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
+// checkOneHost refuses to write what one machine has for all hosts of a site.
+func (c *captureCommand) checkOneHost(p *capture.Project) *exit.Refusal {
 	if c.Remote.Self() != "" {
-		return a.printRefusal(exit.Refuse(exit.Usage, "what is written is for one host: select it with --limit, without --as and %s", operator.AsVariable))
+		return exit.Refuse(exit.Usage, "what is written is for one host: select it with --limit, without --as and %s", operator.AsVariable)
 	}
 	var own operator.Targets
 	if c.Remote.Hosts == nil && own.Resolve(p.Manifest) == nil && own.IsRemote() {
-		return a.printRefusal(exit.Refuse(exit.Usage, "%s names hosts, and what is written is for one of them: select it with --limit, without --ssh and --local", p.Manifest))
+		return exit.Refuse(exit.Usage, "%s names hosts, and what is written is for one of them: select it with --limit, without --ssh and --local", p.Manifest)
+	}
+	return nil
+}
+
+// write puts a capture into the project, and plans what it has written.
+func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
+	if refused := c.checkOneHost(p); refused != nil {
+		return a.printRefusal(refused)
 	}
 	found, endings := c.fetch(a, p, ask)
 	if found == nil {
