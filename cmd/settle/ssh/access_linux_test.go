@@ -79,6 +79,7 @@ var accessRows = []struct {
 	{change: "echo 'ana ALL=(ALL) !ALL' >/etc/sudoers.d/zz", want: "no: sudo gives the user no shell$"},
 	{change: "echo 'ana ALL=(ALL) ALL' >/etc/sudoers.d/zz", want: "no: sudo asks for a password"},
 	{change: "printf 'Defaults rootpw\nana ALL=(ALL) ALL\nana ALL=NOPASSWD: /bin/true\n' >/etc/sudoers.d/admins; usermod -p '*' root", want: "no: sudo asks for the password of root"},
+	{change: "printf 'Defaults>root !authenticate\nana ALL=(ALL) ALL\n' >/etc/sudoers.d/zz", want: "root"},
 	{change: "usermod -e 1 root", want: "root"},
 	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
@@ -134,5 +135,5 @@ rules accept; look >before
 settle access rows.yaml || echo "killed: $?"
 timeout 60 sh -c 'while [ "$(pgrep -xc "sshd|sudo|ip|nft")" != 1 ]; do :; done'
 look | diff before -`)
-	expectMatch(t, "traces", out, `\(hosts.deny\)`, `\(DenyUsers\)`, "NOT ^logged: .*(203.0.113.10|2001:db8::10)", "killed: 137")
+	expectMatch(t, "traces", out, "^ana +203.0.113.10 +root", `\(hosts.deny\)`, `\(DenyUsers\)`, "NOT ^logged: .*(203.0.113.10|2001:db8::10)", "killed: 137")
 }

@@ -17,9 +17,10 @@ var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
 var (
 	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
-	fullRule     = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
-	ownPassword  = model.Pattern(`!(rootpw|targetpw|runaspw)\b`)
-	rootPassword = model.Pattern(`[ ,](rootpw|targetpw|runaspw)\b`)
+	fullRule        = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
+	ownPassword     = model.Pattern(`!(rootpw|targetpw|runaspw)\b`)
+	defaultsForRoot = model.Pattern(`Defaults>(root|ALL)\b.*`)
+	rootPassword    = model.Pattern(`[ ,](rootpw|targetpw|runaspw)\b`)
 )
 
 const errNoPassword = refusal("sudo asks for a password, and the account has none")
@@ -59,7 +60,8 @@ func judgePassword(listing string, u, root *passwd.User) error {
 	if !isListed {
 		return nil
 	}
-	defaults, _, _ = strings.Cut(defaults, "Runas and Command-specific defaults") // these are not for a shell as root
+	defaults, specific, _ := strings.Cut(defaults, "Runas and Command-specific defaults")
+	defaults += strings.Join(defaultsForRoot().FindAllString(specific, -1), "\n")
 	asksForRoot := rootPassword().MatchString(defaults) && !ownPassword().MatchString(defaults)
 	switch {
 	case strings.Contains(defaults, "!authenticate") || passwd.ParseGrant(rulesBegin+rules) != passwd.GrantWithPassword:
