@@ -209,14 +209,20 @@ func undoResult(r *model.Report) string {
 	return strings.Join(phrases, phraseEnd)
 }
 
+// afterLockOut describes the test of access after the undo of a lock-out, which a part of an undo may have caused.
+var afterLockOut = map[model.CheckStatus]string{
+	model.CheckPassed: "passes again", model.CheckFailed: "still fails", model.CheckUnasked: "cannot tell whether an admin gets in",
+}
+
 // describeAfterUndo says what an undo has made of a check, or "".
 func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	failed := c.Status == model.CheckFailed
-	wasLockedOut := c.ID == model.CheckAccess && slices.Contains(r.Undo.Worse, c.ID) // also by a part of the undo
 	switch {
+	case c.ID == model.CheckAccess && slices.Contains(r.Undo.Worse, c.ID):
+		return cmp.Or(afterLockOut[c.AfterUndo], "was not asked again")
 	case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
 		return "passes again in its former form"
-	case c.AfterUndo == model.CheckPassed && (failed || wasLockedOut):
+	case c.AfterUndo == model.CheckPassed && failed:
 		return "passes again"
 	case c.AfterUndo == model.CheckFailed && failed:
 		return "still fails"
@@ -224,8 +230,6 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 		return "fails as before the run"
 	case c.AfterUndo == model.CheckFailed:
 		return "fails since the undo"
-	case c.AfterUndo == model.CheckUnasked && wasLockedOut:
-		return "cannot tell whether an admin gets in"
 	case slices.Contains(r.Undo.Worse, c.ID):
 		return "was not asked again"
 	}
