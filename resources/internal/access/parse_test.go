@@ -38,6 +38,20 @@ func TestUnitsOfSSHD(t *testing.T) {
 	}
 }
 
+func TestDefaultsOfSudo(t *testing.T) {
+	for _, c := range []struct{ general, specific, want string }{
+		{"env_reset, rootpw, !targetpw", "", "true true"},
+		{"!authenticate", "Defaults>bin, root authenticate", "true false"},
+		{"rootpw", "Defaults>root !rootpw    Defaults!/bin/ls !authenticate", "true false"},
+		{"env_reset", "Defaults>root-ca rootpw\n    Defaults>ALL !authenticate", "false false"},
+	} {
+		listing := c.general + "\n\nRunas and Command-specific defaults for ana:\n    " + c.specific
+		if got := fmt.Sprint(parseDefaults(listing)); got != c.want {
+			t.Errorf("%q: got %s, want %s", listing, got, c.want)
+		}
+	}
+}
+
 func TestEachTableIsCopiedOnce(t *testing.T) {
 	text, names, hasOthers := cutTables("# Table `filter' contains incompatible base-chains, use 'nft' tool to list them.\n*filter\nCOMMIT\n*nat\n-A X\nCOMMIT\n")
 	if text != "*nat\n-A X\nCOMMIT\n" || fmt.Sprint(names) != "[nat]" || !hasOthers {

@@ -17,10 +17,9 @@ var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
 var (
 	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
-	fullRule        = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
-	ownPassword     = model.Pattern(`!(rootpw|targetpw|runaspw)\b`)
-	defaultsForRoot = model.Pattern(`Defaults>(root|ALL)\b.*`)
-	rootPassword    = model.Pattern(`[ ,](rootpw|targetpw|runaspw)\b`)
+	fullRule = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
+	// forRoot matches the settings for root as a target, after the word Defaults.
+	forRoot = model.Pattern(`^>(\S+, )*(root|ALL)[ ,]`)
 )
 
 const errNoPassword = refusal("sudo asks for a password, and the account has none")
@@ -60,11 +59,9 @@ func judgePassword(listing string, u, root *passwd.User) error {
 	if !isListed {
 		return nil
 	}
-	defaults, specific, _ := strings.Cut(defaults, "Runas and Command-specific defaults")
-	defaults += strings.Join(defaultsForRoot().FindAllString(specific, -1), "\n")
-	asksForRoot := rootPassword().MatchString(defaults) && !ownPassword().MatchString(defaults)
+	asks, asksForRoot := parseDefaults(defaults)
 	switch {
-	case strings.Contains(defaults, "!authenticate") || passwd.ParseGrant(rulesBegin+rules) != passwd.GrantWithPassword:
+	case !asks || passwd.ParseGrant(rulesBegin+rules) != passwd.GrantWithPassword:
 		return nil
 	case asksForRoot && !canAnswer(root):
 		return refusal("sudo asks for the password of root, which has none")
@@ -72,6 +69,22 @@ func judgePassword(listing string, u, root *passwd.User) error {
 		return errNoPassword
 	}
 	return nil
+}
+
+// parseDefaults reports whether sudo asks for a password before a shell as root, and for that of root. The last setting decides.
+func parseDefaults(listing string) (asks, asksForRoot bool) {
+	text, specific, _ := strings.Cut(listing, "Runas and Command-specific defaults")
+	for entry := range strings.SplitSeq(specific, " Defaults") { // sudo prints some of them in one line
+		if forRoot().MatchString(entry) {
+			text += " " + entry
+		}
+	}
+	isOn := map[string]bool{"authenticate": true}
+	for word := range strings.FieldsSeq(text) {
+		name, isOff := strings.CutPrefix(strings.TrimSuffix(word, ","), "!")
+		isOn[name] = !isOff
+	}
+	return isOn["authenticate"], isOn["rootpw"] || isOn["targetpw"] || isOn["runaspw"]
 }
 
 func canAnswer(u *passwd.User) bool { return u.Remote || user.HasPassword(u) || hasOtherProof() }
