@@ -81,6 +81,7 @@ var accessRows = []struct {
 	{change: "printf 'Defaults rootpw\nana ALL=(ALL) ALL\nana ALL=NOPASSWD: /bin/true\n' >/etc/sudoers.d/admins; usermod -p '*' root", want: "no: sudo asks for the password of root"},
 	{change: "printf 'Defaults>root !authenticate\nana ALL=(ALL) ALL\n' >/etc/sudoers.d/zz", want: "root"},
 	{change: "usermod -e 1 root", want: "root"},
+	{change: "usermod -e 1 root; echo ana:secret | chpasswd; echo 'anna ALL=(ALL) ALL' >/etc/sudoers.d/admins", want: "no: sudo gives the user no shell$"},
 	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
@@ -130,8 +131,8 @@ journalctl --sync; journalctl -q -n1 --cursor-file=cursor >/dev/null
 settle access rows.yaml || :
 journalctl --sync; journalctl -q --cursor-file=cursor | sed 's/^/logged: /'
 : >/etc/hosts.deny; conf 'AuthorizedKeysCommand /usr/bin/pkill -KILL -x settle' 'AuthorizedKeysCommandUser root'; chmod 777 ~ana
-look() { ip -o link | cut -d: -f2; ls -A /run /tmp; cat /proc/mounts; lsns -no NS -t net; nft list ruleset; }
-rules accept; look >before
+look() { ip -o link | cut -d: -f2; ls -A /run /tmp; cat /proc/mounts /etc/pam.d/sudo; lsns -no NS -t net; nft list ruleset; }
+rules accept; usermod -e 1 root; look >before
 settle access rows.yaml || echo "killed: $?"
 timeout 60 sh -c 'while [ "$(pgrep -xc "sshd|sudo|ip|nft")" != 1 ]; do :; done'
 look | diff before -`)

@@ -2,7 +2,9 @@ package access
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"syscall"
 )
@@ -18,18 +20,39 @@ func newNetwork() (*namespace, error) { return newNamespace(syscall.CLONE_NEWNET
 
 // newMountsWithout returns a mount namespace that differs from the machine's only in that some sockets do not answer.
 func newMountsWithout(sockets []string) (*namespace, error) {
-	n, err := newNamespace(syscall.CLONE_NEWNS)
-	if err != nil {
-		return nil, err
-	}
-	err = n.do(func() error {
-		err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, "") // so no mount gets out
+	return newMounts(func() (err error) {
 		for _, socket := range sockets {
 			if err == nil && exists(socket) {
 				err = syscall.Mount("/dev/null", socket, "", syscall.MS_BIND, "")
 			}
 		}
 		return err
+	})
+}
+
+// newMountsWith returns a mount namespace in which a directory has only some files, in memory.
+func newMountsWith(dir string, files map[string]string) (*namespace, error) {
+	return newMounts(func() error {
+		err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "mode=0755")
+		for name, text := range files {
+			if err == nil {
+				err = os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644)
+			}
+		}
+		return err
+	})
+}
+
+func newMounts(mount func() error) (*namespace, error) {
+	n, err := newNamespace(syscall.CLONE_NEWNS)
+	if err != nil {
+		return nil, err
+	}
+	err = n.do(func() error {
+		if err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, ""); err != nil { // so no mount gets out
+			return err
+		}
+		return mount()
 	})
 	if err != nil {
 		n.close()

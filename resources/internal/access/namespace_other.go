@@ -11,6 +11,8 @@ var errNoNamespaces = errors.New("only Linux has namespaces")
 
 type namespace struct{ thread int }
 
+func newMountsWith(string, map[string]string) (*namespace, error) { return nil, errNoNamespaces }
+
 func newNetwork() (*namespace, error)               { return nil, errNoNamespaces }
 func newMountsWithout([]string) (*namespace, error) { return nil, errNoNamespaces }
 func (*namespace) do(func() error) error            { return errNoNamespaces }

@@ -12,6 +12,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
+const pamDir = "/etc/pam.d/"
+
 // shells are the commands of which one makes a user root.
 var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
@@ -21,8 +23,6 @@ var (
 	// forRoot matches the settings for root as a target, after the word Defaults.
 	forRoot = model.Pattern(`^>(\S+, )*(root|ALL)[ ,]`)
 )
-
-const errNoPassword = refusal("sudo asks for a password, and the account has none")
 
 // askSudo returns an error unless sudo gives a user a shell. It runs no command. isFree says that sudo runs
 // each command without a password.
@@ -66,7 +66,7 @@ func judgePassword(listing string, u, root *passwd.User) error {
 	case asksForRoot && !canAnswer(root):
 		return refusal("sudo asks for the password of root, which has none")
 	case !asksForRoot && !canAnswer(u):
-		return errNoPassword
+		return refusal("sudo asks for a password, and the account has none")
 	}
 	return nil
 }
@@ -94,23 +94,34 @@ func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (str
 	if !isInstalled("sudo") {
 		return "", refusal("sudo is not installed")
 	}
-	argv := []string{"sudo", "--non-interactive", "--list", "--other-user", u.Name}
-	if user.IsExpired(root) { // PAM then refuses root as a caller, so the user has to ask
-		argv = append([]string{"setpriv", "--reuid", passwd.FormatID(u.UID), "--regid", passwd.FormatID(u.GID), "--init-groups"}, argv[:3]...)
+	ask := run
+	if user.IsExpired(root) && exists(pamDir) { // PAM would refuse root as the caller
+		ask = runWithoutPAM
 	}
-	out, err := run(ctx, "", append(argv, command...)...)
+	out, err := ask(ctx, "", append([]string{"sudo", "--non-interactive", "--list", "--other-user", u.Name}, command...)...)
 	failed, hasFailed := errors.AsType[failure](err)
-	switch asksForPassword := strings.Contains(failed.said, " is required"); {
-	case !hasFailed || strings.HasPrefix(failed.said, "setpriv:"):
+	switch {
+	case !hasFailed:
 		return out, err
 	case strings.Contains(failed.said, "must have a tty"):
 		return "", errors.New("sudo does not answer without a terminal (requiretty)")
-	case asksForPassword && canAnswer(u):
-		return "", errors.New("while root is locked, sudo answers only after the password of the user")
-	case asksForPassword:
-		return "", errNoPassword
 	}
 	return "", refusal("sudo gives the user no shell" + inBrackets(firstLine(sudoChatter().ReplaceAllString(failed.said, ""))))
+}
+
+// runWithoutPAM runs sudo in a mount namespace in which PAM takes each account.
+func runWithoutPAM(ctx context.Context, input string, argv ...string) (out string, _ error) {
+	const permit = "account required pam_permit.so\n"
+	mounts, err := newMountsWith(pamDir, map[string]string{"sudo": permit, "other": permit})
+	if err != nil {
+		return "", err
+	}
+	defer mounts.close()
+	err = mounts.do(func() (err error) {
+		out, err = run(ctx, input, argv...)
+		return err
+	})
+	return out, err
 }
 
 // sudoChatter matches the lines that name no cause. sudo-rs blames root for the refusal of another user.
@@ -128,7 +139,7 @@ var otherProof = model.Pattern(`(?m)^-?auth\s[^#\n]*pam_(ssh_agent|rssh|ussh|u2f
 // hasOtherProof reports whether PAM may let sudo take something else than the local password.
 func hasOtherProof() bool {
 	return slices.ContainsFunc([]string{"sudo", "common-auth", "system-auth"}, func(name string) bool {
-		text, _ := os.ReadFile("/etc/pam.d/" + name) // each system has only some of these
+		text, _ := os.ReadFile(pamDir + name) // each system has only some of these
 		return otherProof().Match(text)
 	})
 }
