@@ -73,11 +73,12 @@ func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest)
 	return withFacts
 }
 
-// hasUnfinishedUndo reports whether the next apply continues an undo that was killed.
+// hasUnfinishedUndo reports whether the next apply continues an undo that was killed. The layers after a lock-out
+// do not count, because nobody could log in to finish them.
 func (r *run) hasUnfinishedUndo() bool {
 	if r.l.Report.State.Dir == "" {
 		return false
 	}
 	open, _ := undo.Locate(r.l.locateState()).FindOpen() // the apply reports an error
-	return open.Unfinished() != nil
+	return open.Unfinished() != nil && open.Unfinished().Layer == 0
 }

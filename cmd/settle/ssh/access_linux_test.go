@@ -9,11 +9,10 @@ import (
 )
 
 // accessShell has the functions of these tests. The office is a network namespace inside the machine.
-const accessShell = `export PATH=/share:$PATH SETTLE_STATE_DIR=/root/state; unset SSH_CONNECTION SSH_CLIENT SUDO_USER; cd /root
-enter() {
-  ip netns exec office ssh -q -F/dev/null -i "$1.key" -oBatchMode=yes -oConnectTimeout=30 -oStrictHostKeyChecking=no \
-    -oUserKnownHostsFile=/dev/null -oKexAlgorithms=^curve25519-sha256 -p "${PORT:-22}" "$1@203.0.113.1" sudo -n id -u 2>/dev/null | grep -qx 0
-}
+const accessShell = `export PATH=/share:$PATH; unset SSH_CONNECTION SSH_CLIENT SUDO_USER; mkdir -p /root/site; cd /root/site
+OFFICE="ip netns exec office ssh -F/dev/null -oBatchMode=yes -oConnectTimeout=30 -oStrictHostKeyChecking=no \
+  -oUserKnownHostsFile=/dev/null -oKexAlgorithms=^curve25519-sha256"
+enter() { $OFFICE -q -i "$1.key" -p "${PORT:-22}" "$1@203.0.113.1" sudo -n id -u 2>/dev/null | grep -qx 0; }
 listens() { timeout 60 sh -c 'until ss -Hltn | grep -q .; do :; done'; }
 reload() { systemctl reset-failed ssh; systemctl restart ssh; }
 conf() { printf '%s\n' "$@" >/etc/ssh/sshd_config.d/00.conf; reload; }
@@ -66,7 +65,7 @@ var accessRows = []struct {
 	{change: "conf 'ForceCommand /bin/false'", want: `no: sshd gives no shell \(ForceCommand\)`},
 	{change: "conf 'Ciphers 3des-cbc'", want: "no: sshd offers only outdated algorithms"},
 	{change: "conf 'ListenAddress 127.0.0.1'", want: "no: sshd listens only on 127.0.0.1:22"},
-	{change: "conf 'AuthorizedKeysFile none' 'TrustedUserCAKeys /root/eve.key.pub'", want: "unknown: .*certificate"},
+	{change: "conf 'AuthorizedKeysFile none' 'TrustedUserCAKeys /root/site/eve.key.pub'", want: "unknown: .*certificate"},
 	{change: "echo ListenAddress 127.0.0.1 >/etc/ssh/sshd_config.d/00.conf", want: "no: after the next start of sshd", isAboutLater: true},
 	{change: "echo Prot 22 >/etc/ssh/sshd_config.d/00.conf", want: "no: sshd refuses its configuration", isAboutLater: true},
 	{change: "rm /etc/systemd/system/multi-user.target.wants/ssh.service /etc/systemd/system/sshd.service; systemctl daemon-reload", want: "no: sshd does not start at boot", isAboutLater: true},

@@ -32,11 +32,17 @@ var accessRuns = []struct {
 		"an undo that closes the new port takes sshd along", "apply site=down; PORT=2222",
 		[]string{"made check:site, check:settle/access fail", "no check fails now", "in: ana ben$"},
 	},
-	{"the next run judges a killed one", "apply; echo 1 >kills; apply open=192.0.2.1; apply open=192.0.2.1", []string{"exit 137", "passes again", "in: ana ben$"}},
+	{"the next run judges a killed one", "apply; signal KILL 1; apply open=192.0.2.1; apply open=192.0.2.1", []string{"exit 137", "passes again", "in: ana ben$"}},
 	{
-		"the next run finishes all layers of a killed undo", "apply; echo 2 >kills; apply open=192.0.2.2 allow=x; apply open=192.0.2.2 allow=x",
-		[]string{"exit 137", "^held: ", "in: ana ben$"},
+		"the next run finishes all layers of a killed undo, also after TERM",
+		"apply; signal KILL 2; apply open=192.0.2.2 allow=x; signal TERM 1; apply open=192.0.2.2 allow=x",
+		[]string{"exit 137", "exit 143", "in: ana ben$"},
 	},
+	{
+		"so does a saved plan", "signal KILL 2; apply open=192.0.2.3 allow=y; planned open=192.0.2.3 allow=y",
+		[]string{"exit 137", "continuing the undo", "^held: ", "in: ana ben$"},
+	},
+	{"the lock-out of a saved plan goes back, also after TERM", "signal TERM 2; planned open=192.0.2.4 allow=z", []string{"^undone: .*file#sshd", "in: ana ben$"}},
 	{"a timer does not replace all addresses", "apply from=203.0.113.11 open=203.0.113.11", []string{"keeps none of its former addresses", "exit 65"}},
 	{
 		"a handover to an admin who cannot get in goes back", "apply; apply admins=eve users=eve allow=eva",
@@ -56,6 +62,10 @@ var accessRuns = []struct {
 	},
 	{"a lock-out and a broken site both go back", "apply; apply allow=x site=down", []string{"no check fails now", "in: ana ben$"}},
 	{
+		"a lock-out over ssh goes back", `export SETTLE_SSH="$OFFICE -i ana.key"; FLAGS='--ssh ana@203.0.113.1 --sudo' apply allow=anna`,
+		[]string{"undone: file#sshd, service#ssh", "check:settle/access passes again", "no check fails now", "exit 1", "in: ana ben$"},
+	},
+	{
 		"a timer narrows ufw without a known login", "apply ufw=any; journalctl -q --rotate --vacuum-time=1us; apply ufw=203.0.113.10; ufw status",
 		[]string{"NOT exit [^0]", "NOT ^22/tcp .*Anywhere", "in: ana ben$"},
 	},
@@ -64,9 +74,12 @@ var accessRuns = []struct {
 
 func tryRunsWithAccess(t *testing.T, m *machine.Machine) {
 	t.Helper()
-	const apply = `apply() { systemctl reset-failed ssh; settle apply --var-file keys.yaml $(printf -- '--var %s ' extra=none "$@"); echo "exit $?"; }
+	const apply = `vars() { printf -- '--var %s ' extra=none "$@"; echo --var-file keys.yaml; }
+apply() { systemctl reset-failed ssh; settle apply $FLAGS $(vars "$@"); echo "exit $?"; }
+planned() { settle plan --out plan.json $(vars "$@") >/dev/null; FLAGS='--plan plan.json' apply "$@"; }
+signal() { echo $1 >~/signal; echo $2 >~/kills; }
 `
-	m.Shell(t, accessShell+"cp "+m.Write(t, "access.yaml", accessManifest)+` settle.yaml; echo 0 >kills
+	m.Shell(t, accessShell+"cp "+m.Write(t, "access.yaml", accessManifest)+` settle.yaml; echo 0 >~/kills
 echo "keys: {ana: $(cat ana.key.pub), ben: $(cat ben.key.pub), eve: $(cat eve.key.pub)}" >keys.yaml`)
 	for _, run := range accessRuns {
 		out, _ := m.Run(t, "sh", "-c", accessShell+apply+run.script+"\nlistens; echo in: $(for name in ana ben; do enter $name && echo $name; done)")

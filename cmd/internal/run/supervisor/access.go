@@ -23,6 +23,7 @@ type accessState struct {
 	isFresh    atomic.Bool // nothing has changed since tests.Now
 	isTrusted  atomic.Bool // an admin got in at the last test of an earlier run, and before the first change
 	hasVerdict bool
+	mayOweUndo bool // an error has kept the run from continuing a killed undo
 	unsaved    error
 	duration   time.Duration
 }
@@ -220,7 +221,7 @@ func (s *Supervisor) saveAccess() error {
 	switch tests := &s.access.tests; {
 	case tests.List == nil:
 		return s.opts.Journal.SaveAccess(nil)
-	case !s.access.hasVerdict || s.NeedsVerdict(): // the next run judges the changes
+	case !s.access.hasVerdict || s.NeedsVerdict() || s.access.mayOweUndo: // the next run judges the changes
 		return s.access.unsaved
 	default:
 		next := tests.Remember()

@@ -74,7 +74,7 @@ func (s *Supervisor) listLayers(record *undo.Record) (orders []undo.Order) {
 	return orders
 }
 
-// continueLayers ends a lock-out that a killed undo has left, before the walk. A saved plan has not shown that work.
+// continueLayers ends a lock-out that a killed undo has left, before the walk.
 func (s *Supervisor) continueLayers(ctx context.Context) error {
 	tests := &s.access.tests
 	if !s.hasAccess() || tests.Former.Undoing == "" {
@@ -82,10 +82,10 @@ func (s *Supervisor) continueLayers(ctx context.Context) error {
 	}
 	tests.Before = tests.Former.Before
 	record, _ := undo.Locate(s.opts.State).FindNext(true) // without it, the test at the end tells of the lock-out
-	if record == nil || record.Run() != tests.Former.Undoing || s.opts.HasSavedPlan {
+	if record == nil || record.Run() != tests.Former.Undoing {
 		return nil
 	}
-	if isLockedOut := s.isLockedOut(ctx); !isLockedOut {
+	if isLockedOut := s.isLockedOut(context.WithoutCancel(ctx)); !isLockedOut {
 		return nil
 	}
 	if err := s.opts.PassGate(ctx); err != nil {

@@ -104,6 +104,7 @@ func (s *Supervisor) Start(ctx context.Context) error {
 		return nil
 	}
 	unopened := s.openRecord(ctx)
+	s.access.mayOweUndo = unopened != nil
 	if s.NeedsVerdict() { // the run has inherited changes
 		s.access.tests.Before = s.opts.Access.Before
 	}
@@ -120,6 +121,8 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	if s.opts.Journal == nil { // a plan leaves err to the apply
 		if open.Unfinished() != nil {
 			s.opts.Warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
+		} else if run := s.opts.Access.Undoing; run != "" {
+			s.opts.Note("if no admin gets in, the apply first continues the undo of run "+run+", which this plan does not show", "")
 		}
 		return nil
 	}

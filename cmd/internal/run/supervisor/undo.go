@@ -138,6 +138,9 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 		return err
 	}
 	s.opts.Inform("continuing the undo of run " + open.Run())
+	if open.Unfinished().Layer > 0 { // as in undoLayers
+		ctx = context.WithoutCancel(ctx)
+	}
 	err := s.takeBack(ctx, open, *open.Unfinished())
 	*s.opts.Memory = s.opts.Journal.Memory()
 	return err

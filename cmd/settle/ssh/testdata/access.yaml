@@ -38,9 +38,9 @@ resources:
   - service:
       - ssh: {subscribe: file#sshd, refresh: restart, steady: 0s}
   - exec:
-      # /root/kills counts down to the load of the rules at which settle is killed.
+      # /root/kills counts down to the load of the rules at which settle gets the signal in /root/signal.
       - load:
-          command: nft -f /etc/nftables.conf; echo $(($(cat /root/kills) - 1)) >/root/kills; ! grep -qx 0 /root/kills || kill -KILL $PPID
+          command: nft -f /etc/nftables.conf; echo $(($(cat /root/kills) - 1)) >/root/kills; ! grep -qx 0 /root/kills || kill -$(cat /root/signal) $PPID
           provider: shell
           subscribe: file#rules
           require: service#ssh
