@@ -152,7 +152,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
 		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.facts,
 		RunID: r.l.Report.Run, BackupDir: r.backupDir(), Strict: r.Strict && r.Mode == "apply", Again: r.Again,
-		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, TestsAccess: r.supervisor.TestsAccess,
+		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, ConfirmAccess: r.supervisor.ConfirmAccess,
 		Supervisor: r.supervisor, Recorder: r.supervisor.Recorder(), NeedsReversal: r.supervisor.NeedsReversal(),
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {

@@ -57,6 +57,11 @@ var accessRuns = []struct {
 		[]string{"^stays: .*leaves sshd, PAM and sudo alone", `user#ben \(login\) .*expired`, "^up", "in: ana$"},
 	},
 	{
+		"beside a failure, a leaver stays when no admin gets in any more",
+		"apply admins=ana; conf 'DenyUsers ana'; f=/etc/sudoers.d/admins; mv $f ${f}2; mkdir $f; apply admins=ana users=ana; rmdir $f; mv ${f}2 $f; conf",
+		[]string{"the account stays open, because file#sudo has not succeeded", "in: ana ben$"},
+	},
+	{
 		"without undo: auto a lock-out stays, and is said", "settle apply -q --undo manual --again --var-file keys.yaml --var allow=x",
 		[]string{"warning: .*no admin gets in any more", "in:$"},
 	},

@@ -37,6 +37,14 @@ func (s *Supervisor) readAccess() {
 // TestsAccess reports whether the test of the key access takes the place of the guesses about logins.
 func (s *Supervisor) TestsAccess() bool { return s.access.isTrusted.Load() }
 
+// ConfirmAccess is TestsAccess for a change that must not rely on an earlier run. It brings the first test of an apply forward.
+func (s *Supervisor) ConfirmAccess(ctx context.Context) bool {
+	if s.TestsAccess() {
+		s.beginAccess(ctx)
+	}
+	return s.TestsAccess()
+}
+
 func (s *Supervisor) hasAccess() bool { return s.access.tests.List != nil && !s.opts.IsPlan }
 
 func (s *Supervisor) runAccessTest(ctx context.Context) model.AccessRows {

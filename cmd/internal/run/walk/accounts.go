@@ -90,23 +90,30 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 
 // findLockOutRisk returns the id of a failure of access, or of a check that fails after a change of access, or "".
 func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
-	if id := w.findAccessFailure(); id != "" {
+	if id := w.findAccessFailure(ctx); id != "" {
 		return id
 	}
-	if ask.Preview || !w.hasChangedAccess() {
+	if ask.Preview || !w.hasChangedAccess(ctx) {
 		return ""
 	}
 	return w.opts.Supervisor.FindObjection(ctx, &model.Result{})
 }
 
 // mayNeedLeaver is false when the test of the key access says who gets in. No leaver then stays as a precaution.
-func (w *Walk) mayNeedLeaver() bool { return w.opts.TestsAccess == nil || !w.opts.TestsAccess() }
+// It may make that test, so it is asked last.
+func (w *Walk) mayNeedLeaver(ctx context.Context) bool {
+	return w.opts.ConfirmAccess == nil || !w.opts.ConfirmAccess(ctx)
+}
 
 // findAccessFailure returns the id of what may keep the other admins out, or "".
-func (w *Walk) findAccessFailure() string {
-	if !w.mayNeedLeaver() {
-		return ""
+func (w *Walk) findAccessFailure(ctx context.Context) string {
+	if id := w.guessAccessFailure(); id != "" && w.mayNeedLeaver(ctx) {
+		return id
 	}
+	return ""
+}
+
+func (w *Walk) guessAccessFailure() string {
 	for _, f := range w.listFailures() {
 		isCertain := !f.result.Pending || willFail(f.result)
 		if isCertain && w.Schedule.DelaysClosing(f.index) {
@@ -142,15 +149,12 @@ func isLockOut(check string) bool { return check == model.CheckSudo || check == 
 
 // hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their
 // former rules, but not the accounts and memberships that these name.
-func (w *Walk) hasChangedAccess() bool {
-	if !w.mayNeedLeaver() {
-		return false
-	}
+func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {
 		typ := w.declared[n].Type
 		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup
 		if !isAccount && w.isChanged(n) && w.Schedule.DelaysClosing(n) {
-			return true
+			return w.mayNeedLeaver(ctx)
 		}
 	}
 	return false

@@ -78,12 +78,12 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	if !r.endsLogins || !prune.IsAccess(r.left.Creation) {
 		return waitRules
 	}
-	d.accessFailure = w.findAccessFailure()
+	d.accessFailure = w.findAccessFailure(ctx)
 	if d.accessFailure != "" && !w.pruneNow {
 		return failedAccessRules
 	}
 	switch {
-	case w.hasChangedAccess():
+	case w.hasChangedAccess(ctx):
 		d.mayLockOut = true
 	case !w.isPlan:
 		d.mayLockOut = isLockOut(w.opts.Supervisor.FindObjection(ctx, d.result))

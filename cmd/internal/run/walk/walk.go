@@ -31,8 +31,8 @@ type Options struct {
 	NeedsReversal bool // as in model.Ask
 	Again         bool // --again
 
-	// TestsAccess reports whether the test of the key access would undo a lock-out. It may be nil.
-	TestsAccess func() bool
+	// ConfirmAccess reports whether the test of the key access would undo a lock-out. It may make that test, and may be nil.
+	ConfirmAccess func(context.Context) bool
 	// PassGate is called before a node begins to change something. An error stops the walk. It may be nil.
 	PassGate func(context.Context) error
 }
