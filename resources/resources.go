@@ -57,6 +57,8 @@ type World struct {
 
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
 	TestsAccess func() bool
+	// HasAccess reports whether the manifest has the key access. It may be nil.
+	HasAccess func() bool
 }
 
 // Table has the types of one run.
@@ -111,7 +113,7 @@ func NewTable(w World) Table {
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
-		Setypes: &sync.Map{}, Login: w.Login, TestsAccess: w.TestsAccess,
+		Setypes: &sync.Map{}, Login: w.Login, TestsAccess: w.TestsAccess, HasAccess: w.HasAccess,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}

@@ -114,6 +114,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	o.World.Run, o.World.Inputs = l.Report.Run, l.read
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
 	o.World.TestsAccess = func() bool { return l.testsAccess != nil && l.testsAccess() }
+	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
 	o.guards = &facts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
 	l.wantShared()

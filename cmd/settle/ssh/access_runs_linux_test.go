@@ -75,6 +75,11 @@ var accessRuns = []struct {
 		[]string{"NOT exit [^0]", "NOT ^22/tcp .*Anywhere", "in: ana ben$"},
 	},
 	{"a mistyped rule of ufw goes back", "apply ufw=203.0.113.100", []string{"the firewall closes port 22", "exit 1", "in: ana ben$"}},
+	{"its hold does not advise force", "apply ufw=203.0.113.100", []string{"^held: ufw_rule#ssh", "its removal was undone", "NOT force"}},
+	{
+		"a first run asks for no known login", "ufw disable; journalctl -q --rotate --vacuum-time=1us; settle plan --no-state $(vars ufw=203.0.113.10)",
+		[]string{"sshd is then open only to 203.0.113.10/32$"},
+	},
 }
 
 func tryRunsWithAccess(t *testing.T, m *machine.Machine) {

@@ -45,7 +45,7 @@ type Env struct {
 	Setypes   *sync.Map      // the SELinux type that a file declares for a path; may be nil
 	Login     string         // the account of a plan over ssh that names no next login; else ""
 
-	TestsAccess func() bool // as in resources.World
+	TestsAccess, HasAccess func() bool // as in resources.World
 }
 
 // programTimeout limits a validator or a system program whose resource has no timeout.

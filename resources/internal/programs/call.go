@@ -234,6 +234,9 @@ func (r *Runner) inherit() (env []string) {
 	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), findConnection()); connection != "" {
 		env = append(env, "SSH_CONNECTION="+connection)
 	}
+	if r.env.HasAccess != nil && r.env.HasAccess() {
+		env = append(env, "SETTLE_HAS_ACCESS=1")
+	}
 	if r.env.TestsAccess != nil && r.env.TestsAccess() {
 		env = append(env, "SETTLE_TESTS_ACCESS=1")
 	}

@@ -40,6 +40,7 @@ const (
 func listKeepRules() []keepRule {
 	return []keepRule{
 		findTwin,             // a declared resource may have the object in another spelling
+		findHeldGate,         // the removal of this rule of a firewall was undone
 		findObjectionOfType,  // for example, someone has edited the file
 		findStayingDependent, // another departed object is in use, and has required this one
 		findUser,             // a declared resource runs the program, or runs as the account
@@ -122,6 +123,15 @@ func findTwin(ctx context.Context, c *checkedRemoval) prune.Stay {
 		return prune.Stay{}
 	}
 	return prune.Stay{Why: respelled, ID: id, Text: id + " " + finding}
+}
+
+// findHeldGate replaces the objection of a firewall, which misses the held successor of its rule and advises force.
+func findHeldGate(_ context.Context, c *checkedRemoval) prune.Stay {
+	w, resource := c.removal.walk, &c.removal.resource
+	if !c.decision.KeepsGate || w.whole.Access == nil || !w.opts.Supervisor.WasUndone(resource.ID()) {
+		return prune.Stay{}
+	}
+	return prune.Stay{Why: undoneChange, Text: "its removal was undone, and would close ssh"}
 }
 
 func findObjectionOfType(_ context.Context, c *checkedRemoval) prune.Stay {

@@ -7,7 +7,7 @@ from functools import lru_cache, partial
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, tell_reached
+from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, offer_force, tell_reached
 from system import prop, read, refuse, run
 from zones import IS_RUNNING, Layer, read_file
 
@@ -166,4 +166,4 @@ def note_lockout(running: Layer, stored: Layer) -> None:
     now, later = find_lockout(partial(closes, running)), find_lockout(partial(closes, stored), " after a reload or a boot")
     lockout = now if now and (later or is_final) else later  # a refresh may be about to load the files
     if lockout:
-        print(f"{lockout}: declare a firewalld_rule that allows it in the zone {list_zones(running, 4, find_client())[-1]}, or set force: true on firewalld")
+        print(f"{lockout}: declare a firewalld_rule that allows it in the zone {list_zones(running, 4, find_client())[-1]}{offer_force('firewalld')}")

@@ -3,7 +3,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from firewall import Rule, covers_name
-from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, tell_reached
+from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, offer_force, tell_reached
 from system import prop
 
 
@@ -53,7 +53,7 @@ def note_lockout(state: tuple) -> None:
     except OSError:  # a note is not worth a failure
         return
     if lockout:
-        print(f"{lockout}: declare a ufw_rule that allows it, or set force: true on ufw")
+        print(f"{lockout}: declare a ufw_rule that allows it{offer_force('ufw')}")
 
 
 def doubt_change(before: tuple, after: tuple, listening: set, is_active: bool) -> str:

@@ -172,13 +172,19 @@ def doubt_narrowing(probes: "Iterable[Client]", reached: Callable, reaches: Call
     if was_active():
         return f"this would close sshd for {lost[0].network}, and no admin is known to log in by another rule: {ADVICE}"
     sources = dict.fromkeys(str(probe.network) if probe.network.prefixlen else f"{probe.network} on {probe.interface} interface" for probe in kept)
-    note_once(f"sshd is then open only to {', '.join(sources)}, and no admin is known to log in from there: try a login")
+    doubt = "" if "SETTLE_HAS_ACCESS" in os.environ else ", and no admin is known to log in from there: try a login"
+    note_once(f"sshd is then open only to {', '.join(sources)}{doubt}")
     return ""
 
 
 @lru_cache(maxsize=None)
 def note_once(text: str) -> None:
     print("@note=" + text)
+
+
+def offer_force(firewall: str) -> str:
+    """Returns the end of the advice on a lock-out. The test of access undoes one despite force."""
+    return "" if IS_TESTED else f", or set force: true on {firewall}"
 
 
 def tell_reached(probes: "Iterable[Client]", admits: "Callable[[int, Client], bool]") -> None:
