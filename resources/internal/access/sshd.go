@@ -120,10 +120,8 @@ func (v *visitor) mayUsePassword() bool {
 	return v.mayHavePassword() && (s.get("passwordauthentication") == "yes" || s.get("kbdinteractiveauthentication") == "yes")
 }
 
-// needs reports whether each list of AuthenticationMethods has a method.
 func (v *visitor) needs(method string) bool {
-	lists := v.settings["authenticationmethods"]
-	return len(lists) > 0 && !slices.ContainsFunc(lists, func(list string) bool { return !strings.Contains(list, method) })
+	return passwd.NeedsMethod(v.settings["authenticationmethods"], method)
 }
 
 // readKeys returns the keys in the user's files that have no forced command.

@@ -20,6 +20,17 @@ var ListAncestors = sync.OnceValue(func() (list []Ancestor) {
 	return list
 })
 
+// FindConnection returns the SSH_CONNECTION of the nearest ancestor that has one, because sudo
+// drops the variable. It is "" on a system without /proc.
+var FindConnection = sync.OnceValue(func() string {
+	for _, a := range ListAncestors() {
+		if connection := a.Getenv("SSH_CONNECTION"); connection != "" && a.PID != "1" {
+			return connection
+		}
+	}
+	return ""
+})
+
 // Getenv returns a variable with which the process has started, "" if it cannot be read.
 func (a Ancestor) Getenv(name string) string {
 	environ, _ := os.ReadFile("/proc/" + a.PID + "/environ")

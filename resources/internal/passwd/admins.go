@@ -114,9 +114,12 @@ func (l *Login) is(key, byDefault string, values ...string) bool {
 	return !l.unknown[key] && slices.Contains(values, cmp.Or(l.value(key), byDefault))
 }
 
-// needs reports whether each list of AuthenticationMethods has a method.
 func (l *Login) needs(method string) bool {
-	lists := strings.Fields(l.value("authenticationmethods"))
+	return NeedsMethod(strings.Fields(l.value("authenticationmethods")), method)
+}
+
+// NeedsMethod reports whether each list of AuthenticationMethods has a method.
+func NeedsMethod(lists []string, method string) bool {
 	return len(lists) > 0 && !slices.ContainsFunc(lists, func(list string) bool { return !strings.Contains(list, method) })
 }
 

@@ -1,6 +1,7 @@
 package passwd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,16 +44,7 @@ func findClient() string {
 	return address
 }
 
-// findConnection returns SSH_CONNECTION. It also asks the ancestors, because sudo drops the variable.
-func findConnection() string {
-	connection := os.Getenv("SSH_CONNECTION")
-	for _, a := range kit.ListAncestors() {
-		if connection == "" && a.PID != "1" {
-			connection = a.Getenv("SSH_CONNECTION")
-		}
-	}
-	return connection
-}
+func findConnection() string { return cmp.Or(os.Getenv("SSH_CONNECTION"), kit.FindConnection()) }
 
 // HasClient reports whether the caller has logged in over ssh.
 func HasClient() bool { return findClient() != "" }

@@ -231,7 +231,7 @@ func (r *Runner) inherit() (env []string) {
 	if socket := r.getenv("SSH_AUTH_SOCK"); socket != "" {
 		env = append(env, "SSH_AUTH_SOCK="+socket)
 	}
-	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), findConnection()); connection != "" {
+	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), kit.FindConnection()); connection != "" {
 		env = append(env, "SSH_CONNECTION="+connection)
 	}
 	if r.env.HasAccess != nil && r.env.HasAccess() {
@@ -242,14 +242,3 @@ func (r *Runner) inherit() (env []string) {
 	}
 	return env
 }
-
-// findConnection returns the SSH_CONNECTION of the nearest ancestor that has one, because sudo
-// drops the variable. It is "" on a system without /proc.
-var findConnection = sync.OnceValue(func() string {
-	for _, a := range kit.ListAncestors() {
-		if connection := a.Getenv("SSH_CONNECTION"); connection != "" && a.PID != "1" {
-			return connection
-		}
-	}
-	return ""
-})

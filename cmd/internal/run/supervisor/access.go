@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/access"
 	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -81,19 +82,12 @@ func (s *Supervisor) testAccess(ctx context.Context) bool {
 	if ctx.Err() == nil && !s.access.isFresh.Load() {
 		tests.Now = s.runAccessTest(ctx)
 		if tests.IsLockOut() { // sshd, a firewall or a route may be in the middle of a reload
-			pause(ctx, time.Second)
+			_ = verdict.Pause(ctx, time.Second) // after a signal, the test does not count
 			tests.Now = s.runAccessTest(ctx)
 		}
 		s.access.isFresh.Store(ctx.Err() == nil)
 	}
 	return s.access.isFresh.Load()
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // failsAccess reports whether the test would fail the run.

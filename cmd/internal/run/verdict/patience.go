@@ -17,7 +17,7 @@ func (a *Answer) try(ctx context.Context) {
 		if a.Err == nil || try >= a.Tries {
 			return
 		}
-		if err := pause(ctx, a.TrySleep); err != nil {
+		if err := Pause(ctx, a.TrySleep); err != nil {
 			return
 		}
 	}
@@ -33,7 +33,7 @@ func (j *Judge) wait(ctx context.Context, matters func(Answer) bool) {
 		if round == 0 && !j.isUndone {
 			j.announce(awaited)
 		}
-		if err := pause(ctx, min(time.Second, awaited.Patience)); err != nil {
+		if err := Pause(ctx, min(time.Second, awaited.Patience)); err != nil {
 			return
 		}
 		j.askFailed(ctx)
@@ -113,8 +113,8 @@ func (j *Judge) askFailed(ctx context.Context) {
 	}
 }
 
-// pause returns an error when the context ends first.
-func pause(ctx context.Context, d time.Duration) error {
+// Pause waits, and returns an error when the context ends first.
+func Pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
