@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -12,9 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/spelling"
 )
 
 // AsVariable stands for --as.
@@ -53,8 +49,8 @@ func (t *Targets) checkSelf() error {
 func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 	name := t.Self()
 	at := slices.IndexFunc(inv.Hosts, func(h hosts.Host) bool { return h.ID == name || h.Name == name })
-	if at < 0 {
-		advice := cmp.Or(entry.DidYouMean(spelling.Suggest(name, inv.Groups[0].Hosts)), "it has "+model.ListPaths(inv.Groups[0].Hosts))
+	if at < 0 { // a similar name is no suggestion: it probably belongs to another machine
+		const advice = "check the spelling, or disable the timer of this machine if its host was removed"
 		return exit.Refuse(exit.Usage, "%s: %s has no such host; %s", t.describeSelf(), strings.Join(t.Hosts, ", "), advice)
 	}
 	if !inv.isInLimit(&inv.Hosts[at]) {
@@ -90,6 +86,7 @@ func (t Targets) SupplySelf(ctx context.Context, o cargo.Options, in *manifests.
 		return exit.Refuse(exit.Invalid, "%w", f.Problems)
 	}
 	self.Stopped = nil // it needs no login
+	// This load finds which variables of an Ansible inventory are used, and which ones of other hosts are secret.
 	if _, refused = load.Check(ctx); refused == nil {
 		load.Supply(in)
 	}
