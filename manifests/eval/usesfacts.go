@@ -9,7 +9,11 @@ import (
 )
 
 // MayUseFacts reports whether a fact may be among the values of a resource. A Jinja template may use any fact.
+// A fact of another host often comes through a loop or a variable, so any expression may have it.
 func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
+	if len(e.Peers().Reads) > 0 {
+		return hasJinja || slices.ContainsFunc(uses, isOfProperty)
+	}
 	if !e.facts.Asked && !e.HasOwnFacts() {
 		return false
 	}
@@ -17,9 +21,12 @@ func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
 		if rest, ok := strings.CutPrefix(u.Expression, "${var."); ok && !strings.Contains(rest, "host.") {
 			return isMadeOfFacts(e.vars.find(s, nameAt(rest)))
 		}
-		return strings.HasPrefix(u.Expression, "${") && (strings.Contains(u.Expression, "host.") || strings.Contains(u.Expression, "output.")) // not one of its when
+		return isOfProperty(u) && (strings.Contains(u.Expression, "host.") || strings.Contains(u.Expression, "output."))
 	})
 }
+
+// isOfProperty is false for a value in the when of a resource.
+func isOfProperty(u model.ValueUse) bool { return strings.HasPrefix(u.Expression, "${") }
 
 func isMadeOfFacts(v *variable) bool {
 	if v == nil || v.given.value != nil {
