@@ -53,7 +53,7 @@ func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus
 	addDueWork(&h, snap.Memory())
 	p.addDeviations(&h, store)
 	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))
-	h.Timer = p.judgeTimer(ctx, store.Identity)
+	h.Timer = p.judgeTimer(ctx, store.Identity, h.Rejected)
 	h.ExitCode = chooseExitCode(&h)
 	if o.WithRuns {
 		h.Runs = p.listRuns()

@@ -4,17 +4,18 @@ import (
 	"context"
 	"os"
 	"slices"
-	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/timer"
 	"github.com/settle-cm/settle/model"
 )
 
-// judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled.
-func (p *past) judgeTimer(ctx context.Context, identity string) *render.TimerStatus {
-	unit, heard := p.findTimer()
+// judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled. rejected is as in render.HostStatus.
+func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.RefusedRun) *render.TimerStatus {
+	heard := p.findTimerRun()
+	unit := heard.Timer
 	found := timer.Ask(ctx, unit)
 	if unit == "" {
 		unit, found = timer.Packaged, askPackaged(ctx, identity)
@@ -23,31 +24,35 @@ func (p *past) judgeTimer(ctx context.Context, identity string) *render.TimerSta
 		return nil
 	}
 	status := &render.TimerStatus{Unit: unit, Service: found.Service, State: render.TimerOK}
+	isHeard := !heard.Started.Before(found.Tried) // else the last try has not come as far as settle
+	// During a rollout, a timer has an older checkout. That is past when an apply has followed.
+	isPastRejection := rejected == nil && heard.ExitCode != nil && *heard.ExitCode == exit.Stale
 	switch {
 	case found.IsStopped:
 		status.State = render.TimerStopped
+	case isHeard && isPastRejection: // systemd keeps the failure until the next try
 	case found.HasFailed:
 		status.State = render.TimerFailed
-	case !found.IsRunning && heard.Before(found.Tried):
+	case !found.IsRunning && !isHeard:
 		status.State = render.TimerSilent
 	}
 	return status
 }
 
-// findTimer returns the timer that has last applied the manifest, and when that was. If no run names a timer,
-// it returns the time of the last local run: the timer may start a release that does not record it.
-func (p *past) findTimer() (unit string, heard time.Time) {
+// findTimerRun returns the last run of a timer. If no run names a timer,
+// it returns the last local run: the timer may start a release that does not record it.
+func (p *past) findTimerRun() (heard model.RunRecord) {
 	runs := slices.Clone(p.runs)
 	for i := range p.refused {
 		runs = append(runs, p.refused[i].RunRecord)
 	}
 	slices.SortStableFunc(runs, func(a, b model.RunRecord) int { return a.Started.Compare(b.Started) })
 	for i := range runs {
-		if run := &runs[i]; run.Timer != "" || unit == "" && run.Operator == "" {
-			unit, heard = run.Timer, run.Started
+		if run := &runs[i]; run.Timer != "" || heard.Timer == "" && run.Operator == "" {
+			heard = *run
 		}
 	}
-	return unit, heard
+	return heard
 }
 
 // askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.

@@ -109,7 +109,7 @@ func remarkOnTimer(h *HostStatus) string {
 	}
 	switch h.Timer.State {
 	case TimerFailed:
-		return h.Timer.Service + " has failed"
+		return "the last run of " + h.Timer.Service + " has failed"
 	case TimerStopped:
 		return h.Timer.Unit + " is enabled, but stopped"
 	case TimerSilent:

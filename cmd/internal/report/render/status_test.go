@@ -54,7 +54,7 @@ web3  unreachable                                      <img src=x>
 }
 
 func TestQuietStatusShowsABadTimer(t *testing.T) {
-	for state, want := range map[TimerState]string{TimerOK: "", TimerFailed: "db1  ok  settle.service has failed\n"} {
+	for state, want := range map[TimerState]string{TimerOK: "", TimerFailed: "db1  ok  the last run of settle.service has failed\n"} {
 		hosts := []HostStatus{{Host: "db1", State: HostOK, Timer: &TimerStatus{Service: "settle.service", State: state}}}
 		if got := string(StatusText(hosts, Options{Quiet: true})); got != want {
 			t.Errorf("%s: got %q, want %q", state, got, want)
