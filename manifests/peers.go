@@ -25,6 +25,7 @@ type Peers struct {
 	Problems model.Problems // one for each of Missing, for the commands that run nothing
 
 	FirstUse    model.Pos // a place that names such a fact, also if this load has not come to it; zero for none
+	HostVars    model.Pos // a template that names hostvars for another host; zero for none
 	ReadsGroups bool
 }
 
@@ -85,6 +86,10 @@ func (l *loaded) bindPeers() {
 func (l *loaded) describePeers() (p Peers, failed []model.Fact) {
 	found := l.env.Peers()
 	p.FirstUse, p.ReadsGroups = cmp.Or(found.FirstUse, l.findNamedFact()), found.ReadsGroups
+	var sharesFact bool
+	if p.HostVars, sharesFact = l.env.FindHostVars(); sharesFact { // else the template may be right on a machine on its own
+		p.FirstUse = cmp.Or(p.FirstUse, p.HostVars)
+	}
 	var awaited map[string]bool
 	if found.HasMissing {
 		awaited = l.listAwaited()

@@ -23,6 +23,11 @@ import (
 // Peers returns what the manifest has read of other hosts so far.
 func (e *Env) Peers() *inventory.Peers { return &e.hosts.peers }
 
+// FindHostVars returns the first template that names hostvars for another host, and whether the manifest shares a fact.
+func (e *Env) FindHostVars() (at model.Pos, sharesFact bool) {
+	return e.jinja.HostVars, len(e.own.shared) > 0
+}
+
 // peerReader reads the facts under inventory.hosts for one evaluation.
 type peerReader struct {
 	env       *Env

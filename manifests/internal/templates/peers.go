@@ -1,10 +1,23 @@
 package templates
 
 import (
+	"cmp"
+	"strings"
+
 	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 )
+
+var harmlessHostVars = model.Pattern(`(?s)\{#.*?#\}|hostvars\[\s*inventory_hostname\s*\]`)
+
+// noteHostVars searches the text of a template, because its loop over other hosts evaluates nothing in a run that knows none.
+func (r *rendering) noteHostVars(path, text string) {
+	if strings.Contains(text, "hostvars") && strings.Contains(harmlessHostVars().ReplaceAllString(text, ""), "hostvars") {
+		r.set.HostVars = cmp.Or(r.set.HostVars, model.Pos{File: path})
+	}
+}
 
 // hostFacts implements inventory.Facts for one rendering.
 type hostFacts struct {

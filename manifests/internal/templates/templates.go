@@ -35,6 +35,8 @@ type Set struct {
 	results map[usage]*result
 
 	Chain []string // the variables that are being evaluated, the outermost first
+
+	HostVars model.Pos // the first template that names hostvars for another host; zero for none
 }
 
 // Values gives a template the values of the manifest. A method that returns false has
@@ -222,6 +224,7 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
 	}
 	r.checkExpressions(show, text)
+	r.noteHostVars(show, text)
 	r.set.files = entry.Put(r.set.files, abs, jinja.NewFile(show, text))
 	return r.set.files[abs], nil
 }

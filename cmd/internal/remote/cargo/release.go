@@ -41,7 +41,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	if _, fate := s.Find(src.Identity); fate.IsNeverSent() {
 		return listing, errors.New(bundle.IgnoreFile + " names the manifest: remove that pattern")
 	}
-	needs, err := findNeeds(ctx, s, o, variants)
+	needs, err := findNeeds(ctx, s, o, variants, &listing)
 	if err != nil {
 		return listing, err
 	}
@@ -57,7 +57,8 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	return listing, err
 }
 
-func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string) (needs site.Needs, err error) {
+// findNeeds loads the manifest with each list of files. It gives the listing a warning for a template that may miss other hosts.
+func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string, listing *bundle.Listing) (needs site.Needs, err error) {
 	for _, files := range variants {
 		src, _, err := source.ReadManifest(ctx, o.Path, nil)
 		if err != nil {
@@ -79,6 +80,9 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		}
 		if at := found.Peers.FirstUse; at != (model.Pos{}) {
 			return needs, fmt.Errorf("%s: %w", at, errNoPeers)
+		}
+		if file := found.Peers.HostVars.File; file != "" {
+			listing.Warnings = []string{file + ": a machine of a fleet finds only itself in groups and hostvars: list the other hosts in a file of values"}
 		}
 		needs = needs.Join(found.Needs)
 		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {
