@@ -3,7 +3,6 @@ package secretfiles
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"io"
 	"path/filepath"
 	"strings"
@@ -106,12 +105,17 @@ func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
 // askValue asks twice, because the person does not see the answer.
 func (e *Editor) askValue(ctx context.Context, name string) (string, error) {
 	text, err := e.Err.AskPassword(ctx, e.In, "value of "+name+": ")
-	if err != nil || text == "" {
+	if err != nil {
 		return "", err
+	}
+	if strings.TrimSpace(text) == "" {
+		terminal.DiscardInput(ctx, e.In)
+		return "", model.NewAdvice("the answer is empty, so nothing was changed", "type the value, or give --generate")
 	}
 	again, err := e.Err.AskPassword(ctx, e.In, "the same again: ")
 	if err == nil && again != text {
-		err = errors.New("the two values differ, so nothing was changed")
+		terminal.DiscardInput(ctx, e.In)
+		err = model.NewAdvice("the two values differ, so nothing was changed", "try again, or give a value of several lines with <FILE")
 	}
 	return text, err
 }

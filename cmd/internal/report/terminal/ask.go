@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"strings"
+	"time"
 
 	"golang.org/x/term"
 )
@@ -47,6 +48,26 @@ func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string
 		password, err := term.ReadPassword(fd)
 		return string(password), err
 	})
+}
+
+// DiscardInput drops the rest of a pasted secret from a terminal: the shell would run those lines, and keep them
+// in its history. The read goes on until the process ends, so no question may follow.
+func DiscardInput(ctx context.Context, in io.Reader) {
+	file, ok := in.(*os.File)
+	if !ok {
+		return
+	}
+	fd := int(file.Fd())
+	before, err := term.MakeRaw(fd) // the last line may have no end
+	if err != nil {
+		return
+	}
+	defer func() { _ = term.Restore(fd, before) }() // fails only for a terminal that is gone
+	go func() { _, _ = io.Copy(io.Discard, in) }()
+	select {
+	case <-ctx.Done():
+	case <-time.After(300 * time.Millisecond):
+	}
 }
 
 // byteByByte leaves the next line in the input, for the next question.
