@@ -22,7 +22,15 @@ type cluster struct {
 
 const (
 	clusterPassword = "SETTLE_VAR_database_password=open-sesame"
-	enterCluster    = "set -e; export " + clusterPassword + "; cd cluster; "
+	enterCluster    = "set -e; export " + clusterPassword + "; cd cluster; commit() { git add .; git commit -qm step --allow-empty; }; "
+	webPackages     = "python3 postgresql-client"
+)
+
+// Patterns for a line of settle status, after the name of its host.
+const (
+	isCurrent = ` +ok .* op +[0-9a-f]{7}`
+	isBehind  = isCurrent + ` \(1 behind\)`
+	isOfTimer = ` +ok .* timer +[0-9a-f]{7}`
 )
 
 func TestExampleCluster(t *testing.T) {
@@ -30,37 +38,68 @@ func TestExampleCluster(t *testing.T) {
 		t.Skip("needs -cluster")
 	}
 	c := startCluster(t)
-	c.do(t, "settle gather; settle apply --strict", 0, `^\+ db1 +ipv4 +"10.9.0.4"`)
+	c.expectStatus(t, 1, "lb1 +new", "web1 +new", "web2 +new", "db1 +new")
+	c.do(t, "settle gather; commit; settle apply --strict", 0, `^\+ db1 +ipv4 +"10.9.0.4"`)
 	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.3")
-	c.do(t, "settle gather --check; settle apply --limit db1,lb1 --detailed-exitcode", 0)
+	c.expectStatus(t, 0)
 
-	t.Log("a host is down")
-	c.Shell(t, "ip link set web2 down")
-	c.do(t, "settle gather || settle apply", 75, `no change`, `^web2 +unreachable`)
-	c.Shell(t, "ip link set web2 up")
-	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.3")
+	t.Log("an apply has a limit")
+	c.do(t, "settle gather --check; commit; settle apply --limit db1,lb1 --detailed-exitcode", 0)
+	c.expectStatus(t, 0, "web1"+isBehind, "web2"+isBehind)
 
-	t.Log("a host gets a new address")
-	c.setAddress(t, "web2", 30)
-	c.do(t, "settle plan --limit web2; settle gather; settle apply", 0, `ipv4 of web2 is "10.9.0.30", but other hosts read "10.9.0.3"`)
-	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
-
-	t.Log("a host is removed, and added")
-	c.do(t, "sed -i.bak 's/, web2//' hosts.yaml; settle gather; settle apply", 0)
-	c.expectServers(t, "web1", "10.9.0.2")
-	c.do(t, "mv hosts.yaml.bak hosts.yaml; settle gather --limit web2; settle apply", 0)
-	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
+	c.changeHosts(t)
 
 	t.Log("a migration fails, and is corrected")
-	c.do(t, "echo '# new' >>shop.py; echo 'ALTER nonsense;' >migrations/002.sql; settle apply", 1, `^web2 +not started`)
+	c.do(t, "echo '# new' >>shop.py; echo 'ALTER nonsense;' >migrations/002.sql; commit; settle apply", 1, `^web2 +not started`)
 	for _, name := range []string{"web1", "web2"} {
 		c.hosts[name].Shell(t, "! grep '# new' /srv/shop.py")
 	}
-	c.do(t, "echo 'ALTER TABLE products ADD price int;' >migrations/002.sql; git add .; git commit -qm price; settle apply", 0, `^web1 +3 changed`, `^web2 +2 changed`)
+	c.expectStatus(t, 1, "web1 +failed .* exec#migrate failed", "web2"+isBehind, "lb1"+isBehind)
+	c.do(t, "echo 'ALTER TABLE products ADD price int;' >migrations/002.sql; commit; settle apply", 0, `^web1 +3 changed`, `^web2 +2 changed`)
+	c.expectStatus(t, 0)
 
 	t.Log("a timer runs on each host between two pushes")
 	c.runTimers(t)
+	c.expectStatus(t, 0, "lb1"+isOfTimer, "web1"+isOfTimer, "web2"+isOfTimer, "db1"+isOfTimer)
 	c.do(t, "settle apply --detailed-exitcode", 0)
+	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
+	c.expectStatus(t, 0)
+}
+
+func (c cluster) changeHosts(t *testing.T) {
+	t.Helper()
+	t.Log("a host is down")
+	c.Shell(t, "ip link set web2 down")
+	c.do(t, "settle gather || settle apply", 75, `no change`, `^web2 +unreachable`)
+	c.expectStatus(t, 75, "web2 +unreachable .*")
+	c.Shell(t, "ip link set web2 up")
+	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.3")
+	c.expectStatus(t, 0, "web2"+isBehind)
+
+	t.Log("a host gets a new address")
+	c.setAddress(t, "web2", 30)
+	c.do(t, "settle plan --limit web2; settle gather; commit; settle apply", 0, `ipv4 of web2 is "10.9.0.30", but other hosts read "10.9.0.3"`)
+	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
+	c.expectStatus(t, 0)
+
+	t.Log("a host is removed, and added")
+	c.do(t, "sed -i 's/, web2//' hosts.yaml; settle gather; commit; settle apply", 0)
+	c.expectServers(t, "web1", "10.9.0.2")
+	c.do(t, "settle status", 0, `\Alb1`+isCurrent+`\nweb1`+isCurrent+`\ndb1`+isCurrent+`\n\z`)
+	c.do(t, "sed -i 's/web1/&, web2/' hosts.yaml; settle gather --limit web2; commit; settle apply", 0)
+	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
+	c.expectStatus(t, 0)
+
+	t.Log("a host is rebuilt")
+	c.Shell(t, "ip link delete web1")
+	c.hosts["web1"].Stop()
+	c.startHost(t, "web1", 2, webPackages)
+	c.expectStatus(t, 75, "web1 +unreachable .*Host key.*")
+	c.do(t, "ssh-keygen -R 10.9.0.2", 0)
+	c.expectStatus(t, 1, "web1 +new")
+	c.do(t, "settle gather; commit; settle apply", 0)
+	c.expectServers(t, "web1 web2", "10.9.0.2 10.9.0.30")
+	c.expectStatus(t, 0)
 }
 
 func startCluster(t *testing.T) cluster {
@@ -74,23 +113,31 @@ func startCluster(t *testing.T) cluster {
 	c.expect(t, `set -e; mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
 		printf 'User root\nStrictHostKeyChecking accept-new\nKexAlgorithms curve25519-sha256\n' >.ssh/config
 		git config --global user.name op; git config --global user.email op@example.org; cp -r /share/cluster .; git init -q cluster`, 0)
-	key := c.Shell(t, "cat /home/op/.ssh/id_ed25519.pub")
-	for n, host := range []string{"lb1 haproxy", "web1 python3 postgresql-client", "web2 python3 postgresql-client", "db1 postgresql"} {
-		name, packages, _ := strings.Cut(host, " ")
-		m := c.Machine
-		if n > 0 {
-			m = machine.StartOffline(t)
-			c.Connect(t, name, m)
-			c.Shell(t, "ip link set "+name+" master eth0 up")
-		}
-		m.Install(t, "openssh-server iproute2 git ufw "+packages)
-		m.Shell(t, `echo "127.0.1.1 $(hostname)" >>/etc/hosts; : >/etc/resolv.conf
-			install -D -m 600 `+m.Write(t, "key", key)+" /root/.ssh/authorized_keys; systemctl start systemd-user-sessions ssh")
-		c.hosts[name] = m
-		c.setAddress(t, name, n+1)
-	}
+	c.startHost(t, "lb1", 1, "haproxy")
+	c.startHost(t, "web1", 2, webPackages)
+	c.startHost(t, "web2", 3, webPackages)
+	c.startHost(t, "db1", 4, "postgresql")
 	c.Shell(t, `sed -i '/^DEFAULT_FORWARD_POLICY/s/DROP/ACCEPT/' /etc/default/ufw`) // the bridge passes its packets through the firewall
 	return c
+}
+
+// startHost gives a host a machine that settle has never seen. It has no mirror, so it comes with its packages.
+func (c cluster) startHost(t *testing.T, name string, address int, packages string) {
+	t.Helper()
+	m := c.Machine
+	if name != "lb1" {
+		m = machine.StartOffline(t)
+		c.Connect(t, name, m)
+		c.Shell(t, "ip link set "+name+" master eth0 up")
+	}
+	m.Install(t, "openssh-server iproute2 git ufw "+packages)
+	key := m.Write(t, "key", c.Shell(t, "cat /home/op/.ssh/id_ed25519.pub"))
+	m.Shell(t, `echo "127.0.1.1 $(hostname)" >>/etc/hosts; : >/etc/resolv.conf; rm -f /run/reboot-required /etc/ssh/ssh_host_*
+		ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
+		install -D -m 600 `+key+" /root/.ssh/authorized_keys; systemctl start systemd-user-sessions; systemctl restart ssh")
+	c.hosts[name] = m
+	c.setAddress(t, name, address)
+	c.Shell(t, "ip neigh flush all")
 }
 
 func (c cluster) setAddress(t *testing.T, name string, n int) {
@@ -102,9 +149,26 @@ func (c cluster) setAddress(t *testing.T, name string, n int) {
 // do runs a script in the project. Each step rests on the one before it.
 func (c cluster) do(t *testing.T, script string, code int, patterns ...string) {
 	t.Helper()
-	if c.expect(t, enterCluster+script, code, patterns...); t.Failed() {
+	hadFailed := t.Failed() // by a wrong status, on which no step rests
+	if c.expect(t, enterCluster+script, code, patterns...); t.Failed() && !hadFailed {
 		t.FailNow()
 	}
+}
+
+// expectStatus compares whole lines of settle status. A host without a pattern has to be current, with no remark.
+func (c cluster) expectStatus(t *testing.T, code int, lines ...string) {
+	t.Helper()
+	var patterns []string
+	for name := range c.hosts {
+		want := name + isCurrent
+		for _, line := range lines {
+			if strings.HasPrefix(line, name) {
+				want = line
+			}
+		}
+		patterns = append(patterns, "^"+want+"$")
+	}
+	c.expect(t, enterCluster+"settle status", code, patterns...)
 }
 
 // expectServers compares the servers that answer through the balancer, and the addresses that the database admits.
@@ -133,6 +197,7 @@ func (c cluster) runTimers(t *testing.T) {
 		c.do(t, "git push -q "+name+":/srv/site.git HEAD:refs/heads/deployed", 0)
 		service := m.Write(t, "settle.service", string(unit)+string(lines)+"Environment="+clusterPassword+"\nStandardOutput=file:/run/settle.out\n")
 		out := m.Shell(t, "git clone -q -b deployed /srv/site.git /etc/settle; cp /share/settle /usr/bin; cp "+service+` /etc/systemd/system
+			printf '[Timer]\nOnCalendar=daily\n' >/etc/systemd/system/settle.timer
 			systemctl start settle || echo failed; cat /run/settle.out`)
 		if !regexp.MustCompile(`\b0 changed`).MatchString(out) || regexp.MustCompile("failed|warning").MatchString(out) {
 			t.Errorf("the timer of %s prints:\n%s", name, out)
