@@ -30,5 +30,8 @@ overrides:
     scripts: {postinstall: ../packaging/postinstall-fleet, preremove: ../packaging/preremove-fleet}
   rpm:
     scripts: {postinstall: ../packaging/postinstall-fleet, preremove: ../packaging/preremove-fleet}
+deb:
+  compression: &level gzip:6 # the highest level takes several times as long, and saves little
 rpm:
+  compression: *level
   buildhost: localhost # not that of the build, which differs
