@@ -41,13 +41,17 @@ func encryptVault(text, indent string) string {
 // text. A shell stands in for ssh.
 func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 	return func(l *lab, n int) (list []program, err error) {
+		hosts := "50"
+		if l.quick {
+			hosts = "2"
+		}
 		var plain, inline, declared, template strings.Builder
 		for i := range n {
 			fmt.Fprintf(&plain, "key%d: value-%[1]d-of-the-vault\n", i)
 			fmt.Fprintf(&inline, "key%d: !vault |\n%s", i, encryptVault(fmt.Sprintf("value-%d-of-the-vault", i), "  "))
 			fmt.Fprintf(&declared, "  key%d: {secret: true, required: true}\n", i)
 		}
-		for i := range read {
+		for i := range min(read, n) {
 			fmt.Fprintf(&template, "{{ key%d }}\n", i)
 		}
 		kind, encrypted := "vault", encryptVault(plain.String(), "")
@@ -57,7 +61,7 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 		for i, side := range [][2]string{{settled, encrypted}, {inClear, plain.String()}} {
 			var file string
 			for _, input := range [][2]string{
-				{"hosts.ini", "[all]\nhost[1:50]\n"},
+				{"hosts.ini", "[all]\nhost[1:" + hosts + "]\n"},
 				{"group_vars/all.yml", side[1]},
 				{"password", vaultPassword},
 				{"keys.j2", template.String()},
@@ -72,7 +76,7 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
 			}
 			upload := sync.OnceValue(exec.CommandContext(context.Background(), argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) // the hosts share the program
-			list = append(list, program{name: side[0], want: "host50", argv: argv, prepare: upload})
+			list = append(list, program{name: side[0], want: "host" + hosts, argv: argv, prepare: upload})
 		}
 		return list, nil
 	}
