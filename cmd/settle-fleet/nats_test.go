@@ -398,7 +398,7 @@ func TestAgentHearsOfARollout(t *testing.T) {
 // until waits until something holds, for at most a minute.
 func (w *world) until(holds func() bool) {
 	w.t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(150 * time.Millisecond) {
 		if time.Now().After(end) {
 			w.t.Fatal("it does not come to hold within a minute")
 		}

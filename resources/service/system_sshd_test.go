@@ -23,9 +23,8 @@ chmod 755 sshd`
 func TestSSHDBehindItsSocket(t *testing.T) {
 	t.Parallel()
 	h := &host{Machine: machine.StartOffline(t), t: t}
-	h.Download(t, "openssh-server")
-	h.Shell(t, `DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o Dpkg::Options::=--force-unsafe-io --no-install-recommends install openssh-server
-cd /etc/systemd/system; mkdir ssh.socket.d
+	h.Install(t, "openssh-server")
+	h.Shell(t, `cd /etc/systemd/system; mkdir ssh.socket.d
 printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:22\n' >ssh.socket.d/00-loopback.conf
 printf '[Socket]\nListenStream=127.0.0.1:8099\n' >other.socket; printf '[Service]\nExecStart=/bin/true\n' >other.service
 printf 'ListenAddress 127.0.0.1\nPort 22\n' >/etc/ssh/sshd_config

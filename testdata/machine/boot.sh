@@ -1,7 +1,7 @@
 #!/bin/sh
 # Boots systemd as PID 1 of a disposable machine: an overlay of / in a tmpfs.
 # Runs in new mount, pid, uts, ipc and cgroup namespaces. $1: an empty directory.
-# $2 is not empty when it also has a network namespace.
+# $2 is not empty when it also has a network namespace. $INDEX may name a directory of index.sh.
 set -eu
 work=$1
 mount --make-rprivate /
@@ -35,6 +35,11 @@ mkdir -p "$root/etc/systemd/system" "$root/old" "$root/share"
 rm -f "$root/usr/sbin/policy-rc.d"
 if [ -n "$first" ]; then rm -rf "${root:?}"/var/lib/settle*; fi # the root of the host may have used settle
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
+if [ -n "$first" ] && [ -n "${INDEX:-}" ]; then
+  rm -rf "$root/var/lib/apt/lists" "$root"/var/cache/apt/*.bin
+  cp -a "$INDEX" "$root/var/lib/apt/lists"
+fi
+if [ -n "$first" ]; then rm -f "$root/root/.bashrc"; fi # each login of root would start the tools of a developer
 # These would renew the index of manual pages, and the catalogues of a desktop, after each use of apt.
 rm -f "$root/var/lib/man-db/auto-update" "$root/etc/apt/apt.conf.d/20packagekit" "$root/etc/apt/apt.conf.d/50appstream"
 # pip, dnf and the firewalls start Python thousands of times. Each would spend a quarter of its

@@ -32,6 +32,9 @@ const Variable = "SETTLE_SYSTEM_TESTS"
 // isOn is read at the start, because some tests clear the variables of settle.
 var isOn = os.Getenv(Variable) == "1"
 
+// shortIndex is a directory that index.sh has written, or "" for the host's index of apt.
+var shortIndex = os.Getenv("SETTLE_MACHINE_INDEX")
+
 const (
 	bootLimit    = 60 * time.Second // for systemd to come up
 	commandLimit = 10 * time.Minute // for one command in the machine; a busy one installs packages slowly
@@ -172,6 +175,7 @@ func (m *Machine) launch() error {
 	// The shell enters the machine's own control group before it makes the namespace.
 	m.holder = exec.Command("/bin/sh", "-c", `for g in $2; do echo $$ >"$g/cgroup.procs" || true; done
 exec unshare $3 --mount --pid --fork --uts --ipc --cgroup --kill-child "$0" "$1" "$3"`, filepath.Join(m.dir, "boot.sh"), m.dir, strings.Join(m.makeGroups(), " "), m.net)
+	m.holder.Env = append(os.Environ(), "INDEX="+shortIndex)
 	m.holder.Stdout, m.holder.Stderr = &log, &log
 	m.holder.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	if err := m.holder.Start(); err != nil {
@@ -266,7 +270,7 @@ func (m *Machine) Shell(t testing.TB, script string) string {
 // the test on a machine without a network.
 func (m *Machine) RequirePackages(t testing.TB, names string) {
 	t.Helper()
-	if out, code := m.Run(t, "sh", "-c", "apt-cache show "+names+" >/dev/null 2>&1 || apt-get -q -o Acquire::Retries=3 --error-on=any update"); code != 0 {
+	if out, code := m.Run(t, "sh", "-c", aptInstall+"--simulate "+names+" >/dev/null 2>&1 || "+aptUpdate); code != 0 {
 		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
 	}
 }
@@ -279,6 +283,9 @@ func (m *Machine) Install(t testing.TB, names string) {
 		return
 	}
 	m.Download(t, names)
+	if strings.Contains(names, "openssh-server") { // the package takes seconds to make a longer key
+		m.Run(t, "ssh-keygen", "-qN", "", "-t", "rsa", "-b", "2048", "-f", "/etc/ssh/ssh_host_rsa_key")
+	}
 	m.Shell(t, "DEBIAN_FRONTEND=noninteractive "+aptInstall+"--no-download "+names)
 }
 
@@ -290,15 +297,17 @@ func (m *Machine) hasPackages(t testing.TB, names string) bool {
 
 const aptInstall = "apt-get -qy -o Dpkg::Options::=--force-unsafe-io --no-install-recommends --no-upgrade install "
 
+// aptUpdate reads the whole index. apt would keep a short one whose release has not changed.
+const aptUpdate = "{ rm -f /var/lib/apt/lists/*_*; apt-get -q -o Acquire::Retries=3 --error-on=any update; }"
+
 // Download puts packages into apt's cache, so that a machine without a network can install them.
 func (m *Machine) Download(t testing.TB, names string) {
 	t.Helper()
-	const update = "apt-get -q -o Acquire::Retries=3 --error-on=any update"
 	download := aptInstall + "-o Acquire::Retries=3 --download-only " + names
 	if _, code := m.Online().Run(t, "sh", "-c", download); code == 0 {
 		return
 	}
-	if out, code := m.Online().Run(t, "sh", "-c", update); code != 0 {
+	if out, code := m.Online().Run(t, "sh", "-c", aptUpdate); code != 0 {
 		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
 	}
 	m.Online().Shell(t, download)

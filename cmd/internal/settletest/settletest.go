@@ -29,7 +29,7 @@ const NoSleepAtExit = "atexit_sleep_ms=0"
 func Main(m *testing.M) { main(m, "bin") }
 
 // MainWithRaceDetector does the same, with the race detector in the program when
-// the tests are built with it. The program then takes three times as long.
+// the tests are built with it, or with the tag settlerace. The program then takes three times as long.
 func MainWithRaceDetector(m *testing.M) { main(m, raceFolder) }
 
 // MainWithBoth builds both programs. RaceDir returns the folder of the one with the race
@@ -58,7 +58,7 @@ func UnlessShort(m *testing.M, main func(*testing.M)) {
 }
 
 // RaceDir returns the folder of the program with the race detector. It is the folder
-// of the plain program when the tests are built without the detector.
+// of the plain program when the tests have neither the detector nor that tag.
 func RaceDir() string { return raceDir }
 
 var raceDir string

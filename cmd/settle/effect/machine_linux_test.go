@@ -10,8 +10,7 @@ import (
 func TestEffect(t *testing.T) {
 	const packages = "sudo openssh-server openssh-client ufw iptables"
 	h := host{machine.StartOffline(t)}
-	h.Download(t, packages)
-	h.Shell(t, "DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o Dpkg::Options::=--force-unsafe-io --no-install-recommends install "+packages)
+	h.Install(t, packages)
 	h.Shell(t, `echo "127.0.1.1 $(hostname)" >>/etc/hosts; systemctl start systemd-user-sessions ssh
 mkdir -p /root/.ssh; ssh-keygen -qN '' -t ed25519 -f /root/effect; cp /root/effect.pub /root/.ssh/authorized_keys
 echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts

@@ -13,7 +13,7 @@ const accessShell = `export PATH=/share:$PATH; unset SSH_CONNECTION SSH_CLIENT S
 OFFICE="ip netns exec office ssh -F/dev/null -oBatchMode=yes -oConnectTimeout=30 -oStrictHostKeyChecking=no \
   -oUserKnownHostsFile=/dev/null -oKexAlgorithms=^curve25519-sha256"
 enter() { $OFFICE -q -i "$1.key" -p "${PORT:-22}" "$1@203.0.113.1" sudo -n id -u 2>/dev/null | grep -qx 0; }
-listens() { timeout 60 sh -c 'until ss -Hltn | grep -q .; do :; done'; }
+listens() { timeout 60 sh -c 'until ss -Hltn | grep -q .; do sleep 0.05; done'; }
 reload() { systemctl reset-failed ssh; systemctl restart ssh; }
 conf() { printf '%s\n' "$@" >/etc/ssh/sshd_config.d/00.conf; reload; }
 rules() { nft "table inet t { chain c { type filter hook input priority 0; $1; }; }"; }
@@ -133,7 +133,7 @@ journalctl --sync; journalctl -q --cursor-file=cursor | sed 's/^/logged: /'
 look() { ip -o link | cut -d: -f2; ls -A /run /tmp; cat /proc/mounts /etc/pam.d/sudo; lsns -no NS -t net; nft list ruleset; }
 rules accept; usermod -e 1 root; look >before
 settle access rows.yaml || echo "killed: $?"
-timeout 60 sh -c 'while [ "$(pgrep -xc "sshd|sudo|ip|nft")" != 1 ]; do :; done'
+timeout 60 sh -c 'while [ "$(pgrep -xc "sshd|sudo|ip|nft")" != 1 ]; do sleep 0.05; done'
 look | diff before -`)
 	expectMatch(t, "traces", out, "^ana +203.0.113.10 +root", `\(hosts.deny\)`, `\(DenyUsers\)`, "NOT ^logged: .*(203.0.113.10|2001:db8::10)", "killed: 137")
 }

@@ -24,10 +24,9 @@ type box struct {
 // share the network of the test, so it must not start before it listens on loopback only.
 func startSSHD(t *testing.T, m *machine.Machine, publicKey string) box {
 	t.Helper()
-	m.RequirePackages(t, "openssh-server sudo cron")
-	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
-		DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends openssh-server sudo cron
-		echo "127.0.1.1 $(hostname)" >>/etc/hosts
+	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d`)
+	m.Install(t, "openssh-server sudo cron")
+	m.Shell(t, `echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		useradd -m -p '*' admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/test`)
 	port := loopback.Port(t)
 	m.Shell(t, fmt.Sprintf(`echo '%s' >/etc/ssh/test_keys
@@ -67,9 +66,8 @@ func TestWithSSHD(t *testing.T) {
 		t.Skip("installs sshd twice")
 	}
 	first := machine.StartWithSettle(t)
-	first.RequirePackages(t, "openssh-client")
-	key := strings.TrimSpace(first.Shell(t, `command -v ssh >/dev/null || apt-get -qq install --no-install-recommends openssh-client >/dev/null 2>&1
-		useradd -m op; runuser -u op -- ssh-keygen -q -t ed25519 -N '' -f /home/op/key; cat /home/op/key.pub`))
+	first.Install(t, "openssh-client")
+	key := strings.TrimSpace(first.Shell(t, `useradd -m op; runuser -u op -- ssh-keygen -q -t ed25519 -N '' -f /home/op/key; cat /home/op/key.pub`))
 	web1, web2 := startSSHD(t, first, key), startSSHD(t, machine.StartRebootable(t), key)
 	closed := loopback.Port(t)
 	// Every name leads to loopback. Other hosts than these three are accounts of the first machine.

@@ -69,7 +69,7 @@
         db:
           image: 127.0.0.1:5001/box
           command: [sh, -c, "echo >/tmp/up; exec sleep 9999"]
-          healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 200ms, start_period: 1m, retries: 1}
+          healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 2s, start_period: 1m, retries: 1}
           environment: {PASSWORD: pa$$word-of-db}
           volumes: [data:/data, /tmp]
           network_mode: none
@@ -93,7 +93,7 @@
               db:
                 image: 127.0.0.1:5001/box
                 command: [sh, -c, "echo >/tmp/up; exec sleep 9999"]
-                healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 200ms, start_period: 1m, retries: 1}
+                healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 2s, start_period: 1m, retries: 1}
                 environment: {PASSWORD: pa$word-of-db}
                 volumes: [data:/data, /tmp]
                 network_mode: none
@@ -103,7 +103,7 @@
   verify: |
     docker ps --filter health=healthy | grep shop-db-1
     docker exec shop-db-1 sh -c 'read row </data/row; echo "$row $PASSWORD"' | grep -qxF 'kept pa$word-of-db'
-  drift: docker exec shop-db-1 sh -c 'rm /tmp/up'; until docker ps | grep unhealthy; do :; done
+  drift: docker exec shop-db-1 sh -c 'rm /tmp/up'; until docker ps | grep unhealthy; do sleep 0.5; done
   then:
     - do: | # only the registry gets the new image
         old=$(docker image inspect -f '{{.Id}}' 127.0.0.1:5001/box); touch image/new

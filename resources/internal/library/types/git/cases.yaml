@@ -132,7 +132,7 @@
   setup: |
     useradd -M deploy; ssh-keygen -qN '' -t ed25519 -f "the key"; ssh-keygen -qN '' -t ed25519 -f server; chown deploy "the key"
     mkdir -p /run/sshd
-    /usr/sbin/sshd -f /dev/null -h @DIR@/server -o ListenAddress=127.0.0.1:2222 -o StrictModes=no -o 'AuthorizedKeysFile="@DIR@/the key.pub"' -o UsePAM=yes -o PidFile=@DIR@/sshd.pid
+    /usr/sbin/sshd -f /dev/null -h @DIR@/server -o ListenAddress=127.0.0.1:2222 -o KexAlgorithms=curve25519-sha256 -o StrictModes=no -o 'AuthorizedKeysFile="@DIR@/the key.pub"' -o UsePAM=yes -o PidFile=@DIR@/sshd.pid
     timeout 60 sh -c 'until ss -ltn | grep -q :2222; do sleep 0.05; done'
     git init -qb main lib; sh commit lib lib; git init -qb main origin
     git -C origin -c protocol.file.allow=always submodule -q add ../lib; sh commit origin 1 v1
