@@ -53,7 +53,7 @@ func TestKilledAtAnyInstant(t *testing.T) {
 			t.Fatal(err)
 		}
 		some := random.IntN(files)
-		for end := time.Now().Add(20 * time.Second); s.found(n) < some; time.Sleep(time.Millisecond) {
+		for end := time.Now().Add(20 * time.Second); s.found(n) < some; {
 			if time.Now().After(end) {
 				t.Fatalf("only %d files were written", s.found(n))
 			}

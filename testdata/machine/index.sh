@@ -1,12 +1,12 @@
 #!/bin/bash
 # index.sh DIRECTORY: writes a copy of apt's index for SETTLE_MACHINE_INDEX. It has only the installed
-# packages, those that tests install, and their dependencies. apt spends over a second of each call on
-# Debian's whole index. A test that requires another package gets the whole index again.
+# packages, those that tests install, and their dependencies, without Recommends. apt spends over a second of each
+# call on Debian's whole index. Install, Download and RequirePackages read that again for any other package.
 set -euo pipefail
 wanted=(
   busybox-static cron curl dnf createrepo-c docker.io docker-registry firewalld git haproxy iproute2 iptables
   libnss-extrausers libpam-systemd locales mariadb-server nftables nginx nginx-light openrc openssh-server openssl php-fpm
-  policycoreutils-python-utils postgresql python3-pip python3-venv rpm sudo tzdata ufw
+  policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
 )
 mkdir -p "$1/partial"
 # shellcheck disable=SC2016 # dpkg-query and apt-get expand these

@@ -58,7 +58,7 @@ func UnlessShort(m *testing.M, main func(*testing.M)) {
 }
 
 // RaceDir returns the folder of the program with the race detector. It is the folder
-// of the plain program when the tests have neither the detector nor that tag.
+// of the plain program when the tests have neither the detector nor the tag settlerace.
 func RaceDir() string { return raceDir }
 
 var raceDir string
