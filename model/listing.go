@@ -31,5 +31,6 @@ type Listed struct {
 	Packages   []string        // that it needs
 	Notes      []string        // what the declaration lacks
 	HasData    bool            // it holds data that the declaration does not bring back
+	IsOwnable  bool            // its type prunes, and has no property own of its own
 	IsDeclared bool            // a resource of the manifest has the same object under another name
 }

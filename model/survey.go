@@ -19,15 +19,19 @@ type SurveyAsk struct {
 	// All and Refs choose what is declared. Without them the survey only lists.
 	All  bool
 	Refs []Ref
+	Own  bool // also find Capture.Ownable
 }
 
 // Survey is what an admin has made on a machine, without what the manifest covers.
 type Survey struct {
-	Since    time.Time `json:"since,omitzero"`
-	Findings []Finding `json:"findings"`
-	Data     []Remark  `json:"data"`
-	Identity []Remark  `json:"identity"`
-	Gaps     []Remark  `json:"gaps"` // what could not be judged
+	Since     time.Time `json:"since,omitzero"`
+	Findings  []Finding `json:"findings"`
+	Data      []Remark  `json:"data"`
+	Identity  []Remark  `json:"identity"`
+	Gaps      []Remark  `json:"gaps"`      // what could not be judged
+	Needed    []Remark  `json:"needed"`    // files that a finding names, and that are not written
+	Differing []Remark  `json:"differing"` // declared files that are not as declared
+	Unpurged  []Remark  `json:"unpurged"`  // removed packages whose leftovers are set aside
 	// SetAside has the ids of what is no finding.
 	SetAside map[SurveyRule][]string `json:"set_aside,omitempty"`
 }
@@ -72,6 +76,7 @@ const (
 	AsideDeclared SurveyRule = "declared"
 	AsideDeparted SurveyRule = "departed"
 	AsideIgnored  SurveyRule = "ignored"
+	AsideUnpurged SurveyRule = "unpurged"
 )
 
 // Capture is a survey with what has to be written. It holds secrets in clear text, so it is never printed or stored.
@@ -81,6 +86,8 @@ type Capture struct {
 	Edits   []HandEdit
 	Refused []Remark // what was asked for, and cannot be written
 	Admins  []string // the users who can log in and become root
+	// Ownable has the ids of the declared resources whose objects an admin has made, by the name of their file in captured/.
+	Ownable map[string][]string
 }
 
 // Draft is a resource that a capture writes.
@@ -92,6 +99,10 @@ type Draft struct {
 	Content  *Content // of source
 	Require  []string
 	Notify   []string
+
+	IsOwnable bool     // an admin has made its object, and pruning can remove it
+	Paragraph string   // the id of the finding with which it is deleted; "" if it stands alone
+	NamedBy   []string // of a user: the ids of the findings outside of its paragraph that name it
 }
 
 // Setting is a property of a Draft.
