@@ -28,6 +28,9 @@ type Command struct {
 	// in Exit.Reply. Output and Exit.Output then hold standard error alone. A
 	// larger reply ends the process. 0: Output holds both streams.
 	Reply int
+	// StdoutFile is the path of an existing file that gets standard output unchanged, in place of Output.
+	// settle opens it, so User needs no right to it. It cannot stand beside Reply.
+	StdoutFile string
 	// Redact redacts secrets in all output before it is used. nil: there are no secrets.
 	Redact Redactor
 	// Sensitive keeps even the names of its processes out of every text.

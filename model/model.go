@@ -359,7 +359,7 @@ type Decision struct {
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
-	// FormerDiff is Diff as 0.3 showed it, with the lines of a key, or "". Only its sum is used, for the saved plans of 0.3.
+	// FormerDiff is Diff as a release showed it, with lines that are hidden now, or "". Only its sum is used, for the saved plans of that release.
 	FormerDiff string
 	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
 
@@ -373,6 +373,7 @@ type Decision struct {
 
 	Reversal *Reversal // nil when acting cannot be undone
 	Prospects
+	Readings
 }
 
 // SharedWork describes a change that overlaps with those of other resources, as two

@@ -35,6 +35,8 @@ type ResourceReport struct {
 	// OutsideSince is the run after which the resource was changed outside. It is not
 	// part of Reason, so that a fleet can group machines by reason.
 	OutsideSince string `json:"changed_outside_since,omitempty"`
+	// Gauges are the values that its type has read for the metrics.
+	Gauges       map[string]float64 `json:"metrics,omitempty"`
 	Presentation `json:"-"`
 }
 
@@ -72,6 +74,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		Exit: result.Exit, Signal: result.Signal, Attempts: result.Attempts, DurationMS: result.Duration.Milliseconds(),
 		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Values,
 		Causes:       slices.Clone(result.Causes),
+		Gauges:       result.Gauges,
 		Presentation: Presentation{Expects: about.Expects, Quiet: about.Quiet},
 	}
 	if HasCause(result.Causes, CauseChangedOutside) {
@@ -85,7 +88,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: warning}})
 	}
 	for _, note := range result.Notes {
-		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true})
+		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true, IsAlert: slices.Contains(result.Alerts, note)})
 	}
 	if r.Sensitive {
 		report.redactAll()

@@ -32,6 +32,7 @@ type Result struct {
 	Stop         error     // why the walk must stop; nil lets it continue
 	Remembered
 	Findings
+	Readings
 }
 
 // Findings are the parts of a result that are about objects.

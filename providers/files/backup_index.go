@@ -20,6 +20,9 @@ const BackupIndex = ownPrefix + "index"
 // BackupRecords is the file in a backup that has the creation records of the removed entries.
 const BackupRecords = ownPrefix + "records"
 
+// BackupDumps is the directory in a backup for data that was no file, such as a database.
+const BackupDumps = ownPrefix + "dumps"
+
 const (
 	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, time of modification, path
 	labelFormat = "label %q %q\n"       // SELinux label, path; before the line of that path. settle 0.3 passes over it

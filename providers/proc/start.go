@@ -99,6 +99,12 @@ func (p *process) spawn(ctx context.Context, c *model.Command, program string) e
 			_ = syscall.Fchown(fd, int(u.UID), -1) // for /dev/stderr and the like, which are opened anew; all else works without
 		}
 	}
+	if c.StdoutFile != "" { // after the change of owners: the file stays settle's
+		if stdout, err = syscall.Open(c.StdoutFile, syscall.O_WRONLY|syscall.O_CLOEXEC, 0); err != nil {
+			return &StartError{"open " + c.StdoutFile + ": " + err.Error(), err}
+		}
+		defer syscall.Close(stdout)
+	}
 	p.pid, err = forkWithRetry(ctx, c.Umask, program, c.Argv, &syscall.ProcAttr{
 		Dir: c.Dir, Env: c.Env, Sys: sys,
 		Files: []uintptr{uintptr(read), uintptr(stdout), uintptr(write)},
