@@ -122,6 +122,7 @@ type Resource struct {
 	Sensitive     bool
 	IgnoreFailure bool
 	Keep          bool     // settle never removes its objects
+	Own           bool     // it has own: true, so pruning also removes the objects that it has found in place
 	Backup        bool     // it has backup: true
 	Stays         bool     // it has undo: false
 	Pins          []string // ids of the resources whose changes an undo leaves once it has run
@@ -210,6 +211,9 @@ type Type struct {
 	Remove func(Leftover) Spec
 	// Close returns the step that ends the logins of an account whose removal waits. May be nil.
 	Close func(Leftover) Spec
+	// DeclareAbsent returns the name and the properties, each as NAME: VALUE in YAML, of a resource that
+	// removes an object. The name is "" when the record does not tell them. May be nil.
+	DeclareAbsent func(Leftover) (name string, properties []string)
 
 	// Identity lists the properties that name its object. Declarations of one object in several files
 	// or instances become one resource. A type without any, such as a command, is never merged.

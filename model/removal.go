@@ -73,6 +73,8 @@ type Usage struct {
 	// Needs returns the objects that the declared resources of the type need according to the
 	// machine, each with the id of such a resource. acted is Ask.Acted, which is 0 in a check out of turn.
 	Needs func(ctx context.Context, acted int) (map[Object]string, error)
+	// NeedsAfter takes the place of Needs for a type whose needs stand in files that the run may change.
+	NeedsAfter func(ctx context.Context, files ComingFiles) (map[Object]string, error)
 	// Holders returns the objects of the type, such as packages, that contain the paths.
 	Holders func(ctx context.Context, paths []string) (map[string][]Object, error)
 	// Suspend stops a unit for its successor. resume is nil when the unit did not run. Without
@@ -82,6 +84,12 @@ type Usage struct {
 	// stops the unit, and again with the ports that the unit has given up.
 	Halt   func(ctx context.Context, unit string, record func(ports []string) error) error
 	Resume func(ctx context.Context, s Suspension, force bool) (started bool, err error)
+}
+
+// ComingFiles are the changes of files that a run has yet to make. The zero value has none.
+type ComingFiles struct {
+	Foreseen map[string]Outcome     // in a plan: what the earlier resources will leave, by path
+	IsPruned func(path string) bool // may be nil
 }
 
 // Backup is the place where a run has kept the files that it removed or replaced.

@@ -23,6 +23,7 @@ const (
 	TraceFound                    // settle manages it, and reports it as left behind, but never removes it
 	TraceGone                     // it is removed as declared, and so is its record
 	TracePassed                   // of a removal: what it spares now belongs to this object, which counts as created
+	TraceSeen                     // it is there as declared; this changes a record only for a resource with own
 )
 
 // Leftover is something that settle has created, and that no resource owns any more.
@@ -32,7 +33,8 @@ type Leftover struct {
 	Part   string   // the key of a Piece is replaced by a digest
 	Proofs []string // the last one is the newest; there are several after a killed run
 	Backup bool     // the resource had backup: true
-	Found  bool     // as in Creation
+	Found  bool     // see Creation.IsForeign
+	Own    bool     // as in Creation
 	// Edition is that of the present manifest.
 	Edition int
 	IsStep  bool // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
@@ -72,11 +74,15 @@ type Creation struct {
 	Left        int64    `json:"left,omitempty"`        // when an apply first found it without an owner, in Unix nanoseconds
 	Keep        bool     `json:"keep,omitempty"`        // the resource had keep: true, so a purge leaves the path
 	Restored    bool     `json:"restored,omitempty"`    // settle restore has put it back, and no resource has declared it since
+	Own         bool     `json:"own,omitempty"`         // the resource had own: true, so pruning removes the object despite Found
 }
+
+// IsForeign reports whether settle has neither created the object nor been told to own it.
+func (c *Creation) IsForeign() bool { return c.Found && !c.Own }
 
 // IsBaseline reports whether the record only says that a unit ran, or was enabled, before settle
 // acted on it. A later start then repairs the unit, and creates nothing. It is never left behind.
-func (c *Creation) IsBaseline() bool { return c.Found && c.Kind == ObjectUnit }
+func (c *Creation) IsBaseline() bool { return c.IsForeign() && c.Kind == ObjectUnit }
 
 // CreationKey identifies the record of a creation.
 type CreationKey struct {

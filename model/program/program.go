@@ -60,7 +60,8 @@ type Property struct {
 	Type       value.Type `json:"type"`
 	Secret     bool       `json:"secret"`
 	Uncompared bool       `json:"uncompared"` // compare: false
-	IsLines    bool       `json:"is_lines"`   // a map that is compared as KEY=VALUE lines
+	IsRequired bool       `json:"-"`
+	IsLines    bool       `json:"is_lines"` // a map that is compared as KEY=VALUE lines
 }
 
 // Instance is one resource of a Type, with all expressions evaluated.

@@ -232,6 +232,7 @@ func (s *scanner) readCreation() (*model.Creation, bool) {
 	list(`,"settings":`, &c.Settings)
 	list(`,"dependents":`, &c.Dependents)
 	list(`,"instances":`, &c.Instances)
+	c.Own = s.skipText(`,"own":true`)
 	return c, ok && s.skipByte('}')
 }
 
