@@ -22,7 +22,7 @@ func services(run string, command func(argv []string, extra ...string) model.Com
 				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
 				Show: sd.Show, ShowWithSockets: sd.ShowWithSockets, ShowSockets: sd.ShowSockets,
 				ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
-				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ListNeeds: sd.ListNeeds, ShowsMany: true,
+				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ListNeeds: sd.ListNeeds, ListNeedsAfter: sd.ListNeedsAfter, ShowsMany: true,
 			},
 			{
 				Name: "openrc", IsInstalled: func() bool { return system.IsInstalled("rc-service") }, IsBooted: openrc.IsBooted,

@@ -45,8 +45,22 @@ func withTraits(t model.Type) model.Type {
 		t.Identity = []string{traits.named}
 	}
 	t.Overlaps, t.Refreshed, t.Verbs = traits.overlaps, traits.refreshed, traits.verbs
+	t.DeclareAbsent = declareAbsent
 	t.Properties = slices.Clone(t.Properties)
 	named := &t.Properties[slices.IndexFunc(t.Properties, func(p model.Property) bool { return p.Name == traits.named })]
 	named.Purpose, named.Suffix = model.ForName, traits.suffix
 	return t
+}
+
+// declareAbsent is model.Type.DeclareAbsent for the types that are written in Go.
+func declareAbsent(left model.Leftover) (name string, properties []string) {
+	switch {
+	case model.IsPiece(left.Part), left.Kind == model.ObjectMembership: // the record lacks the text, or the other groups
+		return "", nil
+	case left.Kind == model.ObjectUnit:
+		return left.Name, []string{"ensure: stopped", "enable: false"}
+	case slices.Contains(left.Proofs, model.ProofOfDirectory):
+		return left.Name, []string{"ensure: absent", "force: true"}
+	}
+	return left.Name, []string{"ensure: absent"}
 }

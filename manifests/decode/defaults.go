@@ -79,6 +79,8 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 			d.refuseProperty(frame, v, key)
 		case p.Name == "name" || p.Name == "alias" || p.Name == "for_each":
 			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot give every resource the same "+p.Name, "")
+		case p == schema.OwnProperty:
+			d.refuse(frame.In(p.Name).Subject, f.Pos(key), nil, "defaults cannot own objects", "write own: true on each resource whose object pruning may remove")
 		case f.off != "" || p.Kind == model.Template || p.Purpose == model.ForValues || p.Purpose == model.ForVariable || eval.VariesByResource(under),
 			d.env.HasOwnFacts() && (p.Kind == model.Condition || p.Kind == model.Control || eval.HasExpression(under)):
 			defs.later = entry.Put(defs.later, p.Name, later{p, key, under})

@@ -109,6 +109,9 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 		}
 		d.env.WarnQuoted(frame, body.Named)
 	}
+	if isOwning(v, body) && v.Remove == nil {
+		body.Refuse("own", "this type has no object that pruning could remove", "leave own out")
+	}
 	d.enforce(frame, v, body, r)
 	body.Off = r.off != "" || len(r.deciding) > 0
 	if !body.Off {
@@ -201,13 +204,17 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
 		Objects: objects, OffObjects: offObjects, Settings: r.settings, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
-		Footprint: body.Footprint, Verbs: v.Verbs, OffBy: d.env.OffCause(off),
+		Footprint: body.Footprint, Verbs: v.Verbs, OffBy: d.env.OffCause(off), Own: isOwning(v, body),
 		Stays: body.Stays || body.Has("undo") && v.ByName["undo"] == schema.UndoProperty && !body.Bool("undo"),
 	})
 	d.addSecrets(v, body)
 	if _, waits := spec.(*model.Waiting); d.KeepBodies && !waits && v.Name != model.FactType {
 		d.out.Bodies = append(d.out.Bodies, keepBody(body))
 	}
+}
+
+func isOwning(v *schema.Vocabulary, body *model.Body) bool {
+	return body.Bool("own") && v.ByName["own"] == schema.OwnProperty
 }
 
 // addLinks adds the references of a resource to others.

@@ -137,7 +137,7 @@ func defineType(defs object, v *Vocabulary) {
 		if word != "name" {
 			keyed[word] = one
 		}
-		if word != "name" && word != "alias" {
+		if word != "name" && word != "alias" && v.ByName[word] != OwnProperty {
 			shared[word] = one
 		}
 	}

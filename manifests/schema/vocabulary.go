@@ -15,6 +15,9 @@ var NameProperty = Find(model.Common, "name")
 // UndoProperty is the property undo of the types that have none of their own.
 var UndoProperty = Find(model.Common, "undo")
 
+// OwnProperty is the property own of the types that do not declare a property of that name.
+var OwnProperty = Find(model.Common, "own")
+
 // Vocabulary is a type with every word that its entries may use.
 type Vocabulary struct {
 	*model.Type

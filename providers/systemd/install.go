@@ -52,17 +52,18 @@ func removeLink(link string) (string, error) {
 }
 
 // findDropIns returns the drop-ins of a unit and of its template, in the order in which they count.
-func findDropIns(unit string) []string {
+func findDropIns(unit string) []string { return unitFiles{}.findDropIns(unit) }
+
+func (f unitFiles) findDropIns(unit string) []string {
 	byName := map[string]string{}
 	for _, name := range []string{unit, units.Template(unit)} {
 		if name == "" {
 			continue
 		}
 		for _, dir := range directories[:4] { // the last one is the fourth, or a link to it
-			entries, _ := os.ReadDir(filepath.Join(dir, name+".d")) // most units have none
-			for _, e := range entries {
-				if isDropIn(e.Name()) && byName[e.Name()] == "" {
-					byName[e.Name()] = filepath.Join(dir, name+".d", e.Name())
+			for _, path := range f.list(filepath.Join(dir, name+".d")) {
+				if base := filepath.Base(path); isDropIn(base) && byName[base] == "" {
+					byName[base] = path
 				}
 			}
 		}
@@ -84,14 +85,16 @@ func isDropIn(name string) bool {
 func parseInstall(unit string, texts []string) (links, also []string) {
 	values := map[string][]string{}
 	for _, text := range texts {
-		readInstall(text, values)
+		readSection(text, "Install", values)
+	}
+	for key, lines := range values {
+		values[key] = strings.Fields(strings.ReplaceAll(strings.Join(lines, " "), `"`, ""))
 	}
 	if list := values["DefaultInstance"]; len(list) > 0 {
 		unit = strings.Replace(unit, "@.", "@"+list[len(list)-1]+".", 1)
 	}
-	name := strings.TrimSuffix(unit, units.Suffix(unit))
-	prefix, instance, _ := strings.Cut(name, "@")
-	specifiers := strings.NewReplacer("%n", unit, "%N", name, "%p", prefix, "%i", instance, "%j", prefix[strings.LastIndex(prefix, "-")+1:])
+	specifiers := newSpecifiers(unit)
+	instance := specifiers.Replace("%i")
 	expand := func(key string) (names []string) {
 		for _, word := range values[key] {
 			if word = specifiers.Replace(word); !strings.ContainsAny(word, "%/") {
@@ -114,8 +117,15 @@ func parseInstall(unit string, texts []string) (links, also []string) {
 	return links, expand("Also")
 }
 
-// readInstall adds the words of a file's [Install] section to values. An empty value resets its key.
-func readInstall(text string, values map[string][]string) {
+// newSpecifiers replaces the specifiers that follow from the name of a unit.
+func newSpecifiers(unit string) *strings.Replacer {
+	name := strings.TrimSuffix(unit, units.Suffix(unit))
+	prefix, instance, _ := strings.Cut(name, "@")
+	return strings.NewReplacer("%n", unit, "%N", name, "%p", prefix, "%i", instance, "%j", prefix[strings.LastIndex(prefix, "-")+1:])
+}
+
+// readSection adds the values in a section of a file to values. An empty value resets its key.
+func readSection(text, section string, values map[string][]string) {
 	inside, begun := false, ""
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); strings.HasPrefix(line, "#") || strings.HasPrefix(line, ";") {
@@ -129,12 +139,12 @@ func readInstall(text string, values map[string][]string) {
 		key, value, isSetting := strings.Cut(line, "=")
 		switch key = strings.TrimSpace(key); {
 		case strings.HasPrefix(line, "["):
-			inside = line == "[Install]"
+			inside = line == "["+section+"]"
 		case !inside || !isSetting:
 		case value == "":
 			delete(values, key)
 		default:
-			values[key] = append(values[key], strings.Fields(strings.ReplaceAll(value, `"`, ""))...)
+			values[key] = append(values[key], strings.TrimSpace(value))
 		}
 	}
 }

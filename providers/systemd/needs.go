@@ -1,10 +1,12 @@
 package systemd
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -14,9 +16,14 @@ import (
 // startedProgram matches the program of each command in the property ExecStart.
 var startedProgram = model.Pattern(`\{ path=(/[^;]*) ;`)
 
-// ListNeeds returns the objects without which each of the units cannot run: its file and its
-// program, and the same of the units that it requires, with those units.
+// ListNeeds returns the objects without which each of the units cannot run: its file, its programs and its
+// environment files, and the same of the units that it requires, with those units.
 func (m Manager) ListNeeds(ctx context.Context, timeout time.Duration, names []string) (map[string][]model.Object, error) {
+	return m.ListNeedsAfter(ctx, timeout, names, model.ComingFiles{})
+}
+
+// ListNeedsAfter is ListNeeds for the unit files as a run will leave them.
+func (m Manager) ListNeedsAfter(ctx context.Context, timeout time.Duration, names []string, coming model.ComingFiles) (map[string][]model.Object, error) {
 	needs, root := map[string][]model.Object{}, map[string]string{}
 	for _, name := range names {
 		root[name] = name
@@ -33,7 +40,8 @@ func (m Manager) ListNeeds(ctx context.Context, timeout time.Duration, names []s
 		var found []string
 		for i, v := range blocks[:min(len(blocks), len(next))] {
 			by := root[next[i]]
-			needs[by] = append(needs[by], listPaths(next[i], v["ExecStart"])...)
+			needs[by] = append(needs[by], unitFiles(coming).listNeeded(cmp.Or(v["Id"], next[i]), v["ExecStart"])...)
+			needs[by] = append(needs[by], findBaseFile(next[i]))
 			for _, name := range parseList(v["Requires"] + " " + v["Requisite"] + " " + v["BindsTo"]) {
 				if root[name] == "" {
 					root[name], found, needs[by] = by, append(found, name), append(needs[by], model.UnitObject(name))
@@ -45,18 +53,72 @@ func (m Manager) ListNeeds(ctx context.Context, timeout time.Duration, names []s
 	return needs, nil
 }
 
-// listPaths returns the programs of a unit, and its file of the lowest precedence: the unit outlives
-// a file that only overrides another one.
-func listPaths(unit, commands string) (list []model.Object) {
-	for _, match := range startedProgram().FindAllStringSubmatch(commands, -1) {
-		list = append(list, model.PathObject(match[1]))
+// listNeeded returns the programs and environment files of a unit, and for a timer those of the unit that it starts.
+// It reads the files, because systemd has not loaded their changes yet. loaded is the property ExecStart.
+func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
+	if name, isTimer := strings.CutSuffix(unit, ".timer"); isTimer {
+		started := append(f.readUnit(unit, "Timer")["Unit"], name+".service")
+		unit = newSpecifiers(unit).Replace(started[0])
+		list = append(list, findBaseFile(unit))
 	}
-	for _, name := range []string{units.Template(unit), unit} {
-		for _, dir := range slices.Backward(directories) {
-			if info, err := os.Stat(filepath.Join(dir, name)); name != "" && err == nil && info.Mode().IsRegular() {
-				return append(list, model.PathObject(filepath.Join(dir, name)))
+	settings := f.readUnit(unit, "Service")
+	isKnown := len(settings["ExecStart"]) > 0
+	for key, values := range settings {
+		for _, value := range values {
+			path := findNeededPath(key, newSpecifiers(unit).Replace(value))
+			switch {
+			case strings.Contains(path, "%"):
+				isKnown = false
+			case path != "":
+				list = append(list, model.PathObject(filepath.Clean(path)))
 			}
 		}
 	}
-	return append(list, model.PathObject("/etc/init.d/"+unit[:len(unit)-len(units.Suffix(unit))]))
+	if !isKnown { // a generator has made the unit, or only systemd knows a specifier
+		for _, match := range startedProgram().FindAllStringSubmatch(loaded, -1) {
+			list = append(list, model.PathObject(match[1]))
+		}
+	}
+	return list
+}
+
+var commandKeys = []string{"ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecReload", "ExecStop", "ExecStopPost"}
+
+// findNeededPath returns the file without which a setting fails, or "".
+func findNeededPath(key, value string) string {
+	if key == "EnvironmentFile" && !strings.HasPrefix(value, "-") {
+		return value
+	}
+	if !slices.Contains(commandKeys, key) {
+		return ""
+	}
+	parts := firstWord().FindStringSubmatch(value)
+	if strings.Contains(parts[1], "-") && key != "ExecStart" { // a service is nothing without its main program
+		return ""
+	}
+	program := strings.Trim(parts[2], `"'`)
+	if program == "" || strings.ContainsAny(program, "/%") {
+		return program
+	}
+	for _, dir := range []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"} {
+		if _, err := os.Stat(filepath.Join(dir, program)); err == nil {
+			return filepath.Join(dir, program)
+		}
+	}
+	return ""
+}
+
+// firstWord matches the prefixes of a command, and its program.
+var firstWord = model.Pattern(`^([-@:+!|]*)("[^"]*"|'[^']*'|\S*)`)
+
+// findBaseFile returns the file of a unit with the lowest precedence: the unit outlives a file that only overrides another one.
+func findBaseFile(unit string) model.Object {
+	for _, name := range []string{units.Template(unit), unit} {
+		for _, dir := range slices.Backward(directories) {
+			if info, err := os.Stat(filepath.Join(dir, name)); name != "" && err == nil && info.Mode().IsRegular() {
+				return model.PathObject(filepath.Join(dir, name))
+			}
+		}
+	}
+	return model.PathObject("/etc/init.d/" + unit[:len(unit)-len(units.Suffix(unit))])
 }

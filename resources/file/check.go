@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -48,6 +49,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 				d.Traces = f.appendTraces(d.Traces, c)
 			}
 		}
+		if err == nil && ask.RemembersState {
+			d.Traces = f.appendSeen(d.Traces, c)
+		}
 		return err
 	})
 	switch {
@@ -66,7 +70,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		if ask.RemembersState && !heldSecret(ask.LastState) && f.declaresSecret() {
 			d.LastState = ask.LastState + secretMark // settle has not written it, or not as a secret
 			if f.kind == disk.Regular {
-				d.Traces = []model.Trace{{Object: model.PathObject(f.path), Proof: f.prove(&comparison{desired: f.desired(), sensitive: f.sensitive})}}
+				d.Traces = slices.Insert(d.Traces, 0, model.Trace{Object: model.PathObject(f.path), Proof: f.prove(&comparison{desired: f.desired(), sensitive: f.sensitive})})
 			}
 		}
 		if ask.RemembersState && f.kind == disk.Missing {

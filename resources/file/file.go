@@ -126,6 +126,7 @@ type file struct {
 	spared     []string // the patterns of spare
 	timeout    time.Duration
 	sensitive  bool
+	own        bool
 
 	keepsVaults bool // decrypt: false
 

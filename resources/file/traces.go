@@ -36,6 +36,27 @@ func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
 	return append(traces, trace)
 }
 
+// appendSeen adds the trace of an entry whose content is as declared. Only own needs a digest, or the entries of a tree.
+func (f *file) appendSeen(traces []model.Trace, c *comparison) []model.Trace {
+	if c.showsContent || c.kind == disk.Missing || c.have.Kind != c.kind {
+		return traces
+	}
+	trace := model.Trace{Object: model.PathObject(c.path), How: model.TraceSeen}
+	if c.path != f.path {
+		if !f.own || !f.recurse || !disk.IsWithin(c.path, f.path) {
+			return traces
+		}
+		trace.Part = model.PartCopy
+	}
+	switch {
+	case f.own && c.download != nil && !c.keepsContent:
+		trace.Proof = f.proveInPlace(c)
+	case f.own, c.kind == disk.Directory:
+		trace.Proof = f.prove(c)
+	}
+	return append(traces, trace)
+}
+
 // appendParents adds the missing directories above the path.
 func (f *file) appendParents(traces []model.Trace) []model.Trace {
 	for dir := filepath.Dir(f.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -66,18 +87,18 @@ func (f *file) Keeps(left model.Leftover) bool {
 	return err != nil
 }
 
-// prove returns the proof of the declared entry. Of a sensitive file the state has no digest.
+// prove returns the proof of the declared entry. Of a sensitive file the state has a digest only with own.
 func (f *file) prove(c *comparison) string {
 	switch {
 	case c.kind == disk.Directory:
 		return model.ProofOfDirectory
 	case c.kind == disk.Link:
 		return f.w.env.ProveLink(c.path, c.target)
-	case c.kind != disk.Regular || c.sensitive:
+	case c.kind != disk.Regular, c.sensitive && !f.own:
 		return ""
 	case c.download != nil:
 		if digest, ok := strings.CutPrefix(c.download.Checksum.String(), "sha256:"); ok {
-			return f.w.env.ProveFile(c.path, digest, false)
+			return f.w.env.ProveFile(c.path, digest, c.sensitive)
 		}
 		return "" // see proveDownload
 	}
@@ -93,22 +114,34 @@ func (f *file) prove(c *comparison) string {
 	if err != nil {
 		return ""
 	}
-	return f.w.env.ProveFile(c.path, digest, f.declaresSecret() || f.copiesSecret(c))
+	return f.w.env.ProveFile(c.path, digest, c.sensitive || f.declaresSecret() || f.copiesSecret(c))
 }
 
 // proveDownload returns the trace of a file that was just downloaded, and whose SHA-256 is not declared.
 func (f *file) proveDownload(c *comparison) []model.Trace {
-	if c.download == nil || !c.showsContent || c.sensitive || f.prove(c) != "" {
+	if c.download == nil || !c.showsContent || f.prove(c) != "" {
 		return nil
+	}
+	proof := f.proveInPlace(c)
+	if proof == "" {
+		return nil
+	}
+	return []model.Trace{{Object: model.PathObject(c.path), Proof: proof}}
+}
+
+// proveInPlace returns the proof of the content that a file has now, or "".
+func (f *file) proveInPlace(c *comparison) string {
+	if c.sensitive && !f.own {
+		return ""
 	}
 	r, err := f.w.Disk.Open(c.path)
 	if err != nil {
-		return nil
+		return ""
 	}
 	defer r.Close()
 	digest, err := kit.Digest(r)
 	if err != nil {
-		return nil
+		return ""
 	}
-	return []model.Trace{{Object: model.PathObject(c.path), Proof: f.w.env.ProveFile(c.path, digest, false)}}
+	return f.w.env.ProveFile(c.path, digest, c.sensitive)
 }

@@ -41,6 +41,7 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	if c.r, err = r.bind(ctx, db, &c.mem, r.sourcePath()); err == nil {
 		err = c.decide(ctx)
 		c.noteRepository(ctx)
+		c.d.Traces = append(c.d.Traces, c.r.listSeen(c.m, c.d.Traces)...)
 	}
 	if c.d.Act && !r.machine.Root {
 		c.d.Obstacles = append(c.d.Obstacles, errNotRoot)

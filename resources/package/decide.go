@@ -376,6 +376,21 @@ func (r *resource) listTraces(m Manager, needs []need) (traces []model.Trace) {
 	return traces
 }
 
+// listSeen returns the traces of the wanted packages that a resource need not install.
+func (r *resource) listSeen(m Manager, installed []model.Trace) (traces []model.Trace) {
+	if r.removes() {
+		return nil
+	}
+	for _, t := range r.targets {
+		o := model.PackageObject(t.name)
+		isNew := slices.ContainsFunc(installed, func(other model.Trace) bool { return other.Object == o })
+		if !isNew && (!t.isFile || t.name == r.claimed) {
+			traces = append(traces, model.Trace{Object: o, How: model.TraceSeen, Proof: r.origin(m)})
+		}
+	}
+	return traces
+}
+
 // stableReason names the first package and its version.
 func stableReason(m Manager, table packages.Table, targets ...target) string {
 	if len(targets) == 0 {

@@ -94,6 +94,11 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 
 // listNeeds is model.Usage.Needs: the objects without which a declared service cannot run.
 func (m *machine) listNeeds(ctx context.Context, _ int) (map[model.Object]string, error) {
+	return m.listNeedsAfter(ctx, model.ComingFiles{})
+}
+
+// listNeedsAfter is model.Usage.NeedsAfter.
+func (m *machine) listNeedsAfter(ctx context.Context, files model.ComingFiles) (map[model.Object]string, error) {
 	ids, needs := map[string]string{}, map[model.Object]string{}
 	var manager Manager
 	for _, value := range m.declared.Range {
@@ -111,13 +116,20 @@ func (m *machine) listNeeds(ctx context.Context, _ int) (map[model.Object]string
 		return needs, nil
 	}
 	names := slices.Sorted(maps.Keys(ids))
-	found, err := manager.ListNeeds(ctx, showTimeout, names)
+	found, err := manager.listNeeds(ctx, names, files)
 	for _, name := range slices.Backward(names) {
 		for _, o := range found[name] {
 			needs[o] = ids[name]
 		}
 	}
 	return needs, err
+}
+
+func (m Manager) listNeeds(ctx context.Context, names []string, files model.ComingFiles) (map[string][]model.Object, error) {
+	if m.ListNeedsAfter == nil {
+		return m.ListNeeds(ctx, showTimeout, names)
+	}
+	return m.ListNeedsAfter(ctx, showTimeout, names, files)
 }
 
 // suspend is model.Usage.Suspend.

@@ -39,6 +39,8 @@ type Manager struct {
 	// ListNeeds returns the files and units without which each unit cannot run. It is nil where a
 	// unit is only its script.
 	ListNeeds func(ctx context.Context, timeout time.Duration, names []string) (map[string][]model.Object, error)
+	// ListNeedsAfter is ListNeeds for the unit files as a run will leave them. May be nil.
+	ListNeedsAfter func(ctx context.Context, timeout time.Duration, names []string, files model.ComingFiles) (map[string][]model.Object, error)
 	// Names returns the names of the units that have a file, with their suffix.
 	Names func() []string
 

@@ -41,7 +41,7 @@ func (r reader) readProgram() {
 	for _, v := range f.Variables {
 		if v.Name != "name" && v.Name != "ensure" {
 			t.Properties = append(t.Properties, program.Property{
-				Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared, IsLines: t.MapLines && v.Type == value.Table,
+				Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared, IsRequired: v.Required, IsLines: t.MapLines && v.Type == value.Table,
 			})
 		}
 	}
@@ -54,7 +54,7 @@ func (r reader) readProgram() {
 	built := r.Program(t, func(*model.Body) program.Instance { return f.Decoding })
 	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
 	f.Vocabulary.ReadLockOut, f.Vocabulary.List = built.ReadLockOut, built.List
-	f.Vocabulary.ReadSigns = built.ReadSigns
+	f.Vocabulary.ReadSigns, f.Vocabulary.DeclareAbsent = built.ReadSigns, built.DeclareAbsent
 	runner := *f.Vocabulary.Type
 	runner.Decode = built.Decode
 	f.Runner = schema.NewVocabulary(&runner)

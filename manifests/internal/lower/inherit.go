@@ -35,6 +35,7 @@ func (r *resource) inherit() {
 			if keep := u.Get("keep"); keep != nil && keep.Bool {
 				r.Set("keep", *keep)
 			}
+			r.inheritOwn(u)
 			if v := u.Get("sensitive"); v != nil && v.Bool && (!r.Vocabulary.IsCommand() || r.Get(r.Vocabulary.For(model.ForCommand).Name) != nil) {
 				r.Set("sensitive", *v)
 			}
@@ -44,6 +45,17 @@ func (r *resource) inherit() {
 		r.Set("undo", model.Value{Pos: r.Pos, Text: "false"})
 	}
 	r.inheritDefaults()
+}
+
+// inheritOwn passes own: true from an instance to a resource that has an object, and does not say otherwise.
+func (r *resource) inheritOwn(u *use) {
+	own := u.Get("own")
+	if own == nil || !own.Bool || u.Vocabulary.ByName["own"] != schema.OwnProperty {
+		return
+	}
+	if r.Get("own") == nil && r.Vocabulary.Remove != nil && r.Vocabulary.ByName["own"] == schema.OwnProperty {
+		r.Set("own", *own)
+	}
 }
 
 // inheritDefaults gives a resource the settings that each of its instances has.

@@ -85,6 +85,7 @@ func (g *group) decide(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 	case have == nil:
 		g.create(t, c)
 	case g.gid == nil || *g.gid == have.GID:
+		c.Traces = []model.Trace{{Object: c.Account, How: model.TraceSeen, Proof: passwd.FormatID(have.GID)}}
 		return nil
 	default:
 		gid := passwd.FormatID(*g.gid)

@@ -70,6 +70,9 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 
 		ReadLockOut: k.readLockOut,
 	}
+	if len(t.Identity) > 0 { // else its one object is a setting of the machine
+		built.DeclareAbsent = k.declareAbsent
+	}
 	if t.Lister != nil {
 		built.List = k.list
 	}

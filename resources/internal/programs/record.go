@@ -68,12 +68,8 @@ func (r *resource) listForeign(ask model.Ask, have state) []string {
 
 // remove returns the step for an object that settle has created, and that has left the manifest.
 func (k *kind) remove(left model.Leftover) model.Spec {
-	var stored record
-	if len(left.Proofs) == 0 || json.Unmarshal([]byte(left.Proofs[len(left.Proofs)-1]), &stored) != nil {
-		return nil
-	}
-	values, err := readValues(stored.Properties)
-	if err != nil {
+	stored, values, ok := readRecord(left)
+	if !ok {
 		return nil
 	}
 	r := &resource{
@@ -83,12 +79,32 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	if k.Defaults != nil && k.Prune && !left.Found {
 		r.addDefaults(k.Defaults())
 	}
-	if !left.Found {
+	if !left.Found && !left.Own {
 		r.foreign = stored.Foreign
 	}
 	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		return r.compareLeftover(ctx, ask, left, stored.Identity)
 	})
+}
+
+// readRecord returns the newest proof of a leftover, and its properties.
+func readRecord(left model.Leftover) (stored record, values value.Map, ok bool) {
+	if len(left.Proofs) == 0 || json.Unmarshal([]byte(left.Proofs[len(left.Proofs)-1]), &stored) != nil {
+		return stored, nil, false
+	}
+	values, err := readValues(stored.Properties)
+	return stored, values, err == nil
+}
+
+// declareAbsent is model.Type.DeclareAbsent.
+func (k *kind) declareAbsent(left model.Leftover) (name string, properties []string) {
+	stored, values, _ := readRecord(left)
+	for _, e := range values {
+		if slices.Contains(k.Identity, e.Key) || findProperty(k.Properties, e.Key).IsRequired {
+			properties = append(properties, e.Key+": "+value.JSON(e.Value))
+		}
+	}
+	return stored.Name, append(properties, "ensure: absent")
 }
 
 // addDefaults gives a leftover the values that its record lacks, such as the password with which its program logs in.

@@ -146,12 +146,15 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	if conflict != nil && !s.source.isDue() { // a package or an admin has added the other source since
 		d.Warnings, conflict = append(d.Warnings, conflict.Error()), nil
 	}
+	object := packages.Repository(r.id)
 	if !s.isDue() && !s.renews {
+		if !r.absent && ask.RemembersState {
+			d.Traces = []model.Trace{{Object: object, How: model.TraceSeen, Proof: r.prove(s.manager, s.source.wanted)}}
+		}
 		return d, nil
 	}
 	d.Reason = ""
 	d.Act, d.Action, d.Diff = true, model.ActionChange, r.diff(s)
-	object := packages.Repository(r.id)
 	trace := model.Trace{Object: object, How: model.TraceChanged, Proof: r.prove(s.manager, s.source.wanted)}
 	switch {
 	case r.absent:

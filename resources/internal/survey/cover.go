@@ -64,7 +64,7 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 func (c *cover) addLeftover(made *model.Creation) {
 	switch {
 	case made.Keep || made.IsBaseline():
-	case model.IsPiece(made.Part) || made.Found && made.Kind != model.ObjectKeys: // more may be there than settle has made
+	case model.IsPiece(made.Part) || made.IsForeign() && made.Kind != model.ObjectKeys: // more may be there than settle has made
 		c.left[made.Object] = made.ID
 	default:
 		c.departed[made.Object] = true

@@ -113,7 +113,7 @@ func (c *comparison) modify() error {
 		// What a user puts into the home must not prevent the lock. writeHome fails after it.
 		c.Warnings = append(c.Warnings, err.Error())
 	}
-	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceFound}}, c.given...)
+	c.Traces = append(c.listFound(), c.given...)
 	switch {
 	case c.Action == model.NoAction:
 		return nil

@@ -36,6 +36,21 @@ func (u *user) claimAccess(b *model.Body, property string) {
 	}
 }
 
+// listFound returns the traces of an account that exists, and of the declared memberships that it has.
+func (c *comparison) listFound() []model.Trace {
+	proof := passwd.FormatID(c.have.UID)
+	if c.table.GroupName(c.have.GID) == c.name {
+		proof += ownGroup
+	}
+	traces := []model.Trace{{Object: c.Account, How: model.TraceFound}, {Object: c.Account, How: model.TraceSeen, Proof: proof}}
+	for _, name := range c.groups {
+		if g := c.table.Group(name); g != nil && slices.Contains(g.Members, c.name) {
+			traces = append(traces, model.Trace{Object: Membership(c.name, name), How: model.TraceSeen})
+		}
+	}
+	return traces
+}
+
 // noteMemberships notes the declared groups that the user is not in yet.
 func (c *comparison) noteMemberships(have []string) {
 	for _, name := range c.groups {

@@ -19,7 +19,7 @@ type savedRecord struct {
 
 // SaveRecord adds the record of a path that has gone to the backup in dir, if that has a copy of the path.
 func SaveRecord(dir, identity string, c *model.Creation) error {
-	if dir == "" || c.Kind != model.ObjectPath || c.Found || !files.Exists(filepath.Join(dir, c.Name)) {
+	if dir == "" || c.Kind != model.ObjectPath || c.IsForeign() || !files.Exists(filepath.Join(dir, c.Name)) {
 		return nil
 	}
 	file, err := os.OpenFile(filepath.Join(dir, files.BackupRecords), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)

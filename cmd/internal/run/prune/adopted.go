@@ -7,7 +7,7 @@ import (
 
 // isAdopted reports whether a record is of an object that the program of a type has found.
 func isAdopted(c *model.Creation) bool {
-	return c.Found && c.Kind == program.KindOf(typeName(c.ID)) && c.Kind != model.ObjectUser
+	return c.IsForeign() && c.Kind == program.KindOf(typeName(c.ID)) && c.Kind != model.ObjectUser
 }
 
 // reviewAdopted leaves an adopted object behind if its resource seems to have another identity by now, as

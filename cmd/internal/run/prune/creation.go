@@ -62,7 +62,7 @@ func isSame(a, b *model.Creation) bool {
 	switch {
 	case a.ID != b.ID, a.Part != b.Part, a.Found != b.Found, a.Backup != b.Backup:
 		return false
-	case a.Left != b.Left, a.Rival != b.Rival, a.Restored != b.Restored:
+	case a.Left != b.Left, a.Rival != b.Rival, a.Restored != b.Restored, a.Own != b.Own:
 		return false
 	case !slices.Equal(a.Proofs, b.Proofs), !slices.Equal(a.Settings, b.Settings):
 		return false

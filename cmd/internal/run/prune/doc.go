@@ -33,6 +33,8 @@
 //	Has an object left, and what happens to records? review.go; adopted.go for what a program has found
 //	Which claim owns or uses an object?              owners.go; claims.go has those of other manifests
 //	What does a purge spare?                         purge.go; keep.go has the records of keep: true
+//	What does own: true do?                          own.go
+//	Which objects were in place, and have left?      found.go
 //	What happens to a leaver's groups and logins?    access.go
 //	When is a record written?                        ledger.go
 //	Which record follows from a trace?               traces.go; creation.go has the details of a record

@@ -12,7 +12,7 @@ import (
 
 // history is what the applies of a manifest have left for the next pruning. The reports cannot
 // tell it, because a converged run has none. Its text is one line of JSON, and then the id of each
-// resource that has ever succeeded, after a mark and before a zero byte.
+// resource that has ever succeeded, after a mark and before a zero byte. found.go adds entries of its own.
 type history struct {
 	Failing map[string]int64 `json:"failing,omitempty"` // by id: since when the resource fails
 	Stopped map[string]int64 `json:"stopped,omitempty"` // by id: see StoppedSince
@@ -30,6 +30,7 @@ type history struct {
 const (
 	markSucceeded = '+'
 	markCommand   = 'c' // a command with a guard or creates, which leaves something on the machine
+	markFound     = 'f' // no id, but an entry of found.go
 )
 
 // readHistory reads the text of an earlier apply. A damaged first line is ignored.
@@ -59,7 +60,7 @@ func listMarks(ids []byte, presumed []*model.Creation) map[string]byte {
 		}
 	}
 	for entry := range strings.SplitSeq(string(ids), "\x00") {
-		if entry != "" {
+		if entry != "" && entry[0] != markFound {
 			marks[entry[1:]] = entry[0]
 		}
 	}
@@ -103,6 +104,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 	}
 	m := p.Options.Whole
 	next.ids = make([]byte, 0, 32*len(m.Resources))
+	found := p.encodeFound(results)
 	unselected := &model.Result{}
 	for i := range m.Resources {
 		r := &m.Resources[i]
@@ -115,7 +117,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 		}
 	}
 	head, _ := json.Marshal(next) // strings and numbers only
-	return slices.Concat(head, []byte{'\n'}, next.ids)
+	return slices.Concat(head, []byte{'\n'}, next.ids, found)
 }
 
 // addResult adds to the next history what is known of a resource after its result.

@@ -41,7 +41,7 @@ func (s spec) Keeps(left model.Leftover) bool { return slices.Contains(s.keeps, 
 func remove(left model.Leftover) model.Spec { return spec{of: left} }
 
 var types = []model.Type{
-	{Name: "file", Remove: remove},
+	{Name: "file", Remove: remove, DeclareAbsent: func(l model.Leftover) (string, []string) { return l.Name, nil }},
 	{Name: "line", Remove: remove},
 	{Name: "rule", Remove: remove},
 	{Name: "service", Remove: remove},
@@ -298,6 +298,7 @@ func describe(c *model.Creation) string {
 		{model.IsPiece(c.Part), "piece"},
 		{c.Part != "" && !model.IsPiece(c.Part), c.Part},
 		{c.Found, "found"},
+		{c.Own, "own"},
 		{c.Keep, "keep"},
 		{c.Restored, "restored"},
 		{c.Left != 0, fmt.Sprint("left at ", c.Left)},

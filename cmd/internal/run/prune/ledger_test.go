@@ -62,7 +62,7 @@ func removal(id string) model.Resource {
 func TestLedgerFollowsATrace(t *testing.T) {
 	same, unit := declared{file("old", "/srv/old")}, model.UnitObject("a")
 	created, changed := trace(model.TraceCreated, old.Object, "new"), trace(model.TraceChanged, old.Object, "new")
-	gone := trace(model.TraceGone, old.Object, "")
+	gone, seen := trace(model.TraceGone, old.Object, ""), trace(model.TraceSeen, old.Object, "new")
 	for _, c := range []struct {
 		name     string
 		declared declared
@@ -86,6 +86,18 @@ func TestLedgerFollowsATrace(t *testing.T) {
 		{
 			name: "starting a unit that ran before settle is a repair", declared: declared{service("a")},
 			recorded: recorded{found(made("service#a", unit))}, trace: trace(model.TraceCreated, unit, ""),
+		},
+		{name: "a file that is only seen gets no record", declared: same, trace: seen},
+		{name: "a created file that is seen keeps its proof", declared: same, recorded: recorded{old}, trace: seen},
+		{name: "own takes a file that is in place", declared: declared{owning(same[0])}, trace: seen, want: "file#old /srv/old found own [new]"},
+		{name: "own takes a file that it changes", declared: declared{owning(same[0])}, trace: changed, want: "file#old /srv/old found own [new]"},
+		{name: "a created file with own still counts as created", declared: declared{owning(same[0])}, recorded: recorded{old}, trace: seen, want: "file#old /srv/old own [new]"},
+		{name: "an owned file writes nothing again", declared: declared{owning(same[0])}, recorded: recorded{owned(found(old))}, trace: trace(model.TraceSeen, old.Object, "digest")},
+		{name: "keep wins over own", declared: declared{kept(owning(same[0]))}, trace: seen},
+		{name: "own does not take an unpacked archive", declared: declared{owning(same[0])}, trace: trace(model.TraceFound, old.Object, ""), want: "file#old /srv/old found"},
+		{
+			name: "an owned unit that is started again can still be given back", declared: declared{owning(service("a"))},
+			recorded: recorded{owned(found(made("service#a", unit)))}, trace: trace(model.TraceCreated, unit, ""),
 		},
 		{name: "ensure: absent", declared: same, recorded: recorded{old}, trace: gone, want: "drop /srv/old"},
 		{name: "ensure: absent for a file without a record", declared: same, trace: gone},

@@ -70,7 +70,7 @@ func (a claimant) needsOtherKind(c *model.Creation) bool {
 	if f.Replaces || a.Role == model.RoleFills { // the resource makes room itself
 		return false
 	}
-	if c.Found || len(c.Proofs) == 0 || model.IsPiece(c.Part) { // settle cannot remove the entry
+	if c.IsForeign() || len(c.Proofs) == 0 || model.IsPiece(c.Part) { // settle cannot remove the entry
 		return false
 	}
 	wasDirectory := c.Proofs[len(c.Proofs)-1] == model.ProofOfDirectory

@@ -67,6 +67,7 @@ type Records struct {
 	dependents func() map[string][]string        // see listDependents
 	restarts   func() map[string][]string        // see listRestarts
 	spared     func() map[string]string          // see listSpared
+	prunable   func() map[model.CreationKey]bool // see listPrunable
 	aboveKept  func() map[string]bool            // see listAboveKept
 }
 
@@ -124,6 +125,7 @@ func newRecords(opts Options) *Records {
 	p.unrecorded = sync.OnceValue(func() map[string]bool { return listUnrecordedKinds(m, opts.Creations) })
 	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(m) })
 	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(m) })
+	p.prunable = sync.OnceValue(p.listPrunable)
 	p.spared = sync.OnceValue(p.listSpared)
 	p.aboveKept = sync.OnceValue(func() map[string]bool { return listAboveKept(m) })
 	return p

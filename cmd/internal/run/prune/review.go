@@ -12,7 +12,10 @@ import (
 // review returns the current form of a record, and notes it when it has no owner.
 func (p *Records) review(c *model.Creation) *model.Creation {
 	owner, isOwned := p.findOwner(c)
+	c = p.reviewOwn(c, owner)
 	switch {
+	case isDrop(c):
+		return c
 	case c.Keep:
 		return p.reviewKept(c, owner, isOwned)
 	case isOwned:
@@ -58,7 +61,7 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 		}
 	}
 	var mover *model.Resource
-	if c.Found && c.Kind == model.ObjectPath {
+	if c.IsForeign() && c.Kind == model.ObjectPath {
 		mover = p.declared()[c.ID]
 	}
 	if mover != nil && mover.Keep {

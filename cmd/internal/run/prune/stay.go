@@ -60,7 +60,7 @@ func (p *Records) ask(rules []stayRule, l *Leftover) Stay {
 }
 
 func (p *Records) findForeign(l *Leftover) Stay {
-	if !l.Found {
+	if !l.IsForeign() {
 		return Stay{}
 	}
 	if l.Kind == model.ObjectPath {

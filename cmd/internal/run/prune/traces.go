@@ -20,16 +20,23 @@ func (l *Ledger) follow(acted *model.Resource, trace model.Trace) (next, last *m
 		return nil, last
 	case how == model.TraceGone:
 		return Dropped(&c), last
-	case recipient.Keep, !changesRecord(how, last), l.review.hasSecret(c.Name):
+	case recipient.Keep, l.review.hasSecret(c.Name):
+		return nil, last
+	case recipient.Own:
+		return l.own(c, how, last, recipient), last
+	case !changesRecord(how, last):
 		return nil, last
 	case how == model.TraceChanged:
-		c.Found = last.Found
+		c.Found, c.Own = last.Found, last.Own
 	}
 	return l.review.ownedBy(c, recipient, l.walked), last
 }
 
 // changesRecord reports whether a trace of an object that is there replaces its last record, which may be nil.
 func changesRecord(how model.TraceKind, last *model.Creation) bool {
+	if how == model.TraceSeen {
+		return false
+	}
 	if last == nil {
 		return how != model.TraceChanged // a change does not make an object settle's
 	}

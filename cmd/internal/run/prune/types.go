@@ -36,7 +36,7 @@ func (p *Records) makeRemoval(l *Leftover) model.Spec {
 
 // leftoverOf returns a record as a type sees it.
 func leftoverOf(c *model.Creation) model.Leftover {
-	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, Found: c.Found}
+	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup || c.Own, Found: c.IsForeign(), Own: c.Own}
 }
 
 func (p *Records) findPassiveType(l *Leftover) Stay {

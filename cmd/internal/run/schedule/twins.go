@@ -33,7 +33,7 @@ func (s *Schedule) isTwin(r *model.Resource, l *prune.Leftover) bool {
 	if !hasID(r, l.ID) && !strings.EqualFold(dropSlashes(object.Name), dropSlashes(l.Name)) {
 		return false
 	}
-	isCreated := func(c *model.Creation) bool { return c.Object == object && !c.Found }
+	isCreated := func(c *model.Creation) bool { return c.Object == object && !c.IsForeign() }
 	return !slices.ContainsFunc(s.Records.Creations, isCreated)
 }
 

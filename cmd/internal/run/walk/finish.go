@@ -15,6 +15,7 @@ import (
 // objects that are gone by other means.
 func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model.LeftBehind, err error) {
 	w.noteCommands()
+	w.noteFound(ctx, results)
 	if len(w.records.Leftovers) > 0 {
 		remaining, gone := w.listRemaining(ctx, results)
 		list = w.describe(remaining)

@@ -20,6 +20,9 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	if held := w.skipHeld(&t); held != nil {
 		return *held, nil
 	}
+	if refused := w.refuseOwn(&t); refused != nil {
+		return *refused, nil
+	}
 
 	w.prepare(ctx, &t)
 	w.looks.noteCheck(t.Index)

@@ -111,10 +111,14 @@ func isLink(r *model.Resource) bool {
 // addNeeds adds the uses that the types read from the machine, such as the account of a unit.
 func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 	for _, typ := range w.records.Options.Types {
-		if typ.Usage.Needs == nil {
-			continue
+		var needs map[model.Object]string
+		var err error
+		switch {
+		case typ.Usage.NeedsAfter != nil:
+			needs, err = typ.Usage.NeedsAfter(ctx, w.describeComingFiles(ctx))
+		case typ.Usage.Needs != nil:
+			needs, err = typ.Usage.Needs(ctx, ask.Acted)
 		}
-		needs, err := typ.Usage.Needs(ctx, ask.Acted)
 		if err != nil {
 			return err
 		}
@@ -123,6 +127,24 @@ func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 		}
 	}
 	return nil
+}
+
+// describeComingFiles tells a type which files will differ after the run, so that a departing drop-in keeps nothing.
+func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
+	foreseen := map[string]model.Outcome{}
+	for _, o := range w.outcomes.Foresight().ListBelow("") {
+		foreseen[o.Name] = o
+	}
+	isPruned := func(name string) bool {
+		return slices.ContainsFunc(w.removals, func(r *removal) bool {
+			if r.object() != model.PathObject(name) || model.IsPiece(r.left.Part) {
+				return false
+			}
+			d, err := probe(ctx, r.ofType, model.Ask{ID: r.left.ID}) // the rules of stay.go would ask for the uses again
+			return err == nil && d.Act
+		})
+	}
+	return model.ComingFiles{Foreseen: foreseen, IsPruned: isPruned}
 }
 
 func compareObjects(a, b model.Object) int { return strings.Compare(a.String(), b.String()) }

@@ -70,9 +70,11 @@ type Walk struct {
 	limit    limit
 	units    unitWatch
 
-	skippedEdits sync.Map       // see hasEdit
-	foreseen     []model.Result // see foreseeRest
-	isCutShort   bool           // see closeAfterStop
+	outcomes     model.Outcomes            // of a plan
+	packaged     map[string][]model.Object // see findPackaged
+	skippedEdits sync.Map                  // see hasEdit
+	foreseen     []model.Result            // see foreseeRest
+	isCutShort   bool                      // see closeAfterStop
 }
 
 // New returns the walk of a schedule.
@@ -114,11 +116,12 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	}
 	w.recallObjects(ctx)
 	w.handover.recall()
+	w.findPackaged(ctx)
 
 	opts := w.opts.Engine
 	opts.Act = w.act
 	opts.Watch = w.follow(ctx, opts.Watch)
-	opts.Outcomes = &model.Outcomes{}
+	opts.Outcomes = &w.outcomes
 	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
 	plan.Later = w.Schedule.ListLater()
 	w.Decisions, err = engine.Run(ctx, plan, opts)

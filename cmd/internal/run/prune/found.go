@@ -1,0 +1,108 @@
+package prune
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// The history lists the objects that resources have found in place, so that a run can name those that leave the
+// manifest. An entry is markFound and five fields: the id, the kind, the part, the proof and the name.
+
+const fieldEnd = "\x01"
+
+// ListDepartedFound returns the objects that were found in place, and that have left the manifest since the last apply.
+// It leaves out those that are among the Leftovers, because the report names these anyway.
+func (p *Records) ListDepartedFound() (list []*Leftover) {
+	if !p.Options.Prune || p.Options.Veto.IsSet() {
+		return nil
+	}
+	for _, c := range p.readFound() {
+		if p.isDeclared(c) || p.isOffWithKeep(c.ID) || p.isReported(c) {
+			continue
+		}
+		if typ := p.findType(c.ID); typ != nil && typ.DeclareAbsent != nil {
+			l := &Leftover{Creation: c, Stay: Stay{Why: NotCreated}}
+			l.Spec = p.makeRemoval(l)
+			list = append(list, l)
+		}
+	}
+	return list
+}
+
+// DeclareAbsent asks model.Type.DeclareAbsent about a result of ListDepartedFound.
+func (p *Records) DeclareAbsent(l *Leftover) (ref model.Ref, properties []string) {
+	typ := p.findType(l.ID)
+	name, properties := typ.DeclareAbsent(leftoverOf(l.Creation))
+	return model.Ref{Type: typ.Name, Name: name}, properties
+}
+
+func (p *Records) isDeclared(c *model.Creation) bool {
+	_, ok := p.findOwner(c)
+	return ok
+}
+
+// isReported reports whether a leftover stands for an object. An account stands for its memberships.
+func (p *Records) isReported(c *model.Creation) bool {
+	return slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool {
+		return l.Key() == c.Key() || l.Kind == model.ObjectUser && l.ID == c.ID
+	})
+}
+
+func (p *Records) readFound() (list []*model.Creation) {
+	for entry := range bytes.SplitSeq(p.history.ids, []byte{0}) {
+		if len(entry) == 0 || entry[0] != markFound {
+			continue
+		}
+		if f := strings.SplitN(string(entry[1:]), fieldEnd, 5); len(f) == 5 {
+			object := model.Object{Kind: f[1], Name: f[4]}
+			list = append(list, &model.Creation{ID: f[0], Object: object, Part: f[2], Proofs: f[3:4], Found: true})
+		}
+	}
+	return list
+}
+
+// encodeFound returns the entries after an apply. An object keeps its entry while its resource has not looked,
+// and after it has left, until a run could name it.
+func (p *Records) encodeFound(results []model.Result) (text []byte) {
+	isTraced := map[model.CreationKey]bool{}
+	add := func(c *model.Creation) {
+		if r := p.declared()[c.ID]; p.hasSecret(c.ID+" "+c.Name) || r != nil && r.Keep {
+			return
+		}
+		text = append(text, markFound)
+		text = append(text, strings.Join([]string{c.ID, c.Kind, c.Part, c.Proofs[0], c.Name}, fieldEnd)...)
+		text = append(text, 0)
+	}
+	for i := range results {
+		o := &results[i]
+		if !isSuccess(o) {
+			continue
+		}
+		for _, t := range o.Traces {
+			c := model.Creation{ID: o.ID, Object: t.Object, Part: storedPart(t.Part, p.Options.Sum)}
+			if p.prunable()[c.Key()] || isTraced[c.Key()] {
+				continue
+			}
+			isTraced[c.Key()] = true
+			if wasInPlace(t) {
+				c.Proofs = []string{t.Proof}
+				add(&c)
+			}
+		}
+	}
+	for _, c := range p.readFound() {
+		isSettled := isTraced[c.Key()] || p.prunable()[c.Key()]
+		if !isSettled && (p.Options.Veto.IsSet() || p.isDeclared(c)) {
+			add(c)
+		}
+	}
+	return text
+}
+
+// wasInPlace reports whether a trace is of an object that was there, and still is. A tree stands for its entries.
+func wasInPlace(t model.Trace) bool {
+	return t.How != model.TraceCreated && t.How != model.TraceGone && t.Part != model.PartCopy
+}

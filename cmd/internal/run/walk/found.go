@@ -1,0 +1,102 @@
+package walk
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// This file is about the objects that settle has found in place: it refuses own for the file of a package, and
+// names the others when they leave the manifest.
+
+// findPackaged asks which packages have the files that this run would begin to own. It asks before the first
+// resource, so that a plan and an apply get the same answer.
+func (w *Walk) findPackaged(ctx context.Context) {
+	paths := w.records.ListNewlyOwned()
+	if len(paths) == 0 || w.opts.Engine.SkipGuards {
+		return
+	}
+	packages, _ := w.askPackages(ctx, slices.Sorted(maps.Values(paths))) // findOwningPackage asks again before a removal
+	w.packaged = map[string][]model.Object{}
+	for id, path := range paths {
+		w.packaged[id] = packages[path]
+	}
+}
+
+// refuseOwn returns the failure of a resource that would own the file of a package, or nil.
+func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
+	packages := w.packaged[t.ID]
+	if len(packages) == 0 || t.Resource.Removal {
+		return nil
+	}
+	reason := "refusing to own " + prune.FindOwnPath(t.Resource) + ": it belongs to the " + packages[0].String() + "; leave own out"
+	return &model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Reason: reason}
+}
+
+// noteFound names the objects that were found in place, have left the manifest, and are still there.
+func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
+	departed := w.records.ListDepartedFound()
+	if len(departed) == 0 {
+		return
+	}
+	purged := w.listPurged(results)
+	var paths []string
+	for _, l := range departed {
+		if l.Kind == model.ObjectPath && !w.opts.Engine.SkipGuards {
+			paths = append(paths, l.Name)
+		}
+	}
+	packages, _ := w.askPackages(ctx, paths) // only the advice depends on it
+	isNoted := map[string]bool{}
+	for _, l := range departed {
+		message := nameFound(l) + " has left the manifest, and stays: settle did not create it"
+		if w.goesAlong(l, purged) {
+			continue
+		}
+		if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
+			isNoted[message] = true
+			w.noteRun(message, w.adviseRemoval(l, packages[l.Name]))
+		}
+	}
+}
+
+// goesAlong reports whether an object ends with a purge, or as a unit with its package. A plan would still find it.
+func (w *Walk) goesAlong(l *prune.Leftover, purged map[string]bool) bool {
+	if l.Kind == model.ObjectPath {
+		return isWithin(l.Name, purged)
+	}
+	return slices.ContainsFunc(w.removals, func(r *removal) bool { return !r.kept.IsSet() && slices.Contains(r.stops, l.Object) })
+}
+
+// nameFound names an object by its resource, and also by itself where the id does not tell it.
+func nameFound(l *prune.Leftover) string {
+	if ref, _ := model.ParseRef(l.ID); ref.Name == l.Name {
+		return l.ID
+	}
+	return l.ID + " (" + l.String() + ")"
+}
+
+// adviseRemoval says how to remove an object that was found in place. packages have its path.
+func (w *Walk) adviseRemoval(l *prune.Leftover, packages []model.Object) string {
+	ref, properties := w.records.DeclareAbsent(l)
+	switch {
+	case l.Kind == model.ObjectMembership:
+		return "to remove it, give the user only_groups: true"
+	case ref.Name == "":
+		return "to remove it, declare it again with ensure: absent"
+	case len(packages) > 0:
+		return "it belongs to the " + packages[0].String()
+	}
+	line := "- " + ref.Type + ": [" + strconv.Quote(ref.Name) + ": {" + strings.Join(properties, ", ") + "}]"
+	line = strings.ReplaceAll(line, "${", "$${")
+	if slices.Contains(l.Proofs, model.ProofOfDirectory) {
+		return "to remove it with all that is in it, add: " + line
+	}
+	return "to remove it, add: " + line
+}
