@@ -28,6 +28,7 @@ type checker struct {
 	outputs   map[string]any // the same
 	facts     factCalls      // the same
 	readFact  FactReader
+	jinja     jinjaCalls
 	env       map[string]string
 	used      []Use
 	err       *Error  // the first mistake
@@ -85,7 +86,11 @@ func (c *checker) visit(n ast.Node) {
 	case *ast.PredicateNode:
 		c.visit(n.Node)
 	case *ast.CallNode:
-		c.refuseCall(n)
+		if name := findJinjaName(n); name != "" {
+			c.visitJinja(n, name)
+		} else {
+			c.refuseCall(n)
+		}
 	case *ast.ConditionalNode:
 		c.visitAll(n.Cond, n.Exp1, n.Exp2)
 	case *ast.MapNode:
@@ -388,7 +393,12 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		suggestion = "write var.NAME for data, host.NAME for facts"
 		if key, ok := first(n.Arguments).(*ast.StringNode); ok {
 			suggestion = cmp.Or(suggestFromCCM(key.Value), suggestion)
+			if slices.Contains([]string{"file", "template", "fileglob", "vars"}, key.Value) {
+				suggestion = "write jinja.lookup"
+			}
 		}
+	case c.names.CheckJinja != nil && c.names.CheckJinja(callee.Value) == nil:
+		suggestion = "write " + value.JinjaPrefix + callee.Value
 	case meant != "" && meant != callee.Value:
 		suggestion = fmt.Sprintf("did you mean %q?", meant)
 	}
@@ -404,10 +414,10 @@ func first(nodes []ast.Node) ast.Node {
 
 // listTypes returns the types of all values in use.
 func (c *checker) listTypes() types.Map {
-	return types.Map{"inventory": types.Any, factReader: types.Any, value.OutputRoot: types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
+	return types.Map{"inventory": types.Any, factReader: types.Any, jinjaCaller: types.Any, value.OutputRoot: types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
 }
 
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
-	return map[string]any{"inventory": c.inventory, factReader: c.readFact, value.OutputRoot: c.outputs, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
+	return map[string]any{"inventory": c.inventory, factReader: c.readFact, jinjaCaller: c.jinja.call, value.OutputRoot: c.outputs, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
 }

@@ -57,6 +57,7 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	var tree ast.Node
 	var options []expr.Option
 	key := sourceKey{text, forValue}
+	text, calls := markJinjaCalls(text)
 	src := names.Cache.find(key)
 	if src == nil {
 		if tree, options, err = parse(text, forValue, names.Budget); err != nil {
@@ -68,7 +69,7 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 		names.Budget.Spend(budget.Steps, stepsOfNode*src.nodes)
 	}
 	checker := newChecker(text, names)
-	checker.forValue = forValue
+	checker.forValue, checker.jinja = forValue, calls
 	checker.visit(tree)
 	if checker.err != nil {
 		return nil, checker.err
@@ -148,7 +149,8 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	}
 	options = append(options, checker.facts.options(text)...)
 	options = append(options, checker.deferred.options()...)
-	if hasWord(checker.listValues()) {
+	options = append(options, checker.jinja.options()...)
+	if hasWord(checker.listValues()) || checker.jinja.isUsed {
 		options = append(options, wordOptions()...)
 	} else if !checker.forValue {
 		options = append(options, expr.AsBool())

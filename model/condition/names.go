@@ -38,6 +38,8 @@ type Names struct {
 	Output func(typ, name, output string) (any, *Error)
 	// Files returns the files that a pattern matches, or a mistake. Without it the code cannot call files. Cache has to be nil with it.
 	Files func(pattern string, mayBeEmpty bool) ([]string, *model.Advice)
+	// CheckJinja returns the mistake in calling jinja.NAME, or nil. Without it the code cannot make such a call.
+	CheckJinja func(name string) *model.Advice
 
 	Each map[string]any // key and value of an item; nil without for_each
 	Self map[string]any // name and type of the resource; nil where code cannot use them

@@ -53,7 +53,7 @@ func (words) Visit(at *ast.Node) {
 	case *ast.PairNode:
 		wrapWord(&n.Key, wordAsText)
 	case *ast.CallNode:
-		if callee, ok := n.Callee.(*ast.IdentifierNode); ok && callee.Value == "toJSON" { // it writes the type of a word
+		if callee, ok := n.Callee.(*ast.IdentifierNode); ok && (callee.Value == "toJSON" || callee.Value == callJinja) { // they need the type of a word
 			return
 		}
 		for i := range n.Arguments {
@@ -103,7 +103,7 @@ func patchOperands(at *ast.Node, n *ast.BinaryNode) {
 func mayBeWord(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NilNode, *ast.CallNode, *ast.UnaryNode:
-		return false
+		return isJinjaResult(n)
 	case *ast.BinaryNode:
 		return n.Operator == "??"
 	}

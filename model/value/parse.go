@@ -217,8 +217,11 @@ func parseExpression(text string) (*Expr, *Problem) {
 	if first := strings.IndexAny(text, " \t.["); text[first] != '.' {
 		return e, explainForm(e.Text)
 	}
-	if call, ok := strings.CutPrefix(text, "${"+raw+"."); ok && IsFunction(functionAt(call)) {
+	if call, ok := strings.CutPrefix(text, "${"+raw+"."); ok && (IsFunction(functionAt(call)) || callsJinja(call)) {
 		e.Raw = true
+		return e, e.parseCode(text)
+	}
+	if callsJinja(text[len("${"):]) {
 		return e, e.parseCode(text)
 	}
 	path := scanPath(text, 2, 0)
