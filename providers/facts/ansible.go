@@ -11,20 +11,26 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/settle-cm/settle/providers/internal/selinux"
 )
 
 // ListForAnsible returns the names for which ForAnsible may have a value.
 func ListForAnsible() []string {
-	return strings.Fields(`fqdn local machine_id service_mgr python python_version distribution_version distribution_minor_version
+	return strings.Fields(`fqdn local mounts selinux machine_id service_mgr python python_version distribution_version distribution_minor_version
 		processor_count processor_cores processor_threads_per_core processor_vcpus virtualization_type virtualization_role`)
 }
 
 // ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
 // does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
 // The fact python is a map[string]string of executable and version. The fact local is an error, or a
-// map[string]any from the name of each file in facts.d to its text or an error.
+// map[string]any from the name of each file in facts.d to its text or an error. The fact selinux is a
+// map[string]string, and mounts is a list of such maps.
 func ForAnsible(ctx context.Context, name string) any {
 	root := os.DirFS("/")
+	if name == "mounts" {
+		return describeMounts(ctx, root)
+	}
 	if name != "fqdn" {
 		return readForAnsible(root, name)
 	}
@@ -58,6 +64,8 @@ func readForAnsible(root fs.FS, name string) any {
 		text = pointRelease(root)
 	case "distribution_minor_version":
 		_, text, _ = strings.Cut(pointRelease(root), ".")
+	case "selinux":
+		return describeSELinux(root, selinux.IsOn())
 	case "local":
 		return readLocalFacts(root)
 	case "python", "python_version":

@@ -14,10 +14,11 @@ type Machine struct {
 
 // AnsibleFact is an answer of facts.ForAnsible, in a form that keeps its type. At most one field is set.
 type AnsibleFact struct {
-	Text   string            `json:"text,omitzero"`
-	Number int               `json:"number,omitzero"`
-	Parts  map[string]string `json:"parts,omitzero"`
-	Files  map[string]any    `json:"files,omitzero"` // an error arrives as an empty map, which is unknown too
+	Text   string              `json:"text,omitzero"`
+	Number int                 `json:"number,omitzero"`
+	Parts  map[string]string   `json:"parts,omitzero"`
+	List   []map[string]string `json:"list,omitzero"`
+	Files  map[string]any      `json:"files,omitzero"` // an error arrives as an empty map, which is unknown too
 }
 
 // NewAnsibleFact returns the form of an answer.
@@ -25,6 +26,7 @@ func NewAnsibleFact(answer any) (f AnsibleFact) {
 	f.Text, _ = answer.(string)
 	f.Number, _ = answer.(int)
 	f.Parts, _ = answer.(map[string]string)
+	f.List, _ = answer.([]map[string]string)
 	f.Files, _ = answer.(map[string]any)
 	return f
 }
@@ -38,6 +40,8 @@ func (f AnsibleFact) Answer() any {
 		return f.Number
 	case f.Parts != nil:
 		return f.Parts
+	case f.List != nil:
+		return f.List
 	case f.Files != nil:
 		return f.Files
 	}

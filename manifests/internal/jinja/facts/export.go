@@ -8,9 +8,12 @@ import (
 )
 
 // Export returns a fact, named with its prefix ansible_, as data for another host. It returns nil for a
-// fact that the machine lacks, and for ansible_local and ansible_python, which stay on their host.
+// fact that the machine lacks, and for ansible_local, ansible_python, ansible_mounts and ansible_selinux, which stay on their host.
 func (m *Machine) Export(name string) any {
 	name = strings.TrimPrefix(name, "ansible_")
+	if name == "mounts" {
+		return nil
+	}
 	switch v := m.fact(name).(type) {
 	case py.Str:
 		return string(v)

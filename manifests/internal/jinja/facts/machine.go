@@ -104,6 +104,10 @@ func (m *Machine) find(name string) py.Value {
 		return nil
 	case "python":
 		return convertPython(m.ask(name))
+	case "mounts":
+		return convertMounts(m.ask(name))
+	case "selinux":
+		return convertSELinux(m.ask(name))
 	case "domain":
 		if fqdn, ok := m.fact("fqdn").(py.Str); ok {
 			_, domain, _ := strings.Cut(string(fqdn), ".")
@@ -128,7 +132,7 @@ func (m *Machine) ask(name string) any {
 	topic, _, _ := strings.Cut(name, "_")
 	replacedBy := map[string][]string{
 		"fqdn": {"fqdn", "hostname"}, "distribution": {"distribution", "version"}, "processor": {"cpus"}, "virtualization": {"virtualization"},
-		"python": {"distribution", "version"}, "local": {"hostname"},
+		"python": {"distribution", "version"}, "local": {"hostname"}, "mounts": {"hostname"}, "selinux": {"hostname", "family", "distribution"},
 	}[topic]
 	if m.Ask == nil || slices.ContainsFunc(m.Given.Keys(), func(key string) bool { return slices.Contains(replacedBy, key) }) {
 		return nil

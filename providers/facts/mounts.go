@@ -1,0 +1,101 @@
+package facts
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/shirou/gopsutil/v4/disk"
+)
+
+// describeMounts returns Ansible's fact mounts, or nil. It has no free space, which changes from call to call.
+func describeMounts(ctx context.Context, root fs.FS) any {
+	mounts := listMounts(root)
+	if mounts == nil {
+		return nil
+	}
+	measured, err := inTime(ctx, func(ctx context.Context) []map[string]string {
+		for _, m := range mounts {
+			if usage, err := disk.UsageWithContext(ctx, m["mount"]); err == nil {
+				m["size_total"] = strconv.FormatUint(usage.Total, 10)
+			}
+		}
+		return mounts
+	})
+	if err != nil { // a server does not answer, and the measuring still has the first list
+		return listMounts(root)
+	}
+	return measured
+}
+
+// mountEscapes reverses the kernel's escapes in its tables of mounts.
+func mountEscapes() *strings.Replacer {
+	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`, `\043`, "#", `\054`, ",")
+}
+
+// listMounts returns the mounts of devices and servers. It returns nil where the kernel does not list them.
+func listMounts(root fs.FS) []map[string]string {
+	table := readText(root, "proc/self/mounts")
+	if table == "" {
+		return nil
+	}
+	mounts, bound, uuids, escapes := []map[string]string{}, findBindMounts(root), listUUIDs(root), mountEscapes()
+	for line := range strings.Lines(table) {
+		f := strings.Fields(line)
+		if len(f) < 4 || !isStorage(f[0]) || f[2] == "none" {
+			continue
+		}
+		m := map[string]string{"device": escapes.Replace(f[0]), "mount": escapes.Replace(f[1]), "fstype": f[2], "options": escapes.Replace(f[3])}
+		if bound[m["mount"]] { // Ansible misses a path with a space too
+			m["options"] += ",bind"
+		}
+		if uuid := uuids[followDevice(root, m["device"])]; uuid != "" {
+			m["uuid"] = uuid
+		} else if !strings.HasPrefix(m["device"], "/dev/") {
+			m["uuid"] = "N/A"
+		}
+		if i := slices.IndexFunc(mounts, func(below map[string]string) bool { return below["mount"] == m["mount"] }); i >= 0 {
+			mounts[i] = m
+		} else {
+			mounts = append(mounts, m)
+		}
+	}
+	return mounts
+}
+
+func isStorage(device string) bool {
+	return device[0] == '/' || device[0] == '\\' || strings.Contains(device, ":/")
+}
+
+// findBindMounts returns the mount points that show only a part of their file system.
+func findBindMounts(root fs.FS) map[string]bool {
+	bound := map[string]bool{}
+	for line := range strings.Lines(readText(root, "proc/self/mountinfo")) {
+		if f := strings.Fields(line); len(f) > 4 && f[3] != "/" {
+			bound[f[4]] = true
+		}
+	}
+	return bound
+}
+
+// listUUIDs returns the UUIDs of the file systems, by their devices.
+func listUUIDs(root fs.FS) map[string]string {
+	uuids := map[string]string{}
+	links, _ := fs.ReadDir(root, "dev/disk/by-uuid") // a machine without udev has none
+	for _, link := range links {
+		uuids[followDevice(root, "/dev/disk/by-uuid/"+link.Name())] = link.Name()
+	}
+	return uuids
+}
+
+// followDevice returns the device that a link of udev leads to, and any other name as it is.
+func followDevice(root fs.FS, device string) string {
+	target, err := fs.ReadLink(root, strings.TrimPrefix(device, "/"))
+	if err != nil {
+		return device
+	}
+	return path.Join(path.Dir(device), target)
+}
