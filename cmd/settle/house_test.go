@@ -60,6 +60,7 @@ var libraries = map[string][]string{
 	"github.com/expr-lang/expr":            {"model"},
 	"github.com/kballard/go-shellquote":    {"providers", "manifests", "cmd/internal/remote"},
 	"github.com/bmatcuk/doublestar/v4":     {"providers", "manifests", "cmd/internal/remote"},
+	"github.com/go-crypt/x":                {"manifests"},
 	"mvdan.cc/sh/v3/syntax":                {"providers"},
 	"github.com/klauspost/compress":        {"providers"},
 	"github.com/ulikunitz/xz":              {"providers"},

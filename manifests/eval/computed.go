@@ -28,7 +28,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	c, err := e.compileCode(f, n, x, self, found)
 	var result any
 	if err == nil {
-		result, err = e.runCode(f, n, c, x.Code, found)
+		result, err = e.runCode(f, n, e.attachJinja(f, f.File.Pos(n), c, found), x.Code, found)
 	}
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {

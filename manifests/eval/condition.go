@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -159,7 +160,7 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	switch { // many resources may have the same condition
 	case usesItem(v) && f.Item != nil && f.Item.Unknown:
 		return false, Found{}, false
-	case usesItem(v):
+	case usesItem(v), expressions.HasLookup(v.Text):
 		a = e.answer(f, v, e.itemNames(f))
 	case known:
 		a.found.Uses = nil // the first resource has them
@@ -236,7 +237,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 	}
 	if err == nil {
 		a.used, a.warnings = c.used, c.Warnings()
-		a.holds, err = e.runCondition(f, v.Pos, c.Condition, &a.found)
+		a.holds, err = e.runCondition(f, v.Pos, e.attachJinja(f, v.Pos, c.Condition, &a.found), &a.found)
 	}
 	if err != nil {
 		_ = errors.As(err, &a.wrong) // it always is one
@@ -296,7 +297,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 		Output: func(typ, name, output string) (any, *condition.Error) {
 			return e.outputInCode(f, pos, f.Scope.outputKey(typ, name, output), found)
 		},
-		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope),
+		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope), CheckJinja: templates.CheckCall,
 	}
 }
 

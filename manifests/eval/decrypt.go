@@ -72,7 +72,7 @@ func (e *Env) noteVault(f Frame, t *template) {
 	if !outside.IsVault([]byte(t.text)) {
 		return
 	}
-	p := f.Problem(model.Pos{File: t.file.Path, Line: 1, Column: 1}, "the template is encrypted with ansible-vault", "decrypt it and move its secrets into variables, or use source with decrypt: true")
+	p := f.Problem(model.Pos{File: t.file.Path, Line: 1, Column: 1}, "the template is encrypted with ansible-vault", "name a Jinja template under jinja, or use source with decrypt: true")
 	if !model.RefusesEncryptedCopies.In(e.editionOf(f)) {
 		e.sink.Note(p)
 		return

@@ -198,5 +198,5 @@ func (e *Env) ListEncrypted() (list []outside.Encrypted) {
 	for _, data := range e.files.Sources {
 		list = append(list, outside.Encrypted{Name: outside.WholeFile, Data: data, Use: outside.Read})
 	}
-	return list
+	return append(list, e.lookedUp.listEncrypted(uses)...)
 }

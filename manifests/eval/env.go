@@ -52,6 +52,7 @@ type Env struct {
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
 	files     project.Files
+	lookedUp  lookedUp
 	guesses   int               // names compared for suggestions so far
 	hasLevels bool              // the manifest has a hierarchy
 	unread    bool              // a file of values was refused: it may hold a missing value

@@ -36,7 +36,7 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	ofManifest := e.vars
 	e.vars = variables{}
 	e.declareAll(s, vars)
-	d := &Declared{scope: &Scope{isClosed: true, files: map[*parse.File]bool{s.File: true}}}
+	d := &Declared{scope: &Scope{isClosed: true, dir: s.Dir, files: map[*parse.File]bool{s.File: true}}}
 	d.scope.role = e.readFilesOfType(s, d)
 	own := e.vars.list
 	e.vars = ofManifest

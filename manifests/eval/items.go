@@ -32,15 +32,19 @@ func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 
 // matchFiles returns condition.Names.Files for a frame.
 func (e *Env) matchFiles(f Frame) func(string, bool) ([]string, *model.Advice) {
-	if e.matched == nil {
-		e.matched = &glob.Matcher{List: e.files.List}
-	}
 	return func(pattern string, mayBeEmpty bool) ([]string, *model.Advice) {
-		return e.matched.Match(f.Dir, pattern, mayBeEmpty)
+		return e.matcher().Match(f.Dir, pattern, mayBeEmpty)
 	}
 }
 
-// MatchedFiles returns the absolute paths of the files that calls of files have returned.
+func (e *Env) matcher() *glob.Matcher {
+	if e.matched == nil {
+		e.matched = &glob.Matcher{List: e.files.List}
+	}
+	return e.matched
+}
+
+// MatchedFiles returns the absolute paths of the files that calls of files and the lookup fileglob have returned.
 func (e *Env) MatchedFiles() []string {
 	if e.matched == nil {
 		return nil

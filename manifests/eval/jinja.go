@@ -23,6 +23,9 @@ func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []
 	res.With = with
 	out := e.jinja.Render(res)
 	values.take(out)
+	if out.IsOfVault {
+		e.hideLines(out.Text)
+	}
 	e.valueHash.Add("jinja", path.Text, out.Text)
 	ok := out.OK && e.sink.Spend(path.Pos, budget.TextBytes, len(out.Text))
 	return model.Value{Pos: path.Pos, Text: out.Text, Quoted: true, Bool: out.Sensitive}, values.found, ok
@@ -40,7 +43,7 @@ func (j *jinjaValues) resource(path model.Value, secrets []string) templates.Res
 	e, f := j.env, j.frame
 	return templates.Resource{
 		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, Edition: e.editionOf(f), Scope: f.Scope,
-		Values: j, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.files.Read, Sink: e.sink,
+		Values: j, Project: projectFiles{e, &j.frame}, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.files.Read, Sink: e.sink,
 	}
 }
 

@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -37,6 +38,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	if len(files) > 0 {
 		main = files[len(files)-1].File
 		e.edition = main.Edition
+		e.lookedUp.dir, e.lookedUp.shownDir = files[len(files)-1].Dir, filepath.Dir(main.Path)
 	}
 	e.hidden.All = listSecretsOfEnvironment(files, in.Environ)
 	e.openScopes(files)

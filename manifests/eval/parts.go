@@ -28,7 +28,7 @@ func VariesByResource(n *yaml.Node) bool {
 			return true
 		}
 	}
-	return false
+	return expressions.HasLookupIn(n)
 }
 
 // names returns the names that exist at a frame.
@@ -61,6 +61,9 @@ func (e *Env) hasExpression(f Frame, text string) bool {
 
 // noteCode notes code in a text that stays as it is. at returns the node at an offset of the text.
 func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
+	if start, advice := expressions.FindIdleCall(text); start >= 0 && !e.ccm {
+		e.sink.Note(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
+	}
 	if e.ccm || e.partial || model.ComputesAnyOperand.In(e.editionOf(f)) {
 		return
 	}
@@ -167,6 +170,9 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 	if _, isList := v.([]any); isList {
 		code, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(x.Text, "${"), "}"), ":-")
 		suggestion = fmt.Sprintf(`join its items: ${join(%s, " ")}`, strings.TrimPrefix(code, "raw."))
+		if strings.HasPrefix(code, value.JinjaPrefix) {
+			suggestion = fmt.Sprintf(`join its items: ${%s | join(" ")}`, code)
+		}
 	}
 	e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", x.Text, value.Describe(v)), suggestion)
 }

@@ -89,6 +89,10 @@ func (e *Env) dependsOnScope(v *variable, s *Scope, known map[*variable]bool) bo
 	known[v] = false // for variables that wait for each other
 	for _, source := range v.sources() {
 		inner := s.around(source.file)
+		if inner != nil && expressions.HasLookupIn(source.node) {
+			known[v] = true
+			return true
+		}
 		for x := range expressions.Paths(source.node) {
 			if x.Root == "each" && inner.ItemIn(source.file) != nil {
 				known[v] = true
@@ -145,7 +149,7 @@ func (e *Env) namedBy(s Source) []string {
 			text += e.openTemplate(Frame{File: s.File, Dir: s.Dir}, path).text
 		}
 	}
-	if slices.ContainsFunc(variableName().FindAllStringSubmatch(text, -1), func(m []string) bool { return e.vars.byName[m[1]] != nil && e.vars.byName[m[1]].deferred() != nil }) {
+	if expressions.HasLookup(text) || slices.ContainsFunc(variableName().FindAllStringSubmatch(text, -1), func(m []string) bool { return e.vars.byName[m[1]] != nil && e.vars.byName[m[1]].deferred() != nil }) {
 		text += everyName() // its Jinja may read any name
 	}
 	var names []string

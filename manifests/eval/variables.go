@@ -160,6 +160,8 @@ type Scope struct {
 
 	role     *role               // of a type with a file of Ansible; else nil
 	isClosed bool                // it is that of a type, or of an instance: see IsClosed
+	dir      string              // the folder of that type
+	caller   *Frame              // declares that instance
 	instance string              // the id of that instance
 	facts    map[string]*ownFact // that the type declares; an instance has its own copies of those that it has used
 

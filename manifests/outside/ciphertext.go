@@ -86,13 +86,14 @@ var sopsKey = model.Pattern(`^sops($|_(mac|version|lastmodified|\w+_(suffix|rege
 // Encrypted is a variable in a file of values that is encrypted, alone or with all of its file.
 type Encrypted struct {
 	Name     string   // or WholeFile
+	Path     string   // of a WholeFile that Jinja reads, for messages
 	Data     []byte   // the ciphertext
 	IsInline bool     // Data is a !vault value, and not the file
 	Keys     []string // of the maps in the variable that hold such a value
 	Use      Use
 }
 
-// WholeFile is the Name of an Encrypted that is no variable, but a file which a resource copies.
+// WholeFile is the Name of an Encrypted that is no variable, but a file which a resource copies or Jinja reads.
 const WholeFile = "\x00"
 
 // Use says how far a load has used an Encrypted.

@@ -14,6 +14,9 @@ type Inventory struct {
 	Values func(name string, hosts []string) []HostValue
 	// Env reads the environment for a value that is rendered for a login. It is nil for all other uses.
 	Env func(name string) (text string, isSet bool)
+	// ReadShared reads a file below Dir for a lookup in a value that is rendered for other hosts. It is nil for all other uses.
+	ReadShared func(path string) ([]byte, error)
+	Dir        string // of the manifest; absolute
 
 	ClosedVaults []string // the files of this host that no password has opened
 

@@ -33,8 +33,11 @@ func (k *Known) maskInputs(c *condition.Condition, secrets *entry.Secrets) (map[
 // HideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.
 func (k *Known) HideCause(c *condition.Condition, err error, secrets *entry.Secrets) error {
 	wrong, ok := errors.AsType[*condition.Error](err)
+	if !ok || wrong.Message == "" { // without a message, the cause was reported elsewhere
+		return err
+	}
 	masked, hasSecret := k.maskInputs(c, secrets)
-	if !ok || !hasSecret || wrong.NoValue || !wrong.OfValues {
+	if !hasSecret || wrong.NoValue || !wrong.OfValues {
 		return err
 	}
 	_, otherErr := c.ValueOf(masked)

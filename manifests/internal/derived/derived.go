@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -31,6 +33,13 @@ func (f *Finder) Mask(inputs map[string]any, secrets []string) (masked map[strin
 			return convertMap(v, mask)
 		case map[string]string:
 			return convertMap(v, func(text string) string { masked, _ := mask(text).(string); return masked })
+		case condition.JinjaCaller: // a lookup may read a secret that is no input
+			found = found || v != nil
+			return condition.JinjaCaller(func(call condition.JinjaCall) (any, *model.Advice) {
+				call.IsTrial = true
+				result, mistake := v(call)
+				return mask(result), mistake
+			})
 		case []any:
 			list := slices.Clone(v)
 			for i := range list {

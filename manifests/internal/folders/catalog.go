@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -28,8 +29,7 @@ const definition = "type.yaml"
 // cases is the file with the tests of a type.
 const cases = "cases.yaml"
 
-// shipped is the directory that stands for the library in paths. No machine has it.
-const shipped = "/(settle)/types"
+const shipped = project.Shipped
 
 // IsName reports whether a type or one of its properties may have a name.
 func IsName(name string) bool { return nameForm().MatchString(name) }

@@ -164,12 +164,13 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 			if Defines(name) {
 				return j.Lookup(name)
 			}
-			if name == "lookup" {
-				return defineLookup(inv)
+			if name == "lookup" { // no closed vault has to be searched for it
+				return nil
 			}
 			return j.lookupFor(inv.Name, name)
 		},
 	}
+	context.Query = defineQuery(inv, context.Lookup)
 	v := convert(n, func(n *yaml.Node) py.Value {
 		if !jinja.IsTemplate(n.Value) {
 			return py.Str(n.Value)

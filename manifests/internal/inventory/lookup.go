@@ -1,25 +1,52 @@
 package inventory
 
 import (
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/outside"
 )
 
 const suggestPlain = "write the value itself into the inventory"
 
-// defineLookup returns Ansible's function lookup for a value of an inventory. It reads only the environment, and only for a login.
-func defineLookup(inv *Inventory) py.Value {
-	return &py.Func{Name: "lookup", Call: func(a py.Args) py.Value {
-		if inv.Env == nil || len(a.List) == 0 || a.List[0] != py.Str("env") && a.List[0] != py.Str("ansible.builtin.env") {
+// defineQuery returns jinja.Context.Query for a value that is rendered for a login, or for hostvars.
+func defineQuery(inv *Inventory, variable func(name string) py.Value) func(string, py.Args) py.Value {
+	return func(function string, a py.Args) py.Value {
+		kind := ""
+		if len(a.List) > 0 {
+			kind = strings.TrimPrefix(py.String(a.List[0]), "ansible.builtin.")
+		}
+		switch {
+		case inv.Env != nil && function == "lookup" && kind == "env":
+			return readEnv(inv, a)
+		case inv.ReadShared == nil:
 			panic(py.Errorf("lookup() is supported only as lookup('env', NAME) in a login").Suggest(suggestPlain))
+		case kind != "file" && kind != "vars":
+			panic(py.Errorf("a value that is read through the inventory can have only the lookups file and vars, and env in a login").Suggest(suggestPlain))
 		}
-		p := a.Bind("plugin", "name", "default")
-		text, isSet := inv.Env(py.String(p.At(1)))
-		if len(a.List) > 2 {
-			panic(py.Errorf("lookup('env') with several names is not supported"))
-		}
-		if !isSet && p[2] != nil {
-			return p[2]
-		}
-		return py.Str(text)
-	}}
+		search := lookups.Search{Root: inv.Dir, Dirs: []string{inv.Dir}, Alias: func() string { return inv.Dir }, Read: inv.ReadShared}
+		note := func(string, string) {} // the host that has the value gets the notes
+		return lookups.Lookups{Search: search, Open: openClear, Variable: variable, Note: note}.Call(function, a)
+	}
+}
+
+func openClear(f lookups.File) string {
+	if outside.IsVault(f.Data) || strings.HasSuffix(f.Path, outside.EncryptedExtension) {
+		panic(py.Errorf("its lookup reads an encrypted file, and the inventory shows no secrets"))
+	}
+	return string(f.Data)
+}
+
+// readEnv is the lookup env.
+func readEnv(inv *Inventory, a py.Args) py.Value {
+	p := a.Bind("plugin", "name", "default")
+	text, isSet := inv.Env(py.String(p.At(1)))
+	if len(a.List) > 2 {
+		panic(py.Errorf("lookup('env') with several names is not supported"))
+	}
+	if !isSet && p[2] != nil {
+		return p[2]
+	}
+	return py.Str(text)
 }

@@ -46,6 +46,9 @@ type Context struct {
 	Secrets *secrets.Tracker
 	Budget  *budget.Budget // of the manifest; may be nil
 
+	Query    func(function string, a py.Args) py.Value // answers lookup, query and q; may be nil
+	byLookup bool                                      // see File.LookUp
+
 	// IsUnknown reports that Lookup has lacked a value which is known later. The output means nothing then, and
 	// rendering goes on after a failed {{ … }}, so that Lookup is asked for the other values too. It may be nil.
 	IsUnknown func() bool
@@ -90,6 +93,7 @@ func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) 
 		}
 	}()
 	r.settings = readHeader(f.text)
+	r.isLookedUp = c.byLookup
 	r.isValue = isValue
 	u = f.parse(r.settings, true, &r.place)
 	u.run(&scope{run: r, seesValues: true})

@@ -38,6 +38,7 @@ type settings struct {
 	newline                                 string
 	trimBlocks, lstripBlocks, keepLastBreak bool
 	isValue                                 bool // the template is the value of a variable, and not a file
+	isLookedUp                              bool // it is a file, but a lookup reads its result as a value
 }
 
 func defaultSettings() settings {
@@ -194,7 +195,7 @@ func (l *lexer) readRaw(inner int) bool {
 
 // readTag emits the tokens of a tag up to its end.
 func (l *lexer) readTag(marks [2]string) {
-	l.keepsBackslashes = l.isValue && marks == l.output
+	l.keepsBackslashes = l.isValue && !l.isLookedUp && marks == l.output
 	start, depth := l.tokens[len(l.tokens)-1].at, 0
 	for l.at = l.skipSpace(l.at); l.at < len(l.text); l.at = l.skipSpace(l.at) {
 		if end := l.endAt(l.at, marks); end >= 0 && (depth == 0 || l.text[l.at] != '}' && marks[1] == "%}") {

@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -104,7 +105,7 @@ func (s *scope) lookup(name string) py.Value {
 	if v := owner.fetch(name); v != nil {
 		return v
 	}
-	if f := filters.Function(name); f != nil {
+	if f := cmp.Or(s.defineLookup(name), filters.Function(name)); f != nil {
 		return f
 	}
 	return &py.Undefined{Name: py.Str(name)}

@@ -69,6 +69,7 @@ func (l *lowering) refuseTwice(u *use, first *instance) {
 func (l *lowering) give(u *use) {
 	since := l.sink.Mark()
 	u.scope = l.env.Instantiate(u.folder.Declared, u.id, u.Pos)
+	u.scope.PlaceIn(&u.Frame)
 	if u.scope.GiveName(u.Frame.Ref.Name); u.IsUnnamed() {
 		u.scope.Spoil("name")
 	}

@@ -14,6 +14,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// Shipped is the directory that stands for the library in paths. No machine has it.
+const Shipped = "/(settle)/types"
+
+var errNoDecrypting = errors.New("decrypting is not possible here")
+
 // Files gives one load its files. Each function may be nil.
 type Files struct {
 	Read    func(path string) ([]byte, error)  // by the absolute path
@@ -32,17 +37,13 @@ type Files struct {
 // false after reporting why it cannot; without a key that is only a note where MaySkip allows it.
 func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path model.Value) (string, bool) {
 	abs, show := templates.Locate(by, dir, path.Text)
-	data, err := []byte(nil), errors.New("decrypting is not possible here")
+	data, err := []byte(nil), errNoDecrypting
 	if p.Read != nil && p.Decrypt != nil {
 		data, err = p.Read(abs)
-		if err == nil && outside.IsVault(data) {
-			if other, err := p.Read(abs + outside.EncryptedExtension); err == nil {
-				data = other
-			}
-		}
 		if err == nil {
-			p.Sources = append(p.Sources, data)
-			data, err = p.Decrypt(abs, data)
+			var ciphertext []byte
+			ciphertext, data, err = p.Open(abs, data)
+			p.Sources = append(p.Sources, ciphertext)
 		}
 	}
 	switch {
@@ -56,6 +57,20 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("decrypt %s: %v", parse.Quote(path.Text), err), model.SuggestionOf(err)))
 	}
 	return "", false
+}
+
+// Open decrypts the data of a file. FILE.age takes the place of a vault, so it also returns the ciphertext that it has used.
+func (p *Files) Open(abs string, data []byte) (ciphertext, text []byte, err error) {
+	if p.Decrypt == nil {
+		return data, nil, errNoDecrypting
+	}
+	if outside.IsVault(data) {
+		if other, err := p.Read(abs + outside.EncryptedExtension); err == nil {
+			data = other
+		}
+	}
+	text, err = p.Decrypt(abs, data)
+	return data, text, err
 }
 
 // FindInFolder returns the path of a template in the folder of a type, "" when it is not there.

@@ -159,11 +159,12 @@ func (r *rendering) render(d *Deferred) *result {
 
 // enter notes that a value is being rendered, and returns the function that notes the end.
 func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
-	reads, wasShort := r.reads, r.tracker.Short
+	reads, wasShort, file := r.reads, r.tracker.Short, r.valueFile
+	r.valueFile = d.File
 	r.reads, r.tracker.Short = got.reads, false
 	r.rendering, r.set.Chain = entry.Put(r.rendering, d, true), append(r.set.Chain, d.Name)
 	return func() {
-		got.isShort = r.tracker.Short
+		got.isShort, r.valueFile = r.tracker.Short, file
 		r.reads, r.tracker.Short = reads, wasShort || got.isShort
 		r.rendering[d], r.set.Chain = false, r.set.Chain[:len(r.set.Chain)-1]
 	}
@@ -180,7 +181,7 @@ func (r *rendering) renderString(d *Deferred, n *yaml.Node) (py.Value, *jinja.Er
 		d.parsed = entry.Put(d.parsed, n, jinja.NewFile("", n.Value))
 	}
 	noFile := func(string) (*jinja.File, error) { return nil, errors.New("a value cannot read a file") }
-	return d.parsed[n].Evaluate(jinja.Context{Lookup: r.lookup, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
+	return d.parsed[n].Evaluate(jinja.Context{Lookup: r.lookup, Query: r.query, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
 }
 
 // peek is lookup outside of a template. It leaves a mistake to the template, which gives it a place.

@@ -31,6 +31,7 @@ type Set struct {
 	Machine facts.Machine
 	Words   Words
 	files   map[string]*jinja.File // by absolute path
+	opened  map[string]*jinja.File // see parseFound
 	found   map[search]string      // the paths of included templates
 	results map[usage]*result
 
@@ -76,6 +77,7 @@ type Resource struct {
 	Scope   any // comparable: variables have the same values for all resources with the same scope
 
 	Values   Values
+	Project  Project
 	Secrets  func() []string
 	ReadFile func(path string) ([]byte, error) // may be nil
 	Sink     *entry.Sink
@@ -88,6 +90,7 @@ type Output struct {
 	Missing   model.Problems // mistakes that do not count in a resource that is off
 	Secrets   []string       // that the template has made of others
 	Sensitive bool           // it has made one that is too short to be redacted
+	IsOfVault bool           // the template is encrypted
 }
 
 // Render renders the template of a resource.
@@ -102,19 +105,16 @@ func (s *Set) Render(res Resource) Output {
 }
 
 func (r *rendering) run() (out Output) {
-	file, err := r.read(r.Path.Text)
-	if err != nil {
-		out.Missing = append(out.Missing, Unread(r.Subject, r.Path, err))
+	file, isVault, problems := r.readOwn()
+	if r.readWith(); r.unknown || file == nil {
+		return Output{Missing: problems}
 	}
-	if r.readWith(); r.unknown || err != nil {
-		return out
-	}
-	context := jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
+	context := jinja.Context{Lookup: r.lookup, Query: r.query, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
 	// A plan names all facts that the template waits for.
 	context.IsUnknown = func() bool { return r.unknown && (r.readsPeers || r.Values.HasOwnFacts()) }
 	text, failure := file.Render(context)
 	out = r.finish(failure)
-	out.Text = text
+	out.Text, out.IsOfVault = text, isVault
 	return out
 }
 
@@ -128,7 +128,7 @@ func (r *rendering) finish(failure *jinja.Error) Output {
 	case failure == nil:
 	case !r.Sink.Spend(failure.Pos, budget.Steps, 0): // reports that the budget has run out there
 	case failure.IsSyntax:
-		r.Sink.Refuse(r.describe(failure, false))
+		r.Sink.Refuse(r.describe(failure, r.tracker.Short))
 	case !r.unknown:
 		out.Missing = append(out.Missing, r.describe(failure, r.tracker.Short))
 	}
@@ -138,6 +138,7 @@ func (r *rendering) finish(failure *jinja.Error) Output {
 // rendering is one run of a template.
 type rendering struct {
 	Resource
+	lookupState
 	tracker  *secrets.Tracker
 	set      *Set
 	with     map[string]func() py.Value
@@ -217,16 +218,20 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 		return nil, err
 	}
 	if outside.IsVault(data) {
-		return nil, errors.New("a template cannot be encrypted: decrypt it with ansible-vault, and move its secrets into variables")
+		return nil, errEncrypted
 	}
-	text := string(data)
+	r.set.files = entry.Put(r.set.files, abs, r.parse(show, string(data)))
+	return r.set.files[abs], nil
+}
+
+// parse returns the template with a text, and reports what is doubtful in it.
+func (r *rendering) parse(show, text string) *jinja.File {
 	if strings.HasPrefix(text, "\ufeff") {
 		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
 	}
 	r.checkExpressions(show, text)
 	r.noteHostVars(show, text)
-	r.set.files = entry.Put(r.set.files, abs, jinja.NewFile(show, text))
-	return r.set.files[abs], nil
+	return jinja.NewFile(show, text)
 }
 
 // lookup returns the value of a name in a template, nil for none.
@@ -250,6 +255,14 @@ func (r *rendering) lookup(name string) py.Value {
 		return &py.Object{What: "the set of facts", IsMap: true, Get: r.factOfHost}
 	case name == "host":
 		return r.fact(name)
+	}
+	return r.lookupOfAnsible(name)
+}
+
+// lookupOfAnsible returns the value of a name that Ansible defines, nil for none.
+func (r *rendering) lookupOfAnsible(name string) py.Value {
+	if dir := r.lookupDir(name); dir != nil {
+		return dir
 	}
 	switch v, isDecided := r.lookupInventory(name); {
 	case isDecided:

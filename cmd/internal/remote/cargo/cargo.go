@@ -105,6 +105,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	if _, fate := i.site.Find(i.src.Identity); fate.IsNeverSent() {
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
+	i.peers.dir, i.peers.readShared = i.src.Dir, func(path string) ([]byte, error) { return readShared(ctx, i.site, path) }
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true, Vault: o.Vault})
 	c := &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, began: time.Now().UTC()}
 	if !o.IsLocal {

@@ -34,7 +34,7 @@ type inspector struct {
 	mu      sync.Mutex
 	files   map[string][]byte // of values, by path
 	words   map[string]bool   // in the files that loads have read
-	usesAll bool              // a host has files of its own, which may declare any variable
+	usesAll bool              // a host may read any variable, as with files of its own
 }
 
 // inspection is what one such load has found.
@@ -44,6 +44,8 @@ type inspection struct {
 	opened   map[string]openedFile // the encrypted files that it reads, by digest
 	answers  []wire.Answer         // to its questions about the inventory
 	isOwn    bool                  // it has looked at the inventory, so it holds for this host alone
+
+	valueTexts [][]byte // of the files of values that it was given
 
 	hostname  string // of the host; "" unless the load has read its facts
 	lacksFact bool   // a template has read a fact for which the host was not asked
@@ -101,7 +103,8 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	isNew, i.usesAll = found.NeedsHost && !i.usesAll, i.usesAll || found.NeedsHost
+	isNew = !i.usesAll && found.mayUseAnyVariable()
+	i.usesAll = i.usesAll || isNew
 	for _, text := range slices.Concat(found.Texts, found.listJinja()) {
 		for word := range bytes.FieldsFuncSeq(bytes.ReplaceAll(text, []byte{0}, nil), func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 			if !i.words[string(word)] {
@@ -163,6 +166,9 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	}
 	in := i.given
 	in.VarFiles, in.Host, in.AnsibleFact, in.Foreign, src.Environ = i.varFiles(h), nil, nil, machine == nil, i.environ
+	for _, file := range in.VarFiles {
+		found.valueTexts = append(found.valueTexts, file.Bytes)
+	}
 	if machine != nil { // it cannot choose values, and with them the levels of other hosts
 		own := slices.DeleteFunc(slices.Clone(machine.Environ), isValue)
 		found.giveFacts(&in, machine)

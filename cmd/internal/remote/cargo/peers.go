@@ -23,6 +23,9 @@ type peers struct {
 	facts     *gathered.File
 	isListed  bool // a file lists the hosts, and not --ssh
 
+	dir        string // of the manifest
+	readShared func(path string) ([]byte, error)
+
 	mu        sync.Mutex
 	reader    *hosts.Reader
 	secrets   map[string]bool     // the variables that the manifest declares as secret
@@ -46,7 +49,7 @@ func (p *peers) values(name string, ids []string) []manifests.InventoryValue {
 	defer p.mu.Unlock()
 	if p.reader == nil {
 		p.reader = p.inventory.NewReader()
-		p.reader.Withhold = p.withhold
+		p.reader.Withhold, p.reader.Dir, p.reader.ReadShared = p.withhold, p.dir, p.readShared
 	}
 	return p.reader.Values(name, ids)
 }
@@ -123,7 +126,8 @@ func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, ne
 	mentions := func(text string) bool { return needsHost || isMentioned(text, r, pack) }
 	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
 	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
-	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable) // the file has only facts that hosts read
+	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable)       // the file has only facts that hosts read
+	isAboutHost = isAboutHost || q.Name == "playbook_dir" && mentions("inventory_dir") // a lookup finds its file by both
 	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {
 		return p.answer(q)
 	}

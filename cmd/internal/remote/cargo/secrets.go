@@ -2,6 +2,7 @@ package cargo
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,14 +67,16 @@ func (s *share) decrypt(data []byte) ([]byte, error) {
 // The entries of maps whose keys are foreign have the text outside.Withheld.
 func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Encrypted) hosts.Filter, isForeign func(key string) bool) *share {
 	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]hosts.Filter{}
-	inline := map[string]bool{}
+	isDecided := map[string]bool{} // the digests of all but files of values
 	var last []byte
 	var digest string
 	for _, v := range found.Encrypted {
 		if !bytes.Equal(v.Data, last) {
 			last, digest = v.Data, wire.Digest(v.Data)
 		}
-		inline[digest] = v.IsInline
+		if _, isKnown := isDecided[digest]; !isKnown {
+			isDecided[digest] = v.IsInline || v.Name == outside.WholeFile
+		}
 		gets := filterOf(v)
 		if gets == nil {
 			continue
@@ -82,16 +85,22 @@ func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Enc
 			s.addValue(digest, v, keys, gets, isForeign)
 			continue
 		}
+		if file := found.opened[digest]; v.Name == outside.WholeFile {
+			if gets(string(bytes.TrimSpace(file.text))) {
+				s.files[digest], isDecided[digest] = file, true
+			}
+			continue
+		}
 		if names[digest] == nil {
 			names[digest] = map[string]hosts.Filter{}
 		}
 		names[digest][v.Name] = gets
 	}
 	for digest, file := range found.opened {
-		if inline[digest] {
+		if isDecided[digest] {
 			continue
 		}
-		if file.err == nil && names[digest][outside.WholeFile] == nil {
+		if file.err == nil {
 			file.text, file.err = hosts.Withhold(file.text, names[digest], isForeign)
 		}
 		s.files[digest] = file
@@ -183,7 +192,7 @@ func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) 
 	}
 	for _, v := range found.Encrypted {
 		if v.Use == outside.ReadWhileOff {
-			w.spare, w.cause = append(w.spare, v.Name), "its resources that are off need some of them to load"
+			w.spare, w.cause = append(w.spare, cmp.Or(v.Path, v.Name)), "its resources that are off need some of them to load"
 		}
 	}
 	return w
@@ -194,12 +203,12 @@ func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack
 	var spare []string
 	isNamed := c.findNamed(h, found, pack)
 	filterOf := func(v outside.Encrypted) hosts.Filter {
-		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(v.Name)
+		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(cmp.Or(v.Path, v.Name))
 		if !isSent {
 			return nil
 		}
 		if v.Use != outside.Read {
-			spare = append(spare, v.Name)
+			spare = append(spare, cmp.Or(v.Path, v.Name))
 		}
 		return everything
 	}

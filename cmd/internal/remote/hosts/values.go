@@ -104,6 +104,9 @@ type Reader struct {
 	// Withhold returns why a variable of a host is not to be read, or "". It may be nil.
 	// isClosed is as in manifests.InventoryValue.
 	Withhold func(h *Host, name string) (reason string, isClosed bool)
+	// Dir and ReadShared are as in manifests.Inventory.
+	Dir        string
+	ReadShared func(path string) ([]byte, error)
 
 	inv   *Inventory
 	known map[[2]string]manifests.InventoryValue // by host and name
@@ -209,7 +212,7 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	case !layer.IsAnsible || !hasNode(n, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
 		return manifests.InventoryValue{YAML: inline(n)}
 	}
-	text, err := manifests.RenderInventoryValue(n, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
+	text, err := manifests.RenderInventoryValue(n, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Dir: r.Dir, ReadShared: r.ReadShared, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
 	if err != nil {
 		r.hasSpared = r.hasSpared || errors.As(err, new(manifests.InventoryUndefined)) && slices.ContainsFunc(h.Layers, (*Layer).IsSpared)
 		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %v", name, h.ID, v.Pos.File, v.Pos.Line, err)}

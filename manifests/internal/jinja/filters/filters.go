@@ -18,7 +18,7 @@ type table map[string]py.Method
 
 // library is built on first use, so that it costs no start-up time.
 var library = sync.OnceValue(func() (all struct{ filters, tests table }) {
-	all.filters, all.tests = table{}, tests()
+	all.filters, all.tests = table{"password_hash": hashPassword}, tests()
 	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), randomFilters(), addresses.Filters(), selectingFilters(all.filters, all.tests)} {
 		maps.Copy(all.filters, part)
 	}
@@ -73,7 +73,7 @@ const giveValue = "compute the value beforehand, and give it as a variable or un
 
 func (t table) suggest(name string) string {
 	switch name[strings.LastIndexByte(name, '.')+1:] {
-	case "password_hash", "strftime", "to_datetime":
+	case "strftime", "to_datetime":
 		return "a template reads neither clock nor chance: " + giveValue
 	case "fileglob", "realpath", "expanduser", "expandvars", "exists", "file", "directory", "link":
 		return "a template does not look at the machine: " + giveValue
@@ -100,8 +100,6 @@ func Function(name string) py.Value {
 		call = func(a py.Args) py.Value {
 			return &py.Undefined{Name: py.Str("undef()"), Hint: a.Bind("hint").Str(0, "the value of undef() is used")}
 		}
-	case "lookup", "query", "q":
-		call = refuse(name, `give the value under with, such as {home: "${env.HOME}"}; read a file or a command of the machine with facts, and secrets with vars_from`)
 	case "now", "lipsum":
 		call = refuse(name, "a template reads neither clock nor chance: "+giveValue)
 	case "cycler":

@@ -1,0 +1,38 @@
+package eval
+
+import (
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/condition"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// attachJinja returns code with the answers to its calls of jinja.NAME.
+func (e *Env) attachJinja(f Frame, pos model.Pos, c *condition.Condition, found *Found) *condition.Condition {
+	if !c.CallsJinja() {
+		return c
+	}
+	for _, text := range e.hidden.All { // a template may change a secret of the environment
+		e.secrets.Add(text)
+	}
+	return c.WithJinja(func(call condition.JinjaCall) (any, *model.Advice) {
+		values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: pos.Line, Column: pos.Column}}
+		v, mistake, out := e.jinja.Call(values.resource(model.Value{Pos: pos}, nil), call)
+		if values.take(out); !call.IsTrial {
+			found.Add(values.found)
+		}
+		if mistake == nil && !out.OK {
+			mistake = &model.Advice{} // it was reported, or a value is not known
+		}
+		if mistake != nil {
+			return nil, mistake
+		}
+		if out.Sensitive {
+			e.hide(v)
+		}
+		e.sink.Budget.Spend(budget.Steps, 5*value.Weigh(v))
+		return value.ToNativeSpelled(v), nil
+	})
+}

@@ -1,0 +1,128 @@
+package eval
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
+	"github.com/settle-cm/settle/manifests/internal/project"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// lookedUp is what the lookups and the encrypted templates of a load share.
+type lookedUp struct {
+	dir, shownDir string                // of the manifest: absolute, and as messages show it
+	opened        map[string]openedFile // by absolute path
+}
+
+// openedFile is the result of decrypting a file.
+type openedFile struct {
+	data, text []byte
+	err        error
+}
+
+// PlaceIn tells the scope of an instance where the instance is declared. Its lookups search there too.
+func (s *Scope) PlaceIn(caller *Frame) { s.caller = caller }
+
+// projectFiles implements templates.Project for a frame.
+type projectFiles struct {
+	env   *Env
+	frame *Frame
+}
+
+func (p projectFiles) Search() (s lookups.Search, roles []string) {
+	f := p.frame
+	for ; f != nil && f.Scope.IsClosed(); f = f.Scope.caller {
+		folder := f.Scope
+		if folder.outer != nil {
+			folder = folder.outer
+		}
+		if folder.dir != "" && !isShipped(folder.dir) {
+			roles = append(roles, folder.dir)
+		}
+	}
+	s = lookups.Search{Root: p.env.lookedUp.dir, Read: p.read, Match: p.match}
+	if f != nil && !f.File.IsAnsible && !f.File.HoldsValues {
+		s.Dirs = append(s.Dirs, p.DirOf(f.File))
+	}
+	s.Dirs = slices.Compact(append(s.Dirs, s.Root))
+	return s, roles
+}
+
+func isShipped(dir string) bool { return strings.HasPrefix(dir, project.Shipped) }
+
+func (p projectFiles) DirOf(f *parse.File) string {
+	l := &p.env.lookedUp
+	dir, err := filepath.Rel(l.shownDir, filepath.Dir(f.Path))
+	if err != nil { // the manifest names the file by an absolute path
+		return filepath.Dir(f.Path)
+	}
+	return filepath.Join(l.dir, dir)
+}
+
+func (p projectFiles) Show(path string) string { return p.env.lookedUp.show(path) }
+
+func (l *lookedUp) show(path string) string {
+	name, err := filepath.Rel(l.dir, path)
+	if err != nil {
+		return path
+	}
+	return filepath.Join(l.shownDir, name)
+}
+
+func (p projectFiles) Hide(text string) { p.env.addSecret(text) }
+
+func (p projectFiles) read(path string) ([]byte, error) {
+	if p.env.files.Read == nil {
+		return nil, errors.New("reading a file is not possible here")
+	}
+	return p.env.files.Read(path)
+}
+
+func (p projectFiles) match(dir string, matches func(name string) bool) ([]string, error) {
+	if isShipped(dir) {
+		return nil, fs.ErrNotExist
+	}
+	return p.env.matcher().MatchIn(dir, func(name string) bool { return matches(name) && p.isFile(filepath.Join(dir, name)) })
+}
+
+// isFile is false for a link to a directory or to nothing.
+func (p projectFiles) isFile(path string) bool {
+	if peek := p.env.files.Peek; peek != nil && peek(path) != nil {
+		return true
+	}
+	_, err := p.read(path)
+	return err == nil || errors.Is(err, fs.ErrPermission)
+}
+
+func (p projectFiles) Decrypt(f lookups.File) (text string, ok bool, err error) {
+	e := p.env
+	opened, isKnown := e.lookedUp.opened[f.Path]
+	if !isKnown {
+		opened.data, opened.text, opened.err = e.files.Open(f.Path, f.Data)
+		e.lookedUp.opened = entry.Put(e.lookedUp.opened, f.Path, opened)
+	}
+	e.noteRead(outside.WholeFile + f.Path)
+	if opened.err != nil && e.MayLackKeys() && e.files.MaySkip(opened.err) {
+		e.locked = true
+		e.sink.Note(model.Problem{Pos: model.Pos{File: p.Show(f.Path)}, Advice: model.Advice{Message: "it is not checked, because " + opened.err.Error()}})
+		return "", false, nil
+	}
+	return string(opened.text), opened.err == nil, opened.err
+}
+
+// listEncrypted returns the files that Decrypt was asked for. uses has the names that were given to noteRead.
+func (l *lookedUp) listEncrypted(uses map[string]outside.Use) (list []outside.Encrypted) {
+	for _, path := range slices.Sorted(maps.Keys(l.opened)) {
+		use := max(uses[outside.WholeFile+path], outside.Unread)
+		list = append(list, outside.Encrypted{Name: outside.WholeFile, Path: l.show(path), Data: l.opened[path].data, Use: use})
+	}
+	return list
+}

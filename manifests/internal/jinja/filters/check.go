@@ -1,0 +1,20 @@
+package filters
+
+import (
+	"fmt"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Check returns the mistake in naming a filter, nil for a filter that exists.
+func Check(name string) *model.Advice {
+	all := library().filters
+	if all[name] != nil {
+		return nil
+	}
+	mistake := &model.Advice{Message: fmt.Sprintf("the filter %q is not supported", name), Suggestion: all.suggest(name)}
+	if mistake.Suggestion == giveValue {
+		mistake.Suggestion = "settle help expressions lists the filters"
+	}
+	return mistake
+}

@@ -1,0 +1,167 @@
+// Package lookups holds those of Ansible's lookups that read only the project: file, template, fileglob
+// and vars. Files and values come from the caller. A lookup fails as the operations of package python do.
+package lookups
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// Lookups answers the lookups at one place of a manifest.
+type Lookups struct {
+	Search
+	IsNative bool // the rules are those of ansible-core 2.19 and later
+
+	Open     func(f File) string                               // returns the clear text of a file
+	Render   func(f File, vars *py.Dict, asData bool) py.Value // see jinja.File.LookUp
+	Variable func(name string) py.Value                        // returns nil for none
+	Note     func(message, suggestion string)
+}
+
+// plugin is one kind of lookup.
+type plugin struct {
+	options []string
+	// find returns the values for a term. Its error is for a file that is missing, which the caller may allow.
+	find func(term string, options py.Params) ([]py.Value, *py.Error)
+}
+
+// Call answers a call of a function for which jinja.IsLookup is true.
+func (l Lookups) Call(function string, a py.Args) py.Value {
+	if len(a.List) == 0 {
+		panic(py.Errorf("%s() lacks the kind of the lookup", function).Suggest("write " + function + "('file', PATH)"))
+	}
+	p := l.findPlugin(py.String(a.List[0]))
+	options := py.Args{Named: a.Named}.Bind(append([]string{"wantlist", "errors"}, p.options...)...)
+	wantsList := options.Bool(0) || function != "lookup"
+	var all []py.Value
+	for _, term := range a.List[1:] {
+		found, missing := p.find(readTerm(term), options[2:])
+		if missing != nil {
+			return l.allowMissing(missing, options.Str(1, "strict"), wantsList)
+		}
+		all = append(all, found...)
+	}
+	if wantsList {
+		return py.NewList(all...)
+	}
+	return l.join(all)
+}
+
+func (l Lookups) findPlugin(name string) plugin {
+	short := strings.TrimPrefix(strings.TrimPrefix(name, "ansible.builtin."), "ansible.legacy.")
+	switch short {
+	case "file":
+		return plugin{[]string{"lstrip", "rstrip"}, l.readFile}
+	case "template":
+		return plugin{[]string{"template_vars", "convert_data"}, l.renderTemplate}
+	case "fileglob":
+		return plugin{nil, l.listFiles}
+	case "vars":
+		return plugin{[]string{"default"}, l.readVariable}
+	}
+	panic(py.Errorf("the lookup %q is not supported", name).Suggest(suggestInstead(short)))
+}
+
+func suggestInstead(name string) string {
+	switch name {
+	case "env":
+		return `give the value under with, such as {home: "${env.HOME}"}`
+	case "pipe", "lines", "url", "dig", "community.general.dig":
+		return "a lookup runs no program and uses no network: read a command of the machine with facts, or give the value with --var"
+	case "password":
+		return "keep a password with settle secret set --generate, or generate it on the machine with facts"
+	}
+	if meant := spelling.Suggest(name, []string{"file", "template", "fileglob", "vars"}); meant != "" {
+		return fmt.Sprintf("did you mean %q?", meant)
+	}
+	return "settle has file, template, fileglob and vars: read the machine with facts, and secrets with vars_from"
+}
+
+// readTerm refuses Jinja in a term. Ansible would render it, but here a value never becomes code.
+func readTerm(term py.Value) string {
+	text := py.String(term)
+	if jinja.IsTemplate(text) {
+		panic(py.Errorf("Jinja inside the argument of a lookup is not supported").Suggest("join the parts with ~, as in 'keys/' ~ name ~ '.pub'"))
+	}
+	return text
+}
+
+func (l Lookups) allowMissing(missing *py.Error, errors string, wantsList bool) py.Value {
+	if errors != "ignore" && errors != "warn" {
+		panic(missing)
+	}
+	if errors == "warn" {
+		l.Note(missing.Message, missing.Suggestion)
+	}
+	if wantsList {
+		return py.NewList()
+	}
+	return py.None{}
+}
+
+// join returns the one value that lookup makes of its results.
+func (l Lookups) join(all []py.Value) py.Value {
+	if len(all) == 1 {
+		return all[0]
+	}
+	if len(all) == 0 || slices.ContainsFunc(all, func(v py.Value) bool { return !py.Is[py.Str](py.Unmark(v)) }) {
+		return py.NewList(all...)
+	}
+	texts := make([]string, len(all))
+	for i, v := range all {
+		texts[i] = py.String(v)
+	}
+	return py.Str(strings.Join(texts, ","))
+}
+
+func (l Lookups) readFile(term string, options py.Params) ([]py.Value, *py.Error) {
+	f, missing := l.find("files", term)
+	if missing != nil {
+		return nil, missing
+	}
+	text := l.Open(f)
+	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
+		panic(py.Errorf("%q is not UTF-8 text", term).Suggest("save it as UTF-8, or copy it with source"))
+	}
+	if strings.HasPrefix(text, "\ufeff") {
+		l.Note(fmt.Sprintf("%q begins with a byte order mark, which becomes a part of the value", term), "save it as UTF-8 without BOM")
+	}
+	if isOn(options.Or(0, py.Bool(false))) {
+		text = strings.TrimLeftFunc(text, py.IsSpace)
+	}
+	if isOn(options.Or(1, py.Bool(true))) {
+		text = strings.TrimRightFunc(text, py.IsSpace)
+	}
+	return []py.Value{py.Str(text)}, nil
+}
+
+// isOn refuses a string: Ansible reads 'no' as false here, unlike everywhere else in Jinja.
+func isOn(option py.Value) bool { return bool(py.As[py.Bool](option)) }
+
+func (l Lookups) renderTemplate(term string, options py.Params) ([]py.Value, *py.Error) {
+	f, missing := l.find("templates", term)
+	if missing != nil {
+		return nil, missing
+	}
+	return []py.Value{l.Render(f, py.As[*py.Dict](options.Or(0, &py.Dict{})), isOn(options.Or(1, py.Bool(true))))}, nil
+}
+
+func (l Lookups) readVariable(name string, options py.Params) ([]py.Value, *py.Error) {
+	v := py.Known(l.Variable(name))
+	if v == nil {
+		v = &py.Undefined{Name: py.Str(name)}
+	}
+	if py.Is[*py.Undefined](v) && options.Has(0) {
+		v = options[0]
+	}
+	if !l.IsNative { // a default after the lookup comes too late there
+		v = py.Defined(v)
+	}
+	return []py.Value{v}, nil
+}

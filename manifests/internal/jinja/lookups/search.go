@@ -1,0 +1,137 @@
+package lookups
+
+import (
+	"errors"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
+)
+
+// Search finds files as Ansible does. All its paths are absolute.
+type Search struct {
+	Dirs  []string      // Ansible's search path; nothing outside of these directories is read
+	Root  string        // the manifest's directory
+	Alias func() string // returns the path of that directory on the operator's machine
+
+	Read  func(path string) ([]byte, error)
+	Match func(dir string, matches func(name string) bool) (paths []string, err error) // of the files directly in dir, sorted
+}
+
+// File is a file that a lookup has found.
+type File struct {
+	Path string
+	Data []byte // it may be encrypted
+}
+
+// IsMissing reports whether an error says that a path leads to nothing.
+func IsMissing(err error) bool {
+	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+}
+
+func findWithin(dir, file string) (name string, ok bool) {
+	name, err := filepath.Rel(dir, file)
+	return name, err == nil && filepath.IsLocal(name)
+}
+
+func (s Search) isOutside(file string) bool {
+	return !slices.ContainsFunc(s.Dirs, func(dir string) bool {
+		_, ok := findWithin(dir, file)
+		return ok
+	})
+}
+
+// listPlaces returns the paths inside the project that a term may stand for, and whether it may also stand for one outside.
+func (s Search) listPlaces(subdir, term string) (places []string, leaves bool) {
+	switch {
+	case strings.HasPrefix(term, "~"):
+		return nil, true
+	case filepath.IsAbs(term):
+		places = []string{s.translate(filepath.Clean(term))}
+	default:
+		for _, dir := range s.Dirs {
+			places = append(places, filepath.Join(dir, subdir, term), filepath.Join(dir, term))
+		}
+	}
+	leaves = slices.ContainsFunc(places, s.isOutside)
+	return slices.DeleteFunc(places, s.isOutside), leaves
+}
+
+// translate returns the place in a host's copy of the project for a path that begins with playbook_dir or inventory_dir.
+func (s Search) translate(file string) string {
+	if !s.isOutside(file) {
+		return file
+	}
+	if name, ok := findWithin(s.Alias(), file); ok {
+		return filepath.Join(s.Root, name)
+	}
+	return file
+}
+
+func refuseOutside(term string) *py.Error {
+	return py.Errorf("%q is not in the project", term).Suggest("a lookup reads below the directory of the manifest or of the role: copy the file there, or read a file of the machine with facts")
+}
+
+// find returns the first file that a term stands for, or the error that says where it is missing.
+func (s Search) find(subdir, term string) (File, *py.Error) {
+	if term == "" {
+		return File{}, py.Errorf("the path of the lookup is empty")
+	}
+	places, leaves := s.listPlaces(subdir, term)
+	for _, place := range places {
+		data, err := s.Read(place)
+		if err == nil {
+			return File{place, data}, nil
+		}
+		if !IsMissing(err) {
+			panic(py.Errorf("read %q: %v", term, model.WithoutPath(err)))
+		}
+	}
+	if leaves { // Ansible may find it there, so errors='ignore' must not hide this
+		panic(refuseOutside(term))
+	}
+	first, _ := findWithin(s.Root, places[0])
+	return File{}, py.Errorf("the lookup finds no file %q", term).Suggest("correct the name, or create " + first)
+}
+
+// listFiles is the lookup fileglob. A pattern with a directory is matched in the first such directory that exists.
+// A pattern without one is matched in each place, until a file fits.
+func (l Lookups) listFiles(term string, _ py.Params) ([]py.Value, *py.Error) {
+	dir, pattern := path.Split(term)
+	matches := compileGlob(pattern)
+	places, leaves := l.listPlaces("files", dir)
+	for _, place := range places {
+		paths, err := l.Match(place, matches)
+		switch {
+		case IsMissing(err):
+		case err != nil:
+			panic(py.Errorf("list the files for %q: %v", term, err))
+		case len(paths) > 0 || dir != "":
+			return py.Strings(paths).Items, nil
+		}
+	}
+	if leaves {
+		panic(refuseOutside(term))
+	}
+	if dir != "" {
+		l.Note("the lookup finds no directory "+dir+", so it gives no files", "only the last name of a pattern can have wildcards")
+	}
+	return nil, nil
+}
+
+// compileGlob returns the test for a pattern of Python, in which a backslash and a ^ are ordinary characters.
+func compileGlob(pattern string) func(name string) bool {
+	ours := strings.NewReplacer(`\`, `\\`, "[^", `[\^`, "[!", "[^").Replace(pattern)
+	if _, err := path.Match(ours, ""); err != nil {
+		panic(py.Errorf("the pattern %q is not supported", pattern).Suggest("use *, ? and ranges such as [a-z]"))
+	}
+	return func(name string) bool {
+		fits, _ := path.Match(ours, name) // the pattern is valid
+		return fits && (name[0] != '.' || pattern[0] == '.')
+	}
+}

@@ -1,0 +1,54 @@
+package templates
+
+import (
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// CheckCall is condition.Names.CheckJinja.
+func CheckCall(name string) *model.Advice {
+	if jinja.IsLookup(name) {
+		return nil
+	}
+	return filters.Check(name)
+}
+
+// Call answers a call of jinja.NAME in an expression. The mistake is one in the call itself, and the
+// output has those in the files that it reads. With of the resource is not used.
+func (s *Set) Call(res Resource, call condition.JinjaCall) (v any, mistake *model.Advice, out Output) {
+	if len(call.Arguments) == 0 {
+		return nil, &model.Advice{Message: value.JinjaPrefix + call.Name + " lacks its first argument"}, out
+	}
+	r := s.start(res)
+	operands, code := r.writeCall(call)
+	operands["keep"] = &py.Func{Name: "keep", Call: func(a py.Args) py.Value {
+		if v = (value.Null{}); !py.Is[*py.Undefined](py.Known(a.List[0])) {
+			v = toValue(a.List[0])
+		}
+		return py.None{}
+	}}
+	lookup := func(name string) py.Value { return operands[name] }
+	_, failure := jinja.NewFile("", "{% do keep("+code+") %}").Render(jinja.Context{Lookup: lookup, Query: r.query, Budget: r.Sink.Budget})
+	if failure != nil && failure.File == "" && !r.unknown {
+		return nil, &failure.Advice, r.finish(nil)
+	}
+	return v, nil, r.finish(failure)
+}
+
+// writeCall returns a call as Jinja, so that a filter has exactly the rules that it has in a template. The
+// arguments stay values, and CheckCall has accepted the name.
+func (r *rendering) writeCall(call condition.JinjaCall) (operands map[string]py.Value, code string) {
+	c := converter{words: r.set.Words, sink: r.Sink}
+	operands = map[string]py.Value{"all": c.convert(call.Arguments), "named": c.convert(call.Named)}
+	switch {
+	case jinja.IsLookup(call.Name):
+		return operands, call.Name + "(*all, **named)"
+	case call.Name == "default" || call.Name == "d": // an expression does not tell null from a missing value
+		return operands, "(missing if all[0] is none else all[0]) | default(*all[1:], **named)"
+	}
+	return operands, "all[0] | " + call.Name + "(*all[1:], **named)"
+}

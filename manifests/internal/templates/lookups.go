@@ -1,0 +1,221 @@
+package templates
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/secret"
+)
+
+// Project gives a rendering the files of the project. All its paths are absolute.
+type Project interface {
+	// Search returns the search for files outside of roles, and the folders of the types around the resource, the innermost first.
+	Search() (s lookups.Search, roles []string)
+	DirOf(f *parse.File) string
+	Show(path string) string // returns the path for messages
+	Hide(text string)        // has a text redacted
+	// Decrypt returns the clear text of a file. Without the text and without an error, the key is missing and loading goes on.
+	Decrypt(f lookups.File) (text string, ok bool, err error)
+}
+
+// lookupState is the part of a rendering that its lookups need.
+type lookupState struct {
+	valueFile *parse.File // of the deferred value that is being rendered
+	nesting   int         // of templates that lookups render
+}
+
+// query is jinja.Context.Query.
+func (r *rendering) query(function string, a py.Args) py.Value {
+	note := func(message, suggestion string) { r.Sink.Note(r.Problem(r.Path.Pos, message, suggestion)) }
+	search, _ := r.findSearch()
+	const steps = 200 // for each term: it is tried in several directories
+	if !r.Sink.Budget.Spend(budget.Steps, steps*len(a.List)) {
+		panic(py.Errorf("the template takes too long"))
+	}
+	l := lookups.Lookups{Search: search, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookup, Note: note}
+	return l.Call(function, a)
+}
+
+// findSearch returns Ansible's search for the present place, and the folder of the role, "" for none.
+func (r *rendering) findSearch() (s lookups.Search, role string) {
+	if r.reads != nil { // another resource may search elsewhere, so it cannot share the value
+		r.reads["self"] = true
+	}
+	s, roles := r.Project.Search()
+	if len(roles) == 0 {
+		roles = r.findRoleByLayout()
+	}
+	if len(roles) > 0 {
+		role = roles[0]
+		s.Dirs = slices.Concat(roles, []string{filepath.Join(role, "tasks")}, s.Dirs)
+	}
+	if r.Path.Text != "" {
+		abs, _ := Locate(r.File, r.Dir, r.Path.Text)
+		s.Dirs = append(s.Dirs, filepath.Dir(abs))
+	}
+	s.Alias = r.readPlaybookDir
+	return s, role
+}
+
+// findRoleByLayout returns the role whose template or file of values a manifest uses without a type.
+func (r *rendering) findRoleByLayout() []string {
+	if dirs := listRoleDirs(filepath.Dir(r.Path.Text)); dirs != nil && dirs[1] != "." {
+		abs, _ := Locate(r.File, r.Dir, dirs[1])
+		return []string{abs}
+	}
+	if r.valueFile == nil {
+		return nil
+	}
+	if dir := r.Project.DirOf(r.valueFile); filepath.Base(dir) == "defaults" || filepath.Base(dir) == "vars" {
+		return []string{filepath.Dir(dir)}
+	}
+	return nil
+}
+
+// readPlaybookDir returns the manifest's directory on the operator's machine, "" without a file of hosts.
+func (r *rendering) readPlaybookDir() string {
+	inv := r.Values.Inventory(false)
+	if inv == nil {
+		return ""
+	}
+	dir, _ := inventory.Jinja{Inventory: inv}.Lookup("playbook_dir").(py.Str)
+	return string(dir)
+}
+
+// lookupDir returns role_path, and playbook_dir where no inventory has it. It returns nil for any other name.
+func (r *rendering) lookupDir(name string) py.Value {
+	if name != "role_path" && name != "playbook_dir" || r.Values.Declares(name) {
+		return nil
+	}
+	search, dir := r.findSearch()
+	if name == "playbook_dir" {
+		if alias := r.readPlaybookDir(); alias != "" {
+			return py.Str(alias)
+		}
+		dir = search.Root
+	}
+	if dir == "" {
+		return nil
+	}
+	return py.Str(dir)
+}
+
+// openFound returns the clear text of a file that a lookup has found.
+func (r *rendering) openFound(f lookups.File) (text string, isSecret bool) {
+	if !r.Sink.Budget.Spend(budget.TextBytes, len(f.Data)) {
+		panic(py.Errorf("the template reads too much"))
+	}
+	if !outside.IsVault(f.Data) && !strings.HasSuffix(f.Path, outside.EncryptedExtension) {
+		return string(f.Data), false
+	}
+	text, err := r.decrypt(f)
+	if err != nil {
+		advice := model.AdviceOf(err)
+		panic(py.Errorf("decrypt %q: %s", r.Project.Show(f.Path), advice.Message).Suggest(advice.Suggestion))
+	}
+	return text, true
+}
+
+func (r *rendering) openAsValue(f lookups.File) string {
+	text, isSecret := r.openFound(f)
+	if isSecret {
+		r.hide(py.Str(text))
+	}
+	return text
+}
+
+// hide makes secrets of all texts in a value.
+func (r *rendering) hide(v py.Value) {
+	for _, text := range py.Scalars(v) {
+		text = strings.TrimSpace(text)
+		r.Project.Hide(text)
+		r.tracker.Short = r.tracker.Short || len(text) < secret.MinLength
+	}
+}
+
+// renderFound is the lookup template.
+func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.Value {
+	const deepest = 50
+	if r.nesting >= deepest {
+		panic(py.Errorf("templates look each other up more than %d deep", deepest))
+	}
+	outer := r.with
+	defer func() { r.with, r.nesting = outer, r.nesting-1 }()
+	r.with, r.nesting = maps.Clone(outer), r.nesting+1
+	for i, key := range vars.Keys {
+		r.with = entry.Put(r.with, py.String(key), func() py.Value { return py.Copy(vars.Values[i]) })
+	}
+	text, isSecret := r.openFound(f)
+	v, failure := r.renderText(f.Path, text, asData)
+	if failure != nil {
+		r.tracker.Short = r.tracker.Short || isSecret // the message may quote the template
+		panic(failure)
+	}
+	if isSecret {
+		r.hide(v)
+	}
+	return v
+}
+
+func (r *rendering) renderText(path, text string, asData bool) (py.Value, *jinja.Error) {
+	if !jinja.IsTemplate(text) && asData {
+		return py.Str(text), nil
+	}
+	if m := singleName().FindStringSubmatch(text); m != nil {
+		v := r.peek(m[1])
+		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
+			if asData {
+				return v, nil
+			}
+			return &py.Tagged{Str: py.Str(py.Text(v)), Tag: py.Kept}, nil
+		}
+	}
+	open := func(name string) (*jinja.File, error) { return r.openBeside(path, name) }
+	return r.parseFound(path, text).LookUp(jinja.Context{Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
+}
+
+// parseFound returns a template that a lookup has found, or that was encrypted. Set.files must not have
+// it, because each resource has to report its use of an encrypted file.
+func (r *rendering) parseFound(path, text string) *jinja.File {
+	if r.set.opened[path] == nil {
+		r.set.opened = entry.Put(r.set.opened, path, r.parse(r.Project.Show(path), text))
+	}
+	return r.set.opened[path]
+}
+
+// openBeside returns a template that the template of a lookup includes.
+func (r *rendering) openBeside(template, name string) (*jinja.File, error) {
+	if !filepath.IsLocal(name) {
+		return nil, errors.New("the path leaves the directory")
+	}
+	search, _ := r.findSearch()
+	paths := []string{filepath.Join(filepath.Dir(template), name)}
+	for _, dir := range search.Dirs {
+		paths = append(paths, filepath.Join(dir, "templates", name), filepath.Join(dir, name))
+	}
+	for _, path := range paths {
+		switch data, err := search.Read(path); {
+		case lookups.IsMissing(err):
+		case err != nil:
+			return nil, err
+		case outside.IsVault(data):
+			return nil, errEncrypted
+		default:
+			return r.parseFound(path, string(data)), nil
+		}
+	}
+	return nil, fs.ErrNotExist
+}

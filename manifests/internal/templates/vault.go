@@ -1,0 +1,49 @@
+package templates
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
+	"github.com/settle-cm/settle/model"
+)
+
+var (
+	// errEncrypted is for include, import and extends, with which Ansible would take the ciphertext.
+	errEncrypted = errors.New("an included template cannot be encrypted: read it with lookup('template', …)")
+	errLocked    = errors.New("its key is missing")
+)
+
+// decrypt returns the clear text of a file. After errLocked, the rendering reports nothing.
+func (r *rendering) decrypt(f lookups.File) (string, error) {
+	text, ok, err := r.Project.Decrypt(f)
+	if !ok && err == nil {
+		r.unknown = true
+		return "", errLocked
+	}
+	return text, err
+}
+
+// readOwn returns the template of the resource, which may be a vault. It returns nil with the problems, if there are any.
+func (r *rendering) readOwn() (file *jinja.File, isVault bool, problems model.Problems) {
+	file, err := r.read(r.Path.Text)
+	if err == nil {
+		return file, false, nil
+	}
+	if !errors.Is(err, errEncrypted) {
+		return nil, false, model.Problems{Unread(r.Subject, r.Path, err)}
+	}
+	abs, _ := Locate(r.File, r.Dir, r.Path.Text)
+	data, _ := r.ReadFile(abs) // it has just been read
+	text, err := r.decrypt(lookups.File{Path: abs, Data: data})
+	switch {
+	case err == nil:
+		r.tracker.Short = true // any part of it may be a secret
+		return r.parseFound(abs, text), true, nil
+	case errors.Is(err, errLocked):
+		return nil, true, nil
+	}
+	advice := model.AdviceOf(err)
+	return nil, true, model.Problems{r.Problem(r.Path.Pos, fmt.Sprintf("decrypt %q: %s", r.Path.Text, advice.Message), advice.Suggestion)}
+}
