@@ -4,6 +4,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/manifests/outside"
 )
 
 // Inventory is the hosts of a run, as one of them sees them.
@@ -30,5 +31,11 @@ type InventoryUndefined = inventory.Undefined
 
 // RenderInventoryValue returns a variable of an Ansible inventory as YAML, with its {{ … }} rendered.
 func RenderInventoryValue(n *yaml.Node, inv *Inventory) (string, error) {
-	return inventory.Render(n, inv)
+	v, err := inventory.Render(n, inv, outside.Ansible214)
+	return v.YAML, err
+}
+
+// RenderInventoryValueAs is RenderInventoryValue for a value of the manifest's key ansible.
+func RenderInventoryValueAs(version outside.Ansible, n *yaml.Node, inv *Inventory) (InventoryValue, error) {
+	return inventory.Render(n, inv, version)
 }

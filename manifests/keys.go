@@ -126,6 +126,8 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 		k.section.Defaults = value
 	case p.Name == "prune" && parse.Target(value).Kind == yaml.MappingNode:
 		r.readLimit(k, parse.Target(value))
+	case p.Name == "ansible":
+		r.readAnsible(k, value)
 	case p.Name == "access":
 		r.readAccess(k, key, parse.Target(value))
 	case p.Name == "hosts" && parse.Target(value).Kind == yaml.MappingNode: // only the command that goes to the hosts reads it

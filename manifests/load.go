@@ -76,6 +76,9 @@ type Inputs struct {
 	// from those of Host, and else nil. It may be nil.
 	AnsibleFact func(name string) any
 
+	// AnsibleManaged returns that setting of the ansible.cfg which belongs to the manifest at a path. It may be nil.
+	AnsibleManaged func(manifest string) outside.Managed
+
 	// Decrypt returns the clear text of an encrypted file, or of a !vault value in a file. path is absolute
 	// for a file that the manifest names.
 	Decrypt func(path string, data []byte) ([]byte, error)
@@ -245,6 +248,9 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
 		ListsEncrypted: src.ListsEncrypted,
+	}
+	if src.AnsibleManaged != nil {
+		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })
 	}
 	in.IsOfRole, in.ListOfRoles = src.findInRoles(s.main.File)
 	return eval.New(in, s.sections(), s.partial, sink)

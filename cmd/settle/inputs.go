@@ -44,6 +44,7 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Values {
 	in := run.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
+	in.AnsibleManaged = operator.FindManaged
 	in.Inventory = sync.OnceValue(operator.FleetInventory)
 	in.Vault, in.Refused = a.openVault(ctx, f.vaultFlags, paths)
 	keys := encrypted.NewKeys(encrypted.Options{Files: f.Identity, Ask: true, Vault: in.Vault})

@@ -262,6 +262,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 				return nil, &condition.Error{Advice: model.Advice{Message: reason, Suggestion: "declare it in the manifest"}}
 			}
 			v, more, ok := e.evaluateVariable(variable)
+			e.noteVersions(variable, true)
 			found.Add(more)
 			switch {
 			case !ok || v == nil && e.unread && !e.locked: // the file that was refused may have it

@@ -59,7 +59,7 @@ func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string, found *Found
 	if condition.NamesFact(path) {
 		return r.selectFact(path)
 	}
-	selected, mistake := inventory.Select(inv, path, f.File.Text.All)
+	selected, mistake := inventory.Select(e.watchVersions(f, n, inv), path, f.File.Text.All)
 	if mistake == nil && path[0] == "hosts" && len(path) < 3 {
 		whole, _ := selected[0].Value.(value.Map)
 		mistake = r.addFacts(whole)

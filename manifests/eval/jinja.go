@@ -104,6 +104,7 @@ func (j *jinjaValues) read(v *variable) (any, bool) {
 		return d, true
 	}
 	result, more, ok := j.env.evaluateVariable(v)
+	j.env.noteVersions(v, true)
 	if j.found.Add(more); result == nil && v.isNull {
 		return value.Null{}, ok
 	}
@@ -182,5 +183,8 @@ func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (a
 	values.take(out)
 	found.Add(values.found)
 	v.undefined = undefined
+	if d := out.Difference; d == nil || !d.HasSameText || !v.isScalar() {
+		v.difference = d
+	}
 	return result, out.OK
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/settings"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -23,6 +24,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.reads.isOn = in.ListsEncrypted
 	e.mergesMaps = slices.ContainsFunc(in.VarFiles, func(f outside.File) bool { return f.MergesMaps })
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
+	e.jinja.Rules, e.jinja.Managed = inventory.NewRules(outside.Ansible214), in.Managed
 	e.settings.Finder = settings.Finder[*Scope]{Follow: e.followSetting, Sink: sink}
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
 	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}
@@ -37,7 +39,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	var main *parse.File
 	if len(files) > 0 {
 		main = files[len(files)-1].File
-		e.edition = main.Edition
+		e.edition, e.jinja.Rules = main.Edition, inventory.NewRules(outside.ReadAnsible(main.Root))
 		e.lookedUp.dir, e.lookedUp.shownDir = files[len(files)-1].Dir, filepath.Dir(main.Path)
 	}
 	e.hidden.All = listSecretsOfEnvironment(files, in.Environ)

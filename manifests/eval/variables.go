@@ -53,6 +53,8 @@ type variable struct {
 	seenIn    *Scope        // of a copy that seenFrom has made
 	undefined string        // why the Jinja in its value gives none
 	isRead    bool          // an expression or a role has asked for it
+
+	difference *templates.Difference // nil where both versions of Ansible give it the same value
 }
 
 // declaration holds the keys that declare a variable.

@@ -32,6 +32,7 @@ type Inputs struct {
 	Readings map[string]model.Reading // of the facts that the manifest declares, by id
 
 	Inventory func() *Inventory // may be nil, and may return nil for a machine on its own
+	Managed   func() Managed    // may be nil
 }
 
 // Value is a value from the command line, K=V.

@@ -38,4 +38,8 @@ type HostValue struct {
 	Problem string `json:"problem"` // why it is not known
 	// IsClosed says that no readable file has the variable, and that the problem is a file for which there is no key.
 	IsClosed bool `json:"closed,omitempty"`
+
+	// Native is the value under the rules of ansible-core 2.19, if it differs and the manifest has no key ansible.
+	Native       string `json:"native,omitempty"`
+	HasOtherText bool   `json:"other_text,omitempty"` // Native differs in more than the quotes of numbers
 }

@@ -12,6 +12,8 @@ import (
 var Keys = []model.Property{
 	{Name: "edition", Kind: model.Count, Default: "1", Meaning: "the rules that the manifest is written for: 1, 2 or 3. Write 3 in a new manifest",
 		More: `A rule that would change a working manifest applies only from a later edition on. The reference lists the differences under "Editions". Included files have the edition of their manifest, and edition 3 also holds inside its types.`, Example: "3"},
+	{Name: "ansible", Kind: model.Choice, Choices: []string{"2.14", "2.19"}, Meaning: "the version of ansible-core whose results Jinja gives: 2.19 for that version and later ones, 2.14 for earlier ones",
+		More: `The key holds for all templates, defaults of roles and values of the inventory. Without it the results are those of 2.14, and a note names each place where 2.19 differs. With either value, settle also reads ansible_managed, become_password_file and vault_identity from ansible.cfg.`, Example: `"2.19"`},
 	{Name: "name", Kind: model.Line, Default: "the file's absolute path", Meaning: "name of the manifest; its state is stored under this name",
 		More: `With a name you can move the file without losing its state. Two manifests with one name would share their state on a machine, so give each its own name.`, Example: "web"},
 	{Name: "description", Kind: model.Text, Meaning: "purpose of the manifest, in one line", Example: "the web servers"},

@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/budget"
 )
@@ -41,7 +42,8 @@ func isFact(name string) bool { return facts.MayHave(name) && !Defines(name) }
 // Jinja gives templates the names for which Defines is true.
 type Jinja struct {
 	*Inventory
-	Facts Facts // nil where facts are not known
+	Facts Facts     // nil where facts are not known
+	Rules *py.Rules // may be nil
 }
 
 // Facts gives hostvars the facts of the hosts.
@@ -92,7 +94,7 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 	case err != nil:
 		panic(py.Errorf("%v", err))
 	case n != nil:
-		return convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) })
+		return j.Rules.Offer(convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) }), readNative(found))
 	case Defines(name) && !slices.Contains(dirNames, name):
 		return nil
 	case !facts.MayHave(name):
@@ -143,12 +145,12 @@ type Undefined struct{ error }
 
 // Render returns a variable of an Ansible inventory with its {{ … }} rendered. The names in them are
 // variables of the same host.
-func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
+func Render(n *yaml.Node, inv *Inventory, version outside.Ansible) (rendered Value, err error) {
 	isMissing := false
 	defer func() {
 		p := recover()
 		if failure, ok := p.(*py.Error); ok {
-			err = describe(failure.Message, failure.Suggestion)
+			err = describe(cmp.Or(failure.Message, "a part of the value is undefined"), failure.Suggestion)
 			if isMissing {
 				err = Undefined{err}
 			}
@@ -156,9 +158,9 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 			panic(p)
 		}
 	}()
-	j := Jinja{Inventory: inv}
+	j := Jinja{Inventory: inv, Rules: NewRules(version)}
 	context := jinja.Context{
-		Open: func(string) (*jinja.File, error) { return nil, fs.ErrNotExist }, Budget: &budget.Budget{},
+		Open: func(string) (*jinja.File, error) { return nil, fs.ErrNotExist }, Budget: &budget.Budget{}, Rules: j.Rules,
 		Secrets: &secrets.Tracker{Known: func() []string { return nil }},
 		Lookup: func(name string) py.Value {
 			if Defines(name) {
@@ -171,11 +173,13 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 		},
 	}
 	context.Query = defineQuery(inv, context.Lookup)
+	natives := map[*yaml.Node]py.Value{}
 	v := convert(n, func(n *yaml.Node) py.Value {
 		if !jinja.IsTemplate(n.Value) {
 			return py.Str(n.Value)
 		}
-		v, failure := jinja.NewFile("", n.Value).Evaluate(context)
+		v, native, failure := jinja.NewFile("", n.Value).EvaluateBoth(context)
+		natives[n] = cmp.Or(native, v)
 		if failure != nil && strings.Contains(failure.Suggestion, "under with") { // an inventory has no with
 			failure.Suggestion = suggestPlain
 		}
@@ -185,7 +189,8 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 		}
 		return v
 	})
-	return write(v), nil
+	native := convert(n, func(n *yaml.Node) py.Value { return cmp.Or[py.Value](natives[n], py.Str(n.Value)) })
+	return describeBoth(v, native), nil
 }
 
 func describe(message, suggestion string) error {

@@ -128,7 +128,7 @@ func (s *scope) open(names py.Value, mayBeMissing bool) *unit {
 }
 
 // runFile runs another template, and returns its variables and its output.
-func (s *scope) runFile(u *unit, withContext bool) (*scope, py.Str) {
+func (s *scope) runFile(u *unit, withContext bool) (*scope, *stream) {
 	top := &scope{run: s.run}
 	if withContext {
 		top.outer, top.seesValues = s, s.seesValues
@@ -140,8 +140,8 @@ func (p *parser) includeTag(int) statement {
 	names, mayBeMissing, withContext := p.expression(), p.skip("ignore", "missing"), p.withContext(true)
 	return func(s *scope) {
 		if u := s.open(names(s), mayBeMissing); u != nil {
-			_, text := s.runFile(u, withContext)
-			s.write(string(text))
+			_, out := s.runFile(u, withContext)
+			s.writeStream(out)
 		}
 	}
 }
@@ -204,7 +204,7 @@ type family struct {
 	top    *scope
 	blocks map[string][]statement // from the child to the last parent
 	parent *unit                  // that runs next
-	out    *strings.Builder       // for the parent; what the child writes after extends is dropped
+	out    *stream                // for the parent; what the child writes after extends is dropped
 }
 
 func (u *unit) run(top *scope) {
@@ -233,7 +233,7 @@ func (p *parser) extendsTag(int) statement {
 		if s != s.family.top || s.family.parent != nil {
 			panic(py.Errorf("extends may stand once, and not in a loop, block or macro"))
 		}
-		s.family.parent, s.out = s.open(name(s), false), &strings.Builder{}
+		s.family.parent, s.out = s.open(name(s), false), &stream{}
 	}
 }
 
@@ -254,17 +254,17 @@ func (p *parser) blockTag(opened int) statement {
 			s = f.top
 		}
 		if f.parent == nil {
-			s.write(string(s.runBlock(f.blocks[name])))
+			s.writeStream(s.runBlock(f.blocks[name]))
 		}
 	}
 }
 
 // runBlock returns the output of the first version of a block. The next one is its super().
-func (s *scope) runBlock(versions []statement) py.Str {
+func (s *scope) runBlock(versions []statement) *stream {
 	inner := s.inner()
 	inner.isRoot = true
 	if len(versions) > 1 {
-		parent := func(*scope) { s.write(string(s.runBlock(versions[1:]))) }
+		parent := func(*scope) { s.writeStream(s.runBlock(versions[1:])) }
 		inner.set("super", &py.Func{Name: "super", Call: func(py.Args) py.Value { return s.inner().buffer(parent) }})
 	}
 	return inner.capture(versions[0])

@@ -45,6 +45,7 @@ type Context struct {
 	Open    func(name string) (*File, error) // returns a template to include or import
 	Secrets *secrets.Tracker
 	Budget  *budget.Budget // of the manifest; may be nil
+	Rules   *py.Rules      // may be nil
 
 	Query    func(function string, a py.Args) py.Value // answers lookup, query and q; may be nil
 	byLookup bool                                      // see File.LookUp
@@ -52,6 +53,8 @@ type Context struct {
 	// IsUnknown reports that Lookup has lacked a value which is known later. The output means nothing then, and
 	// rendering goes on after a failed {{ … }}, so that Lookup is asked for the other values too. It may be nil.
 	IsUnknown func() bool
+
+	steps *[]step // collects the steps of a replay; nil otherwise
 }
 
 // Error is a mistake in a template. Context.Lookup may panic with one, which ends the rendering.
@@ -61,28 +64,38 @@ type Error struct {
 	IsSyntax  bool   // it does not depend on the values
 	Undefined string // the variable that is missing, if that is the mistake
 	IsMissing bool   // a variable, a key or an item is undefined, also in Ansible
+
+	isOfValue bool // it has arisen in a value that the template reads
 }
 
 // Render renders the template.
 func (f *File) Render(c Context) (text string, failure *Error) {
-	failure = f.run(c, false, func(r *run) { text = r.out.String() + f.missingBreaks(r) })
+	failure = f.run(c, false, func(r *run) {
+		text = r.join(r.out)
+		if r.out.isText() || !r.Rules.ChooseNative() {
+			text += f.missingBreaks(r, text)
+		}
+	})
 	return text, failure
 }
 
 // missingBreaks returns the newlines at the end of the template that its output lacks.
-func (f *File) missingBreaks(r *run) string {
-	return strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(r.out.String())))
+func (f *File) missingBreaks(r *run, text string) string {
+	return strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(text)))
 }
 
 // run runs the template, and then finish unless the template has failed.
 func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) {
-	r := &run{Context: c, place: place{file: f}, out: &strings.Builder{}, values: map[string]py.Value{}, modules: map[*unit]py.Value{}}
+	if c.Rules == nil {
+		c.Rules = &py.Rules{}
+	}
+	r := &run{Context: c, place: place{file: f}, out: &stream{}, values: map[string]py.Value{}, modules: map[*unit]py.Value{}}
 	var u *unit
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
 		case *Error:
-			failure = p
+			failure, p.isOfValue = p, true
 		case *py.Error:
 			failure = &Error{Pos: r.file.position(r.at), Advice: advise(p), IsSyntax: u == nil, IsMissing: p.Undefined != nil && !p.Undefined.Lacking}
 			if missing := p.Undefined; missing != nil && missing.Of == nil && !missing.Lenient && missing.Hint == "" {
@@ -216,22 +229,35 @@ func IsTemplate(text string) bool {
 	return strings.Contains(text, "{") && (strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#"))
 }
 
-// Evaluate renders the template as the value of a variable. Ansible makes a string of it, and then reads
-// a string that looks like a list, a map or a boolean of Python as one. So {{ 1 + 1 }} is the string 2.
+// Evaluate renders the template as the value of a variable.
 func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 	failure = f.run(c, true, func(r *run) {
-		text := r.out.String()
-		if r.writes == 1 && py.HasTag(r.last, py.Kept) && py.String(r.last) == text {
-			v = r.last
-		} else if v = formats.ReadLiteral(text); v != nil {
-			r.derive(v, py.Str(text), py.Args{List: r.Secrets.ListSpared(v, r.last, text)})
-			return
+		native := r.native(r.out)
+		if text, ok := native.(py.Str); ok {
+			native = text + py.Str(f.missingBreaks(r, string(text)))
 		}
-		if breaks := f.missingBreaks(r); breaks != "" || v == nil {
-			v = py.Str(text + breaks)
+		if r.Rules.IsNative {
+			v = store(native)
+		} else if v = f.readText(r); !py.Identical(v, native) {
+			r.Rules.ChooseNative()
 		}
 	})
 	return v, failure
+}
+
+// readText returns the value of a variable in 2.14. That version makes a string of it, and then reads
+// a string that looks like a list, a map or a boolean of Python as one. So {{ 1 + 1 }} is the string 2.
+func (f *File) readText(r *run) (v py.Value) {
+	text := r.out.String()
+	if r.writes == 1 && py.HasTag(r.last, py.Kept) && py.String(r.last) == text {
+		v = r.last
+	} else if v = formats.ReadLiteral(text); v != nil {
+		return r.derive(v, py.Str(text), py.Args{List: r.Secrets.ListSpared(v, r.last, text)})
+	}
+	if breaks := f.missingBreaks(r, text); breaks != "" || v == nil {
+		return py.Str(text + breaks)
+	}
+	return v
 }
 
 // Catch calls a function that renders values, and returns the *Error with which it panics.

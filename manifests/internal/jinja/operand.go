@@ -153,6 +153,7 @@ func (p *parser) arguments() (list arguments) {
 }
 
 func (list arguments) evaluate(s *scope) (a py.Args) {
+	a.Rules = s.Rules
 	for _, arg := range list {
 		switch v := arg.value(s); arg.name {
 		case "":
@@ -222,5 +223,5 @@ func (p *parser) test(input expression) expression {
 	} else if t.kind == literal || p.sees("[", "{") || t.kind == word && !p.sees("else", "or", "and") {
 		list = arguments{{value: p.postfix(p.primary())}}
 	}
-	return func(s *scope) py.Value { return py.Bool(filters.Test(name, input(s), list.evaluate(s))) }
+	return func(s *scope) py.Value { return filters.Test(name, input(s), list.evaluate(s)) }
 }

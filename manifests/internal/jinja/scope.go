@@ -3,7 +3,6 @@ package jinja
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
@@ -20,7 +19,7 @@ type run struct {
 	Context
 	settings
 	place   // of the statement that runs
-	out     *strings.Builder
+	out     *stream
 	depth   int
 	values  map[string]py.Value // that Lookup has returned
 	copies  bool                // a template may change lists and maps, so scopes need their own
@@ -141,32 +140,33 @@ func (s *scope) evaluate(list []expression) []py.Value {
 	return values
 }
 
-func (r *run) write(text string) {
-	if r.out.WriteString(text); r.depth == 0 {
-		r.writes++
-	}
-}
-
 // capture returns the output of a statement.
-func (s *scope) capture(body statement) py.Str {
+func (s *scope) capture(body statement) *stream {
 	if s.depth++; s.depth > maxDepth {
 		panic(py.Errorf("macros or templates call each other more than %d deep", maxDepth))
 	}
-	var b strings.Builder
+	var b stream
 	out, at := s.out, s.place
 	s.out = &b
 	body(s)
 	s.out, s.place = out, at
 	s.depth--
-	return py.Str(b.String())
+	return &b
 }
 
-// buffer is capture for the body of a macro, or of a tag that makes a value. Ansible prints a list
+// buffer is capture for the body of a macro, or of a tag that makes a value. 2.14 prints a list
 // or a map there only at the end, with the changes made since. That is never meant, so it is refused.
-func (s *scope) buffer(body statement) py.Str {
+func (s *scope) buffer(body statement) py.Value {
+	if s.Rules.IsNative {
+		return s.native(s.capture(body))
+	}
 	outer := s.printed
 	s.printed = []printed{}
-	text := s.capture(body)
+	out := s.capture(body)
+	if !out.isText() {
+		s.Rules.ChooseNative()
+	}
+	text := py.Str(out.String())
 	for _, p := range s.printed {
 		if py.Text(p.value) != p.text {
 			s.place = p.place

@@ -2,6 +2,7 @@ package jinja
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
@@ -64,28 +65,12 @@ func (p *parser) endTag() {
 	p.next()
 }
 
-// output prints a value as Ansible does: null as nothing, and a view or range as a list.
 func output(x expression) statement {
 	return func(s *scope) {
 		if s.IsUnknown != nil {
 			defer s.excuseUnknown()
 		}
-		v := x(s)
-		if l, ok := v.(*py.List); ok && l.IsLazy() {
-			v = py.NewList(l.Items...)
-		}
-		s.last = v
-		switch v := py.Untag(v).(type) {
-		case py.None:
-			s.write("")
-		case py.Str:
-			s.write(string(v))
-		default:
-			text := py.String(s.derive(py.Str(py.Text(v)), v, py.Args{}))
-			if s.write(text); s.printed != nil && (py.Is[*py.List](v) || py.Is[*py.Dict](v)) {
-				s.printed = append(s.printed, printed{s.place, v, text})
-			}
-		}
+		s.writeValue(x(s))
 	}
 }
 
@@ -136,7 +121,10 @@ func (p *parser) ifTag(opened int) statement {
 		p.endTag()
 	}
 	return func(s *scope) {
-		if s.place = at; py.Truth(condition(s)) {
+		s.place = at
+		holds := py.Truth(condition(s))
+		s.trace(strconv.FormatBool(holds))
+		if holds {
 			then(s)
 		} else {
 			otherwise(s)
@@ -210,7 +198,13 @@ func (p *parser) filterTag(opened int) statement {
 	var body statement
 	x := p.filters(p.filter(func(s *scope) py.Value { return s.inner().buffer(body) }))
 	body = p.enclosed(opened, "endfilter")
-	return func(s *scope) { s.write(py.Text(x(s))) }
+	return func(s *scope) {
+		if v := x(s); !py.Is[py.Str](v) && s.Rules.ChooseNative() {
+			s.writeValue(v)
+		} else {
+			s.write(py.Text(v))
+		}
+	}
 }
 
 func (p *parser) withTag(opened int) statement {

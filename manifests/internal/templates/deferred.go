@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -48,7 +49,7 @@ func hasForeignTag(n *yaml.Node) bool {
 
 var (
 	identifier = model.Pattern(`[A-Za-z_]\w*`)
-	// singleName matches a value that only names a variable. Ansible passes a number or null on then.
+	// singleName matches a value that only names a variable. 2.14 passes a number or null on then.
 	singleName = model.Pattern(`^\{\{\s*(\w+)\s*\}\}\n?$`)
 )
 
@@ -68,6 +69,7 @@ func (d *Deferred) Names() (names []string) {
 // result is a deferred value after rendering.
 type result struct {
 	forJinja py.Value
+	native   py.Value        // under the rules of 2.19, where they are compared; nil for the same
 	value    any             // for expressions; nil when the value is undefined
 	reads    map[string]bool // the names that it depends on, also through other values
 	isShort  bool            // it has made a secret that is too short to be redacted
@@ -88,10 +90,11 @@ func (s *Set) Evaluate(res Resource, d *Deferred) (v any, undefined string, out 
 	if out = r.finish(failure); !out.OK {
 		return nil, "", out
 	}
-	if u, ok := got.forJinja.(*py.Undefined); ok {
-		undefined = u.Hint
+	out.Difference = describeDifference(d, got)
+	if u, ok := py.Find(got.forJinja, py.Is[*py.Undefined]).(*py.Undefined); ok {
+		return nil, cmp.Or(u.Hint, d.Name+" has a part that is undefined"), out
 	}
-	return got.value, undefined, out
+	return got.value, "", out
 }
 
 // resolve renders a deferred value. Many resources share the result, unless it depends on the resource.
@@ -129,6 +132,7 @@ func (r *rendering) render(d *Deferred) *result {
 	}
 	got := &result{reads: map[string]bool{}}
 	defer r.enter(d, got)()
+	var all leaves
 	parts := outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
 		if outside.IsCiphertext(n) {
 			text, mistake, ok := r.Values.Open(d.Name, d.File, n)
@@ -136,6 +140,7 @@ func (r *rendering) render(d *Deferred) *result {
 				fail(n, *mistake)
 			}
 			r.unknown = r.unknown || !ok
+			all.add(n, py.Str(text), nil)
 			return rendered{py.Str(text)}, true
 		}
 		if hasForeignTag(n) {
@@ -145,15 +150,20 @@ func (r *rendering) render(d *Deferred) *result {
 		if got.forJinja != nil || !jinja.IsTemplate(n.Value) {
 			return nil, false
 		}
-		v, failure := r.renderString(d, n)
+		v, native, failure := r.renderString(d, n)
 		if failure != nil {
-			got.forJinja = r.undefinedBy(d, n, failure)
+			v = r.undefinedBy(d, n, failure)
+			if !r.set.Rules.IsNative || n == parse.Target(d.Node) { // in 2.19 the other parts of a list or a map stay usable
+				got.forJinja = v
+			}
 		}
+		all.add(n, v, native)
 		return rendered{v}, true
 	})
 	if got.forJinja == nil {
 		got.forJinja, got.value = converter{words: r.set.Words, sink: r.Sink}.convert(parts), unwrap(parts)
 	}
+	got.native = r.assemble(d, got.forJinja, all)
 	return got
 }
 
@@ -170,18 +180,18 @@ func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
 	}
 }
 
-func (r *rendering) renderString(d *Deferred, n *yaml.Node) (py.Value, *jinja.Error) {
+func (r *rendering) renderString(d *Deferred, n *yaml.Node) (v, native py.Value, failure *jinja.Error) {
 	if m := singleName().FindStringSubmatch(n.Value); m != nil {
 		v := r.peek(m[1])
 		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
-			return v, nil
+			return v, nil, nil
 		}
 	}
 	if d.parsed[n] == nil {
 		d.parsed = entry.Put(d.parsed, n, jinja.NewFile("", n.Value))
 	}
 	noFile := func(string) (*jinja.File, error) { return nil, errors.New("a value cannot read a file") }
-	return d.parsed[n].Evaluate(jinja.Context{Lookup: r.lookup, Query: r.query, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
+	return d.parsed[n].EvaluateBoth(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
 }
 
 // peek is lookup outside of a template. It leaves a mistake to the template, which gives it a place.

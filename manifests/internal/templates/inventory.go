@@ -30,7 +30,7 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 		if slices.Contains([]string{"groups", "group_names", "hostvars"}, name) {
 			r.Values.NoteGroups()
 		}
-		return inventory.Jinja{Inventory: inv, Facts: hostFacts{r, inv}}.Lookup(name), true
+		return inventory.Jinja{Inventory: inv, Facts: hostFacts{r, inv}, Rules: r.set.Rules}.Lookup(name), true
 	}
 	inv := r.Values.Inventory(false)
 	switch {

@@ -26,7 +26,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Set holds what the templates of one manifest share. The zero value is ready for use.
+// Set holds what the templates of one manifest share. It is ready for use once it has Rules.
 type Set struct {
 	Machine facts.Machine
 	Words   Words
@@ -34,6 +34,10 @@ type Set struct {
 	opened  map[string]*jinja.File // see parseFound
 	found   map[search]string      // the paths of included templates
 	results map[usage]*result
+
+	Rules           *py.Rules              // of the key ansible
+	Managed         func() outside.Managed // may be nil
+	hasNotedManaged bool
 
 	Chain []string // the variables that are being evaluated, the outermost first
 
@@ -91,6 +95,8 @@ type Output struct {
 	Secrets   []string       // that the template has made of others
 	Sensitive bool           // it has made one that is too short to be redacted
 	IsOfVault bool           // the template is encrypted
+
+	Difference *Difference // of a deferred value; nil for none
 }
 
 // Render renders the template of a resource.
@@ -112,7 +118,7 @@ func (r *rendering) run() (out Output) {
 	context := jinja.Context{Lookup: r.lookup, Query: r.query, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
 	// A plan names all facts that the template waits for.
 	context.IsUnknown = func() bool { return r.unknown && (r.readsPeers || r.Values.HasOwnFacts()) }
-	text, failure := file.Render(context)
+	text, failure := r.renderFile(file, context)
 	out = r.finish(failure)
 	out.Text, out.IsOfVault = text, isVault
 	return out
@@ -268,7 +274,7 @@ func (r *rendering) lookupOfAnsible(name string) py.Value {
 	case isDecided:
 		return v
 	case name == "ansible_managed":
-		return py.Str("Managed by settle")
+		return r.findManaged()
 	case facts.MayHave(name):
 		return r.fact(name)
 	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
@@ -292,7 +298,7 @@ func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
 		r.unknown = !r.Values.Use(d, got.value)
 	}
 	r.wasDeferred = true
-	return py.Copy(got.forJinja) // a template may change a list
+	return r.set.Rules.Offer(py.Copy(got.forJinja), got.native) // a template may change a list
 }
 
 // convert converts the value of a name.

@@ -141,7 +141,7 @@ func toValue(v py.Value) any {
 		return int(v)
 	case py.Bool:
 		return bool(v)
-	case py.None:
+	case py.None, *py.Undefined: // an expression gets no value with an undefined part
 		return value.Null{}
 	}
 	switch text := py.Text(v); {

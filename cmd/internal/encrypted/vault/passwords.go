@@ -42,6 +42,10 @@ func (l *Locked) Unwrap() error { return l.Err }
 type Defaults struct {
 	IDs    []string // each [ID@]FILE or [ID@]prompt
 	Unread []string // the same, of an ansible.cfg that does not count in this edition
+
+	Identity          string // the id of each password that is named without one; "" for the usual id
+	HasUnreadIdentity bool   // ansible.cfg has one that does not count for this manifest
+	Sudo              string // the file with the password of sudo; "" for none
 }
 
 // Options say where passwords come from.
@@ -56,6 +60,8 @@ type Options struct {
 type Passwords struct {
 	given     []*source
 	all       func() (used, unread []*source)
+	defaults  func() Defaults
+	sudo      func() []*source // at most one
 	isQuiet   atomic.Bool
 	needsNone atomic.Bool
 	opened    sync.Map // func() ([]byte, error), by the ciphertext
@@ -73,10 +79,16 @@ var errNotAsked = errors.New("not asked by this command")
 
 // New returns the passwords. It reads those of the flags at once, and reports the first that it cannot read.
 func New(ctx context.Context, o Options) (*Passwords, error) {
-	p := &Passwords{}
+	p := &Passwords{defaults: sync.OnceValue(o.Defaults)}
+	p.sudo = sync.OnceValue(func() []*source {
+		if p.defaults().Sudo == "" {
+			return nil
+		}
+		return p.newSources(ctx, o, []string{"@" + p.defaults().Sudo}, false)
+	})
 	p.given = p.newSources(ctx, o, o.Given, true)
 	p.all = sync.OnceValues(func() (used, unread []*source) {
-		d := o.Defaults()
+		d := p.defaults()
 		return slices.Concat(p.given, p.newSources(ctx, o, d.IDs, false)), p.newSources(ctx, o, d.Unread, false)
 	})
 	for _, s := range p.given {
@@ -89,9 +101,9 @@ func New(ctx context.Context, o Options) (*Passwords, error) {
 
 func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isGiven bool) (list []*source) {
 	for _, text := range ids {
-		s := &source{id: defaultID, path: text}
+		s := &source{id: cmp.Or(p.defaults().Identity, defaultID), path: text}
 		if id, path, ok := strings.Cut(text, "@"); ok && !strings.Contains(id, "/") {
-			s.id, s.path = cmp.Or(id, defaultID), path
+			s.id, s.path = cmp.Or(id, s.id), path
 		}
 		if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(s.path, "~/") {
 			s.path = filepath.Join(home, s.path[2:])
@@ -184,7 +196,8 @@ func (p *Passwords) Files() (given, others []string) {
 	return given, others
 }
 
-// ListSuspects returns the files that the scripts for passwords name. Without isAll, only those of flags count.
+// ListSuspects returns the files that the scripts for passwords name, and that of the password of sudo.
+// Without isAll, only those of flags count.
 func (p *Passwords) ListSuspects(isAll bool) (files []string) {
 	used, unread := p.all()
 	for i, s := range slices.Concat(used, unread) {
@@ -192,7 +205,7 @@ func (p *Passwords) ListSuspects(isAll bool) (files []string) {
 			files = append(files, s.listNamedFiles()...)
 		}
 	}
-	return files
+	return append(files, p.listSudoFiles()...)
 }
 
 var (
@@ -274,11 +287,11 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 		return nil, damage
 	}
 	locked.HasTried = len(tried) > 0 && !locked.IsSpared
-	locked.Err = explain(e.id, tried, len(unread) > 0)
+	locked.Err = explain(e.id, tried, len(unread) > 0, p.defaults().HasUnreadIdentity)
 	return nil, locked
 }
 
-func explain(id string, tried []string, hasUnread bool) error {
+func explain(id string, tried []string, hasUnread, hasUnreadIdentity bool) error {
 	message, suggestion := "it is encrypted with ansible-vault, and there is no password", "give --vault-password-file or --ask-vault-pass"
 	if len(tried) > 0 {
 		message = "it is encrypted with ansible-vault, and no password opens it: tried " + strings.Join(tried, ", ")
@@ -288,6 +301,9 @@ func explain(id string, tried []string, hasUnread bool) error {
 	}
 	if hasUnread {
 		suggestion += ", or write edition: 3 for the password that ansible.cfg names"
+	}
+	if hasUnreadIdentity {
+		suggestion += "; vault_identity of ansible.cfg counts only with the key ansible in the manifest"
 	}
 	return model.NewAdvice(message, suggestion)
 }

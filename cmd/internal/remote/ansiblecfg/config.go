@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -36,6 +37,11 @@ type Config struct {
 	VaultPasswordFile string
 	VaultIdentities   []string // each [ID@]FILE or [ID@]prompt
 	AskVaultPass      bool
+
+	// These count only for a manifest with the key ansible.
+	Managed            outside.Managed
+	BecomePasswordFile Setting
+	VaultIdentity      Setting // the id of each password that is named without one
 
 	settings map[[2]string]Setting // by section and key
 }
@@ -127,6 +133,7 @@ func Read(path string) (*Config, error) {
 	c.IgnoredEndings = split(cmp.Or(c.get("inventory", "ignore_extensions"), c.get("defaults", "inventory_ignore_extensions")))
 	c.IgnoredPatterns = split(cmp.Or(c.get("inventory", "ignore_patterns"), c.get("defaults", "inventory_ignore_patterns")))
 	c.readVault()
+	c.readForKey()
 	switch s := c.get("defaults", "hash_behaviour"); s.Text {
 	case "merge":
 		c.Merge = s
@@ -146,6 +153,17 @@ func (c *Config) readVault() {
 			identity = identity[:at] + c.resolve(source)
 		}
 		c.VaultIdentities = append(c.VaultIdentities, identity)
+	}
+}
+
+func (c *Config) readForKey() {
+	if s := c.get("defaults", "ansible_managed"); s.Key != "" {
+		c.Managed = outside.Managed{Text: s.Text, Place: fmt.Sprintf("%s:%d", c.Path, s.Pos.Line)}
+	}
+	c.BecomePasswordFile = c.get("defaults", "become_password_file")
+	c.BecomePasswordFile.Text = c.resolve(c.BecomePasswordFile.Text)
+	if s := c.get("defaults", "vault_identity"); s.Text != "default" {
+		c.VaultIdentity = s
 	}
 }
 

@@ -19,7 +19,7 @@ func parse(path, text string) (map[[2]string]Setting, error) {
 	}
 	settings := map[[2]string]Setting{}
 	var at [2]string
-	var keyIndent int
+	var keyIndent, emptyLines int
 	for i, raw := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line := strings.TrimSpace(comment().ReplaceAllString(raw, ""))
 		indent := strings.Index(raw, line)
@@ -27,10 +27,12 @@ func parse(path, text string) (map[[2]string]Setting, error) {
 		switch section, end := header().FindStringSubmatch(line), strings.IndexAny(line, "=:"); {
 		case strings.Contains(strings.TrimSpace(raw), "\r"):
 			return nil, refuse(pos, "a line ends with a carriage return alone", "save the file with the line ends of Unix")
+		case strings.TrimSpace(raw) == "":
+			emptyLines++
 		case line == "":
 		case at[1] != "" && indent > keyIndent:
 			s := settings[at]
-			s.Text = strings.TrimSpace(s.Text + "\n" + line)
+			s.Text, emptyLines = strings.TrimSpace(s.Text+strings.Repeat("\n", 1+emptyLines)+line), 0
 			settings[at] = s
 		case section != nil:
 			at = [2]string{section[1]}
@@ -40,6 +42,7 @@ func parse(path, text string) (map[[2]string]Setting, error) {
 			return nil, refuse(pos, "this line is neither a section nor a setting", "write KEY = VALUE, or begin a comment with #")
 		default:
 			at[1], keyIndent = strings.ToLower(strings.TrimSpace(line[:end])), indent
+			emptyLines = 0
 			if first, isSet := settings[at]; isSet {
 				return nil, refuse(pos, fmt.Sprintf("%s is already set in line %d", at[1], first.Pos.Line), "remove one of the two")
 			}

@@ -25,6 +25,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -67,12 +68,17 @@ type Cargo struct {
 
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
 func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
+	managed := inv.Managed()
+	if o.Sources == nil && o.Inputs.AnsibleManaged != nil {
+		managed = o.Inputs.AnsibleManaged(o.Path)
+	}
+	o.Inputs.AnsibleManaged = func(string) outside.Managed { return managed }
 	i := &inspector{
 		loader: o.Loader, vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
 	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
-	i.peers = &peers{inventory: inv, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
+	i.peers = &peers{inventory: inv, managed: managed, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
 	for n := range selected {
 		for _, l := range selected[n].Layers {
 			if _, isRead := i.files[l.Path]; l.IsFile && !l.IsAnsible && !isRead {
@@ -217,6 +223,7 @@ func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Re
 func (c *Cargo) Supply(in *manifests.Inputs) {
 	h := &c.selected[max(0, slices.IndexFunc(c.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
 	in.VarFiles, in.Inventory = c.inspector.varFiles(h), c.inspector.inventory(h, &inspection{})
+	in.AnsibleManaged = c.Inputs.AnsibleManaged
 }
 
 // Prepare returns the request for a host. Which further files it gets, and which are opened for

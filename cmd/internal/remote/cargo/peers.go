@@ -17,6 +17,7 @@ import (
 
 // peers tells each host of the others. No secret and no encrypted value is among the answers.
 type peers struct {
+	managed   outside.Managed
 	inventory *hosts.Inventory
 	files     func(path string) []byte // returns a file of values
 	keys      *encrypted.Keys
@@ -91,7 +92,7 @@ func (p *peers) listEncrypted(path string) []string {
 
 // describe returns the part of the inventory that a host gets without a question.
 func (p *peers) describe(h *hosts.Host) wire.Inventory {
-	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed, FactsFile: p.facts.Path, Gathered: p.facts.Values[h.ID]}
+	inv := wire.Inventory{Name: h.ID, Managed: p.managed, Names: h.Names(), IsListed: p.isListed, FactsFile: p.facts.Path, Gathered: p.facts.Values[h.ID]}
 	inv.HasGroups = len(p.inventory.Hosts) > 1 || !slices.Contains(h.Groups, "ungrouped")
 	for i := 0; p.isListed && i < len(p.inventory.Groups); i++ {
 		inv.GroupNames = append(inv.GroupNames, p.inventory.Groups[i].Name)

@@ -65,6 +65,9 @@ func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
 			h.Sudo = "true"
 		}
 		inv.findPassword(loginReader{Reader: r, host: h}, isAsked)
+		if !isAsked {
+			inv.readPasswordFile(h)
+		}
 	}
 }
 

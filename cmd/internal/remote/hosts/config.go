@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -52,6 +53,9 @@ func (inv *Inventory) NoteConfig(selected []Host) {
 	for _, s := range c.Unread {
 		inv.note(s.Pos, "settle does not read "+s.Key, "compare the hosts and their values with those of ansible-inventory --list")
 	}
+	if c.VaultIdentity.Text != "" && inv.options.Ansible == "" {
+		inv.noteKey(c.VaultIdentity)
+	}
 	if model.ReadsAnsibleConfig.In(inv.options.Edition) {
 		return
 	}
@@ -67,6 +71,50 @@ func (inv *Inventory) NoteConfig(selected []Host) {
 	slices.SortFunc(missed, func(a, b ansiblecfg.Setting) int { return a.Pos.Line - b.Pos.Line })
 	for _, s := range missed {
 		inv.note(s.Pos, "settle reads "+s.Key+" only since edition 3", "write edition: 3, or set it in the inventory")
+	}
+}
+
+func (inv *Inventory) noteKey(s ansiblecfg.Setting) {
+	inv.note(s.Pos, "settle reads "+s.Key+" only with the key ansible", outside.ChooseAnsible)
+}
+
+// noteVersions notes a variable of a login that depends on the version of Ansible.
+func (inv *Inventory) noteVersions(v *Variable, value manifests.InventoryValue) {
+	if value.HasOtherText {
+		inv.note(v.Pos, "ansible-core 2.19 and later give "+v.Name+" another value", outside.ChooseAnsible)
+	}
+}
+
+// Managed returns ansible_managed from the ansible.cfg of the hosts.
+func (inv *Inventory) Managed() outside.Managed { return inv.options.Config.Managed }
+
+// lacksPassword reports whether a host may use sudo, and has no variable for its password.
+func (h *Host) lacksPassword() bool {
+	if h.Stopped != nil || h.Sudo != "true" && h.Next == "" {
+		return false
+	}
+	return !slices.ContainsFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
+}
+
+// readPasswordFile gives a host the password of become_password_file. A missing password does not stop the host, because its sudo may need none.
+func (inv *Inventory) readPasswordFile(h *Host) {
+	s := inv.options.Config.BecomePasswordFile
+	if s.Text == "" || inv.options.Vault == nil || !h.lacksPassword() {
+		return
+	}
+	if inv.options.Ansible == "" {
+		inv.noteKey(s)
+		return
+	}
+	switch text, err := inv.options.Vault.ReadSudo(); {
+	case err != nil:
+		inv.note(s.Pos, "sudo gets no password: read "+s.Text+": "+err.Error(), "correct become_password_file, or give --ask-sudo")
+	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as an order
+		h.Stopped = refuse(s.Pos, "the password for sudo in "+s.Text+" has several lines", "write it on one line")
+	case strings.HasPrefix(text, "\ufeff") || strings.Contains(text, "\x00"):
+		h.Stopped = refuse(s.Pos, s.Text+" has a byte order mark, or is not UTF-8", "save it as UTF-8 without BOM")
+	case text != "":
+		h.Password = &text
 	}
 }
 

@@ -69,6 +69,7 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 		case yaml.Unmarshal([]byte(value.YAML), &document) != nil || document.Content[0].Kind != yaml.ScalarNode:
 			l.err = refuse(v.Pos, name+" is not a string", "")
 		case !parse.IsNull(document.Content[0]):
+			l.inv.noteVersions(v, value)
 			if l.secretReads > before && !isSwitch().MatchString(name) {
 				l.host.secrets = append(slices.Clip(l.host.secrets), document.Content[0].Value)
 			}

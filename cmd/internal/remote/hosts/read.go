@@ -10,14 +10,16 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
 // Options say how files of hosts are read.
 type Options struct {
-	Edition  int      // of the manifest
-	VarsDirs []string // in which Ansible would find group_vars and host_vars; later ones win
+	Edition  int             // of the manifest
+	Ansible  outside.Ansible // its key of that name
+	VarsDirs []string        // in which Ansible would find group_vars and host_vars; later ones win
 	Config   ansiblecfg.Config
 	Vault    *vault.Passwords // may be nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -91,7 +92,7 @@ func peekHead(manifest string, sources []string) site.Head {
 func readHead(src manifests.Source, sources []string) site.Head {
 	head := site.ReadHead(src)
 	if src.Bytes == nil && slices.ContainsFunc(sources, ansiblecfg.IsConfig) {
-		head.Edition = ansiblecfg.Edition
+		head.Edition, head.Ansible = ansiblecfg.Edition, outside.Ansible214
 	}
 	return head
 }
@@ -176,7 +177,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	var err error
 	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
 	if t.Hosts != nil {
-		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition, Vault: t.vault, Config: *config}, badConfig: badConfig}
+		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition, Ansible: head.Ansible, Vault: t.vault, Config: *config}, badConfig: badConfig}
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
@@ -189,7 +190,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		}
 	}
 	// Also without an inventory, ansible.cfg may name a password that must not travel.
-	if badConfig != nil && model.ReadsAnsibleConfig.In(head.Edition) {
+	if badConfig != nil && (model.ReadsAnsibleConfig.In(head.Edition) || head.Ansible != "") {
 		return inv, exit.Refuse(exit.Invalid, "%w", badConfig)
 	}
 	if err == nil && len(t.SSH) == 1 && isHostsFile(t.SSH[0]) {

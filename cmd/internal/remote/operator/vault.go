@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -35,7 +36,21 @@ func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
 	} else {
 		d.IDs = append(d.IDs, ids...)
 	}
+	d.Sudo = config.BecomePasswordFile.Text
+	if head.Ansible != "" {
+		d.Identity = config.VaultIdentity.Text
+	}
+	d.HasUnreadIdentity = d.Identity != config.VaultIdentity.Text
 	return d
+}
+
+// FindManaged returns ansible_managed from the ansible.cfg of a manifest.
+func FindManaged(manifest string) outside.Managed {
+	config, err := ansiblecfg.Find(manifest, peekHead(manifest, nil).Hosts)
+	if err != nil {
+		return outside.Managed{Problem: err.Error()}
+	}
+	return config.Managed
 }
 
 // noteVaults names the vaults that stay closed, for the commands that do not check the inventory.

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/facts"
 )
@@ -121,6 +122,7 @@ func (g *Guest) enter() {
 func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
 	in.VarFiles, in.FactFiles, in.Decrypt = g.VarFiles, g.FactFiles, g.decrypt
 	in.Inventory = func() *manifests.Inventory { return g.inventory }
+	in.AnsibleManaged = func(string) outside.Managed { return g.Inventory.Managed }
 	if g.signals.Err() != nil {
 		return exit.Refuse(exit.Failed, "not started: %w", context.Cause(g.signals))
 	}

@@ -9,12 +9,14 @@ import (
 
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
 // Head holds the keys of a manifest that count before it is loaded. Loading reports their mistakes.
 type Head struct {
 	Edition  int
+	Ansible  outside.Ansible
 	Name     string   // as it is written
 	HasHosts bool     // also when the key is wrong: the manifest is not meant for this machine
 	Hosts    []string // the paths under the key, from the working directory
@@ -36,6 +38,7 @@ func ReadHead(src manifests.Source) Head {
 	if n := parse.Lookup(f.Root, "edition"); n != nil {
 		head.Edition, _ = strconv.Atoi(n.Value)
 	}
+	head.Ansible = outside.ReadAnsible(f.Root)
 	if n := parse.Lookup(f.Root, "name"); n != nil {
 		head.Name = n.Value
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -16,6 +17,8 @@ type Inventory struct {
 	Answers    []Answer `json:"answers"`     // to the questions that the operator has foreseen
 
 	ClosedVaults []string `json:"closed_vaults,omitempty"` // its files that no password has opened
+
+	Managed outside.Managed `json:"managed,omitzero"` // of the operator's ansible.cfg
 
 	// These are as in manifests.Inventory.
 	HasGroups bool              `json:"has_groups,omitempty"`

@@ -31,16 +31,16 @@ func Apply(name string, v py.Value, a py.Args) py.Value {
 	return library().filters.call("filter", name, v, a)
 }
 
-// Test applies a test.
-func Test(name string, v py.Value, a py.Args) bool {
-	return py.Truth(library().tests.call("test", name, v, a))
+// Test applies a test. The result is a boolean, or undefined.
+func Test(name string, v py.Value, a py.Args) py.Value {
+	return library().tests.call("test", name, v, a)
 }
 
 func (t table) has() py.Method {
 	return is(func(name py.Value) bool { return t[py.String(name)] != nil })
 }
 
-func (t table) call(noun, name string, v py.Value, a py.Args) py.Value {
+func (t table) apply(noun, name string, v py.Value, a py.Args) py.Value {
 	method := t[strings.TrimPrefix(name, "ansible.builtin.")]
 	if method == nil {
 		panic(py.Errorf("the %s %q is not supported", noun, name).Suggest(t.suggest(name)))

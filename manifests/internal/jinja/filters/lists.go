@@ -31,11 +31,11 @@ func listFilters() table {
 		"flatten": py.Define("levels skip_nulls", flattenFilter),
 		"zip":     zip, "product": product,
 
-		"union":      onSets(func(_, _ bool) bool { return true }),
-		"intersect":  onSets(func(inFirst, inSecond bool) bool { return inFirst && inSecond }),
-		"difference": onSets(func(inFirst, inSecond bool) bool { return inFirst && !inSecond }),
+		"union":      inSetOrder((*intSet).union, onSets(func(_, _ bool) bool { return true })),
+		"intersect":  inSetOrder((*intSet).intersect, onSets(func(inFirst, inSecond bool) bool { return inFirst && inSecond })),
+		"difference": inSetOrder((*intSet).difference, onSets(func(inFirst, inSecond bool) bool { return inFirst && !inSecond })),
 
-		"symmetric_difference": onSets(func(inFirst, inSecond bool) bool { return inFirst != inSecond }),
+		"symmetric_difference": inSetOrder((*intSet).symmetricDifference, onSets(func(inFirst, inSecond bool) bool { return inFirst != inSecond })),
 	}
 }
 
@@ -264,5 +264,5 @@ func takeFirst(a py.Args) (py.Value, py.Args) {
 	if len(a.List) == 0 {
 		panic(py.Errorf("argument 1 is missing"))
 	}
-	return a.List[0], py.Args{List: a.List[1:], Named: a.Named}
+	return a.List[0], py.Args{List: a.List[1:], Named: a.Named, Rules: a.Rules}
 }

@@ -27,7 +27,7 @@ func scalarFilters() table {
 		"default": orDefault, "d": orDefault,
 		"mandatory":  py.Define("msg", mandatory),
 		"ternary":    py.Define("true_val false_val none_val", ternary),
-		"bool":       plain(toBool),
+		"bool":       boolFilter,
 		"int":        py.Define("default base", toInt),
 		"float":      py.Define("default", toFloat),
 		"round":      py.Define("precision method", round),

@@ -9,6 +9,7 @@ import (
 type Args struct {
 	List  []Value
 	Named Dict
+	Rules *Rules // of the template that calls; may be nil
 }
 
 // Method is a function of a value and more arguments: a method, a filter or a test.

@@ -1,0 +1,259 @@
+package jinja
+
+import (
+	"io/fs"
+	"slices"
+	"strings"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
+)
+
+// Difference says that a template has another result under the rules of 2.19.
+type Difference struct {
+	model.Pos       // the first place
+	Lines     []int // of the other places in that file
+	IsCertain bool  // the second rendering has ended with a result
+
+	Name           string // a variable at the first place that has another type; "" for none
+	Former, Native py.Value
+}
+
+// comparison records what a rendering gets from outside, and replays that for a rendering under the other rules.
+// So the comparison reads no file, fact or secret of its own, and leaves no trace in the manifest.
+type comparison struct {
+	Context           // of the first rendering
+	replay  *py.Rules // nil during the first rendering
+	names   answers
+	queries answers
+	files   map[string]*File
+
+	isLost bool // the replay has asked for something that was not recorded
+}
+
+// answer is a value from outside. native is nil where both versions have the same.
+type answer struct{ former, native py.Value }
+
+type answers map[string]answer
+
+// record runs the first rendering, and returns nil if the second would do the same.
+func record(c Context, render func(Context)) *comparison {
+	if c.Rules == nil || !c.Rules.Compares {
+		render(c)
+		return nil
+	}
+	m := &comparison{Context: c}
+	outer := c.Rules.MayDiffer
+	c.Rules.MayDiffer = false
+	c.Lookup, c.Open = m.lookup, m.open
+	if c.Query != nil {
+		c.Query = m.query
+	}
+	render(c)
+	if !c.Rules.MayDiffer || c.Rules.Spare.IsExhausted() {
+		m = nil
+	}
+	c.Rules.MayDiffer = outer
+	return m
+}
+
+// again returns the context of a replay.
+func (m *comparison) again(isNative bool) Context {
+	m.replay = &py.Rules{IsNative: isNative}
+	return Context{Lookup: m.lookup, Query: m.query, byLookup: m.byLookup, Open: m.open, Rules: m.replay, Budget: &m.Rules.Spare}
+}
+
+func (m *comparison) lookup(name string) py.Value { return m.ask(&m.names, name, m.Lookup) }
+
+func (m *comparison) query(function string, a py.Args) py.Value {
+	key := strings.Join(py.Scalars(py.NewList(py.Str(function), py.NewList(a.List...), &a.Named)), "\x00")
+	return m.ask(&m.queries, key, func(string) py.Value { return m.Query(function, a) })
+}
+
+func (m *comparison) ask(known *answers, key string, get func(string) py.Value) py.Value {
+	if m.replay != nil {
+		a, ok := (*known)[key]
+		if !ok {
+			m.lose()
+		}
+		if m.replay.IsNative && a.native != nil {
+			return py.Copy(py.Known(a.native))
+		}
+		return py.Copy(a.former)
+	}
+	m.Rules.TakeOffer(nil) // of a value that no template has asked for
+	v := get(key)
+	a := answer{m.watch(v), m.Rules.TakeOffer(v)}
+	if a.native != nil {
+		m.Rules.ChooseNative()
+	}
+	if *known == nil {
+		*known = answers{}
+	}
+	(*known)[key] = a
+	return a.former
+}
+
+func (m *comparison) lose() {
+	m.isLost = true
+	py.Known(py.NotCompared())
+}
+
+// watch has the answers of an object recorded too.
+func (m *comparison) watch(v py.Value) py.Value {
+	switch v := v.(type) {
+	case *py.Object:
+		watched, known := *v, new(answers)
+		watched.Get = func(name string) py.Value { return m.ask(known, name, v.Get) }
+		return &watched
+	case *py.Dict:
+		if slices.ContainsFunc(v.Values, py.Is[*py.Object]) { // hostvars
+			watched := *v
+			watched.Values = make([]py.Value, len(v.Values))
+			for i, item := range v.Values {
+				watched.Values[i] = m.watch(item)
+			}
+			return &watched
+		}
+	}
+	return v
+}
+
+func (m *comparison) open(name string) (*File, error) {
+	if m.replay == nil {
+		if m.files == nil {
+			m.files = map[string]*File{}
+		}
+		f, err := m.Open(name)
+		if m.files[name] = nil; err == nil {
+			m.files[name] = f
+		}
+		return f, err
+	}
+	f, ok := m.files[name]
+	if !ok {
+		m.lose()
+	}
+	if f == nil {
+		return nil, fs.ErrNotExist
+	}
+	return f, nil
+}
+
+// RenderBoth is Render with the comparison that the rules may ask for. The difference is nil for none.
+func (f *File) RenderBoth(c Context) (text string, d *Difference, failure *Error) {
+	m := record(c, func(c Context) { text, failure = f.Render(c) })
+	if m == nil {
+		return text, nil, failure
+	}
+	native, nativeFailure := f.Render(m.again(true))
+	switch {
+	case failure != nil:
+		m.suggestNative(failure, nativeFailure)
+	case nativeFailure != nil || native != text:
+		d = m.locate(f)
+	}
+	return text, d, failure
+}
+
+// EvaluateBoth is Evaluate with the comparison that the rules may ask for. native is the value of 2.19, nil for the same.
+func (f *File) EvaluateBoth(c Context) (v, native py.Value, failure *Error) {
+	m := record(c, func(c Context) { v, failure = f.Evaluate(c) })
+	if m == nil {
+		return v, nil, failure
+	}
+	native, nativeFailure := f.Evaluate(m.again(true))
+	if failure != nil {
+		m.suggestNative(failure, nativeFailure)
+	}
+	switch {
+	case nativeFailure == nil && py.Identical(v, native):
+		native = nil
+	case nativeFailure == nil:
+	case !nativeFailure.IsMissing:
+		native = py.NotCompared()
+	case failure == nil:
+		native = &py.Undefined{Name: py.Str(""), Hint: nativeFailure.Message}
+	}
+	return v, native, failure
+}
+
+// suggestNative adds the key of the manifest to the advice for a mistake that 2.19 gets past. native may be nil.
+func (m *comparison) suggestNative(former, native *Error) {
+	if former.IsMissing || former.isOfValue {
+		return
+	}
+	if native == nil || m.isLost {
+		former.Suggestion = strings.TrimPrefix(former.Suggestion+`; or write ansible: "2.19" in the manifest, if this is written for that version or a later one`, "; or ")
+	}
+}
+
+// step is a piece of output, or the decision of an if tag.
+type step struct {
+	place
+	text string
+}
+
+func (r *run) trace(text string) {
+	if r.steps != nil {
+		*r.steps = append(*r.steps, step{r.place, text})
+	}
+}
+
+// listSteps replays a template, and returns its steps and all that each place has done.
+func (m *comparison) listSteps(f *File, isNative bool) (steps []step, done map[place][]byte, failure *Error) {
+	c := m.again(isNative)
+	c.steps, done = &steps, map[place][]byte{}
+	_, failure = f.Render(c)
+	for _, s := range steps {
+		done[s.place] = append(done[s.place], s.text...)
+	}
+	return steps, done, failure
+}
+
+// locate finds the places that both versions reach, and at which they print or decide differently.
+func (m *comparison) locate(f *File) *Difference {
+	_, former, _ := m.listSteps(f, false)
+	steps, native, failure := m.listSteps(f, true)
+	d := &Difference{IsCertain: failure == nil}
+	for _, s := range steps {
+		before, isReached := former[s.place]
+		delete(former, s.place)
+		if failure != nil { // the replay has ended early
+			before = before[:min(len(before), len(native[s.place]))]
+		}
+		if isReached && !slices.Equal(before, native[s.place]) {
+			m.add(d, s.place)
+		}
+	}
+	switch {
+	case d.Line > 0:
+	case failure != nil:
+		d.Pos = failure.Pos
+	default:
+		d.Pos = f.position(0)
+	}
+	slices.Sort(d.Lines)
+	d.Lines = slices.Compact(d.Lines)
+	return d
+}
+
+var anyName = model.Pattern(`\w+`)
+
+func (m *comparison) add(d *Difference, at place) {
+	pos := at.file.position(at.at)
+	if d.Line > 0 {
+		if pos.File == d.File && pos.Line != d.Line {
+			d.Lines = append(d.Lines, pos.Line)
+		}
+		return
+	}
+	d.Pos = pos
+	tag, _, _ := strings.Cut(at.file.text[at.at:], "}")
+	for _, name := range anyName().FindAllString(tag, -1) {
+		if a := m.names[name]; a.native != nil {
+			d.Name, d.Former, d.Native = name, a.former, a.native
+			return
+		}
+	}
+}

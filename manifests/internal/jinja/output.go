@@ -1,0 +1,160 @@
+package jinja
+
+import (
+	"strings"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+// stream is the output of a template, a macro or a block. To 2.14 it is text. To 2.19 it is a row of values,
+// which become text at the end, and only if there are several.
+type stream struct {
+	strings.Builder
+	pieces int      // without nulls
+	single py.Value // the first piece, if an expression has made it
+	late   []latePiece
+}
+
+// latePiece is a list or a map that 2.19 prints at the end, with the changes made since.
+type latePiece struct {
+	place
+	offset int // in the text
+	value  py.Value
+}
+
+func (r *run) write(text string) {
+	r.out.pieces++
+	r.writeText(text)
+}
+
+func (r *run) writeText(text string) {
+	r.out.WriteString(text)
+	if r.depth == 0 {
+		r.writes++
+		r.trace(text)
+	}
+}
+
+// writeStream writes the output of an included template or a block.
+func (r *run) writeStream(inner *stream) {
+	if r.out.pieces == 0 {
+		r.out.single = inner.single
+	}
+	for _, piece := range inner.late {
+		piece.offset += r.out.Len()
+		r.out.late = append(r.out.late, piece)
+	}
+	r.out.pieces += inner.pieces
+	r.writeText(inner.String())
+}
+
+// writeValue prints a value as Ansible does: null as nothing, and a view as a list.
+func (r *run) writeValue(v py.Value) {
+	if r.out.pieces == 0 && !py.Is[py.None](v) {
+		r.out.single = v
+	}
+	r.last = v
+	switch v := py.Untag(v).(type) {
+	case py.None:
+		r.writeText("")
+	case py.Str:
+		r.write(string(v))
+	case *py.List, *py.Dict:
+		r.writeCollection(v)
+	default:
+		r.write(r.show(v))
+	}
+}
+
+func (r *run) show(v py.Value) string {
+	return py.String(r.derive(py.Str(py.Text(v)), v, py.Args{}))
+}
+
+func (r *run) writeCollection(v py.Value) {
+	if r.Rules.IsNative {
+		r.out.late = append(r.out.late, latePiece{r.place, r.out.Len(), v})
+		r.write("")
+		return
+	}
+	if r.copies || py.Find(v, isUnusual) != nil {
+		r.Rules.ChooseNative()
+	}
+	if l, ok := v.(*py.List); ok && l.IsLazy() {
+		v = py.NewList(l.Items...)
+	}
+	text := r.show(v)
+	r.write(text)
+	if r.printed != nil {
+		r.printed = append(r.printed, printed{r.place, v, text})
+	}
+}
+
+// isUnusual reports whether a part of a list or a map may print differently in the two versions.
+func isUnusual(v py.Value) bool {
+	l, isList := v.(*py.List)
+	return isList && l.Kind != py.Plain || py.Is[*py.Undefined](v)
+}
+
+// join returns the text of a stream.
+func (r *run) join(s *stream) string {
+	if s.late == nil {
+		return s.String()
+	}
+	var b strings.Builder
+	done, at := 0, r.place
+	for _, piece := range s.late {
+		r.place = piece.place
+		text := r.show(finalize(piece.value))
+		if s == r.out {
+			r.trace(text)
+		}
+		b.WriteString(s.String()[done:piece.offset] + text)
+		done = piece.offset
+	}
+	r.place = at
+	return b.String() + s.String()[done:]
+}
+
+// isText reports whether 2.19 makes a string of a stream.
+func (s *stream) isText() bool {
+	if s.pieces == 1 && s.single != nil {
+		return py.Is[py.Str](s.single) || py.HasTag(s.single, py.Kept)
+	}
+	return s.pieces > 0
+}
+
+// native returns the value that 2.19 makes of a stream.
+func (r *run) native(s *stream) py.Value {
+	switch {
+	case s.isText():
+		return py.Str(r.join(s))
+	case s.pieces == 0:
+		return py.None{}
+	}
+	return s.single
+}
+
+// finalize returns a value as it leaves a template of 2.19: each sequence is a list.
+func finalize(v py.Value) py.Value {
+	switch v := v.(type) {
+	case *py.List:
+		if v.Kind == py.Range {
+			panic(py.Errorf("a range cannot be a result").Suggest("add | list"))
+		}
+		list := py.NewList()
+		for _, item := range v.Items {
+			list.Items = append(list.Items, finalize(item))
+		}
+		return list
+	case *py.Dict:
+		d := v.Clone()
+		for i, item := range d.Values {
+			d.Values[i] = finalize(item)
+		}
+		return d
+	}
+	return v
+}
+
+// store returns the value that a variable has for the result of its template in 2.19.
+func store(v py.Value) py.Value { return v }

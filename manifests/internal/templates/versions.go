@@ -1,0 +1,139 @@
+package templates
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+)
+
+// renderFile renders a template, and notes where ansible-core 2.19 would give another result.
+func (r *rendering) renderFile(file *jinja.File, c jinja.Context) (string, *jinja.Error) {
+	c.Rules = r.set.Rules
+	text, d, failure := file.RenderBoth(c)
+	if d == nil || r.unknown {
+		return text, failure
+	}
+	message := "ansible-core 2.19 and later may give another result here"
+	if d.IsCertain {
+		message = "ansible-core 2.19 and later give another result here"
+	}
+	message += listLines(d.Lines)
+	if types := compareTypes(d.Former, d.Native); types != "" {
+		message += ": " + d.Name + " is " + types
+	}
+	r.Sink.Note(r.Problem(d.Pos, message, outside.ChooseAnsible))
+	return text, failure
+}
+
+func listLines(lines []int) string {
+	var numbers []string
+	for _, line := range lines {
+		numbers = append(numbers, strconv.Itoa(line))
+	}
+	switch len(lines) {
+	case 0:
+		return ""
+	case 1:
+		return " and in line " + numbers[0]
+	}
+	return " and in lines " + strings.Join(numbers, ", ")
+}
+
+// compareTypes describes the types that a value has in the two versions. It returns "" unless they are known to differ.
+// The values are not shown, because those of 2.19 may be unknown forms of a secret.
+func compareTypes(former, native py.Value) string {
+	if native == nil || py.Identical(native, py.NotCompared()) || former.Describe() == native.Describe() {
+		return ""
+	}
+	return fmt.Sprintf("%s in 2.14 and %s in 2.19", former.Describe(), native.Describe())
+}
+
+// leaves holds the values that 2.19 has for the rendered strings of a deferred value.
+type leaves struct {
+	byNode map[*yaml.Node]py.Value
+	differ bool
+}
+
+// add records the value of a string. native is nil where both versions have the same.
+func (l *leaves) add(n *yaml.Node, former, native py.Value) {
+	l.byNode = entry.Put(l.byNode, n, cmp.Or(native, former))
+	l.differ = l.differ || native != nil
+}
+
+// assemble returns the value that 2.19 has for a deferred value, nil for the same as in 2.14.
+func (r *rendering) assemble(d *Deferred, former py.Value, l leaves) py.Value {
+	if !r.set.Rules.Compares || !l.differ && !py.Is[*py.Undefined](former) {
+		return nil
+	}
+	native := converter{words: r.set.Words}.convert(outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
+		if v := l.byNode[n]; v != nil {
+			return rendered{v}, true
+		}
+		return rendered{py.NotCompared()}, jinja.IsTemplate(n.Value) // 2.14 stops at the first undefined string
+	}))
+	if py.Identical(former, native) {
+		return nil
+	}
+	return native
+}
+
+// Difference says that an expression would get another value from a file of Ansible under the rules of 2.19.
+type Difference struct {
+	model.Pos
+	model.Advice
+	HasSameText bool // as 8 and "8" have
+}
+
+// describeDifference returns nil where an expression gets the same value under both rules.
+func describeDifference(of *Deferred, got *result) *Difference {
+	name, former, native := of.Name, got.forJinja, got.native
+	if native == nil {
+		return nil
+	}
+	missing := py.Find(native, py.Is[*py.Undefined])
+	if missing != nil && py.Is[*py.Undefined](former) {
+		return nil
+	}
+	d := &Difference{Pos: of.File.Pos(of.Node), Advice: model.Advice{Message: "ansible-core 2.19 and later give " + name + " another value", Suggestion: outside.ChooseAnsible}}
+	if missing != nil {
+		d.Message = "ansible-core 2.19 and later may give " + name + " another value"
+	} else if types := compareTypes(former, native); types != "" {
+		d.Message += ": it is " + types
+	}
+	d.HasSameText = py.Identical(py.SpellNumbers(former), py.SpellNumbers(native))
+	return d
+}
+
+// findManaged returns ansible_managed where no variable has that name.
+func (r *rendering) findManaged() py.Value {
+	const own = py.Str("Managed by settle")
+	var s outside.Managed
+	if r.set.Managed != nil {
+		s = r.set.Managed()
+	}
+	switch {
+	case s.Problem != "" && !r.set.Rules.Compares:
+		panic(py.Errorf("read ansible_managed: %s", s.Problem))
+	case s.Place == "" || s.Text == string(own):
+		return own
+	case r.set.Rules.Compares:
+		if !r.set.hasNotedManaged {
+			r.Sink.Note(r.Problem(r.Path.Pos, "settle reads ansible_managed ("+s.Place+") only with the key ansible", outside.ChooseAnsible))
+		}
+		r.set.hasNotedManaged = true
+		return own
+	case strings.ContainsAny(strings.ReplaceAll(s.Text, "%%", ""), "{}%"):
+		panic(py.Errorf("ansible_managed (%s) has a field with { or %%, which settle does not fill in", s.Place).
+			Suggest("write a fixed text there, or set the variable ansible_managed"))
+	}
+	return py.Str(strings.ReplaceAll(s.Text, "%%", "%"))
+}
