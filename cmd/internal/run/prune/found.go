@@ -2,6 +2,7 @@ package prune
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -24,7 +25,8 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 			continue
 		}
 		if typ := p.findType(c.ID); typ != nil && typ.DeclareAbsent != nil {
-			l := &Leftover{Creation: c, Stay: Stay{Why: NotCreated}}
+			l := &Leftover{Creation: c}
+			l.Stay = cmp.Or(p.findNeed(l), Stay{Why: NotCreated})
 			l.Spec = p.makeRemoval(l)
 			list = append(list, l)
 		}

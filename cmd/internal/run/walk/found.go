@@ -86,6 +86,8 @@ func nameFound(l *prune.Leftover) string {
 func (w *Walk) adviseRemoval(l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.records.DeclareAbsent(l)
 	switch {
+	case l.Stay.Why != prune.NotCreated: // something needs it
+		return l.Stay.Text
 	case l.Kind == model.ObjectMembership:
 		return "to remove it, give the user only_groups: true"
 	case ref.Name == "":
