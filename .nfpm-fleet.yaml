@@ -31,7 +31,7 @@ overrides:
   rpm:
     scripts: {postinstall: ../packaging/postinstall-fleet, preremove: ../packaging/preremove-fleet}
 deb:
-  compression: &level gzip:6 # the highest level takes several times as long, and saves little
+  compression: &level gzip:6 # the highest level takes several times as long
 rpm:
   compression: *level
   buildhost: localhost # not that of the build, which differs

@@ -47,7 +47,7 @@ overrides: # the apk has no units, so it has no scripts
     scripts: {postinstall: ../packaging/postinstall, preremove: ../packaging/preremove}
   rpm: *units
 deb:
-  compression: &level gzip:6 # the highest level takes several times as long, and saves little
+  compression: &level gzip:6 # the highest level takes several times as long
 rpm:
   compression: *level
   buildhost: localhost # not that of the build, which differs
