@@ -50,7 +50,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 			}
 		}
 		if err == nil && ask.RemembersState {
-			d.Traces = f.appendSeen(d.Traces, c)
+			d.Traces = f.appendSeen(d.Traces, c, ask)
 		}
 		return err
 	})

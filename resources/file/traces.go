@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -37,7 +38,7 @@ func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
 }
 
 // appendSeen adds the trace of an entry whose content is as declared. Only own needs a digest, or the entries of a tree.
-func (f *file) appendSeen(traces []model.Trace, c *comparison) []model.Trace {
+func (f *file) appendSeen(traces []model.Trace, c *comparison, ask model.Ask) []model.Trace {
 	if c.showsContent || c.kind == disk.Missing || c.have.Kind != c.kind {
 		return traces
 	}
@@ -53,6 +54,9 @@ func (f *file) appendSeen(traces []model.Trace, c *comparison) []model.Trace {
 		trace.Proof = f.proveInPlace(c)
 	case f.own, c.kind == disk.Directory:
 		trace.Proof = f.prove(c)
+	}
+	if f.own && c.keepsContent && ask.Proof != nil { // settle may have created it with an earlier content
+		trace.Proof = cmp.Or(ask.Proof(trace.Object), trace.Proof)
 	}
 	return append(traces, trace)
 }

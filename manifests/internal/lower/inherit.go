@@ -30,12 +30,12 @@ func (r *resource) inherit() {
 		return
 	}
 	for _, way := range r.ways {
+		r.inheritOwn(way)
 		for _, u := range way {
 			r.addTags(u.Get("tags"))
 			if keep := u.Get("keep"); keep != nil && keep.Bool {
 				r.Set("keep", *keep)
 			}
-			r.inheritOwn(u)
 			if v := u.Get("sensitive"); v != nil && v.Bool && (!r.Vocabulary.IsCommand() || r.Get(r.Vocabulary.For(model.ForCommand).Name) != nil) {
 				r.Set("sensitive", *v)
 			}
@@ -47,14 +47,16 @@ func (r *resource) inherit() {
 	r.inheritDefaults()
 }
 
-// inheritOwn passes own: true from an instance to a resource that has an object, and does not say otherwise.
-func (r *resource) inheritOwn(u *use) {
-	own := u.Get("own")
-	if own == nil || !own.Bool || u.Vocabulary.ByName["own"] != schema.OwnProperty {
+// inheritOwn gives a resource that has an object the own of its nearest instance.
+func (r *resource) inheritOwn(way []*use) {
+	if r.Get("own") != nil || r.Vocabulary.Remove == nil || r.Vocabulary.ByName["own"] != schema.OwnProperty {
 		return
 	}
-	if r.Get("own") == nil && r.Vocabulary.Remove != nil && r.Vocabulary.ByName["own"] == schema.OwnProperty {
-		r.Set("own", *own)
+	for _, u := range slices.Backward(way) {
+		if own := u.Get("own"); own != nil && u.Vocabulary.ByName["own"] == schema.OwnProperty {
+			r.Set("own", *own)
+			return
+		}
 	}
 }
 

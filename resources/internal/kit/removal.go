@@ -178,6 +178,9 @@ func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
 	case v.Kind != disk.Link || !slices.Contains(r.Proofs, r.env.ProveLink(r.Name, v.Target)):
 		v.keep = wasChanged
 	}
+	if v.keep == wasChanged && r.Own { // settle may never have written it
+		v.keep = "it differs from what its resource declared"
+	}
 	return v, err
 }
 

@@ -42,6 +42,7 @@ func (c *comparison) listFound() []model.Trace {
 	if c.table.GroupName(c.have.GID) == c.name {
 		proof += ownGroup
 	}
+	proof = cmp.Or(c.FindProof(c.Account), proof) // that of a created account knows who has made the group
 	traces := []model.Trace{{Object: c.Account, How: model.TraceFound}, {Object: c.Account, How: model.TraceSeen, Proof: proof}}
 	for _, name := range c.groups {
 		if g := c.table.Group(name); g != nil && slices.Contains(g.Members, c.name) {

@@ -17,7 +17,7 @@ const fieldEnd = "\x01"
 // ListDepartedFound returns the objects that were found in place, and that have left the manifest since the last apply.
 // It leaves out those that are among the Leftovers, because the report names these anyway.
 func (p *Records) ListDepartedFound() (list []*Leftover) {
-	if !p.Options.Prune || p.Options.Veto.IsSet() {
+	if !p.namesFound() {
 		return nil
 	}
 	for _, c := range p.readFound() {
@@ -39,6 +39,14 @@ func (p *Records) DeclareAbsent(l *Leftover) (ref model.Ref, properties []string
 	typ := p.findType(l.ID)
 	name, properties := typ.DeclareAbsent(leftoverOf(l.Creation))
 	return model.Ref{Type: typ.Name, Name: name}, properties
+}
+
+func (p *Records) namesFound() bool { return p.Options.Prune && !p.Options.Veto.IsSet() }
+
+// isDecided reports whether the resource with an id says what becomes of its objects.
+func (p *Records) isDecided(id string) bool {
+	r := p.declared()[id]
+	return r != nil && (r.Keep || r.Own)
 }
 
 func (p *Records) isDeclared(c *model.Creation) bool {
@@ -71,7 +79,7 @@ func (p *Records) readFound() (list []*model.Creation) {
 func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	isTraced := map[model.CreationKey]bool{}
 	add := func(c *model.Creation) {
-		if r := p.declared()[c.ID]; p.hasSecret(c.ID+" "+c.Name) || r != nil && r.Keep {
+		if p.hasSecret(c.ID+" "+c.Name) || p.isDecided(c.ID) {
 			return
 		}
 		text = append(text, markFound)
@@ -97,7 +105,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	}
 	for _, c := range p.readFound() {
 		isSettled := isTraced[c.Key()] || p.prunable()[c.Key()]
-		if !isSettled && (p.Options.Veto.IsSet() || p.isDeclared(c)) {
+		if !isSettled && (!p.namesFound() || p.isDeclared(c)) {
 			add(c)
 		}
 	}

@@ -55,7 +55,7 @@ func (p *Records) ListNewlyOwned() map[string]string {
 	paths := map[string]string{}
 	for i := range p.Options.Whole.Resources {
 		r := &p.Options.Whole.Resources[i]
-		if !r.Own || r.Footprint.Directory {
+		if !r.Own || r.Keep || r.Footprint.Directory {
 			continue
 		}
 		for _, c := range r.Objects {

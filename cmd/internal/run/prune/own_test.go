@@ -54,6 +54,8 @@ func TestFoundObjectLeaves(t *testing.T) {
 		{name: "it is named", isNamed: true},
 		{name: "only once", second: declared{other}},
 		{name: "a run with --only does not use the note up", second: declared{other}, run: changes{partial}, isNamed: true},
+		{name: "nor does a run without prune", second: declared{other}, run: changes{withoutPrune}, isNamed: true},
+		{name: "it was owned, and then forgotten", second: declared{owning(same)}},
 		{name: "its resource was skipped in between", second: declared{same}, isNamed: true},
 		{name: "its resource is off", last: declared{off(same, "false")}, isNamed: true},
 		{name: "its resource is renamed", last: declared{file("new", "/srv/old")}},

@@ -280,7 +280,9 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 	objects = slices.Clone(objects)
 	names := resolver{}
 	for _, t := range traces {
-		objects = append(objects, t.Object)
+		if t.How != model.TraceSeen { // the step does not change it, so its record does not go back
+			objects = append(objects, t.Object)
+		}
 	}
 	for n := range objects {
 		o := names.resolve(objects[n])

@@ -61,7 +61,7 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 		}
 		if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
 			isNoted[message] = true
-			w.noteRun(message, w.adviseRemoval(l, packages[l.Name]))
+			w.noteRun(message, w.adviseRemoval(ctx, l, packages[l.Name]))
 		}
 	}
 }
@@ -83,8 +83,9 @@ func nameFound(l *prune.Leftover) string {
 }
 
 // adviseRemoval says how to remove an object that was found in place. packages have its path.
-func (w *Walk) adviseRemoval(l *prune.Leftover, packages []model.Object) string {
+func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.records.DeclareAbsent(l)
+	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l) // only the advice depends on it
 	switch {
 	case l.Stay.Why != prune.NotCreated: // something needs it
 		return l.Stay.Text
@@ -92,6 +93,8 @@ func (w *Walk) adviseRemoval(l *prune.Leftover, packages []model.Object) string 
 		return "to remove it, give the user only_groups: true"
 	case ref.Name == "":
 		return "to remove it, declare it again with ensure: absent"
+	case user != "":
+		return user + " still needs it"
 	case len(packages) > 0:
 		return "it belongs to the " + packages[0].String()
 	}
