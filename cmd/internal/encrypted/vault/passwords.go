@@ -16,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -165,7 +166,10 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 		cmd.Args = append(cmd.Args, "--vault-id", s.id)
 	}
 	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
-	out, err := cmd.Output()
+	out, err := bounded.Output(cmd)
+	if errors.Is(err, bounded.ErrTooLong) {
+		return "", fmt.Errorf("%w: let it print only the password", err)
+	}
 	if _, hasRun := errors.AsType[*exec.ExitError](err); err != nil && !hasRun {
 		return "", fmt.Errorf("it is executable, and does not start: %s; if it holds the password itself, run chmod -x %s", model.WithoutPath(err).Error(), s.path)
 	}

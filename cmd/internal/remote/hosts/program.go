@@ -16,6 +16,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -40,7 +41,7 @@ func callProgram(ctx context.Context, path string, args []string) ([]byte, error
 	}
 	cmd := exec.CommandContext(ctx, abs, args...)
 	cmd.WaitDelay = time.Second
-	out, err := cmd.Output()
+	out, err := bounded.Output(cmd)
 	out = bytes.TrimSpace(out)
 	switch failed, hasFailed := errors.AsType[*exec.ExitError](err); {
 	case hasFailed:
