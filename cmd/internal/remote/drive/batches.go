@@ -13,9 +13,9 @@ import (
 
 // Batches say in which order the hosts run, how many at a time, and what stops the run.
 type Batches struct {
-	Stages             map[string]int   // by the id of a host; Run.Hosts is sorted by them
-	Sizes              []site.BatchSize // within a stage; without any, a stage is one batch
-	MaxFailures        int              // in a batch
+	Stages             map[string]int    // by the id of a host; Run.Hosts is sorted by them
+	Sizes              []site.BatchSize  // within a stage; without any, a stage is one batch
+	MaxFailures        site.FailureLimit // in a batch
 	StopsAtUnreachable bool
 }
 
@@ -37,7 +37,7 @@ func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
 			}
 		}
 		r.runStage(ctx, due, len(due)+len(ended), b, do)
-		r.countFailures(ended, b)
+		r.countFailures(ended, b.MaxFailures.Of(len(due)+len(ended)))
 	}
 }
 
@@ -52,7 +52,7 @@ func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do 
 		batch := due[:size]
 		due = due[size:]
 		r.together(ctx, batch, most, do)
-		r.countFailures(batch, b)
+		r.countFailures(batch, b.MaxFailures.Of(size))
 		if len(sizes) > 1 && slices.ContainsFunc(batch, r.wasTried) {
 			sizes = sizes[1:]
 		}
@@ -66,12 +66,12 @@ func (r *Run) wasTried(n int) bool {
 	return slices.ContainsFunc(o.Resources, isChange) || o.Mode != "apply" && o.Error == ""
 }
 
-func (r *Run) countFailures(batch []int, b Batches) {
+func (r *Run) countFailures(batch []int, allowed int) {
 	failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool {
 		staysDrained := r.drains[n].stays && r.drains[n].earlier == nil // else a rollout might drain all hosts
 		return !hasFailed(&r.Outcomes[n]) && !staysDrained
 	})
-	if len(failed) > b.MaxFailures {
+	if len(failed) > allowed {
 		r.stop(fmt.Errorf("%s of an earlier batch failed", model.CountNoun(len(failed), "host")))
 	}
 }

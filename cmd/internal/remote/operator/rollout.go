@@ -21,10 +21,10 @@ import (
 
 // Pace says in which order the hosts go, how many at a time, and what stops them.
 type Pace struct {
-	Order       []string `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
-	Batch       *string  `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
-	MaxFailures *int     `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
-	Unreachable *string  `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
+	Order       []string           `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
+	Batch       *string            `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
+	MaxFailures *site.FailureLimit `placeholder:"N" help:"Go on after a batch in which at most N hosts failed, or a share of it such as 25%. Default: max_failures in the manifest, or 0."`
+	Unreachable *string            `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
 }
 
 // Rollout is the flags of a command that changes hosts, in place of the keys under hosts.
@@ -67,9 +67,10 @@ func (p *Pace) override(r site.Rollout) (_ site.Rollout, err error) {
 			return r, fmt.Errorf("--batch %w", err)
 		}
 	}
-	if p.MaxFailures != nil && (*p.MaxFailures < 0 || len(r.Batch)+len(r.Order) == 0) {
-		return r, errors.New("--max-failures takes 0 or more, and needs --batch or --order")
+	if p.MaxFailures != nil && len(r.Batch)+len(r.Order) == 0 {
+		return r, errors.New("--max-failures needs --batch or --order")
 	}
+	r.MaxFailures = cmp.Or(p.MaxFailures, r.MaxFailures, &site.FailureLimit{})
 	return r, nil
 }
 
@@ -134,7 +135,7 @@ func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) 
 		}
 	}
 	slices.SortStableFunc(inv.selected, func(a, b hosts.Host) int { return stages[a.ID] - stages[b.ID] })
-	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *cmp.Or(p.MaxFailures, new(0)), StopsAtUnreachable: r.Unreachable == "stop"}, nil
+	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *r.MaxFailures, StopsAtUnreachable: r.Unreachable == "stop"}, nil
 }
 
 // arrangeHosts returns the hosts of the command in their order, and sets its batches and hooks.

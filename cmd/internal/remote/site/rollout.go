@@ -20,6 +20,7 @@ import (
 type Rollout struct {
 	Limit, Order  []string // patterns
 	Batch         []BatchSize
+	MaxFailures   *FailureLimit
 	Unreachable   string // skip, stop or ""
 	Before, After string // shell text
 
@@ -76,9 +77,13 @@ func readRollout(f *parse.File, n *yaml.Node) (Rollout, *yaml.Node) {
 			r.read(parse.Target(value))
 			continue
 		}
-		meant := cmp.Or(map[string]string{"serial": "batch", "inventory": "file"}[key.Value], spelling.Suggest(key.Value, known))
+		meant := cmp.Or(map[string]string{"serial": "batch", "max_fail_percentage": "max_failures", "inventory": "file"}[key.Value], spelling.Suggest(key.Value, known))
 		r.key = ""
 		r.refuse(key, "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "it takes "+strings.Join(known, ", ")))
+	}
+	if r.MaxFailures != nil && parse.Lookup(n, "batch") == nil && parse.Lookup(n, "order") == nil {
+		r.key = "max_failures"
+		r.refuse(parse.Lookup(n, r.key), "all hosts are one batch, so no failure stops anything", "add batch or order")
 	}
 	return r.Rollout, parse.Lookup(n, "file")
 }
@@ -117,6 +122,11 @@ func (r *rolloutReader) add(n *yaml.Node) {
 	case "batch":
 		sizes, err := ParseBatch(n.Value)
 		if r.Batch = append(r.Batch, sizes...); err != nil {
+			r.refuse(n, err.Error(), "")
+		}
+	case "max_failures":
+		r.MaxFailures = &FailureLimit{}
+		if err := r.MaxFailures.UnmarshalText([]byte(n.Value)); err != nil {
 			r.refuse(n, err.Error(), "")
 		}
 	case "unreachable":
