@@ -262,6 +262,7 @@ type About struct {
 	Guarded    bool   // it is not a command, and has onlyif or unless
 	Joins      bool   // its Check asks for Ask.Peers
 	KeepsState bool   // its last state stays true while it acts, so a killed run does not lose it
+	IsLoginKey bool   // its object is some of the ssh keys of an account
 	// Unconditional is set for a command without onlyif, unless, creates and inputs: nothing tells it that its work is done.
 	Unconditional bool
 	// MinGrace is how long it may take to end after a signal, also when --grace is shorter.

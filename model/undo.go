@@ -42,6 +42,8 @@ type Subject struct {
 	HasSecret bool `json:"has_secret,omitempty"`
 	// IsGate says that a change of it can close a login.
 	IsGate bool `json:"is_gate,omitempty"`
+	// IsKey says that it is some of the ssh keys of Account.
+	IsKey bool `json:"is_key,omitempty"`
 	// IsForAnother says that the change does the work of another resource. When that one has reported it, the subject is its own.
 	IsForAnother bool `json:"is_for_another,omitempty"`
 }

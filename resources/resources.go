@@ -143,6 +143,7 @@ func NewTable(w World) Table {
 		types[i] = sources.watch(exec.WithGuards(watchSSHD(withTraits(types[i]), daemons.SSHD, sshdAdviser{env, accounts}), commands))
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
+	runner.Logins = user.SingleKeys{Env: env, DB: accounts}
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	checks := exec.Checks(commands)
 	checks.Probe = (&fetch.Client{Open: files.OpenSource}).Probe

@@ -10,16 +10,16 @@ import (
 // typeAdvice says what to write instead of types that other tools have and settle
 // lacks.
 var typeAdvice = map[string]string{
-	"timer":          "use cron, or file and service for a systemd timer",
-	"container":      "use compose, with the container under services",
-	"host":           "use line with path: /etc/hosts, the entry as line, and a match for its name",
-	"ini_file":       "use line with section, the setting as line, and a match for its key",
-	"replace":        "use line with match and replace, or block for several lines",
-	"authorized_key": "use user with ssh_keys, the list of all its keys; to add one key beside others, use line",
-	"module":         "use exec, such as command: npm install -g NAME, unless: npm list -g NAME",
-	"keypair":        "set ssh_key_pair at the user",
-	"firewall":       "use ufw_rule, or firewalld_rule where the firewall is firewalld",
-	"apt_key":        "use repository with key and fingerprint: its key serves that repository alone",
+	"timer":     "use cron, or file and service for a systemd timer",
+	"container": "use compose, with the container under services",
+	"host":      "use line with path: /etc/hosts, the entry as line, and a match for its name",
+	"ini_file":  "use line with section, the setting as line, and a match for its key",
+	"replace":   "use line with match and replace, or block for several lines",
+	"ssh_key":   "use authorized_key for a key beside others, or user with ssh_keys for the list of all its keys",
+	"module":    "use exec, such as command: npm install -g NAME, unless: npm list -g NAME",
+	"keypair":   "set ssh_key_pair at the user",
+	"firewall":  "use ufw_rule, or firewalld_rule where the firewall is firewalld",
+	"apt_key":   "use repository with key and fingerprint: its key serves that repository alone",
 }
 
 // typesElsewhere are the names of types in other tools, by the key of typeAdvice.
@@ -27,8 +27,8 @@ var typesElsewhere = map[string]string{
 	"hosts":       "host",
 	"ini_setting": "ini_file", "ini": "ini_file", "augeas": "replace", "sed": "replace",
 	"docker": "container", "docker_container": "container", "podman_container": "container", "docker_image": "container",
-	"ssh_authorized_key": "authorized_key", "authorized_keys": "authorized_key", "ssh_auth": "authorized_key", "ssh_key": "authorized_key", "ssh_keys": "authorized_key",
-	"npm": "module", "gem": "module", "cpan": "module",
+	"ssh_keys": "ssh_key",
+	"npm":      "module", "gem": "module", "cpan": "module",
 	"rpm_key": "apt_key", "openssh_keypair": "keypair",
 }
 
@@ -69,6 +69,16 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"user", "password_expire_account_disable inactive inactdays", "password_inactive_days"},
 	{"user", "sudo", "add sudo or wheel to groups, or declare a file in /etc/sudoers.d"},
 	{"user", "move_home", "settle moves no files: use exec before the user"},
+	{"authorized_key", "key_options", "options"},
+	{"authorized_key", "exclusive", "leave it out to keep the other keys; to revoke them, list all keys under ssh_keys of the user"},
+	{"authorized_key", "manage_dir", "leave it out: settle creates a missing directory, and leaves an existing one as it is"},
+	{"authorized_key", "follow", "set path to the real file: settle follows only the links in root's directories"},
+	{"authorized_key", "validate_certs", "settle downloads no key: save it in the project, and write its text as key"},
+	{"authorized_key known_host", "enc", "write the whole line as key, with its type"},
+	{"authorized_key known_host", "target", "path"},
+	{"known_host", "hash_host hash_known_hosts", "hash"},
+	{"known_host", "port", `write the host as "[NAME]:PORT"`},
+	{"known_host", "become_user owner", "user"},
 	{"checks", "headers", "header"},
 	{"checks", "status_code status_codes code", "status"},
 	{"checks", "body content text expect", "contains"},
@@ -177,9 +187,10 @@ var hostAdvice = map[string]string{
 		"for a job on one host, write when: inventory.name == inventory.groups.GROUP[0]",
 	"delegate_to": `let the other host declare the resource, with when: inventory.name == "HOST" and for_each: ${inventory.groups.GROUP}; ` +
 		"for a command on your own machine, use before or after under hosts",
-	"delegate_facts": "read inventory.hosts.NAME.facts.FACT, which settle gather collects",
-	"local_action":   "for a command on your own machine, use before or after under hosts",
-	"serial":         "write batch under hosts",
+	"delegate_facts":      "read inventory.hosts.NAME.facts.FACT, which settle gather collects",
+	"local_action":        "for a command on your own machine, use before or after under hosts",
+	"max_fail_percentage": "write max_failures under hosts, such as 25%",
+	"serial":              "write batch under hosts",
 }
 
 // adviseHosts returns what to write instead of a word of hostAdvice, or "".

@@ -80,6 +80,8 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"firewalld": "firewalld_rule", "firewall_cmd": "firewalld_rule", "firewalld_service": "firewalld_rule", "firewalld_port": "firewalld_rule", "firewalld_rich_rule": "firewalld_rule", "firewalld_zone": "firewalld_rule",
 	"seboolean": "selinux_boolean", "selboolean": "selinux_boolean", "setsebool": "selinux_boolean", "seport": "selinux_port",
 	"sefcontext": "selinux_context", "fcontext": "selinux_context", "selinux_fcontext": "selinux_context", "selinux_state": "selinux", "setenforce": "selinux",
+	"ssh_authorized_key": "authorized_key", "authorized_keys": "authorized_key", "ssh_auth": "authorized_key",
+	"known_hosts": "known_host", "ssh_known_hosts": "known_host", "sshkey": "known_host",
 	"x509_certificate": "certificate", "openssl_certificate": "certificate",
 })
 

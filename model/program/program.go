@@ -29,6 +29,8 @@ type Type struct {
 	TellsHealth  bool     `json:"-"`         // the program knows the verb health
 	MapLines     bool     `json:"map_lines"` // maps: lines
 	Edition      int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
+	// Keys is LoginKeys or HostKeys for a type that edits a file of ssh keys, and else "".
+	Keys string `json:"keys,omitempty"`
 	// Packages are those that the type comes after. One of them may create the user of the program.
 	Packages []string `json:"packages"`
 	// Defaults evaluates the manifest's defaults for the type. It is nil without any, and not for concurrent use.
@@ -36,6 +38,12 @@ type Type struct {
 	// Lister is nil unless the program knows the verb list.
 	Lister *Lister `json:"-"`
 }
+
+// The values of Type.Keys.
+const (
+	LoginKeys = "login" // in authorized_keys
+	HostKeys  = "host"  // in known_hosts
+)
 
 // Lister is what the verb list needs of a folder. There is no instance, so it has nothing that takes an expression.
 type Lister struct {

@@ -36,6 +36,7 @@ func TestAccess(t *testing.T) {
 	m := machine.StartOffline(t)
 	m.Install(t, "openssh-server sudo iproute2 nftables iptables ufw libpam-systemd")
 	m.Shell(t, accessShell+accessSetup)
+	t.Run("keys", func(t *testing.T) { tryKeys(t, m) })
 	t.Run("runs", func(t *testing.T) { tryRunsWithAccess(t, m) })
 	t.Run("rows", func(t *testing.T) { tryRowsOfAccess(t, m) })
 	t.Run("traces", func(t *testing.T) { tryTracesOfAccess(t, m) })

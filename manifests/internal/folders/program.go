@@ -20,7 +20,7 @@ func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
+		for _, key := range []string{"files", "maps", "keys", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -31,6 +31,7 @@ func (r reader) readProgram() {
 	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
 	t.TellsLockOut, t.Lister = r.values["lockout"].Bool, r.readLister()
 	t.TellsHealth = r.values["health"].Bool
+	t.Keys = r.values["keys"].Text
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}

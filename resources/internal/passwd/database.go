@@ -53,6 +53,8 @@ type Database struct {
 
 	// ExactGroups has the names of the declared users with only_groups.
 	ExactGroups sync.Map
+	// GetsKeys has the names of the users to whom a resource of another type gives a key.
+	GetsKeys sync.Map
 }
 
 // Directory has the attributes that the manifest declares for a directory. The others are empty.

@@ -70,6 +70,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err != nil {
 		return nil, r.fault(verbGet, err)
 	}
+	r.takeKeys(have)
 	return have, nil
 }
 

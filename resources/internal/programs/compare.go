@@ -222,6 +222,9 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 
 // isShown reports whether the plan of a new object names a property. The id has the name already.
 func (r *resource) isShown(p program.Property, declared any) bool {
+	if r.Keys != "" && p.Name == propertyKey { // the diff has the fingerprints
+		return false
+	}
 	if p.Name == propertyName || slices.Contains(r.Identity, p.Name) {
 		return toText(declared) != r.Name
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/user"
 )
 
 // The properties that every such type has.
@@ -31,6 +32,8 @@ const (
 
 // Runner runs the programs of all types for one run.
 type Runner struct {
+	Logins user.SingleKeys // for the types with keys: login
+
 	env     *kit.Env
 	environ []string // settle's own
 	kinds   sync.Map // for undo: each *kind by the name of its copy
@@ -53,6 +56,7 @@ type kind struct {
 	watched  map[string]*resource // by id: the declared resources whose get may print @lockout
 	judged   map[string]*resource // by id: the declared resources whose program answers for their health
 	decoded  map[string]*resource // by id: the declared resources of a type that lists
+	keyed    map[string]*resource // by id: the declared resources of a type with ssh keys
 	ahead    ahead
 
 	naming sync.Once
@@ -61,7 +65,7 @@ type kind struct {
 
 // Build is a program.Builder, without the guards.
 func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
-	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}, decoded: map[string]*resource{}}
+	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}, decoded: map[string]*resource{}, keyed: map[string]*resource{}}
 	built := model.Type{
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
@@ -121,6 +125,8 @@ type resource struct {
 	isOfUndo   bool     // it comes from the record of an undo
 	onceSecret []string // properties whose value had a secret after the last run
 
+	keys keyState
+
 	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared
 }
 
@@ -139,6 +145,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
+	r.decodeKeys(b)
 	isPresent := !r.Absent && !b.Off
 	if k.TellsLockOut && isPresent {
 		k.watched[r.id] = r
@@ -158,10 +165,11 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
 	about.Stays, about.Paths = r.id == "" && !r.Prune, r.Owns
+	about.IsLoginKey = r.Keys == program.LoginKeys
 	if r.Dir != "" {
 		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
-	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: compare}
+	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}
 }
 
 // claim declares the object, its paths and its user. Of a path it owns only the content, so that
@@ -184,7 +192,7 @@ func (r *resource) claim(b *model.Body) {
 			b.Makes = append(b.Makes, name)
 		}
 	}
-	if r.RunAs != "" {
+	if r.RunAs != "" && r.Keys == "" { // root may have to wait for the keys of another admin
 		b.Needs(model.UserObject(r.RunAs))
 	}
 	r.need(b)
@@ -192,6 +200,9 @@ func (r *resource) claim(b *model.Body) {
 
 // identify returns the object that the identity names, such as "mysql_user shop host=localhost".
 func (r *resource) identify() model.Object {
+	if r.Keys != "" {
+		return model.Object{Kind: program.KindOf(r.Type.Name), Name: r.nameKeys()}
+	}
 	var words []string
 	for _, property := range r.Identity {
 		v, ok := r.valueOf(property)

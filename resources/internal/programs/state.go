@@ -41,7 +41,7 @@ const (
 
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
-	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached,
+	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached, saysKeyFile,
 }
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.

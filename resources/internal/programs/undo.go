@@ -175,6 +175,7 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 	former.id, former.sensitive = ret.ID, former.sensitive || ret.HasSecret
 	isKnown := func(text string) bool { return r.env.Redact.Redact(text) == kit.Hidden }
 	former.formerSecrets, _ = secret.New(slices.DeleteFunc(former.listSecretValues(), isKnown))
+	former.keys.isAutomatic, former.keys.isForced = ret.IsAutomatic, ret.IsForced
 	compare := former.compareFormer
 	switch {
 	case ret.Part == model.PartRefresh:

@@ -285,7 +285,7 @@ func (c *comparison) canLogIn(getsLogin bool) bool {
 // describeLogin adds to the values of an outcome what foreseeLogin needs.
 func (c *comparison) describeLogin(values map[string]string) {
 	switch {
-	case c.findLockOut() != "" || c.agesOut || refusesLogin(c.shell) || c.Action == model.ActionCreate && len(c.keys) == 0 && !isHash(c.password):
+	case c.findLockOut() != "" || c.agesOut || refusesLogin(c.shell) || c.Action == model.ActionCreate && !c.getsKeys() && !isHash(c.password):
 		values["login"] = "false"
 	case len(c.keys) > 0 || isHash(c.password):
 		values["login"] = "true"

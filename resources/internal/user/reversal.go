@@ -148,7 +148,7 @@ const FirstKeys = "first keys"
 // FirstKeysReverser is the reverser of paths, but leaves the only keys of the user who runs settle.
 func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
-		if !r.IsAutomatic && (r.Account == passwd.CallerBehindSu() || r.Account == "root" && passwd.IsRootOverSSH()) {
+		if !r.IsAutomatic && RunsSettle(r.Account) {
 			return keep(db, r, passwd.ExplainLockOut(r.Account))
 		}
 		if r.Detail == inNewHome {

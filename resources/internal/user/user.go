@@ -98,6 +98,7 @@ func (u *user) claim(b *model.Body) []string {
 	}
 	if u.hasKeys {
 		b.Owns("ssh_keys", model.PathObject(path.Join(home, keyDirectory, keyFile)), model.Whole)
+		b.Owns("ssh_keys", KeyList(u.name), model.Whole)
 	}
 	if u.keyPair != "" {
 		u.claimPair(b, home)

@@ -36,7 +36,7 @@ func (it *item) findLayer() Layer {
 	switch {
 	case !it.IsGate || it.Kind == model.ObjectCommand || ofClient().MatchString(it.Name):
 		return LayerRest
-	case it.Account != "" && strings.Contains(it.Name, "/authorized_"):
+	case it.IsKey, it.Account != "" && strings.Contains(it.Name, "/authorized_"):
 		return LayerKeys
 	case it.Account != "" || it.Kind == model.ObjectGroup || it.Kind == model.ObjectUser:
 		return LayerAccounts

@@ -152,7 +152,7 @@ func isLockOut(check string) bool { return check == model.CheckSudo || check == 
 func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {
 		typ := w.declared[n].Type
-		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup
+		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup || isLoginKey(w.declared[n].Spec)
 		if !isAccount && w.isChanged(n) && w.Schedule.DelaysClosing(n) {
 			return w.mayNeedLeaver(ctx)
 		}
@@ -197,8 +197,15 @@ func (w *Walk) endsAccess(n int) bool {
 	if r == nil || r.isPurge() {
 		return false
 	}
-	return r.isClosing() || prune.IsAccess(r.left.Creation)
+	return r.isClosing() || r.takesAccess()
 }
+
+// takesAccess reports whether a removal is that of a membership or of keys.
+func (r *removal) takesAccess() bool {
+	return prune.IsAccess(r.left.Creation) || isLoginKey(r.left.Spec)
+}
+
+func isLoginKey(spec model.Spec) bool { return spec != nil && spec.About().IsLoginKey }
 
 // isStillDue reports whether fail_fast has stopped before a resource that has a change or a refresh to make.
 func (w *Walk) isStillDue(n int) bool {

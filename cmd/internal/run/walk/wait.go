@@ -75,7 +75,7 @@ func (r *removal) isReplaced() bool {
 // chooseRules returns the table that follows limitRules.
 func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	w, r := d.walk, d.removal
-	if !r.endsLogins || !prune.IsAccess(r.left.Creation) {
+	if !r.endsLogins || !r.takesAccess() {
 		return waitRules
 	}
 	d.accessFailure = w.findAccessFailure(ctx)

@@ -1,0 +1,84 @@
+package ssh
+
+import (
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// keysShell has run, which applies its arguments as entries of a manifest, and key, which writes such an entry.
+// ssh trusts only the host key that known_host declares.
+const keysShell = `export PATH=/share:$PATH; unset SSH_CONNECTION SSH_CLIENT SUDO_USER; mkdir -p /root/keys; cd /root/keys
+key() { echo "authorized_key: [$1: {user: ${USER_OF_KEY:-kim}, key: '$(cat $2.pub)', $3}]"; }
+write() {
+  printf '%s\n' 'edition: 3' 'prune: true' "$TOP" 'checks: {site: {command: test ! -e /etc/bad, patience: 10ms}}' resources:
+  printf -- '- %s\n' "$@" "user: [kim: {$KIM}]"
+} >settle.yaml
+run() { write "$@"; settle apply $FLAGS; echo "exit $?"; }
+enter() { ssh -q -F/dev/null -oBatchMode=yes -oStrictHostKeyChecking=yes -oKexAlgorithms=curve25519-sha256 -i $1 kim@127.0.0.1 true; }
+bad='file: [/etc/bad: {content: a}]'
+access='access: {admins: [kim], from: [203.0.113.10]}'
+`
+
+const keysSetup = `for name in a b; do ssh-keygen -qN '' -t ed25519 -f $name; done
+echo 'kim ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/kim; chmod 440 /etc/sudoers.d/kim
+install -D -m 600 a.pub /root/.ssh/authorized_keys; usermod -p '*' root
+echo "- known_host: [127.0.0.1: {hash: true, key: $(cat /etc/ssh/ssh_host_ed25519_key.pub)}]" >host.yaml; settle apply host.yaml
+`
+
+// keyRuns follow each other. "in:" lists the keys with which kim, the only admin, then really logs in.
+var keyRuns = []struct {
+	situation, script string
+	want              []string
+}{
+	{
+		"root over ssh keeps its last key", `export SSH_CLIENT=x; run "$(USER_OF_KEY=root key root a 'ensure: absent')"; userdel -r kim`,
+		[]string{"refusing to revoke the last key: root runs settle", "in:$"},
+	},
+	{
+		"a new admin with a key takes over from root",
+		`export SSH_CLIENT=x; KIM='groups: [sudo]'; write 'user: [root: {ssh_keys: []}]' "$(key one a)"; settle plan --out ~/plan && settle apply --plan ~/plan; echo "exit $?"`,
+		[]string{"exit 0", "in: a$"},
+	},
+	{
+		"the caller keeps the last key", `export SUDO_USER=kim; KIM='groups: [sudo]'; run "$(key one a 'ensure: absent')"; run`,
+		[]string{"failed +refusing to revoke the last key: kim", "(?s)exit 1.*refusing to revoke.*exit 0", "in: a$"},
+	},
+	{
+		"the caller can rotate a key, and takes it back only by force",
+		`export SUDO_USER=kim; KIM='groups: [sudo]'; write "$(key one b)"; settle plan --out ~/plan; settle apply --plan ~/plan; enter a || echo rotated; settle undo --yes`,
+		[]string{"^rotated", "would lose a key", "in: a b$"},
+	},
+	{
+		"a broken site keeps no pruned key alive", `FLAGS=--again run "$(key one a)" "$(key two b)"; run "$(key one a)" "$bad"`,
+		[]string{"undone: file#/etc/bad;", "does not change the access of kim", "in: a$"},
+	},
+	{"the key of the last admin returns", `run "$(key one a)"; run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
+	{
+		"with access, a revoked key stays out when the account's return is enough",
+		`TOP=$access; run "$(key one a)" "$(key two b)"; KIM='shell: /bin/false' run "$(key one a)" "$(key two b 'ensure: absent')"`,
+		[]string{"undone: user#kim;", "in: a$"},
+	},
+	{
+		"with access, a wrong option goes back", `TOP=$access; run "$(key one a 'options: from="192.0.2.1"')"`,
+		[]string{"undone: authorized_key#one", "check:settle/access passes again", "in: a$"},
+	},
+	{
+		"a secret key is pruned by its fingerprint",
+		`B=$(cat b.pub) TOP='secrets: [B]' run "$(key one a)" 'authorized_key: [two: {user: kim, key: "${env.B}"}]'; enter b && echo added; run "$(key one a)"`,
+		[]string{"^added", "in: a$"},
+	},
+	{"a mode that sshd refuses is named", `chmod 777 ~kim/.ssh; run "$(key one a)"; chmod 700 ~kim/.ssh`, []string{"sshd ignores the keys"}},
+	{"ssh_keys takes a key over", `KIM="ssh_keys: '$(cat a.pub)'" run`, []string{"NOT removed", "exit 0", "in: a$"}},
+}
+
+// tryKeys needs a machine without an admin, and leaves it so.
+func tryKeys(t *testing.T, m *machine.Machine) {
+	t.Helper()
+	m.Shell(t, keysShell+keysSetup)
+	for _, run := range keyRuns {
+		out, _ := m.Run(t, "bash", "-c", keysShell+run.script+"\necho in: $(for name in a b; do enter $name && echo $name; done)")
+		expectMatch(t, run.situation, out, run.want...)
+	}
+	m.Shell(t, "userdel -rf kim; rm -r /etc/sudoers.d/kim /var/lib/settle")
+}

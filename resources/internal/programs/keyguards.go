@@ -1,0 +1,232 @@
+package programs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+	"github.com/settle-cm/settle/resources/internal/user"
+)
+
+// saysKeyFile names the file to which the lines of @diff belong.
+const saysKeyFile = "@key_file"
+
+// keyState is what a resource with ssh keys knows in a run.
+type keyState struct {
+	file      string   // from the last get
+	diff      []string // from the last get: lines of the file, each after + or -
+	hasLooked atomic.Bool
+
+	isAutomatic, isForced bool // of an undo
+}
+
+type comparer = func(context.Context, model.Ask) (*kit.Change, error)
+
+// takeKeys takes the lines of the file out of an answer, because reports show only fingerprints.
+func (r *resource) takeKeys(have state) {
+	if r.Keys == "" {
+		return
+	}
+	r.keys.file = cmp.Or(have[saysKeyFile]...)
+	r.keys.diff = slices.DeleteFunc(have[saysDiff], func(line string) bool { return line == "" })
+	delete(have, saysDiff)
+}
+
+// guardKeys adds the rules for ssh keys to a comparison.
+func (r *resource) guardKeys(compare comparer) comparer {
+	if r.Keys == "" {
+		return compare
+	}
+	return func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+		if err := r.findRival(); err != nil {
+			return nil, err
+		}
+		if ended, err := r.prepareLeftover(ctx, ask); ended != nil || err != nil {
+			return ended, err
+		}
+		c, err := compare(ctx, ask)
+		r.keys.hasLooked.Store(c != nil)
+		if c == nil || c.Keep != "" {
+			return c, err
+		}
+		if c.Action != model.NoAction || err != nil {
+			c.Diff = r.showKeys(r.keys.diff)
+		}
+		r.noteOtherHosts(c)
+		if err != nil || r.keys.file == "" {
+			return c, err
+		}
+		return r.judgeKeys(ctx, ask, c)
+	}
+}
+
+// listNeighbours returns the other declared resources for the same account or host.
+func (r *resource) listNeighbours() (others []*resource) {
+	holder := r.nameHolder()
+	for _, id := range slices.Sorted(maps.Keys(r.keyed)) {
+		if id != r.id && r.keyed[id].nameHolder() == holder {
+			others = append(others, r.keyed[id])
+		}
+	}
+	return others
+}
+
+// mapKeys returns the options of each declared key, by its name.
+func (r *resource) mapKeys() map[string]string {
+	options := map[string]string{}
+	for _, key := range r.listKeys() {
+		options[key.name()] += sshkeys.OptionsOf(key.rest)
+	}
+	return options
+}
+
+// findRival refuses to give a key that another resource revokes, or gives with other options.
+func (r *resource) findRival() error {
+	if r.Absent {
+		return nil
+	}
+	mine := r.mapKeys()
+	for _, other := range r.listNeighbours() {
+		theirs := other.mapKeys()
+		for _, name := range slices.Sorted(maps.Keys(mine)) {
+			switch options, isShared := theirs[name]; {
+			case isShared && other.Absent:
+				return fmt.Errorf("%s removes the key %s: declare it in only one of them", other.id, name)
+			case isShared && options != mine[name]:
+				return fmt.Errorf("%s declares the key %s with other options: declare it in only one of them", other.id, name)
+			}
+		}
+	}
+	return nil
+}
+
+func (r *resource) noteOtherHosts(c *kit.Change) {
+	for _, key := range r.listKeys() {
+		if len(key.listHosts()) > 1 && c.Action == model.ActionCreate {
+			c.Notes = r.addNotes(c.Notes, nil, fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to", key.hosts, r.textOf("host")))
+		}
+	}
+}
+
+func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
+
+// prepareLeftover gives a leftover the keys that its record lacks as secrets, by the fingerprints in its name.
+// It returns a change when there is nothing left to compare.
+func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	if r.id != "" || r.isOfUndo {
+		return nil, nil
+	}
+	if r.isTakenOver(ask) {
+		return &kit.Change{}, nil
+	}
+	names, isWhole := strings.CutPrefix(r.object.Name, r.nameHolder()+" ")
+	if !isWhole || !startsWithKey().MatchString(names) {
+		return keepFor("its record does not tell the file; declare the key with ensure: absent"), nil
+	}
+	if r.textOf(propertyKey) != "" {
+		return nil, nil
+	}
+	have, err := r.get(ctx, ask)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(have[saysRefuse]) > 0:
+		return keepFor(r.join(have[saysRefuse])), nil
+	case r.keys.file == "": // the account is gone
+		return &kit.Change{}, nil
+	}
+	file, err := r.env.ReadFile(nil, r.keys.file)
+	lines := slices.DeleteFunc(sshkeys.Lines(file.Text), func(line string) bool {
+		return !slices.Contains(strings.Split(names, ","), r.parseKey(line).name())
+	})
+	if len(lines) == 0 {
+		return &kit.Change{}, err
+	}
+	r.Values = r.Values.With([]string{propertyKey}, toList(lines))
+	return nil, nil
+}
+
+// isTakenOver reports whether ssh_keys decides the file by now. It may list the same key.
+func (r *resource) isTakenOver(ask model.Ask) bool {
+	if r.Keys != program.LoginKeys || r.textOf("path") != "" || ask.Owner == nil {
+		return false
+	}
+	owner, _ := model.ParseRef(ask.Owner(user.KeyList(r.textOf("user"))))
+	return owner.Type == model.ObjectUser
+}
+
+var startsWithKey = model.Pattern(`^(SHA256:|@)`)
+
+// judgeKeys shows a change of authorized_keys to the guards of the accounts, and to the later resources of a plan.
+func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) (*kit.Change, error) {
+	isDue := c.Action != model.NoAction
+	if r.Keys != program.LoginKeys || r.Absent && !isDue {
+		return c, nil
+	}
+	name := r.textOf("user")
+	file, err := r.env.ReadFile(ask.Ahead, r.keys.file)
+	if err != nil {
+		return nil, err
+	}
+	file.Path, file.Text = r.keys.file, applyDiff(file.Text, r.keys.diff)
+	verdict, err := r.Logins.Judge(ctx, ask, name, file, r.Absent)
+	switch {
+	case err != nil:
+		return nil, err
+	case r.takesCallersKey():
+		return keepFor(name + " runs settle, and would lose a key; undo --force takes it all the same"), nil
+	case verdict.Refusal == nil || r.isOfUndo:
+	case r.id == "":
+		return keepFor(verdict.Refusal.Error()), nil
+	default:
+		return nil, verdict.Refusal
+	}
+	c.Notes, c.Warnings = append(c.Notes, verdict.Notes...), append(c.Warnings, verdict.Warnings...)
+	if isDue {
+		r.markKeys(c, file, verdict.EndsLogin)
+	}
+	return c, nil
+}
+
+// markKeys tells plans, pruning and the undo that a change is one of keys.
+func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
+	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
+	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
+	c.Closes = r.id == "" && !slices.ContainsFunc(r.listNeighbours(), func(other *resource) bool {
+		return !other.Absent && (other.failed || !other.keys.hasLooked.Load())
+	})
+	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
+		c.Reversal.Subjects[i].IsKey, c.Reversal.Subjects[i].Revokes = true, endsLogin
+	}
+}
+
+// takesCallersKey reports whether settle undo would take a key of its caller, who may have no other private key.
+func (r *resource) takesCallersKey() bool {
+	if !r.isOfUndo || r.keys.isAutomatic || r.keys.isForced {
+		return false
+	}
+	return user.RunsSettle(r.textOf("user")) && slices.ContainsFunc(r.keys.diff, func(line string) bool { return line[0] == '-' })
+}
+
+func applyDiff(text string, diff []string) string {
+	var next strings.Builder
+	for line := range strings.Lines(text) {
+		if !slices.Contains(diff, "-"+strings.TrimSpace(line)) {
+			next.WriteString(strings.TrimSuffix(line, "\n") + "\n")
+		}
+	}
+	for _, line := range diff {
+		if line[0] == '+' {
+			next.WriteString(line[1:] + "\n")
+		}
+	}
+	return next.String()
+}

@@ -1,0 +1,115 @@
+package user
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+)
+
+// SingleKeys gives the guards of ssh_keys to the types that manage some keys of an account, as authorized_key does.
+type SingleKeys struct {
+	Env *kit.Env
+	DB  *passwd.Database
+}
+
+// KeyList returns the object of which ssh_keys owns the whole, and a single key a piece. Unlike a path, it needs no home.
+func KeyList(name string) model.Object { return model.Object{Kind: "the key list of", Name: name} }
+
+// AssumeHome returns the home of a user as far as the loader can know it.
+func AssumeHome(name string) string { return (&user{name: name}).assumeHome() }
+
+// Order lets a resource that revokes keys wait for those that give keys, and root for the other admins.
+func (s SingleKeys) Order(b *model.Body, name string, revokes bool) {
+	if revokes {
+		b.Needs(KeyList(""))
+		if name == "root" {
+			waitForAdmins(b)
+		}
+		return
+	}
+	b.Provides(KeyList(""))
+	if name != "root" {
+		b.Provides(passwd.Everyone())
+	}
+	s.DB.GetsKeys.Store(name, true)
+}
+
+// KeyVerdict is what a file of keys means for its account.
+type KeyVerdict struct {
+	EndsLogin       bool  // the account loses its last key
+	Refusal         error // that would lock out the user who runs settle
+	Notes, Warnings []string
+}
+
+// Judge judges a file with the text that a resource leaves in it.
+func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file kit.File, revokes bool) (v KeyVerdict, err error) {
+	spec := &passwd.Spec{DB: s.DB, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
+	spec.Decide = func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+		have := t.User(name)
+		if have == nil {
+			return nil
+		}
+		c := &comparison{user: &user{env: s.Env, db: s.DB, name: name, isStrict: true}, Change: change, table: t, ahead: ahead, have: *have}
+		if !revokes {
+			c.warnOfFile(file)
+		} else if v.EndsLogin = c.losesLastKey(file); v.EndsLogin {
+			c.Differs("ssh_keys", "", "")
+			v.Refusal = cmp.Or(c.protectCaller(), c.protectRoot())
+		}
+		v.Notes, v.Warnings = c.Notes, c.Warnings
+		return nil
+	}
+	_, err = spec.Drive().Check(ctx, ask)
+	return v, err
+}
+
+// losesLastKey reports whether sshd reads a file, and then finds no key for a shell there or in its other files.
+func (c *comparison) losesLastKey(file kit.File) bool {
+	sshd := c.readSSHD()
+	paths := sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID)
+	if !sshd.Varies && !slices.Contains(paths, file.Path) {
+		return false
+	}
+	lines := sshkeys.Lines(file.Text)
+	for _, at := range paths {
+		if at != file.Path {
+			other, _ := c.env.ReadFile(c.ahead, at) // sshd may not read it either
+			lines = append(lines, sshkeys.Lines(other.Text)...)
+		}
+	}
+	return !slices.ContainsFunc(lines, func(line string) bool { return givesShell(line, &passwd.Login{}) })
+}
+
+// warnOfFile says why sshd takes no key from a file.
+func (c *comparison) warnOfFile(file kit.File) {
+	sshd := c.readSSHD()
+	if !sshd.Varies && !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // a later resource may change that
+		c.Notes = append(c.Notes, fmt.Sprintf("sshd does not read %s while its AuthorizedKeysFile is %s", file.Path, strings.Join(sshd.KeyFiles, " ")))
+		return
+	}
+	if _, isDue := c.ahead.Of(model.PathObject(file.Path)); isDue || file.State.Kind == disk.Missing {
+		file.State.UID, file.State.Mode = c.have.UID, fileMode
+	}
+	if err := c.judgeKeyFiles([]kit.File{file}, passwd.Login{SSHD: sshd}); err != nil {
+		c.warn(err.Error())
+	}
+}
+
+// getsKeys reports whether this resource or another one gives the user a key.
+func (u *user) getsKeys() bool {
+	_, isGiven := u.db.GetsKeys.Load(u.name)
+	return isGiven || len(u.keys) > 0
+}
+
+// RunsSettle reports whether the run has come through the login of a user.
+func RunsSettle(name string) bool {
+	return name == passwd.CallerBehindSu() || name == "root" && passwd.IsRootOverSSH()
+}
