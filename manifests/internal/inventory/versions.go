@@ -17,6 +17,7 @@ const notCompared = "]"
 
 // describeBoth returns a rendered variable, with the value of 2.19 if that differs.
 func describeBoth(v, native py.Value) Value {
+	v, native = py.Export(v), py.Export(native)
 	both := Value{YAML: write(v)}
 	if !py.Identical(v, native) {
 		both.Native = writeNative(native)

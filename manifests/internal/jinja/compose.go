@@ -61,7 +61,7 @@ func (p *parser) callTag(opened int) statement {
 
 // in returns the macro as a function that sees the variables of a scope.
 func (m *macro) in(s *scope) py.Value {
-	return &py.Func{Name: m.name, Call: func(a py.Args) py.Value {
+	return &py.Func{Name: m.name, IsMacro: true, Call: func(a py.Args) py.Value {
 		inner := s.inner()
 		given := m.takeExtra(inner, a).Bind(m.params...)
 		for i, name := range m.params {
@@ -131,7 +131,8 @@ func (s *scope) open(names py.Value, mayBeMissing bool) *unit {
 func (s *scope) runFile(u *unit, withContext bool) (*scope, *stream) {
 	top := &scope{run: s.run}
 	if withContext {
-		top.outer, top.seesValues = s, s.seesValues
+		s.copies = s.copies || u.changesValues
+		top.outer, top.seesValues = s.adoptAll(), s.seesValues
 	}
 	return top, top.capture(u.run)
 }

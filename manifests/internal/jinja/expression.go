@@ -20,6 +20,8 @@ type parser struct {
 
 	frame    frame
 	inBranch bool // of an if tag within the frame
+
+	inLoopItems bool // after the "in" of a for tag
 }
 
 // mention notes that the current frame reads or sets a name.
@@ -210,7 +212,7 @@ func (p *parser) arithmetic(level int) expression {
 func compute(operator string, left, right expression) expression {
 	return func(s *scope) py.Value {
 		a, b := left(s), right(s)
-		return s.derive(py.Arithmetic(operator, a, b), a, py.Args{List: []py.Value{b}})
+		return s.derive(adoptLike(py.Arithmetic(operator, a, b), a, b), a, py.Args{List: []py.Value{b}})
 	}
 }
 

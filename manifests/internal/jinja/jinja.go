@@ -233,8 +233,11 @@ func IsTemplate(text string) bool {
 func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 	failure = f.run(c, true, func(r *run) {
 		native := r.native(r.out)
-		if text, ok := native.(py.Str); ok {
+		switch text := native.(type) {
+		case py.Str:
 			native = text + py.Str(f.missingBreaks(r, string(text)))
+		case py.Markup:
+			native = text + py.Markup(f.missingBreaks(r, string(text)))
 		}
 		if r.Rules.IsNative {
 			v = store(native)

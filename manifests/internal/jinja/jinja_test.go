@@ -1,6 +1,7 @@
 package jinja
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"os"
@@ -25,15 +26,23 @@ func read(tb testing.TB, path string) string {
 	return string(data)
 }
 
-func render(template, values string) (string, *Error) {
+func newContext(values string, rules *py.Rules) Context {
 	all := py.As[*py.Dict](formats.ReadJSON(values))
-	c := Context{
+	return Context{
+		Rules:  rules,
 		Lookup: func(name string) py.Value { return all.Get(py.Str(name)) },
 		Open: func(name string) (*File, error) {
 			data, err := os.ReadFile(filepath.Join("testdata", name))
 			return NewFile(name, string(data)), err
 		},
 	}
+}
+
+func render(template, values string) (string, *Error) {
+	return renderIn(newContext(values, nil), template)
+}
+
+func renderIn(c Context, template string) (string, *Error) {
 	text, isValue := strings.CutPrefix(template, "value: ")
 	if !isValue {
 		return NewFile("t.j2", template).Render(c)
@@ -42,14 +51,17 @@ func render(template, values string) (string, *Error) {
 	if failure != nil {
 		return "", failure
 	}
-	return py.Repr(py.NewList(v)), nil
+	c.Lookup = func(string) py.Value { return v }
+	return NewFile("t.j2", "{{ [it] }}").Render(c)
 }
 
 func TestTheOutputIsAnsibles(t *testing.T) {
-	path, values := "testdata/cases.txt", read(t, "testdata/values.json")
-	if *moreCases != "" {
-		path = *moreCases
-	}
+	checkCases(t, cmp.Or(*moreCases, "testdata/cases.txt"), nil)
+}
+
+func checkCases(t *testing.T, path string, rules *py.Rules) {
+	t.Helper()
+	values := read(t, "testdata/values.json")
 	for line := range strings.Lines(read(t, path)) {
 		if strings.HasPrefix(line, "## ") {
 			continue
@@ -60,7 +72,7 @@ func TestTheOutputIsAnsibles(t *testing.T) {
 		if err := json.Unmarshal([]byte(answer), &want); err != nil && (refused || answer != "error") {
 			t.Fatalf("%s has no output of Ansible: run testdata/answer.py", template)
 		}
-		got, failure := render(strings.ReplaceAll(template, "↵", "\n"), values)
+		got, failure := renderIn(newContext(values, rules), strings.ReplaceAll(template, "↵", "\n"))
 		switch wantsError := refused || answer == "error"; {
 		case failure == nil && wantsError:
 			t.Errorf("%s\n got %q\nwant an error", template, got)

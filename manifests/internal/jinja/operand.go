@@ -89,6 +89,7 @@ func (p *parser) postfix(x expression) expression {
 			x = p.subscript(of)
 		case p.sees("("):
 			x = call(of, p.arguments())
+			x = listView(x, p.inLoopItems && (p.peek().kind == tagEnd || p.sees("if")))
 		default:
 			return x
 		}
@@ -121,7 +122,7 @@ func (p *parser) subscript(of expression) expression {
 	p.expect("]")
 	return func(s *scope) py.Value {
 		v := of(s)
-		return s.derive(py.Slice(v, s.evaluate(bounds)), v, py.Args{})
+		return s.derive(adoptLike(py.Slice(v, s.evaluate(bounds)), v), v, py.Args{})
 	}
 }
 
@@ -172,7 +173,7 @@ func (list arguments) evaluate(s *scope) (a py.Args) {
 func call(function expression, list arguments) expression {
 	return func(s *scope) py.Value {
 		f, a := function(s), list.evaluate(s)
-		result := py.Call(f, a)
+		result := s.callFunction(f, a)
 		if method, ok := f.(*py.Func); ok && py.Is[py.Str](method.Self) {
 			return s.derive(result, method.Self, a)
 		}
@@ -210,8 +211,8 @@ func (p *parser) dottedName() string {
 func (p *parser) filter(input expression) expression {
 	name, list := p.dottedName(), p.arguments()
 	return func(s *scope) py.Value {
-		v, a := input(s), list.evaluate(s)
-		return s.tagResult(name, s.derive(filters.Apply(name, v, a), v, a))
+		v, a := s.adopt(input(s)), s.adoptArgs(list.evaluate(s))
+		return s.tagResult(name, s.derive(s.adopt(filters.Apply(name, v, a)), v, a))
 	}
 }
 

@@ -50,6 +50,8 @@ func (r *run) writeStream(inner *stream) {
 
 // writeValue prints a value as Ansible does: null as nothing, and a view as a list.
 func (r *run) writeValue(v py.Value) {
+	r.enclose(v, 1)
+	v = r.adopt(v)
 	if r.out.pieces == 0 && !py.Is[py.None](v) {
 		r.out.single = v
 	}
@@ -57,6 +59,8 @@ func (r *run) writeValue(v py.Value) {
 	switch v := py.Untag(v).(type) {
 	case py.None:
 		r.writeText("")
+	case py.Omit:
+		r.write("")
 	case py.Str:
 		r.write(string(v))
 	case *py.List, *py.Dict:
@@ -76,7 +80,7 @@ func (r *run) writeCollection(v py.Value) {
 		r.write("")
 		return
 	}
-	if r.copies || py.Find(v, isUnusual) != nil {
+	if py.Find(v, isUnusual) != nil {
 		r.Rules.ChooseNative()
 	}
 	if l, ok := v.(*py.List); ok && l.IsLazy() {
@@ -104,7 +108,10 @@ func (r *run) join(s *stream) string {
 	done, at := 0, r.place
 	for _, piece := range s.late {
 		r.place = piece.place
-		text := r.show(finalize(piece.value))
+		if s.pieces == 1 { // a file that is one value has no tuple of any kind
+			piece.value = py.Replace(piece.value, ungroup)
+		}
+		text := r.show(py.Finalize(piece.value))
 		if s == r.out {
 			r.trace(text)
 		}
@@ -115,46 +122,31 @@ func (r *run) join(s *stream) string {
 	return b.String() + s.String()[done:]
 }
 
+func ungroup(v py.Value) py.Value {
+	if l, ok := v.(*py.List); ok && l.Kind == py.Group {
+		return py.NewList(l.Items...)
+	}
+	return v
+}
+
 // isText reports whether 2.19 makes a string of a stream.
 func (s *stream) isText() bool {
 	if s.pieces == 1 && s.single != nil {
-		return py.Is[py.Str](s.single) || py.HasTag(s.single, py.Kept)
+		return py.Is[py.Str](py.Unmark(s.single)) && !py.HasTag(s.single, py.Date)
 	}
 	return s.pieces > 0
 }
 
+// isPlainText is isText without an escaped string.
+func (s *stream) isPlainText() bool { return s.pieces > 1 || s.isText() && !py.Is[py.Markup](s.single) }
+
 // native returns the value that 2.19 makes of a stream.
 func (r *run) native(s *stream) py.Value {
 	switch {
-	case s.isText():
+	case s.isPlainText():
 		return py.Str(r.join(s))
 	case s.pieces == 0:
 		return py.None{}
 	}
 	return s.single
 }
-
-// finalize returns a value as it leaves a template of 2.19: each sequence is a list.
-func finalize(v py.Value) py.Value {
-	switch v := v.(type) {
-	case *py.List:
-		if v.Kind == py.Range {
-			panic(py.Errorf("a range cannot be a result").Suggest("add | list"))
-		}
-		list := py.NewList()
-		for _, item := range v.Items {
-			list.Items = append(list.Items, finalize(item))
-		}
-		return list
-	case *py.Dict:
-		d := v.Clone()
-		for i, item := range d.Values {
-			d.Values[i] = finalize(item)
-		}
-		return d
-	}
-	return v
-}
-
-// store returns the value that a variable has for the result of its template in 2.19.
-func store(v py.Value) py.Value { return v }

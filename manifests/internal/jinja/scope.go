@@ -27,6 +27,8 @@ type run struct {
 	printed []printed // within buffer; nil outside
 	writes  int       // pieces of the output
 	last    py.Value  // that was printed
+
+	enclosed map[py.Value]bool // see enclose
 }
 
 // printed is a list or a map in the output.
@@ -51,7 +53,7 @@ type scope struct {
 // frame holds the names that the code of a scope mentions, without that of inner scopes.
 // The outermost scope that mentions a name owns it, and gets a new copy of its value each
 // time it is entered. So a change to a variable inside a loop can be gone in the next
-// round, as in Ansible. A name maps to true when it is set before it is read: it is then
+// round, as in 2.14. A name maps to true when it is set before it is read: it is then
 // undefined until that statement, whatever its value outside.
 type frame map[string]bool
 
@@ -107,6 +109,9 @@ func (s *scope) lookup(name string) py.Value {
 	if f := cmp.Or(s.defineLookup(name), filters.Function(name)); f != nil {
 		return f
 	}
+	if name == "omit" && s.Rules.ChooseNative() {
+		return py.Omit{}
+	}
 	return &py.Undefined{Name: py.Str(name)}
 }
 
@@ -122,6 +127,10 @@ func (s *scope) fetch(name string) py.Value {
 	}
 	if v == nil || !s.copies {
 		return v
+	}
+	if s.Rules.ChooseNative() { // all scopes share one copy
+		s.values[name] = py.Adopt(v)
+		return s.values[name]
 	}
 	if s.fetched == nil {
 		s.fetched = map[string]py.Value{}
@@ -163,7 +172,7 @@ func (s *scope) buffer(body statement) py.Value {
 	outer := s.printed
 	s.printed = []printed{}
 	out := s.capture(body)
-	if !out.isText() {
+	if !out.isPlainText() {
 		s.Rules.ChooseNative()
 	}
 	text := py.Str(out.String())

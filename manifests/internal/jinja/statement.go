@@ -237,7 +237,9 @@ type forLoop struct {
 func (p *parser) forTag(opened int) statement {
 	f := &forLoop{place: place{p.file, opened}, assign: p.target(), otherwise: func(*scope) {}}
 	p.expect("in")
+	p.inLoopItems = true
 	items := p.tuple(p.or)
+	p.inLoopItems = false
 	if p.skip("if") {
 		f.condition = p.expression()
 	}

@@ -91,8 +91,12 @@ func (s *Set) Evaluate(res Resource, d *Deferred) (v any, undefined string, out 
 		return nil, "", out
 	}
 	out.Difference = describeDifference(d, got)
-	if u, ok := py.Find(got.forJinja, py.Is[*py.Undefined]).(*py.Undefined); ok {
+	exported := py.Export(got.forJinja)
+	if u, ok := py.Find(exported, py.Is[*py.Undefined]).(*py.Undefined); ok {
 		return nil, cmp.Or(u.Hint, d.Name+" has a part that is undefined"), out
+	}
+	if exported != got.forJinja {
+		return toValue(exported), "", out
 	}
 	return got.value, "", out
 }

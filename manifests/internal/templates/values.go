@@ -141,7 +141,7 @@ func toValue(v py.Value) any {
 		return int(v)
 	case py.Bool:
 		return bool(v)
-	case py.None, *py.Undefined: // an expression gets no value with an undefined part
+	case py.None, py.Omit, *py.Undefined: // only a template gets a value with one of the last two
 		return value.Null{}
 	}
 	switch text := py.Text(v); {

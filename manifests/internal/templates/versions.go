@@ -95,8 +95,8 @@ type Difference struct {
 
 // describeDifference returns nil where an expression gets the same value under both rules.
 func describeDifference(of *Deferred, got *result) *Difference {
-	name, former, native := of.Name, got.forJinja, got.native
-	if native == nil {
+	name, former, native := of.Name, got.forJinja, py.Export(got.native)
+	if native == nil || py.Identical(former, native) {
 		return nil
 	}
 	missing := py.Find(native, py.Is[*py.Undefined])

@@ -41,10 +41,10 @@ func encodingFilters() table {
 		"escape":    escape, "e": escape,
 		"safe": plain(func(v py.Value) py.Value { return py.Markup(py.Text(v)) }),
 
-		"to_json": py.Define("indent sort_keys ensure_ascii separators", toJSON),
-		"to_nice_json": py.Define("indent sort_keys ensure_ascii", func(v py.Value, p py.Params) py.Value {
+		"to_json": withTextKeys(py.Define("indent sort_keys ensure_ascii separators", toJSON)),
+		"to_nice_json": withTextKeys(py.Define("indent sort_keys ensure_ascii", func(v py.Value, p py.Params) py.Value {
 			return toJSON(v, py.Params{p.Or(0, py.Int(4)), p.Or(1, py.Bool(true)), p[2], py.Strings([]string{",", ": "})})
-		}),
+		})),
 		"tojson": py.Define("indent", func(v py.Value, p py.Params) py.Value {
 			text := py.String(toJSON(v, py.Params{p[0], py.Bool(true), nil, nil}))
 			return py.Markup(strings.NewReplacer("<", `\u003c`, ">", `\u003e`, "&", `\u0026`, "'", `\u0027`).Replace(text))

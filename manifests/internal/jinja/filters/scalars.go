@@ -17,14 +17,8 @@ func plain(do func(py.Value) py.Value) py.Method {
 }
 
 func scalarFilters() table {
-	orDefault := py.Define("default_value boolean", func(v py.Value, p py.Params) py.Value {
-		if py.Is[*py.Undefined](v) || p.Bool(1) && !py.Truth(v) {
-			return p.Or(0, py.Str(""))
-		}
-		return v
-	})
 	return table{
-		"default": orDefault, "d": orDefault,
+		"default": defaultFilter, "d": defaultFilter,
 		"mandatory":  py.Define("msg", mandatory),
 		"ternary":    py.Define("true_val false_val none_val", ternary),
 		"bool":       boolFilter,

@@ -29,7 +29,7 @@ func (s *intSet) list() []py.Value {
 
 // find returns the slot that has an item, or that would get it.
 func (s *intSet) find(item py.Value) *py.Value {
-	const neighbours, modulus = 9, 1<<61 - 1
+	const neighbors, modulus = 9, 1<<61 - 1
 	hash := py.As[py.Int](item) % modulus
 	if hash == -1 {
 		hash = -2
@@ -38,8 +38,8 @@ func (s *intSet) find(item py.Value) *py.Value {
 	mask := uint64(len(s.slots) - 1)
 	for start, rest := uint64(hash)&mask, uint64(hash)>>5; ; start, rest = (start*5+1+rest)&mask, rest>>5 {
 		end := start
-		if start+neighbours <= mask {
-			end += neighbours
+		if start+neighbors <= mask {
+			end += neighbors
 		}
 		for i := start; i <= end; i++ {
 			switch slot := &s.slots[i]; {
@@ -150,13 +150,17 @@ func (s *intSet) symmetricDifference(other *intSet) *intSet {
 func inSetOrder(combine func(a, b *intSet) *intSet, former py.Method) py.Method {
 	return func(v py.Value, a py.Args) py.Value {
 		other := a.Bind("b").At(0)
-		if !holdsIntegers(v) || !holdsIntegers(other) || !a.Rules.ChooseNative() {
+		if !holdsNumbers(v) || !holdsNumbers(other) || !a.Rules.ChooseNative() {
 			return former(v, a)
 		}
 		return py.NewList(combine(newIntSet(py.Items(v)), newIntSet(py.Items(other))).list()...)
 	}
 }
 
-func holdsIntegers(v py.Value) bool {
-	return isCollection(v) && !slices.ContainsFunc(py.Items(v), func(item py.Value) bool { return !py.Is[py.Int](item) })
+// holdsNumbers also accepts decimal numbers and booleans. Their order is fixed too, and intSet refuses them.
+func holdsNumbers(v py.Value) bool {
+	return isCollection(v) && !slices.ContainsFunc(py.Items(v), func(item py.Value) bool {
+		_, isNumber := py.Number(item)
+		return !isNumber
+	})
 }

@@ -9,6 +9,7 @@ import (
 type Dict struct {
 	Keys, Values []Value
 	index        map[Value]int // of the keys; nil in a small map
+	isAdopted    bool          // see Adopt
 }
 
 // HashKey returns the one form of keys that are equal, such as 1, 1.0 and true.
@@ -69,7 +70,7 @@ func (d *Dict) Delete(key Value) Value {
 		return nil
 	}
 	v := d.Values[i]
-	*d = Dict{Keys: slices.Concat(d.Keys[:i], d.Keys[i+1:]), Values: slices.Concat(d.Values[:i], d.Values[i+1:])}
+	*d = Dict{Keys: slices.Concat(d.Keys[:i], d.Keys[i+1:]), Values: slices.Concat(d.Values[:i], d.Values[i+1:]), isAdopted: d.isAdopted}
 	return v
 }
 

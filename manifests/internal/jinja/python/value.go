@@ -48,6 +48,8 @@ const (
 type List struct {
 	Items []Value
 	Kind  Kind
+
+	isAdopted bool // see Adopt
 }
 
 // Undefined stands for a name, key or item that does not exist. Only tests and a few
@@ -65,6 +67,8 @@ type Func struct {
 	Name string
 	Self Value // of a method
 	Call func(Args) Value
+
+	IsMacro bool
 }
 
 // Object is a value with attributes: a namespace, a loop, an imported template or a fact.
@@ -144,6 +148,21 @@ func Errorf(format string, args ...any) *Error { return &Error{Message: fmt.Spri
 func (e *Error) Suggest(suggestion string) *Error {
 	e.Suggestion = suggestion
 	return e
+}
+
+// Try runs operations, and returns the error with which they fail, or nil.
+func Try(operations func()) (failure *Error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case *Error:
+			failure = p
+		default:
+			panic(p)
+		}
+	}()
+	operations()
+	return nil
 }
 
 // Want returns the error about a value of the wrong type.

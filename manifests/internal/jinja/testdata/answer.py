@@ -1,9 +1,13 @@
 #!/usr/bin/python3
-"""answer.py FILE: writes Ansible's answer after each template of a file of cases (packages ansible and python3-netaddr)."""
+"""answer.py FILE: writes Ansible's answer after each template of a file of cases (packages ansible and python3-netaddr).
+
+cases.txt needs ansible-core 2.14, and cases-2.19.txt needs 2.19 or later.
+"""
 import json
 import os
 import sys
 
+import ansible.template
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
@@ -12,7 +16,22 @@ with open(os.path.join(here, "values.json")) as f:
     values = f.read()
 
 
+def answer_native(template):
+    trust, variables = ansible.template.trust_as_template, json.loads(values)
+    template = template.replace("↵", "\n")
+    if template.startswith("value: "):
+        variables["it"], template = trust(template.removeprefix("value: ")), "{{ [it] }}"
+    templar = Templar(DataLoader(), variables=variables).copy_with_new_env(searchpath=[here])
+    try:
+        result = templar.template(trust(template), escape_backslashes=False)
+    except Exception:
+        return "error"
+    return json.dumps("" if result is None else str(result), ensure_ascii=False)
+
+
 def answer(template):
+    if hasattr(ansible.template, "trust_as_template"):
+        return answer_native(template)
     templar = Templar(DataLoader(), variables=json.loads(values))
     templar.environment.loader.searchpath = [here]
     try:
