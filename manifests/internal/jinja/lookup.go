@@ -20,12 +20,25 @@ func (r *run) defineLookup(name string) py.Value {
 	}}
 }
 
-// LookUp renders the template for lookup('template'). With asData, the result is read as the value of a variable is.
-func (f *File) LookUp(c Context, asData bool) (py.Value, *Error) {
+// LookUp renders the template for lookup('template'), with the results of EvaluateBoth. asData is the
+// option convert_data, which only 2.14 reads: without it, the result stays a string.
+func (f *File) LookUp(c Context, asData bool) (v, native py.Value, failure *Error) {
 	c.byLookup = true
-	if asData {
-		return f.Evaluate(c)
+	if asData || c.Rules.IsNative {
+		return f.EvaluateBoth(c)
 	}
-	text, failure := f.Render(c)
-	return &py.Tagged{Str: py.Str(text), Tag: py.Kept}, failure
+	m := record(c, func(c Context) {
+		var text string
+		text, failure = f.Render(c)
+		v = &py.Tagged{Str: py.Str(text), Tag: py.Kept}
+		c.Rules.ChooseNative()
+	})
+	if m == nil || failure != nil {
+		return v, nil, failure
+	}
+	native, nativeFailure := f.Evaluate(m.again(true))
+	if nativeFailure != nil {
+		native = py.NotCompared()
+	}
+	return v, native, nil
 }

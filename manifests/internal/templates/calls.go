@@ -1,9 +1,12 @@
 package templates
 
 import (
+	"reflect"
+
 	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
@@ -24,19 +27,31 @@ func (s *Set) Call(res Resource, call condition.JinjaCall) (v any, mistake *mode
 		return nil, &model.Advice{Message: value.JinjaPrefix + call.Name + " lacks its first argument"}, out
 	}
 	r := s.start(res)
-	operands, code := r.writeCall(call)
-	operands["keep"] = &py.Func{Name: "keep", Call: func(a py.Args) py.Value {
-		if v = (value.Null{}); !py.Is[*py.Undefined](py.Known(a.List[0])) {
-			v = toValue(a.List[0])
-		}
-		return py.None{}
-	}}
-	lookup := func(name string) py.Value { return operands[name] }
-	_, failure := jinja.NewFile("", "{% do keep("+code+") %}").Render(jinja.Context{Lookup: lookup, Query: r.query, Budget: r.Sink.Budget})
+	result, mayDiffer, failure := r.runCall(call)
+	if mayDiffer && !r.unknown && !call.IsTrial {
+		r.Sink.Note(r.Problem(r.Path.Pos, "ansible-core 2.19 and later may give "+value.JinjaPrefix+call.Name+" another result", outside.ChooseAnsible))
+	}
 	if failure != nil && failure.File == "" && !r.unknown {
 		return nil, &failure.Advice, r.finish(nil)
 	}
-	return v, nil, r.finish(failure)
+	return result, nil, r.finish(failure)
+}
+
+// runCall returns the result of a call, null for an undefined one, and whether that of 2.19 may be another.
+func (r *rendering) runCall(call condition.JinjaCall) (v any, mayDiffer bool, failure *jinja.Error) {
+	var results []any // the first one counts, and the others come from the comparison of the versions
+	operands, code := r.writeCall(call)
+	operands["keep"] = &py.Func{Name: "keep", Call: func(a py.Args) py.Value {
+		py.Defined(py.Find(a.List[0], py.Is[*py.Undefined])) // a missing part must not become null
+		results = append(results, toValue(a.List[0]))
+		return py.None{}
+	}}
+	context := jinja.Context{Rules: r.set.Rules, Lookup: func(name string) py.Value { return operands[name] }, Query: r.query, Budget: r.Sink.Budget}
+	_, difference, failure := jinja.NewFile("", "{% do keep("+code+" | default(none)) %}").RenderBoth(context)
+	if len(results) == 0 { // in 2.19, an undefined part makes all of the call undefined
+		return value.Null{}, false, failure
+	}
+	return results[0], difference != nil || !reflect.DeepEqual(results[0], results[len(results)-1]), failure
 }
 
 // writeCall returns a call as Jinja, so that a filter has exactly the rules that it has in a template. The

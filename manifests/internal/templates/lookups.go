@@ -34,6 +34,7 @@ type Project interface {
 // lookupState is the part of a rendering that its lookups need.
 type lookupState struct {
 	valueFile *parse.File // of the deferred value that is being rendered
+	hasPaths  bool        // it may have got a path in the project
 	nesting   int         // of templates that lookups render
 }
 
@@ -45,7 +46,7 @@ func (r *rendering) query(function string, a py.Args) py.Value {
 	if !r.Sink.Budget.Spend(budget.Steps, steps*len(a.List)) {
 		panic(py.Errorf("the template takes too long"))
 	}
-	l := lookups.Lookups{Search: search, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookup, Note: note}
+	l := lookups.Lookups{Search: search, Rules: r.set.Rules, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookup, Note: note}
 	return l.Call(function, a)
 }
 
@@ -54,6 +55,7 @@ func (r *rendering) findSearch() (s lookups.Search, role string) {
 	if r.reads != nil { // another resource may search elsewhere, so it cannot share the value
 		r.reads["self"] = true
 	}
+	r.hasPaths = true
 	s, roles := r.Project.Search()
 	if len(roles) == 0 {
 		roles = r.findRoleByLayout()
@@ -113,6 +115,17 @@ func (r *rendering) lookupDir(name string) py.Value {
 	return py.Str(dir)
 }
 
+// notePaths notes an output with a path in a host's copy of the project, where Ansible has a path of the operator.
+func (r *rendering) notePaths(output string) {
+	if !r.hasPaths || r.unknown {
+		return
+	}
+	if s, _ := r.Project.Search(); strings.Contains(output, s.Root) && r.Values.Inventory(false) != nil {
+		r.Sink.Note(r.Problem(r.Path.Pos, "the template writes a path in this host's copy of the project, and Ansible would write the path on your machine",
+			"use role_path and the results of fileglob only in a lookup, or with basename"))
+	}
+}
+
 // openFound returns the clear text of a file that a lookup has found.
 func (r *rendering) openFound(f lookups.File) (text string, isSecret bool) {
 	if !r.Sink.Budget.Spend(budget.TextBytes, len(f.Data)) {
@@ -159,7 +172,7 @@ func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.V
 		r.with = entry.Put(r.with, py.String(key), func() py.Value { return py.Copy(vars.Values[i]) })
 	}
 	text, isSecret := r.openFound(f)
-	v, failure := r.renderText(f.Path, text, asData)
+	v, native, failure := r.renderText(f.Path, text, asData)
 	if failure != nil {
 		r.tracker.Short = r.tracker.Short || isSecret // the message may quote the template
 		panic(failure)
@@ -167,24 +180,28 @@ func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.V
 	if isSecret {
 		r.hide(v)
 	}
-	return v
+	return r.set.Rules.Offer(v, native)
 }
 
-func (r *rendering) renderText(path, text string, asData bool) (py.Value, *jinja.Error) {
-	if !jinja.IsTemplate(text) && asData {
-		return py.Str(text), nil
-	}
-	if m := singleName().FindStringSubmatch(text); m != nil {
-		v := r.peek(m[1])
-		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
-			if asData {
-				return v, nil
-			}
-			return &py.Tagged{Str: py.Str(py.Text(v)), Tag: py.Kept}, nil
+// renderText is jinja.File.LookUp with the two kinds of text that Ansible does not give to Jinja.
+func (r *rendering) renderText(path, text string, asData bool) (v, native py.Value, failure *jinja.Error) {
+	if !jinja.IsTemplate(text) && !strings.HasPrefix(text, "#jinja2:") {
+		v = py.Str(text)
+	} else if m := singleName().FindStringSubmatch(text); m != nil {
+		named := r.peek(m[1])
+		if _, isNumber := py.Number(named); (isNumber || py.Is[py.None](named)) && !r.wasDeferred {
+			v = named
 		}
 	}
+	switch {
+	case v == nil:
+	case asData || r.set.Rules.IsNative:
+		return v, nil, nil
+	default:
+		return &py.Tagged{Str: py.Str(py.Text(v)), Tag: py.Kept}, v, nil
+	}
 	open := func(name string) (*jinja.File, error) { return r.openBeside(path, name) }
-	return r.parseFound(path, text).LookUp(jinja.Context{Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
+	return r.parseFound(path, text).LookUp(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
 }
 
 // parseFound returns a template that a lookup has found, or that was encrypted. Set.files must not have

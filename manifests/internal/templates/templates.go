@@ -119,6 +119,7 @@ func (r *rendering) run() (out Output) {
 	// A plan names all facts that the template waits for.
 	context.IsUnknown = func() bool { return r.unknown && (r.readsPeers || r.Values.HasOwnFacts()) }
 	text, failure := r.renderFile(file, context)
+	r.notePaths(text)
 	out = r.finish(failure)
 	out.Text, out.IsOfVault = text, isVault
 	return out

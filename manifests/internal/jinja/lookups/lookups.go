@@ -3,6 +3,7 @@
 package lookups
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ import (
 // Lookups answers the lookups at one place of a manifest.
 type Lookups struct {
 	Search
-	IsNative bool // the rules are those of ansible-core 2.19 and later
+	Rules *py.Rules // Render and Variable offer their values of 2.19 through them
 
 	Open     func(f File) string                               // returns the clear text of a file
 	Render   func(f File, vars *py.Dict, asData bool) py.Value // see jinja.File.LookUp
@@ -39,18 +40,20 @@ func (l Lookups) Call(function string, a py.Args) py.Value {
 	p := l.findPlugin(py.String(a.List[0]))
 	options := py.Args{Named: a.Named}.Bind(append([]string{"wantlist", "errors"}, p.options...)...)
 	wantsList := options.Bool(0) || function != "lookup"
-	var all []py.Value
+	var all, natives []py.Value
 	for _, term := range a.List[1:] {
 		found, missing := p.find(readTerm(term), options[2:])
 		if missing != nil {
 			return l.allowMissing(missing, options.Str(1, "strict"), wantsList)
 		}
-		all = append(all, found...)
+		for _, v := range found {
+			all, natives = append(all, v), append(natives, cmp.Or(l.Rules.TakeOffer(v), v))
+		}
 	}
-	if wantsList {
-		return py.NewList(all...)
+	if slices.Equal(all, natives) {
+		return join(all, wantsList)
 	}
-	return l.join(all)
+	return l.Rules.Offer(join(all, wantsList), join(natives, wantsList))
 }
 
 func (l Lookups) findPlugin(name string) plugin {
@@ -106,7 +109,10 @@ func (l Lookups) allowMissing(missing *py.Error, errors string, wantsList bool) 
 }
 
 // join returns the one value that lookup makes of its results.
-func (l Lookups) join(all []py.Value) py.Value {
+func join(all []py.Value, wantsList bool) py.Value {
+	if wantsList {
+		return py.NewList(all...)
+	}
 	if len(all) == 1 {
 		return all[0]
 	}
@@ -154,13 +160,15 @@ func (l Lookups) renderTemplate(term string, options py.Params) ([]py.Value, *py
 
 func (l Lookups) readVariable(name string, options py.Params) ([]py.Value, *py.Error) {
 	v := py.Known(l.Variable(name))
-	if v == nil {
-		v = &py.Undefined{Name: py.Str(name)}
-	}
-	if py.Is[*py.Undefined](v) && options.Has(0) {
+	switch {
+	case v == nil && options.Has(0):
 		v = options[0]
+	case v == nil:
+		v = &py.Undefined{Name: py.Str(name)}
+	case py.IsMissing(v) && options.Has(0) && !l.Rules.IsNative: // 2.19 takes the default only for a name that does not exist
+		v = l.Rules.Offer(options[0], cmp.Or(l.Rules.TakeOffer(v), v))
 	}
-	if !l.IsNative { // a default after the lookup comes too late there
+	if py.IsMissing(v) && !l.Rules.ChooseNative() { // in 2.14, a filter default after the lookup comes too late
 		v = py.Defined(v)
 	}
 	return []py.Value{v}, nil
