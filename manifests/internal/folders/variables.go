@@ -21,6 +21,7 @@ type Variable struct {
 	eval.Variable
 	Description string
 	Pattern     *regexp.Regexp // nil for none
+	Doubtful    *Doubt         // nil for none
 	Uncompared  bool
 	IsPath      bool // type: path, a string that a program gets in its shortest spelling
 
@@ -109,6 +110,8 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 			rest.Content = append(rest.Content, key, &text)
 		case name == "pattern":
 			v.Pattern = r.readPattern(under)
+		case isDeclaration && name == "doubtful":
+			v.Doubtful = r.readDoubt(under)
 		case name == "compare":
 			read, ok := r.shape("vars").ReadBool(under)
 			v.Uncompared = ok && !read.Bool

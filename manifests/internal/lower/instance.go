@@ -157,6 +157,7 @@ func (l *lowering) check(in *instance) {
 		if v.Pattern != nil && in.Off == "" {
 			l.checkPattern(in, v)
 		}
+		l.noteDoubtful(in, v)
 	}
 	ensure, _, _ := l.env.Value(in.scope, "ensure")
 	in.isAbsent = show(ensure) == "absent"

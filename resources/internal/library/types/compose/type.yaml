@@ -9,11 +9,14 @@ vars:
   services:
     type: map
     compare: false
+    doubtful:
+      pattern: '\$\$'
+      message: "$$ reaches the container as two dollar signs, unlike in a Compose file: write one $"
     description: |
       the containers, as under services in a file of Compose
 
       Compose reads them on its standard input, after the files, so settle writes no file with their secrets. Compose replaces no variable
-      in them: a $ stays as it is.
+      in them: a $ stays as it is, so write one $ for the $$ of a Compose file.
   networks: {type: map, compare: false, description: "the networks of services, as in a file of Compose"}
   volumes: {type: map, compare: false, description: "the named volumes of services, as in a file of Compose"}
   build: {type: bool, default: false, compare: false, description: "build the images again whenever the project is brought up or refreshed"}
