@@ -1,6 +1,7 @@
 package kit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,7 +105,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		}
 		return c.Decision, nil
 	}
-	c.Binds += fmt.Sprintf("%q%s", c.Causes, c.Diff) // before both are hidden
+	c.Binds += fmt.Sprintf("%q%s", c.Causes, cmp.Or(c.FormerDiff, c.Diff)) // before both are hidden
 	if d.Sensitive {
 		c.Diff, c.Causes = Hidden, WithoutValues(c.Causes)
 	}

@@ -28,6 +28,7 @@ const (
 	verbRefresh = "refresh"
 	verbList    = "list"
 	verbHealth  = "health"
+	verbDump    = "dump"
 )
 
 // The limits of get. Its time is that of a guard.

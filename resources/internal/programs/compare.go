@@ -27,6 +27,7 @@ type change struct {
 	drift   []string
 	losses  []string // the paths to back up first
 	lost    string   // the words of the reason about @loses
+	loader  string   // the command of @dump, if a dump has to be made first
 }
 
 // compare returns the work that makes the object as declared, and in a plan the missing programs.
@@ -45,7 +46,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 // compareObject asks get, and compares its answer.
 func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
-	r.onceSecret = strings.Fields(ask.LastState)
+	r.onceSecret = listOnceSecret(ask.LastState)
 	plansObject := ask.Preview && !r.Absent
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && plansObject {
 		return r.showDeclared(), err
@@ -59,6 +60,25 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 			r.declared.LoadOrStore(object, r)
 		}
 	}
+	if ask.Preview && len(have[saysUnknown]) > 0 {
+		return r.showUnknown(have, ask), nil
+	}
+	return r.compareAnswer(have, ask)
+}
+
+// showUnknown returns the plan of an object whose state only the apply can find out.
+func (r *resource) showUnknown(have state, ask model.Ask) *kit.Change {
+	c := &change{}
+	c.Action, c.MayChange, c.Reason = model.ActionChange, true, r.join(have[saysUnknown])
+	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
+	c.Reversal = r.reverse(c, have, ask)
+	r.addReadings(c, have, ask)
+	return &c.Change
+}
+
+// compareAnswer returns the change that an answer of get calls for.
+func (r *resource) compareAnswer(have state, ask model.Ask) (*kit.Change, error) {
+	plansObject := ask.Preview && !r.Absent
 	c, err := r.findChange(have)
 	if len(have[saysWaits]) > 0 && plansObject && !have.isPresent() {
 		return r.showDeclared(), err
@@ -85,6 +105,10 @@ func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, 
 	if err := r.showLosses(c, have); err != nil {
 		return nil, err
 	}
+	if err := r.planDump(c, have, ask); err != nil {
+		return nil, err
+	}
+	r.addReadings(c, have, ask)
 	r.showDiff(c, hideCredentials(have[saysDiff]))
 	c.Reason, c.Warnings, c.Traces = r.describe(c), hideCredentials(have[saysWarning]), r.trace(c.Action)
 	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
@@ -92,22 +116,6 @@ func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, 
 	r.prepare(c, ask)
 	r.leave(c, ask, have)
 	return &c.Change, nil
-}
-
-// showDiff adds the lines of @diff. Where they list the parts of one drift, a saved plan also allows
-// fewer: an earlier resource may take some of them over, as a package does from an upgrade.
-func (r *resource) showDiff(c *change, lines []string) {
-	if c.Action == model.NoAction || len(lines) == 0 {
-		return
-	}
-	work := &model.SharedWork{AlwaysKnown: true}
-	for _, line := range lines {
-		c.Show("", line)
-		work.Steps = append(work.Steps, line+" of "+r.id)
-	}
-	if len(c.Causes) == 1 && len(c.drift) == 1 && c.lost == "" && !r.sensitive {
-		c.Shared = work
-	}
 }
 
 // findContradiction returns an error if an earlier resource wants one of the @object otherwise. The two
@@ -346,10 +354,8 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	if r.Absent {
 		verb = verbRemove
 	}
-	for _, name := range c.losses {
-		if err := r.env.BackUp(name, effect); err != nil {
-			return err
-		}
+	if err := r.backUp(ctx, stage, effect, c); err != nil {
+		return err
 	}
 	err := r.act(ctx, stage, effect, verb, c)
 	r.wasSet, r.failed = true, err != nil && effect.Began

@@ -196,6 +196,9 @@ func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, h
 		return
 	}
 	r.showRemoval(c, have)
+	if err := r.planDump(c, have, ask); err != nil {
+		c.Keep = err.Error()
+	}
 	if len(r.foreign) > 0 {
 		c.Notes = append(c.Notes, "the parts that settle has not created stay")
 	}

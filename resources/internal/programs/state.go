@@ -32,8 +32,12 @@ const (
 	saysFormer  = "@former"
 	saysLasting = "@lasting"
 	saysGate    = "@gate"
+	saysMetric  = "@metric"
+	saysUnknown = "@unknown"
+	saysDump    = "@dump"
 
 	// These are notes too.
+	saysAlert        = "@alert"
 	saysLockOut      = "@lockout"
 	saysLockOutLater = "@lockout_later"
 	saysReached      = "@reached"
@@ -42,6 +46,7 @@ const (
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
 	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached, saysKeyFile,
+	saysAlert, saysMetric, saysUnknown, saysDump,
 }
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
@@ -70,7 +75,7 @@ func parseState(output []byte, properties []program.Property) (s state, err erro
 			return nil, err
 		}
 	}
-	s[saysNote] = slices.Concat(s[saysNote], s[saysLockOut], s[saysLockOutLater])
+	s[saysNote] = slices.Concat(s[saysAlert], s[saysNote], s[saysLockOut], s[saysLockOutLater])
 	s[saysWaits] = toSet(s[saysWaits])
 	if len(s[saysRefuse]) == 0 {
 		for _, object := range s[saysWaits] {
@@ -161,6 +166,9 @@ func readItems(name string, items []string, properties []program.Property) ([]st
 		return items, nil
 	case name == saysFormer:
 		return items, checkFormer(items, properties)
+	case name == saysMetric:
+		_, err := parseGauges(items)
+		return items, err
 	case slices.Contains(sayings, name), name == propertyEnsure:
 		return items, nil
 	case p.Name == "":

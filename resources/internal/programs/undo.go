@@ -73,11 +73,7 @@ func (k *kind) store(dir string) error {
 	if err := os.Rename(file.Name(), target); err != nil {
 		return err
 	}
-	parent, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(parent.Sync(), parent.Close())
+	return syncDirectories(dir)
 }
 
 // openKind returns a type that knows nothing of what the manifest declares.
@@ -198,7 +194,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if len(have[saysRefuse]) > 0 {
 		return &kit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
 	}
-	r.onceSecret = toSet(append(strings.Fields(ask.LastState), r.onceSecret...))
+	r.onceSecret = toSet(append(listOnceSecret(ask.LastState), r.onceSecret...))
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err

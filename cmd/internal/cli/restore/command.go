@@ -71,6 +71,7 @@ func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {
 	}
 	var text strings.Builder
 	text.WriteString(describeItems(items))
+	text.WriteString(noteDumps(opts.Dir, r.Run))
 	if lacksAttributes(items) {
 		text.WriteString("note: a backup of settle 0.2 lacks owners, groups, modes and times: its files come back as yours, with mode 0600\n")
 	}

@@ -111,6 +111,9 @@ func describeRuns(stateDir, parent string, runs []string) string {
 		if kept, entries := backup.Measure(filepath.Join(parent, run)); kept != nil {
 			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes), manifests[run])
 		}
+		if dumps, bytes := listDumps(filepath.Join(parent, run)); len(dumps) > 0 {
+			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(len(dumps), "dump"), download.Size(bytes), manifests[run])
+		}
 	}
 	return b.String()
 }

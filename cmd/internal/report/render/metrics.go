@@ -51,6 +51,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 	}
 	seen := map[string]bool{}
 	var checks checkFamilies
+	gauges := gaugeFamilies{}
 	for i := range reports {
 		r := &reports[i]
 		labels := Labels(r)
@@ -63,6 +64,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 		}
 		seen[key] = true
 		checks.add(r, labels)
+		gauges.add(r, labels)
 		ended := float64(r.Started.Add(time.Duration(r.DurationMS)*time.Millisecond).UnixMilli()) / 1000
 		success := ended
 		if r.ExitCode != 0 && r.ExitCode != 2 {
@@ -73,7 +75,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 			families[n+1].Samples = append(families[n+1].Samples, Sample{Labels: labels, Value: value})
 		}
 	}
-	return exposeFamilies(slices.Concat(families, checks.list(), o.Families))
+	return exposeFamilies(slices.Concat(families, checks.list(), gauges.list(), o.Families))
 }
 
 // statusSamples counts the resources of each status of the report's mode. Zero is

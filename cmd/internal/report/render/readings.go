@@ -1,0 +1,41 @@
+package render
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// listAlerts returns the notes of resources that --quiet prints too.
+func listAlerts(r *model.Report, o Options) (texts []string) {
+	for i := range r.Resources {
+		for _, w := range r.Resources[i].Warnings {
+			if w.IsAlert {
+				texts = append(texts, WarningText(w, o))
+			}
+		}
+	}
+	return texts
+}
+
+// gaugeFamilies has the samples that the types of resources have read, by the name that their type gives them.
+type gaugeFamilies map[string][]Sample
+
+func (g gaugeFamilies) add(r *model.Report, labels []Label) {
+	for i := range r.Resources {
+		o := &r.Resources[i]
+		for name, value := range o.Gauges {
+			g[name] = append(g[name], Sample{Labels: append(slices.Clip(labels), Label{"resource", o.ID}), Value: value})
+		}
+	}
+}
+
+func (g gaugeFamilies) list() (families []Family) {
+	for _, name := range slices.Sorted(maps.Keys(g)) {
+		families = append(families, Family{
+			Name: "settle_resource_" + name, Type: "gauge", Help: "A value that the type of a resource has read in the last run.", Samples: g[name],
+		})
+	}
+	return families
+}

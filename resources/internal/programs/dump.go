@@ -1,0 +1,127 @@
+package programs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/posix"
+)
+
+// propertyBackup is the property of a type that asks for the dump which @dump offers.
+const propertyBackup = "backup"
+
+// partial ends the name of a dump until it is complete, so that a killed run leaves none that looks whole.
+const partial = ".partial"
+
+// planDump decides whether a change begins with a dump, and tells a plan so.
+func (r *resource) planDump(c *change, have state, ask model.Ask) error {
+	if c.Action == model.NoAction || len(have[saysDump]) == 0 {
+		return nil
+	}
+	loader := cmp.Or(have[saysDump]...)
+	wanted, _ := r.Values.At(propertyBackup)
+	note := "its data is lost without a backup: with backup: true, settle dumps it first"
+	switch {
+	case loader == "", findProperty(r.Properties, propertyBackup).Name == "":
+		return r.fault(verbGet, errors.New("@dump needs the command that loads the dump, and the boolean property backup in type.yaml"))
+	case toText(wanted) != "true":
+	case r.env.BackupDir == "":
+		return errors.New("backup: there is no state directory to keep the dump in")
+	default:
+		c.loader, note = loader, "settle first dumps its data into the backup of the run"
+	}
+	if ask.Preview {
+		c.Notes = append(c.Notes, note)
+	}
+	return nil
+}
+
+// backUp saves the files and the data that a change destroys.
+func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.Effect, c *change) error {
+	for _, name := range c.losses {
+		if err := r.env.BackUp(name, effect); err != nil {
+			return err
+		}
+	}
+	if c.loader == "" {
+		return nil
+	}
+	name, size, err := r.saveDump(ctx, stage, effect)
+	if err != nil {
+		effect.Again = true
+		return fmt.Errorf("it stays as it is, because its backup has failed: %w", err)
+	}
+	command := r.join([]string{c.loader}) + " <" + posix.Join([]string{name})
+	effect.Notes = append(effect.Notes, fmt.Sprintf("its data is in a dump of %s; to load it, run: %s", download.Size(size), command))
+	return nil
+}
+
+var oddInFileName = model.Pattern(`[^A-Za-z0-9_]+`)
+
+// saveDump returns a new file in the backup of the run, once the whole dump is on the disk.
+func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *model.Effect) (name string, size int64, err error) {
+	dir := filepath.Join(r.env.BackupDir, files.BackupDumps)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return "", 0, err
+	}
+	label := oddInFileName().ReplaceAllString(r.Type.Name+" "+r.env.Redact.Redact(r.Name), "-")
+	file, err := os.CreateTemp(dir, fmt.Sprintf("%.100s-*%s", label, partial)) // two objects may have one label
+	if err != nil {
+		return "", 0, err
+	}
+	size, err = r.writeDump(ctx, stage, effect, file)
+	if err = cmp.Or(err, file.Close()); err != nil {
+		for _, made := range []string{file.Name(), dir, r.env.BackupDir} {
+			_ = os.Remove(made) // a directory stays if it has other entries
+		}
+		return "", 0, err
+	}
+	name = strings.TrimSuffix(file.Name(), partial) + ".dump"
+	if err := os.Rename(file.Name(), name); err != nil {
+		return "", 0, err
+	}
+	return name, size, syncDirectories(dir, r.env.BackupDir, filepath.Dir(r.env.BackupDir), r.env.StateDir)
+}
+
+// writeDump calls the program with a file as its standard output.
+func (r *resource) writeDump(ctx context.Context, stage model.Stage, effect *model.Effect, file *os.File) (size int64, err error) {
+	cmd, err := r.command(verbDump, nil)
+	if err != nil {
+		return 0, err
+	}
+	cmd.Timeout, cmd.StdoutFile = r.timeout, file.Name()
+	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	effect.Output += r.hide(exit.Output)
+	if err := r.explainExit(verbDump, exit, err); err != nil {
+		return 0, err
+	}
+	info, err := file.Stat()
+	if err != nil {
+		return 0, err
+	}
+	if info.Size() == 0 { // a script succeeds for a verb that it does not know
+		return 0, r.fault(verbDump, errors.New("it printed nothing"))
+	}
+	return info.Size(), file.Sync()
+}
+
+func syncDirectories(names ...string) error {
+	for _, name := range names {
+		dir, err := os.Open(name)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(dir.Sync(), dir.Close()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
