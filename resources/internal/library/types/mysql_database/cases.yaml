@@ -2,6 +2,11 @@
   offline: true
   packages: mariadb-server
   shares: mariadb
+  files:
+    drop.yaml: |
+      resources:
+        - mysql_database:
+            - it's `5%` $a \b: {ensure: absent, backup: true}
   setup: systemctl start mariadb
   resources: |
     - mysql_database:
@@ -19,7 +24,17 @@
     - resources: |
         - mysql_database: [new: {encoding: utf9}]
       refused: Unknown character set
-    - resources: |
+    # A failed dump keeps the database. The printed command brings a dropped one back, with its routines.
+    - do: |
+        sql() { mariadb -N --default-character-set=utf8mb4 -e "$1" "it's \`5%\` \$a \\b"; }
+        sql "CREATE TABLE t (s text CHARSET utf8mb4, b blob); INSERT INTO t VALUES ('🐘', 0x00ff); CREATE FUNCTION f() RETURNS int RETURN 7;
+          CREATE TABLE gone (n int); CREATE VIEW broken AS SELECT n FROM gone; DROP TABLE gone"
+        settle apply drop.yaml | grep 'its backup has failed'; sql 'DROP VIEW broken'
+        settle apply drop.yaml >out; sql 'SELECT 1' 2>&1 | grep 'Unknown database'
+        sh -ec "$(sed -n 's/.*to load it, run: //p' out)"
+        test "$(sql 'SELECT CONCAT(s, HEX(b), f()) FROM t')" = 🐘00FF7
+      shows: ["with backup: true, settle dumps it first"]
+      resources: |
         - mysql_database:
             - it's `5%` $a \b: {ensure: absent}
       verify: mariadb -Ne 'SHOW DATABASES' >list; grep -x plain list && ! grep '^it.s' list

@@ -30,6 +30,7 @@ SQL
   printf '%s\n' ensure=present '@lasting=it drops a database'
   case $SETTLE_PROP_ensure:$SETTLE_PROP_name in
   absent:mysql | absent:sys | absent:information_schema | absent:performance_schema) refuse 'the server needs this database' ;;
+  absent:*) echo "@dump=${client##*/} --binary-mode --max-allowed-packet=1G" ;;
   present:*)
     compare encoding "${found% *}" "${SETTLE_PROP_encoding-}"
     compare collation "${found#* }" "${SETTLE_PROP_collation-}"
@@ -37,8 +38,17 @@ SQL
   esac
 }
 
+dump() {
+  dumper=$(command -v mariadb-dump || command -v mysqldump) || fail 'mysqldump is not installed: install the package mariadb-client or mysql-client'
+  set -- --routines --events --hex-blob --default-character-set=utf8mb4 --max-allowed-packet=1G
+  # MySQL refuses to load a dump with the ids of transactions that it has already.
+  if "$dumper" --help | grep -q set-gtid-purged; then set -- "$@" --set-gtid-purged=OFF; fi
+  "$dumper" "$@" --databases -- "$SETTLE_PROP_name"
+}
+
 case $1 in
 get) get ;;
+dump) dump ;;
 set) printf 'CREATE DATABASE IF NOT EXISTS %s %s;\n' "$(quote '`' "$SETTLE_PROP_name")" "$options" | sql ;;
 remove) printf 'DROP DATABASE %s;\n' "$(quote '`' "$SETTLE_PROP_name")" | sql ;;
 esac

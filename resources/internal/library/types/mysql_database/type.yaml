@@ -13,6 +13,10 @@ vars:
     type: string
     pattern: '^\w+$'
     description: such as utf8mb4_unicode_ci. That of an existing database is not changed either
+  backup:
+    type: bool
+    compare: false
+    description: dump the database into the backup of the run before it is dropped. If the dump fails, the database stays
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
 undo: true

@@ -3,6 +3,10 @@
   packages: postgresql
   shares: postgresql
   files:
+    drop.yaml: |
+      resources:
+        - postgres_database:
+            - db='s "5%" $a \b: {ensure: absent, backup: true, port: 5432}
     sql: |
       cd /; setpriv --reuid postgres --regid postgres --clear-groups env PGDATABASE="db='s \"5%\" \$a \\b" psql -XAt -c "$1"
   setup: systemctl start postgresql
@@ -24,8 +28,8 @@
   verify: sh sql "SELECT similarity('a', 'a'), pg_get_userbyid(datdba), datacl FROM pg_database WHERE datname = current_database()" | grep "^1|own'er|.*port.*=Tc/"
   drift: sh sql 'DROP EXTENSION pg_trgm'
   then:
-    - do: "sed -i 's/connect, temp to/all to/' settle.yaml; sh sql 'CREATE EXTENSION hstore'"
-      shows: [all to re port]
+    - do: "sed -i 's/connect, temp to/all privileges to/' settle.yaml; sh sql 'CREATE EXTENSION hstore'"
+      shows: [all privileges to re port]
       verify: sh sql "SELECT has_database_privilege('re port', current_database(), 'create'), 'a=>1'::hstore" | grep ^t
     - {do: sed -i s/utf-8/LATIN1/ settle.yaml, refused: encoding UTF8 → LATIN1}
     - {do: sed -i 's/LATIN1/UTF8/; s/pg_trgm/pg_trmg/' settle.yaml, refused: the server has no extension pg_trmg}
@@ -41,15 +45,21 @@
                   - all on schema public to app
                   - select on all tables in schema public to re port
                   - insert on table public.old to re port
-            - second: {owner: own'er}
+                  - usage on sequence public.counter to app, re port
+            - second: {owner: own'er, grants: ["ALL PRIVILEGES ON DATABASE second TO app, re port", "create to a, b"]}
       do: |
         sh sql "CREATE TABLE old (n int); ALTER TABLE old OWNER TO \"own'er\""
+        sh sql 'CREATE SEQUENCE counter; CREATE SEQUENCE other; GRANT USAGE ON counter TO "re port"; CREATE ROLE "a, b"'
         sh sql "CREATE DATABASE second OWNER \"own'er\""
       verify: |
         sh sql 'SET ROLE app; CREATE TABLE IF NOT EXISTS later (n int)'
         sh sql 'SET ROLE "re port"; SELECT FROM later; INSERT INTO old VALUES (1)'
         sh sql 'SET ROLE "new owner"; SELECT FROM old; CREATE TABLE IF NOT EXISTS "my schema".t (n int)'
-    - do: sed -i 's/select on all/selct on all/' settle.yaml
+        sh sql "SELECT bool_and(has_database_privilege(r, 'second', 'create') AND NOT has_sequence_privilege(r, 'other', 'usage')
+          AND has_sequence_privilege(r, 'counter', 'usage') = (r <> 'a, b')) FROM unnest(ARRAY['app', 're port', 'a, b']) r" | grep -x t
+    - do: sed -i 's/DATABASE second/DATABASE third/' settle.yaml
+      refused: this resource is the database second
+    - do: sed -i 's/select on all/selct on all/; s/third/second/' settle.yaml
       refused: there is no privilege selct
     - resources: |
         - postgres_role: [app: {connection_limit: 9}]
@@ -61,7 +71,15 @@
     - resources: |
         - postgres_role: [own'er: {ensure: absent}]
       refused: it still owns objects
-    - resources: |
+    # A failed dump keeps the database. The printed command brings a dropped one back, with its owners and rights.
+    - do: |
+        allow() { su - postgres -c "psql -Xc \"UPDATE pg_database SET datallowconn = $1 WHERE datname ~ '^db='\""; }
+        allow false; settle apply drop.yaml | grep 'its backup has failed.*not currently accepting'; allow true
+        settle apply drop.yaml >out; sh sql SELECT 2>&1 | grep 'does not exist'
+        sh -ec "$(sed -n 's/.*to load it, run: //p' out)"
+        sh sql 'SET ROLE "re port"; SELECT max(n) FROM old' | grep -x 1
+      shows: ["with backup: true, settle dumps it first"]
+      resources: |
         - postgres_role: [own'er: {ensure: absent}]
         - postgres_database:
             - db='s "5%" $a \b: {ensure: absent}

@@ -42,7 +42,10 @@ get() {
   state=$(sql <get.sql)
   printf '%s\n' "$state"
   case $SETTLE_PROP_ensure:$state in
-  absent:ensure=present*) echo '@lasting=it drops a database' ;;
+  absent:ensure=present*)
+    echo '@lasting=it drops a database'
+    echo "@dump=su - postgres -c 'pg_restore --create -d postgres${SETTLE_PROP_port:+ -p $SETTLE_PROP_port}'"
+    ;;
   *:ensure=present*) echo '@lasting=it changes a database' ;;
   esac
   case $SETTLE_PROP_ensure:$state in
@@ -66,6 +69,10 @@ SELECT pg_catalog.format('CREATE EXTENSION IF NOT EXISTS %I CASCADE'::pg_catalog
 FROM pg_catalog.unnest(pg_catalog.string_to_array(:'extensions', E'\n')) e \gexec
 SQL
   if looks_inside; then inside <set-inside.sql; fi
+  ;;
+dump)
+  unset PGCLIENTENCODING # the bytes of a database in SQL_ASCII need not be UTF-8
+  PGDATABASE=$SETTLE_PROP_name pg_dump --no-password --format=custom --create
   ;;
 remove) echo 'DROP DATABASE :"name"' | sql ;;
 esac

@@ -27,6 +27,7 @@ SELECT :'grants' <> '' AS has_grants, :'former' <> '' AS has_former \gset
     AND NOT EXISTS (SELECT FROM unnest(string_to_array(:'extensions', E'\n')) e WHERE NOT EXISTS (SELECT FROM pg_extension WHERE extname = e))
   UNION
   -- A refusal would hold back the migration that creates the table.
-  SELECT format('@warning=there is no table %s.%s yet: the first run after it exists gives the grant', schema, relation) FROM objects o
+  SELECT format('@warning=there is no %s %s.%s yet: the first run after it exists gives the grant',
+    CASE kind WHEN 's' THEN 'sequence' ELSE 'table' END, schema, relation) FROM objects o
   WHERE relation IS NOT NULL AND NOT EXISTS (SELECT FROM needed WHERE item = o.item AND object !~ '^SCHEMA');
 \endif

@@ -1,14 +1,16 @@
--- Sets two variables to the start of a query. "grants" has a row for each privilege of each item of the property;
+-- Sets two variables to the start of a query. "grants" has a row for each role and privilege of each item of the property;
 -- its kind is NULL if the item is none that this type knows. "needed" has a row for each privilege on each object in the database.
 SELECT format($$
 WITH items AS (
   SELECT item, lower(part[1]) AS privileges, part[2] AS object,
-    CASE WHEN lower(part[3]) = 'public' AND NOT EXISTS (SELECT FROM pg_authid WHERE rolname = part[3]) THEN 'public' ELSE part[3] END AS role
-  FROM unnest(string_to_array(%L, E'\n')) item, regexp_match(item, '^([a-z]+?(?:, *[a-z]+)*)(?: privileges)?(?: on (.+?))? to (.*)$', 'i') part
+    CASE WHEN lower(named) = 'public' AND NOT EXISTS (SELECT FROM pg_authid WHERE rolname = named) THEN 'public' ELSE named END AS role
+  FROM unnest(string_to_array(%L, E'\n')) item, regexp_match(item, '^([a-z]+?(?:, *[a-z]+)*)(?: privileges)?(?: on (.+?))? to (.*)$', 'i') part,
+    -- The name of a role may have a comma.
+    unnest(CASE WHEN EXISTS (SELECT FROM pg_authid WHERE rolname = part[3]) THEN ARRAY[part[3]] ELSE regexp_split_to_array(part[3], ' *, *') END) named
 ), objects AS (
   SELECT items.*, kind, part[1] AS schema, part[2] AS relation FROM items LEFT JOIN LATERAL (
-    SELECT kind, part FROM (VALUES ('d', '^$'), ('n', '^schema (.+)$'), ('r', '^all tables in schema (.+)$'),
-      ('s', '^all sequences in schema (.+)$'), ('r', '^table ([^.]+)\.(.+)$')) forms (kind, pattern),
+    SELECT kind, part FROM (VALUES ('d', '^$'), ('d', '^database (.+)$'), ('n', '^schema (.+)$'), ('r', '^all tables in schema (.+)$'),
+      ('s', '^all sequences in schema (.+)$'), ('r', '^table ([^.]+)\.(.+)$'), ('s', '^sequence ([^.]+)\.(.+)$')) forms (kind, pattern),
       regexp_match(coalesce(object, ''), pattern, 'i') part WHERE part IS NOT NULL) parsed ON true
 ), grants AS (
   SELECT item, role, kind, CASE WHEN kind <> 'd' THEN schema END AS schema, relation, word, privilege_type AS privilege

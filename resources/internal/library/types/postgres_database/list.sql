@@ -27,7 +27,7 @@ WITH db AS (
   SELECT kind, CASE
     WHEN kind NOT IN ('r', 's') OR NOT has_schema_privilege(CASE grantee WHEN 0 THEN 'public' ELSE pg_get_userbyid(grantee) END, id, 'usage') THEN NULL
     WHEN is_on_all THEN ' on all ' || CASE kind WHEN 'r' THEN 'tables' ELSE 'sequences' END || ' in schema ' || nspname
-    WHEN kind = 'r' THEN ' on table ' || nspname || '.' || relname END, grantee, privilege_type
+    ELSE CASE kind WHEN 'r' THEN ' on table ' ELSE ' on sequence ' END || nspname || '.' || relname END, grantee, privilege_type
   FROM held JOIN spread USING (relnamespace, kind, grantee, privilege_type) LEFT JOIN schemas ON id = relnamespace
   UNION
   SELECT 'r', NULL, grantee, privilege_type FROM relations JOIN pg_attribute ON attrelid = id, aclexplode(attacl) WHERE NOT is_shipped

@@ -25,10 +25,10 @@ vars:
   grants:
     type: list
     adds: true
-    pattern: '^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$'
+    pattern: '^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*( privileges)?|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$'
     description: >-
-      rights as in SQL, with names as they are: "connect, create to shop" on the database itself, "all on schema public to shop",
-      "select on all tables in schema public to report", "usage on all sequences in schema public to shop", or
+      rights as in SQL, with names as they are: "all privileges on database shop to app" or just "connect, create to app", "all on schema public to app, migrate",
+      "select on all tables in schema public to report", "usage on all sequences in schema public to app", "usage on sequence public.visits_id_seq to app", or
       "select, insert on table public.visits to report". A right on tables or sequences includes usage of their schema, and "all tables"
       includes those that are created later. Since PostgreSQL 15, only the owner creates tables without a right on the schema. Other grants stay
   reassign_from:
@@ -37,6 +37,10 @@ vars:
     pattern: '^.+$'
     description: roles whose tables and other objects in this database go to its owner, such as the former owner
   port: {type: int, description: the port of the server on a machine that has several}
+  backup:
+    type: bool
+    compare: false
+    description: dump the database into the backup of the run before it is dropped. If the dump fails, the database stays
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
