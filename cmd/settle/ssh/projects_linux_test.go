@@ -106,5 +106,6 @@ func (b box) testReboot(t *testing.T, web2 box) {
 	b.expect(t, "settle history --ssh web2 --sudo boot/settle.yaml", 0, `exit 0 +3 changed.*, with the part before the reboot\n.* rebooted`)
 	const saved = "settle plan -q --ssh web2 --sudo --out boot.json boot/settle.yaml; settle apply --plan boot.json --reboot-timeout 3m"
 	reboot(saved, 0, `^web2 +3 changed`)
+	b.testPatchRun(t, web2, reboot)
 	b.expect(t, `sed -i 's/systemctl reboot/"true"/' boot/settle.yaml; settle apply --ssh web2 --sudo --reboot-timeout 1s boot/settle.yaml`, 1, `the host has not rebooted within 1s`)
 }

@@ -205,7 +205,11 @@ func (p *Place) compareResource(planned, applied *model.ResourceReport, mayRun [
 			p.fail("the plan is uncertain of %s: %s; if that is right, list it under may_run", planned.ID, planned.Reason)
 		}
 	case model.WouldRun, model.WouldRefresh:
-		if applied.Status != model.Changed || applied.Action != planned.Action || planned.Diff != "" && applied.Diff != planned.Diff {
+		ends := model.Changed
+		if planned.Action == model.ActionCheck { // it runs, and changes nothing
+			ends = model.Stable
+		}
+		if applied.Status != ends || applied.Action != planned.Action || planned.Diff != "" && applied.Diff != planned.Diff {
 			p.fail("%s: planned to %s\n%s\nbut is %s (%s)\n%s", planned.ID, planned.Action, planned.Diff, applied.Status, applied.Action, applied.Diff)
 		}
 		if len(planned.Causes) == 0 && planned.Type != "exec" {

@@ -26,6 +26,9 @@ type Facts struct {
 	RequiredBy map[string]string // the name of a fact that was read, by the id of a resource that it requires
 
 	SkipCommands bool // start no process
+	// AwaitsChecks makes the fact of a type wait for a due command that can change nothing. Such a command
+	// may still bring the type new work, as the update of an index does.
+	AwaitsChecks bool
 
 	read []model.Fact    // those of Readings that this run has read
 	due  map[string]bool // ids of the resources that the look-ahead has found due
@@ -48,11 +51,14 @@ func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []mo
 	if f.due == nil {
 		f.due = map[string]bool{}
 	}
+	runs := map[string]bool{}
 	for i := range planned {
+		runs[planned[i].ID] = planned[i].Status != model.Stable
 		f.due[planned[i].ID] = planned[i].Pending || planned[i].Blocks()
 	}
 	for _, fact := range list {
-		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return f.due[id] }) {
+		awaitsChecks := f.AwaitsChecks && strings.Contains(fact.Name, "#")
+		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return f.due[id] || awaitsChecks && runs[id] }) {
 			f.note(fact, fact.Spec.Read(ctx))
 			hasRead = true
 		}

@@ -58,9 +58,12 @@ prepare() {
   [ "$SETTLE_PROP_name" = security ] || return 0
   apt-cache policy >"$work/sources"
   upgrades=$(awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' "$work/simulation")
-  request="install --only-upgrade -- $(select_security $upgrades)" kept=$(select_security $kept)
+  # Without --mark-auto, apt 2 marks each named package as manually installed. With it, both kinds of mark stay.
+  request="install --only-upgrade --mark-auto -- $(select_security $upgrades)" kept=$(select_security $kept)
   simulate $request
 }
+
+lacks_index() { ! ls /var/lib/apt/lists/*_Packages* >/dev/null 2>&1 && [ -z "$(apt-get indextargets)" ]; }
 
 list_changes() {
   awk '
@@ -81,7 +84,7 @@ upgrade() {
   sed -n "s/^Configuration file '\(.*\)'.*/@note=kept \1; the package's is \1.dpkg-dist/p" "$work/said"
 }
 
-# Debian creates the file only with unattended-upgrades, so a new kernel counts too.
+# Debian creates the file only with unattended-upgrades, so a new kernel counts too. The fact in type.yaml asks the same.
 list_reboot_causes() {
   if [ -e /run/reboot-required ]; then
     grep -s . /run/reboot-required.pkgs || echo 'an upgraded package'

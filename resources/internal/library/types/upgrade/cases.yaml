@@ -32,6 +32,8 @@
     for v in 1 2 3; do rpmbuild -bb --quiet --define "v $v" --define '_rpmdir /srv/rpms' --define '__os_install_post %nil' all.spec; done
     createrepo_c -q --no-database /srv/rpms; modifyrepo_c updateinfo.xml /srv/rpms/repodata
     rpm -i /srv/rpms/noarch/*-1-1.*; rpm -U /srv/rpms/noarch/pinned-2-1.*
+    echo 'resources: [upgrade: [security: {provider: dnf}]]' >first.yaml
+    settle plan --strict first.yaml >out; grep 'upgrade#security .*may run .*known after the index is updated' out
   resources: |
     - package: [pinned: {ensure: "2", provider: dnf}]
     - upgrade: [security: {provider: dnf}]
@@ -41,12 +43,30 @@
     - do: sed -i s/security/all/ settle.yaml
       shows: [plain 1-1 -> 3-1, dnf keeps back broken]
       verify: test "$(rpm -qa --qf '%{NAME}=%{VERSION}\n' | sort | xargs)" = 'broken=1 fixed=3 pinned=2 plain=3'
+    # Without advisories there is a note. A repository that dnf skips makes the index old. A new glibc needs a reboot.
+    - do: |
+        rm -r /srv/rpms/repodata; createrepo_c -q --no-database /srv/rpms
+        printf '[gone]\nname=gone\nbaseurl=file:///srv/gone\nskip_if_unavailable=1\n' >/etc/yum.repos.d/gone.repo
+        touch -d '3 days ago' /var/cache/settle-dnf-updated
+        printf 'Name: glibc\nVersion: 1\nRelease: 1\nSummary: t\nLicense: MIT\nBuildArch: noarch\n%%description\n%%files\n' >glibc.spec
+        rpmbuild -bb --quiet --define "_rpmdir $PWD" glibc.spec; rpm -i noarch/glibc-*
+        printf 'edition: 3\nresources: [upgrade: [security: {provider: dnf}], exec: [touch rebooted: {when: output.upgrade.security.needs_reboot}]]' >last.yaml
+        settle apply --strict last.yaml >out; rm rebooted; grep 'a reboot is needed for glibc' out
+        grep 'no repository has advisories' out; grep 'last succeeded 3 days ago' out
+        rpm -e glibc; rm /etc/yum.repos.d/gone.repo; echo 'resources: [upgrade: [all: {provider: dnf, onlyif: "false"}]]' >settle.yaml
+      stable: true
 
 - name: apt
   edition: 3
   machine: true
   shares: upgrade
   files:
+    reboot.yaml: |
+      edition: 3
+      resources:
+        - exec: [reboot: {command: touch rebooted, when: output.upgrade.security.needs_reboot}]
+        - upgrade: [security: {}]
+        - package: [t-pinned: {ensure: "1*"}]
     publish: |
       # publish SUITE NAME VERSION [FIELD]
       mkdir -p "/srv/$1" build/DEBIAN build/etc; rm -f build/etc/*
@@ -62,7 +82,7 @@
     dpkg-query -s dpkg | grep -vE '^(Pre-Depends|Depends|Breaks):' >status; cp status /var/lib/dpkg/status # a small database is quick
     printf 'deb [trusted=yes] copy:/srv/%s ./\n' test test-security >/etc/apt/sources.list
     for name in t-plain t-fixed t-overtaken t-held t-pinned t-rival t-victim t-phased; do sh publish test $name 1; done
-    dpkg -i /srv/test/*.deb; apt-mark hold t-held; echo mine >/etc/t-fixed.conf
+    dpkg -i /srv/test/*.deb; apt-mark hold t-held; apt-mark auto t-overtaken; echo mine >/etc/t-fixed.conf
     for name in t-fixed t-overtaken t-held; do sh publish test-security $name 2; done
     sh publish test t-overtaken 3; sh publish test t-new 1; sh publish test t-plain 2 'Depends: t-new'
     sh publish test t-pinned 1.1; sh publish test-security t-pinned 2
@@ -78,18 +98,28 @@
   waives: {edit: it reads no file of the project, secret: it has no secret, pruned: it creates no object}
   verify: |
     . ./versions; test "$(versions)" = 'fixed=2 held=1 overtaken=3 phased=1 pinned=1.1 plain=1 rival=1 victim=1'
-    test "$(cat /etc/t-fixed.conf)" = mine
+    test "$(cat /etc/t-fixed.conf)" = mine; test "$(apt-mark showauto)" = t-overtaken
   drift: dpkg -i /srv/test/t-overtaken_1.deb
   then:
-    - do: sed -i s/security/all/ settle.yaml; touch /run/reboot-required; echo t-fixed >/run/reboot-required.pkgs
-      shows: [+ t-new 1, t-plain 1 -> 2, apt keeps back, a reboot is needed for t-fixed]
-      verify: . ./versions; test "$(versions)" = 'fixed=2 held=1 new=1 overtaken=3 phased=1 pinned=1.1 plain=2 rival=1 victim=1'
-    # An old index is updated, which is no change. A failed update is repeated.
-    - {do: touch -d yesterday /var/lib/apt/lists/partial; settle plan --strict, stable: true}
+    # The output is read after the upgrade, also when only the update of the index brings a kernel.
     - do: |
-        sh publish test t-plain 3; touch -d yesterday /var/lib/apt/lists/partial
-        mv /srv/test /srv/away; settle apply; mv /srv/away /srv/test
-        settle apply
+        settle apply reboot.yaml; test ! -e rebooted
+        mkdir -p build/boot; touch build/boot/vmlinuz-9; sh publish test-security t-fixed 2.1; rm -r build/boot /var/cache/settle-apt-updated
+        settle apply reboot.yaml | grep 'a reboot is needed for linux-image-9'; rm rebooted /boot/vmlinuz-9
+        touch /run/reboot-required; echo t-fixed >/run/reboot-required.pkgs; settle apply reboot.yaml; rm rebooted
+        apt-mark manual t-overtaken; sed -i s/security/all/ settle.yaml
+      shows: [+ t-new 1, t-plain 1 -> 2, apt keeps back, a reboot is needed for t-fixed]
+      verify: . ./versions; test "$(versions)" = 'fixed=2.1 held=1 new=1 overtaken=3 phased=1 pinned=1.1 plain=2 rival=1 victim=1'
+    # An old index is updated, which is no change. A failed update is repeated, and --quiet tells once that it lasts.
+    - {do: touch -d yesterday /var/cache/settle-apt-updated; settle plan --strict, stable: true}
+    - do: |
+        sh publish test t-plain 3; touch -d '13 hours ago' /var/cache/settle-apt-updated
+        mv /srv/test /srv/away; test -z "$(settle apply -q)"
+        touch -d '30 hours ago' /var/cache/settle-apt-updated; apt-get update || :
+        settle apply -q --strict --detailed-exitcode >out; grep 'last succeeded 30 hours ago' out
+        test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*upgrade#all"} 108...$' out
+        mv /srv/away /srv/test
+        settle apply --report metrics=out; grep -E '^settle_resource_index_age_seconds.*} [0-9]{1,3}$' out
       stable: true
       verify: . ./versions; versions | grep 'new=1 .*plain=3'
     - do: |

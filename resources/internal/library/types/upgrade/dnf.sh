@@ -37,6 +37,14 @@ simulate() {
   sed '/^Transaction Summary/,$d' "$work/simulation"
 }
 
+lacks_index() { grep -qs 'Cache-only enabled but no cache' "$work/said" "$work/simulation"; }
+
+# lacks_advisories: grep exits with 2 when the cache lies elsewhere, and nothing is known.
+lacks_advisories() {
+  grep -qs 'type="updateinfo' /var/cache/*dnf*/*/repodata/repomd.xml
+  [ $? = 1 ]
+}
+
 list_changes() {
   rpm -qa --qf '%{NAME} %{ARCH} %|EPOCH?{%{EPOCH}:}|%{VERSION}-%{RELEASE}\n' >"$work/installed"
   { simulate run_upgrade && simulate run_autoremove; } >"$work/table"
@@ -51,6 +59,9 @@ list_changes() {
     section ~ /^Removing/ { print "- " cell[1] " " version }
     section ~ /^Skipping/ { kept = kept " " cell[1] }
     END { if (kept) print "@note=dnf keeps back" kept ": they lack a dependency, or need a removal" }' "$work/installed" "$work/table" | sort -k 2
+  if [ "$SETTLE_PROP_name" = security ] && lacks_advisories; then
+    echo '@note=no repository has advisories, so no update counts as a security update: upgrade all instead'
+  fi
 }
 
 upgrade() {
@@ -61,7 +72,7 @@ upgrade() {
   patiently run_autoremove -y --setopt=exit_on_lock=True
 }
 
-# The packages for which dnf needs-restarting asks for a reboot. That command is a plugin, and slow.
+# The packages for which dnf needs-restarting asks for a reboot. That command is a plugin, and slow. The fact in type.yaml asks the same.
 list_reboot_causes() {
   rpm -q --qf '%{INSTALLTIME} %{NAME}\n' kernel kernel-core kernel-rt glibc linux-firmware microcode_ctl systemd dbus dbus-broker |
     awk -v booted="$1" '$1 + 0 > booted + 0 { print $2 }'

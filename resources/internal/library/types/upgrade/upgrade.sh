@@ -1,6 +1,6 @@
 #!/bin/sh
 # The upgrade is due when a simulation of it changes something, so an update that is kept back or phased is not.
-# apt.sh and dnf.sh each have prepare, list_changes, upgrade and list_reboot_causes BOOT-TIME.
+# apt.sh and dnf.sh each have prepare, list_changes, lacks_index, upgrade and list_reboot_causes BOOT-TIME.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
 exec </dev/null
@@ -43,9 +43,49 @@ refuse_removals() {
     }' "$work/changes"
 }
 
+# describe_age SECONDS
+describe_age() {
+  if [ "$1" -ge 172800 ]; then
+    echo "$(($1 / 86400)) days"
+  elif [ "$1" -ge 7200 ]; then
+    echo "$(($1 / 3600)) hours"
+  else
+    echo "$(($1 / 60)) minutes"
+  fi
+}
+
+# report_index reads the files that the command in type.yaml leaves. An old index without a failure is no alert: the next apply updates it.
+report_index() {
+  case $SETTLE_PROP_update in
+  never) return ;;
+  *d) unit=86400 ;;
+  *h) unit=3600 ;;
+  *m) unit=60 ;;
+  esac
+  record=/var/cache/settle-$SETTLE_PROP_provider
+  [ -e "$record-updated" ] || [ -e "$record-pending" ] || return 0
+  updated=$(stat -c %Y "$record-updated" 2>/dev/null) || updated=0
+  age=$(($(date +%s) - updated))
+  echo "@metric=index_age_seconds=$age"
+  [ -e "$record-pending" ] && [ "$age" -gt $((2 * ${SETTLE_PROP_update%?} * unit)) ] || return 0
+  success="last succeeded $(describe_age "$age") ago"
+  [ "$updated" != 0 ] || success='no earlier success is recorded'
+  echo "@alert=the update of the package index fails, and $success, so upgrades may be missing: $update shows the cause"
+}
+
+report_changes() {
+  prepare
+  list_changes >"$work/changes"
+  awk '
+    /^@/ { print; next }
+    { n++; print "@diff=" $0 }
+    END { if (n) print "@drift=" n (n == 1 ? " package" : " packages") }' "$work/changes"
+  refuse_removals
+}
+
 case $SETTLE_PROP_provider in
-apt) tool=apt-get ;;
-dnf) tool=dnf ;;
+apt) tool=apt-get update='apt-get update' ;;
+dnf) tool=dnf update='dnf --refresh makecache' ;;
 esac
 command -v "$tool" >/dev/null || fail "$tool is missing: upgrade works with apt and dnf"
 # shellcheck source=/dev/null
@@ -55,13 +95,17 @@ case $1 in
 get)
   printf 'ensure=present\n@same=name\n'
   [ -z "${SETTLE_SECOND_LOOK-}" ] || exit 0 # a later removal or a newer index brings new work, and undoes none
-  prepare
-  list_changes >"$work/changes"
-  awk '
-    /^@/ { print; next }
-    { n++; print "@diff=" $0 }
-    END { if (n) print "@drift=" n (n == 1 ? " package" : " packages") }' "$work/changes"
-  refuse_removals
+  set +e # in a condition, the shell would ignore set -e inside of the function too
+  (set -e && report_changes) 2>"$work/errors"
+  status=$?
+  set -e
+  if [ "$SETTLE_PROP_update" != never ] && lacks_index; then
+    echo '@unknown=known after the index is updated'
+    [ "$status" = 0 ] || echo "@refuse=$(tail -n 1 "$work/errors")"
+  elif [ "$status" != 0 ]; then
+    fail "$(cat "$work/errors")"
+  fi
+  report_index
   report_reboot
   ;;
 set) upgrade ;;
