@@ -35,6 +35,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/library"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/programs"
+	"github.com/settle-cm/settle/resources/internal/survey"
 	"github.com/settle-cm/settle/resources/internal/user"
 	pkg "github.com/settle-cm/settle/resources/package"
 	"github.com/settle-cm/settle/resources/provision"
@@ -140,7 +141,7 @@ func NewTable(w World) Table {
 		editor.BlockType(),
 	}
 	for i := range types {
-		types[i] = sources.watch(exec.WithGuards(watchSSHD(withTraits(types[i]), daemons.SSHD, sshdAdviser{env, accounts}), commands))
+		types[i] = sources.watch(exec.WithGuards(watchSSHD(survey.NoteRewritten(withTraits(types[i])), daemons.SSHD, sshdAdviser{env, accounts}), commands))
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	runner.Logins = user.SingleKeys{Env: env, DB: accounts}

@@ -25,6 +25,7 @@ import (
 type captureCommand struct {
 	Words    []string `arg:"" optional:"" name:"path" sep:"none" help:"Write these into the project: absolute paths, and references such as user#eve."`
 	All      bool     `help:"Write all that is listed. Without a manifest, start a project."`
+	Own      bool     `help:"Add prune to a project that exists, and own: true to what an admin has made, so that deleting a resource removes its object."`
 	Ignore   []string `sep:"none" placeholder:"PATH" help:"Never list this path or reference again; * stands for any text. Repeatable."`
 	Plain    []string `sep:"none" placeholder:"PATH" help:"Write this file in clear text, although it looks secret. Repeatable."`
 	Since    date     `placeholder:"DATE" help:"What is older came with the image: 2025-03-02, or 2025-03-02T10:00:00Z. Default: the first boot."`
@@ -67,11 +68,11 @@ func (d *date) UnmarshalText(text []byte) error {
 	return fmt.Errorf("%q is no date in the past: write it as 2025-03-02, or as 2025-03-02T10:00:00Z", text)
 }
 
-func (c *captureCommand) writes() bool { return c.All || len(c.Words) > 0 }
+func (c *captureCommand) writes() bool { return c.All || c.Own || len(c.Words) > 0 }
 
 // readAsk refuses flags that exclude each other.
 func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
-	ask := model.SurveyAsk{Since: c.Since.at, All: c.All, Ignore: c.Ignore}
+	ask := model.SurveyAsk{Since: c.Since.at, All: c.All, Own: c.Own, Ignore: c.Ignore}
 	for _, word := range c.Words {
 		ref, err := capture.ParseRef(word)
 		if err != nil {
@@ -103,12 +104,12 @@ func (c *captureCommand) run(a *app) []exit.Ending {
 	if a.guest != nil {
 		return c.list(a, ask)
 	}
-	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
+	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain, Own: c.Own}
 	refused := c.open(a, p)
 	if refused != nil {
 		return a.printRefusal(refused)
 	}
-	if c.Ignore != nil && !c.All {
+	if c.Ignore != nil && !c.writes() {
 		return nil
 	}
 	ask.Ignore, err = p.ReadIgnored()
@@ -133,6 +134,8 @@ func (c *captureCommand) open(a *app, p *capture.Project) *exit.Refusal {
 		return exit.Refuse(exit.Usage, "--ignore takes one pattern, and %q follows it: quote a *, or repeat the flag", c.Words[0])
 	case !p.IsNew():
 		c.Manifest = p.Manifest
+	case c.Own && !c.All && len(c.Words) == 0:
+		return exit.Refuse(exit.Usage, "--own changes a project, and %s does not exist: start one with --all", p.Manifest)
 	case c.writes():
 		c.Manifest = ""
 	}
@@ -186,6 +189,9 @@ func (c *captureCommand) list(a *app, ask model.SurveyAsk) []exit.Ending {
 	case c.Output == "json":
 		a.printCapture(captureReport{Survey: found.Survey})
 	case !a.Quiet || uncovered > 0 || len(found.Gaps) > 0:
+		if a.Quiet {
+			found.Needed, found.Unpurged, found.Differing = nil, nil, nil
+		}
 		a.print([]byte(capture.DescribeSurvey(&found.Survey, a.Verbose)))
 	}
 	return []exit.Ending{{IsPending: c.DetailedExitcode && uncovered > 0}}

@@ -86,6 +86,9 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
+	if !c.All && len(c.Words) == 0 && len(found.Findings) > 0 {
+		written.Notes = append(written.Notes, "--own alone writes no new resource: add --all for what the project does not cover")
+	}
 	switch {
 	case c.Output == "json":
 	case a.Quiet:

@@ -14,7 +14,12 @@ echo made >/etc/relay/generated
 deb-systemd-helper enable relay.service
 systemctl start relay
 END
-chmod +x DEBIAN/postinst
+cat >DEBIAN/postrm <<'END'
+#!/bin/sh -e
+[ "$1" != remove ] || systemctl stop relay
+[ "$1" != purge ] || userdel relayd
+END
+chmod +x DEBIAN/postinst DEBIAN/postrm
 cd /var/tmp/repo
 dpkg-deb --build /tmp/p relay_1_all.deb
 dpkg-scanpackages . >Packages

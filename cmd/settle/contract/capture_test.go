@@ -17,9 +17,12 @@ type captured struct {
 	t *testing.T
 }
 
-func startCaptured(t *testing.T) captured {
+func startCaptured(t *testing.T, packages ...string) captured {
 	t.Helper()
 	m := captured{machine.StartOffline(t), t}
+	if packages != nil {
+		m.Install(t, strings.Join(packages, " "))
+	}
 	err := os.CopyFS(m.Share, os.DirFS("../../../testdata/capture"))
 	if err != nil {
 		t.Fatal(err)
@@ -81,7 +84,7 @@ func TestCapture(t *testing.T) {
 	}
 	m.expect("settle capture /opt/job/run --manifest /tmp/keyless.yaml", 1, "file#/opt/job/run is not written: it has a secret")
 	m.expect("ssh-keygen -q -t ed25519 -N '' -f key; settle capture --all; cat captured/relay.yaml; ! grep -r -e hunter2 -e picture .", 0,
-		"^nothing to do", "line: port 26", `subscribe:\n(.*\n)* +- line#/etc/relay/relay.conf port`, "^  /opt/job/uploads ")
+		"^nothing to do", "line: port 26", "notify: service#relay", "^  /opt/job/uploads ")
 	m.expect("settle capture", 0, `\Asince .*\n0 not covered, 0 unsure`)
 
 	err := os.CopyFS(twin.Share+"/site", os.DirFS(m.Share+"/site"))
@@ -108,9 +111,9 @@ func (m captured) checkLaterEdits() {
 		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")
 }
 
-// checkDeletedResource takes a captured resource out of a project. Pruning leaves its object, and a capture lists it again.
+// checkDeletedResource deletes a captured resource without own. Pruning leaves its object, and a capture lists it again.
 func (m captured) checkDeletedResource() {
-	m.expect(`mkdir /tmp/other; cd /tmp/other; groupadd auditors; settle capture -q group#auditors; settle apply -q --adopt
+	m.expect(`mkdir /tmp/other; cd /tmp/other; groupadd auditors; settle capture -q group#auditors; sed -i 's/own: true//' captured/accounts.yaml; settle apply -q --adopt
 		sed -i s/auditors/successors/ captured/accounts.yaml; settle apply --prune; settle capture`, 0,
 		`^\+ group#successors +created`, `^\+ group#auditors `)
 }

@@ -42,7 +42,7 @@ var (
 	chosen = model.Pattern(`^[\w!#$&*+?-]*([A-Z][a-z]{3,}[!#_-]?\d|[A-Z][a-z]*\d[a-z][a-zA-Z]{2}|[a-z]{5}[!#]?\d\d)[\w!#$&*+?-]*$`)
 	// literal matches a password that would pass for a number or a variable.
 	literal   = model.Pattern(`(?i)^pass(word)? *= *(["']?\d{4}|'\$\w)`)
-	technical = model.Pattern(`(?i)chacha|curve|nistp|prime|ffdhe|sntrup|mlkem|group\d|base\d|sha-?\d|apache|latin|python|server|^[$-]`)
+	technical = model.Pattern(`(?i)chacha|curve|nistp|prime|ffdhe|sntrup|mlkem|group\d|base\d|sha-?\d|imap4|apache|latin|python|server|^[$-]`)
 	notSecret = model.Pattern(`NOPASSWD|(proxy|fastcgi|uwsgi)_pass|password_(encryption|cost)`)
 	isComment = model.Pattern(`^\s*(#|;|//|\*|/\*)`)
 )
@@ -108,6 +108,11 @@ func (f *Finder) Judge(text string) string {
 func looksChosen(word string) bool {
 	return len(word) >= 8 && chosen().MatchString(word) && !technical().MatchString(word)
 }
+
+// IsPublic reports whether a text has nothing but certificates and public keys.
+func IsPublic(text string) bool { return onlyPublic().MatchString(text) }
+
+var onlyPublic = model.Pattern(`^(\s*(-----BEGIN (CERTIFICATE|PUBLIC KEY|DH PARAMETERS)-----[\w\s+/=]+-----END [A-Z ]+-----|(ssh|ecdsa)-[\w-]+ AAAA[\w+/=]+( \S+)?))+\s*$`)
 
 // HasLogin reports whether a text has a URL with a password or a token.
 func HasLogin(text string) bool { return login().MatchString(text) }

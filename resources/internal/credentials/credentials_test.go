@@ -40,6 +40,7 @@ password = ${DB_PASSWORD}
 # the password is asked for
 smtp_sasl_password_maps = hash:/etc/postfix/sasl_passwd
 X11Forwarding no
+# imap_capabilities "IMAP4rev1" "UIDPLUS";
 mkdir -p backups
 Ciphers chacha20-poly1305@openssh.com
 KbdInteractiveAuthentication no
@@ -71,6 +72,20 @@ func TestAPasswordIsFoundAgain(t *testing.T) {
 	for word, isSecret := range map[string]bool{"blue-horse": true, "red-horse": true, "old-horse": false} {
 		if (f.Judge("login shop "+word) != "") != isSecret {
 			t.Errorf("%s: want secret = %v", word, isSecret)
+		}
+	}
+}
+
+func TestIsPublic(t *testing.T) {
+	const certificate = "-----BEGIN CERTIFICATE-----\nMIIB+w==\n-----END CERTIFICATE-----\n"
+	for text, want := range map[string]bool{
+		certificate + certificate:                                                   true,
+		"ssh-ed25519 AAAAC3Nz ana@laptop\n":                                         true,
+		"ssh-ed25519 AAAAC3Nz\nhorse\n":                                             false,
+		certificate + strings.ReplaceAll(certificate, "CERTIFICATE", "PRIVATE KEY"): false,
+	} {
+		if IsPublic(text) != want {
+			t.Errorf("%q: want %v", text, want)
 		}
 	}
 }

@@ -39,12 +39,17 @@ func (db *Database) ReadAccounts() (all Accounts) {
 		}
 	}
 	for _, p := range db.Packages {
-		all = append(all, listAccountWords(p.Name, p.scripts()))
+		all = append(all, p.accounts())
 		if !p.IsInstalled { // its scripts are gone, and its account is not
 			all = append(all, []string{p.Name, p.Source})
 		}
 	}
 	return all
+}
+
+// MayMakeAccount reports whether a script of the package may make a user or a group, itself or by a rule of sysusers.
+func (p *Package) MayMakeAccount(name string) bool {
+	return slices.Contains(p.accounts(), name) || strings.Contains(p.scripts(), "systemd-sysusers")
 }
 
 // listAccountWords returns the words of a script that may name an account which it makes.

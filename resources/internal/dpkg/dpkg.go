@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/settle-cm/settle/model"
 )
 
 const (
@@ -26,10 +28,15 @@ type Package struct {
 	Brings              []string // what it depends on or recommends
 	Services            []string // the units of this kind that it ships, or else those of its init scripts
 
-	info    string   // the start of the paths of its files in infoDir
-	topics  []string // the names of its entries in /etc
-	scripts func() string
-	sums    func() map[string]string
+	info     string   // the start of the paths of its files in infoDir
+	topics   []string // the names of its entries in /etc
+	scripts  func() string
+	postrm   func() string
+	sums     func() map[string]string
+	accounts func() []string // see listAccountWords
+
+	provides, suggests []string
+	succeeds           []string // what it provides, replaces or conflicts with
 }
 
 // Conffile is the record of a configuration file.
@@ -45,9 +52,10 @@ type Database struct {
 	Conffiles map[string]Conffile
 	Unread    map[string]error // by path
 
-	byName  map[string]*Package
-	holders map[string][]*Package
-	shipped map[string]string // see FindCopy
+	byName   map[string]*Package
+	holders  map[string][]*Package
+	shipped  map[string]string // see FindCopy
+	unpurged []*Package
 	history
 }
 
@@ -57,6 +65,7 @@ func Read() *Database {
 	for stanza := range strings.SplitSeq(db.read(statusFile), "\n\n") {
 		db.addPackage(parseFields(stanza))
 	}
+	db.unpurged = db.listUnpurged()
 	db.readUCF()
 	db.readLogs()
 	return db
@@ -105,14 +114,18 @@ func (db *Database) addPackage(fields map[string]string) {
 	p := &Package{
 		Name: fields["Package"], Version: fields["Version"], Arch: fields["Architecture"], info: infoDir + fields["Package"],
 		IsInstalled: status[2] != "config-files", IsHeld: status[0] == "hold",
-		IsBasic: fields["Essential"] == "yes" || fields["Priority"] == "required" || fields["Priority"] == "important",
-		Brings:  listNames(fields["Pre-Depends"] + "," + fields["Depends"] + "," + fields["Recommends"]),
+		IsBasic:  fields["Essential"] == "yes" || fields["Priority"] == "required" || fields["Priority"] == "important",
+		Brings:   listNames(fields["Pre-Depends"] + "," + fields["Depends"] + "," + fields["Recommends"]),
+		provides: listNames(fields["Provides"]), suggests: listNames(fields["Suggests"]),
+		succeeds: listNames(fields["Provides"] + "," + fields["Replaces"] + "," + fields["Conflicts"]),
 	}
 	p.Source, _, _ = strings.Cut(strings.TrimSpace(fields["Source"]+" "+p.Name), " ")
 	if fields["Multi-Arch"] == "same" {
 		p.info += ":" + p.Arch
 	}
 	p.scripts = sync.OnceValue(func() string { return db.read(p.info+".preinst") + db.read(p.info+".postinst") })
+	p.postrm = sync.OnceValue(func() string { return db.read(p.info + ".postrm") })
+	p.accounts = sync.OnceValue(func() []string { return listAccountWords(p.Name, p.scripts()) })
 	p.sums = sync.OnceValue(func() map[string]string { return db.readSums(p.info + ".md5sums") })
 	if db.byName[p.Name] == nil { // another architecture has the same configuration
 		db.Packages, db.byName[p.Name] = append(db.Packages, p), p
@@ -177,6 +190,9 @@ func (db *Database) readUCF() {
 		owners[strings.TrimSpace(file)] = db.byName[name]
 	}
 	for name, sum := range db.readSums("/var/lib/ucf/hashfile") {
+		if template, err := os.ReadFile(templates[name]); err == nil {
+			sum = Sum(template)
+		}
 		db.Conffiles[name] = Conffile{Package: owners[name], Sum: sum}
 	}
 }
@@ -192,6 +208,25 @@ func (db *Database) Installed(name string) *Package {
 
 // Holders returns the packages that ship a path.
 func (db *Database) Holders(name string) []*Package { return db.holders[mergeUsr(name)] }
+
+// AsksFor reports whether p brings another package or what that provides. For a daemon, a suggestion counts too.
+func (p *Package) AsksFor(other *Package) bool {
+	isIt := func(name string) bool { return name == other.Name || slices.Contains(other.provides, name) }
+	return slices.ContainsFunc(p.Brings, isIt) || p.Services != nil && slices.ContainsFunc(p.suggests, isIt)
+}
+
+// MakesPath reports whether a package ships a path or names it in a script. In its own part of /etc the name of the file is enough, except for a drop-in.
+func (db *Database) MakesPath(name string) bool {
+	if db.Holders(name) != nil || db.Conffiles[name].Sum != "" {
+		return true
+	}
+	if p := db.FindOwner(name); p != nil && !dropIn().MatchString(name) && hasWord(strings.ReplaceAll(p.scripts(), "/", " "), path.Base(name)) {
+		return true
+	}
+	return slices.ContainsFunc(db.Packages, func(p *Package) bool { return hasWord(strings.ReplaceAll(p.scripts(), "$DPKG_ROOT", ""), name) })
+}
+
+var dropIn = model.Pattern(`(\.d|-available|-enabled|/cron\.\w+|/systemd/system)/`)
 
 // FindSum returns the recorded MD5 of a file, or "".
 func (db *Database) FindSum(name string) string {

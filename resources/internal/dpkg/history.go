@@ -245,6 +245,9 @@ func (db *Database) mayWrite(p *Package, name string) bool {
 	if p == nil {
 		return name == "/etc/shells"
 	}
+	if strings.HasPrefix(name, "/etc/pam.d/common-") {
+		return strings.Contains(p.scripts(), "pam-auth-update")
+	}
 	topic, base := findTopic(name), path.Base(name)
 	if slices.Contains(db.Holders(name), p) || strings.Contains(p.scripts(), name) || strings.Contains(base, ".") && strings.Contains(p.scripts(), base) {
 		return true

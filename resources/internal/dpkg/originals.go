@@ -30,6 +30,20 @@ func (db *Database) FindCopy(sum string) string {
 	return db.shipped[sum]
 }
 
+// templates has the true originals of some files of ucf. An upgrade reads the admin's settings from such a file
+// into debconf, and writes them into the text that ucf records as the package's.
+var templates = map[string]string{
+	"/etc/ssh/sshd_config":                "/usr/share/openssh/sshd_config",
+	"/etc/default/grub":                   "/usr/share/grub/default/grub",
+	"/etc/samba/smb.conf":                 "/usr/share/samba/smb.conf",
+	"/etc/apt/apt.conf.d/20auto-upgrades": "/usr/share/unattended-upgrades/20auto-upgrades",
+}
+
+// IsShipped reports whether the original of a configuration file is part of a package. An original that a script has made may hold a password.
+func (db *Database) IsShipped(name string) bool {
+	return db.Conffiles[name].IsExpected || db.FindCopy(db.Conffiles[name].Sum) != ""
+}
+
 // FindOriginal returns a configuration file as its package has made it, if a cache or a template still has that.
 func (db *Database) FindOriginal(ctx context.Context, name string) (text string, ok bool) {
 	c, isRecorded := db.Conffiles[name]
@@ -37,8 +51,10 @@ func (db *Database) FindOriginal(ctx context.Context, name string) (text string,
 		return "", false
 	}
 	content, _ := os.ReadFile("/var/lib/ucf/cache/" + strings.ReplaceAll(name, "/", ":")) // the sum judges each source
-	if Sum(content) != c.Sum {
-		content, _ = os.ReadFile(db.FindCopy(c.Sum))
+	for _, source := range []string{name, name + ".dpkg-dist", db.FindCopy(c.Sum)} {
+		if Sum(content) != c.Sum {
+			content, _ = os.ReadFile(source)
+		}
 	}
 	if Sum(content) != c.Sum && c.Package != nil {
 		content = extract(ctx, c.Package, name)

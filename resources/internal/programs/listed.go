@@ -90,6 +90,7 @@ func (l *listing) addLine(text []byte) error {
 		return nil
 	}
 	o := model.Listed{Object: r.identify(), Name: r.Name, Paths: line.Paths, Files: line.Files, Packages: line.Packages, Notes: line.Notes, HasData: line.Data}
+	o.IsOwnable = l.Prune && findProperty(l.Properties, "own").Name == ""
 	o.Properties, o.Secrets = l.shorten(r)
 	l.found.Objects, l.aliases = append(l.found.Objects, o), append(l.aliases, line.Aliases)
 	return nil

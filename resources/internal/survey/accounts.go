@@ -32,12 +32,16 @@ func (s *survey) findAccounts() {
 	s.findGroups(packaged, users[:lastOld+1])
 	for i, u := range users {
 		isPackaged := passwd.IsSystemUID(u.UID) && packaged.Has(u.Name)
+		isOld := i <= lastOld && !dates(u.Home).Born.After(s.Since)
+		if !isPackaged && !isOld {
+			s.made[model.UserObject(u.Name)] = true
+		}
 		switch {
 		case s.cover.owners[model.UserObject(u.Name)] != nil:
 			s.findGiven(u, packaged, model.AsideDeclared)
 		case isPackaged:
 			s.findGiven(u, packaged, model.AsidePackage)
-		case i <= lastOld && !dates(u.Home).Born.After(s.Since):
+		case isOld:
 			s.findGiven(u, packaged, model.AsideImage)
 		default:
 			s.addUser(u)
@@ -72,6 +76,7 @@ func (s *survey) findGroups(packaged dpkg.Accounts, old []*passwd.User) {
 			s.setAside("group#"+g.Name, model.AsideImage)
 		case !isOwn || isChosenID(g.GID):
 			s.addGroup(g)
+			s.made[model.GroupObject(g.Name)] = true
 		}
 	}
 }
@@ -175,6 +180,9 @@ func setPassword(f *finding, u *passwd.User) {
 
 // setKeys declares the keys of a user. A file with other lines, or of another owner, remains a file.
 func (s *survey) setKeys(f *finding, u *passwd.User) {
+	if s.leaveKeysToProgram(u) {
+		return
+	}
 	name := keyFile(u)
 	if dates(name).Kind != disk.Regular || dates(name).UID != u.UID || s.cover.hasPath(name) || s.cover.departed[model.PathObject(name)] {
 		return
@@ -223,6 +231,9 @@ func (s *survey) hasNewKeys(u *passwd.User) bool {
 	name := keyFile(u)
 	if s.cover.departed[model.Object{Kind: model.ObjectKeys, Name: u.Name}] {
 		s.cover.departed[model.PathObject(name)] = true
+		return false
+	}
+	if s.leaveKeysToProgram(u) {
 		return false
 	}
 	return dates(name).Size > 0 && dates(name).UID == u.UID && s.isByHand(name, dates(name).Written()) && !s.cover.hasPath(name)

@@ -62,7 +62,7 @@ func (s *survey) take(f *finding) {
 
 // declareChosen completes the declarations, and puts them in order.
 func (s *survey) declareChosen(ctx context.Context) {
-	s.learnSecrets()
+	s.learnSecrets(ctx)
 	var chosen []*finding
 	for _, f := range s.all {
 		if f.isChosen && f.file != nil {
@@ -79,15 +79,23 @@ func (s *survey) declareChosen(ctx context.Context) {
 			s.refuse(f.ID, f.obstacle)
 		}
 	}
-	slices.SortStableFunc(chosen, compareSubjects)
+	s.arrange(chosen)
 	for _, f := range chosen {
-		for _, d := range f.drafts {
-			d.Subject, d.Require, d.Notify = f.subject, s.listIDs(f.requires), s.listIDs(f.notifies)
-			if !f.isUnlisted || f.file != nil {
-				d.For = f.ID
-			}
-			s.Drafts = append(s.Drafts, d)
+		s.addDrafts(f, listNaming(chosen, f))
+	}
+}
+
+func (s *survey) addDrafts(f *finding, namedBy []string) {
+	for _, d := range f.drafts {
+		d.Subject, d.Require, d.Notify = f.subject, s.listIDs(f.requires), s.listIDs(f.notifies)
+		d.IsOwnable = d.IsOwnable || s.isOwnable(f)
+		if !f.isUnlisted || f.file != nil {
+			d.For = f.ID
 		}
+		if f.head != nil {
+			d.Paragraph, d.NamedBy = f.head.ID, namedBy
+		}
+		s.Drafts = append(s.Drafts, d)
 	}
 }
 
@@ -102,11 +110,11 @@ func compareSubjects(a, b *finding) int {
 }
 
 // learnSecrets reads all files, also those that are not written: a password in one may stand without a keyword in another.
-func (s *survey) learnSecrets() {
+func (s *survey) learnSecrets(ctx context.Context) {
 	s.secrets.Add(s.ask.Secrets...)
 	for _, f := range s.all {
 		if f.file != nil {
-			s.secrets.Learn(f.file.path, string(f.file.content))
+			s.secrets.Learn(f.file.path, s.dropStock(ctx, f.file))
 		}
 	}
 	for i := range s.Edits {

@@ -62,6 +62,9 @@ func (s *survey) walkDirectory(ctx context.Context, f *file) {
 
 // isImplied reports whether another resource makes a directory as it is.
 func (s *survey) isImplied(f *file) bool {
+	if certbotHooks().MatchString(f.path) {
+		return true
+	}
 	u := s.accounts.UserOf(f.UID)
 	isHome := u != nil && (u.Home == f.path && !isWalked(f.path) || u.Home+"/.ssh" == f.path && exists(f.path+"/authorized_keys"))
 	return isHome || f.path == "/root/.ssh" || path.Dir(f.path) == unitDir
@@ -96,7 +99,7 @@ func (s *survey) addDataDirectory(f *file, reason string) {
 		s.addData(f.path, reason)
 	}
 	if s.isNewDirectory(f) && !s.isImplied(f) && !disk.IsWithin(f.path, "/etc") && path.Base(f.path) != ".git" {
-		s.addFile(f, model.FoundNew, "new directory, without its content")
+		s.addFile(f, model.FoundNew, "new directory, without its content").isData = true
 	}
 }
 
@@ -108,7 +111,7 @@ func (s *survey) explainData(f *file) string {
 		return ""
 	case s.isNamed(f.path):
 		limit = maxEntries
-	case renewed().MatchString(f.path), path.Base(f.path) == ".git":
+	case path.Base(f.path) == ".git":
 		return "a program writes it"
 	case disk.IsWithin(f.path, "/etc"):
 		limit = maxEntries

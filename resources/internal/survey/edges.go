@@ -49,7 +49,7 @@ func (f *file) isRead() bool {
 func (s *survey) followPaths(ctx context.Context) {
 	for i := 0; i < len(s.all) && !s.Since.IsZero(); i++ {
 		f := s.all[i].file
-		if f == nil || !f.isRead() {
+		if f == nil || s.all[i].isAside || !f.isRead() {
 			continue
 		}
 		f.named = f.listNamed()
@@ -61,7 +61,7 @@ func (s *survey) followPaths(ctx context.Context) {
 
 func (s *survey) follow(ctx context.Context, from *file, name string) {
 	isAbove := func(dir string) bool { return disk.IsWithin(name, dir) }
-	if notFollowed().MatchString(name) || slices.ContainsFunc(s.trees, isAbove) {
+	if notFollowed().MatchString(name) || certbotState().MatchString(name) || slices.ContainsFunc(s.trees, isAbove) {
 		return
 	}
 	for _, o := range slices.Backward(append([]model.Object{model.PathObject(name)}, listParents(name)...)) {
@@ -205,7 +205,7 @@ func (s *survey) notifyCommand(f *finding) {
 	set(command, "undo", "again")
 }
 
-// connectNamed lets the services of a file follow what the file names. They only wait for a directory.
+// connectNamed lets the services of a file follow what the file names. For a directory the file waits, so that the edge goes with the file.
 func (s *survey) connectNamed(f *finding) {
 	services := slices.DeleteFunc(slices.Clone(f.notifies), func(o model.Object) bool { return o.Kind != model.ObjectUnit })
 	for _, name := range f.file.named {
@@ -214,8 +214,8 @@ func (s *survey) connectNamed(f *finding) {
 		case other == nil || other == f:
 		case other.file != nil && other.file.Kind == disk.Directory, other.file == nil && findUnit(f.file.path) == "":
 			f.needs = append(f.needs, other.object)
-			for _, o := range services {
-				s.byObject[o].requires = append(s.byObject[o].requires, other.object)
+			if len(services) > 0 && !disk.IsWithin(f.file.path, other.object.Name) {
+				f.requires = append(f.requires, other.object)
 			}
 		default:
 			other.subject = cmp.Or(other.subject, f.subject)

@@ -179,7 +179,7 @@ func (s *survey) declareFile(ctx context.Context, found *finding) {
 		}
 		found.drafts = append(found.drafts, model.Draft{Ref: model.Ref{Type: "file", Name: f.path}})
 	default:
-		found.drafts[0].Content = &model.Content{Bytes: f.content, Secret: s.explainSecret(f)}
+		found.drafts[0].Content = &model.Content{Bytes: f.content, Secret: s.explainSecret(f.path, s.dropStock(ctx, f))}
 		if model.FindGrantor(f.path) == "sudo" {
 			set(found, "validate", "/usr/sbin/visudo -cf %")
 		}
@@ -208,7 +208,8 @@ func (s *survey) declareRights(found *finding) {
 func (s *survey) mayLackDirectory(found *finding) bool {
 	dir := path.Dir(found.file.path)
 	holders := s.db.Holders(dir)
-	isMade := s.byObject[model.PathObject(dir)] != nil || s.speakers[dir+"/"] != nil || holders != nil && (holders[0].IsBasic || found.requires != nil)
+	isPackage := func(o model.Object) bool { return o.Kind == model.ObjectPackage }
+	isMade := s.byObject[model.PathObject(dir)] != nil || s.speakers[dir+"/"] != nil || holders != nil && (holders[0].IsBasic || slices.ContainsFunc(found.requires, isPackage))
 	return !isMade && dir != unitDir && !slices.Contains([]string{"/", "/usr/local", "/home"}, path.Dir(dir))
 }
 
@@ -221,19 +222,6 @@ func (s *survey) addParents(name string) {
 			found.isUnlisted, found.isBeside = true, true
 		}
 	}
-}
-
-// explainSecret returns why a whole file counts as secret, or "".
-func (s *survey) explainSecret(f *file) string {
-	switch {
-	case len(f.content) == 0:
-		return ""
-	case credentials.HasSecretName(f.path):
-		return "its name suggests a secret"
-	case isPrivate(f.path):
-		return "not everyone may read it"
-	}
-	return s.secrets.Judge(string(f.content))
 }
 
 func isPrivate(name string) bool {

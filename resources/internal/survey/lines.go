@@ -20,13 +20,16 @@ import (
 // maxLines is the number of edits above which the whole file reads better.
 const maxLines = 6
 
+// maxPartLines is the limit for a file that has declared lines already.
+const maxPartLines = 100
+
 // declareLines declares an edited file by its lines, and reports whether it could.
 func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	f, limit := found.file, maxLines
 	if found.isPart { // the whole file would conflict with its declared lines
-		limit = 100
+		limit = maxPartLines
 	}
-	original, ok := s.db.FindOriginal(ctx, f.path)
+	original, ok := s.findOriginal(ctx, f.path)
 	var lines []textedit.Derived
 	if ok && !dependsOnOrder(f) {
 		lines = textedit.Derive(original, string(f.content), limit)
@@ -86,7 +89,7 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	for n := 2; s.isTaken(ref) || slices.ContainsFunc(found.drafts, func(d model.Draft) bool { return d.Ref == ref }); n++ {
 		ref.Name = fmt.Sprint(stem, " ", n)
 	}
-	found.drafts = append(found.drafts, model.Draft{Ref: ref})
+	found.drafts = append(found.drafts, model.Draft{Ref: ref, IsOwnable: isAdded(l)})
 	set(found, "path", name)
 	set(found, "line", l.Text).IsSecret = isSecret
 	if l.Absent {
@@ -123,7 +126,7 @@ func (c *cover) hasAdded(name, line string, present map[string][]string) bool {
 // coversLines reports whether the lines and blocks of the manifest explain all settings in which a file differs from its original.
 func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	name := found.file.path
-	original, isKnown := s.db.FindOriginal(ctx, name)
+	original, isKnown := s.findOriginal(ctx, name)
 	before, after := textedit.Locate(original), textedit.Locate(string(found.file.content))
 	count := max(
 		countUnexplained(before, after, func(line string) bool { return s.cover.hasLine(name, line) }),

@@ -25,6 +25,7 @@ func (s *survey) findPackages(ctx context.Context) error {
 		case !p.IsInstalled:
 		case isManual && s.db.IsInstalledSince(p.Name, s.Since):
 			s.addPackage(p.Name, model.FoundNew, "installed by hand")
+			s.made[model.PackageObject(p.Name)] = true
 			recent = append(recent, p)
 		case p.IsHeld && dates("/var/lib/dpkg/status").Modified.After(s.Since):
 			s.addPackage(p.Name, model.FoundChanged, "installed")

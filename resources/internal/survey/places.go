@@ -46,13 +46,11 @@ var (
 	derivedName = model.Pattern(`(~|^(passwd|g?shadow|group|sub[ug]id)-|\.(bak|backup|old|orig|original|dist|save|sw[op]|pyc|pid|distUpgrade|dpkg-\w+|ucf-\w+)|\.(bak|old|orig|backup)[._-]?\d[\d._-]*|\.20\d\d-?\d\d-?\d\d)$|` +
 		`^(__pycache__|lost\+found|\.settle-.*|\..*(history|hst|hsts)|\.(viminfo|rnd|Xauthority|selected_editor|sudo_as_admin_successful|motd_shown|zcompdump.*|cloud-locale-test.skip))$`)
 
-	// A program renews these, so a copy would bring back an expired certificate.
-	renewed  = patterns(`/etc/letsencrypt/live /etc/letsencrypt/archive /etc/letsencrypt/accounts /etc/letsencrypt/keys /etc/letsencrypt/csr`)
 	dataDir  = model.Pattern(`(?i)^(uploads?|data|cache|logs?|tmp|temp|backups?|dumps?|storage|sessions|media|v?mail|maildir|node_modules|.+\.git)$`)
 	dataFile = model.Pattern(`\.(log|log\.\d+|sqlite3?|db|db-wal|db-shm|rdb|jnl|dump|tar|t?gz|xz|zst|bz2|zip|deb)$`)
 
 	// A path that a file names is not followed to these.
 	notFollowed = patterns(`/proc /sys /dev /run /tmp /var/tmp /boot /snap /usr/share/doc /usr/include /usr/src /usr/lib/modules /var/lib/settle`)
 	// Their programs ask for a private mode, which says nothing of a secret.
-	alwaysPrivate = patterns(`/etc/sudoers /etc/sudoers.d */.vimrc */.ssh/config */pg_hba.conf`)
+	alwaysPrivate = patterns(`/etc/sudoers /etc/sudoers.d */.vimrc */.ssh/config */pg_hba.conf ` + crontabDir)
 )

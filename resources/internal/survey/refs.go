@@ -147,7 +147,7 @@ func (s *survey) mayBeAhead(ctx context.Context, r *model.Resource) bool {
 // judgeEdit looks for a secret in the lines that a source in clear text would gain.
 func (s *survey) judgeEdit(edit *model.HandEdit) {
 	if edit.Source == "" { // its diff would show the whole edit
-		edit.Content = model.Content{Secret: s.explainSecret(&file{path: edit.Path, content: edit.Bytes})}
+		edit.Content = model.Content{Secret: s.explainSecret(edit.Path, string(edit.Bytes))}
 		return
 	}
 	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // without it, each line is new
@@ -161,7 +161,7 @@ func (s *survey) judgeEdit(edit *model.HandEdit) {
 	}
 	edit.Secret = s.secrets.Judge(added.String())
 	if !isPlain { // its name and its mode count too
-		edit.Secret = s.explainSecret(&file{path: edit.Path, content: []byte(added.String())})
+		edit.Secret = s.explainSecret(edit.Path, added.String())
 	}
 }
 

@@ -35,6 +35,9 @@ type survey struct {
 	trees    []string                 // checkouts and virtual environments, which are for the types
 	speakers map[string]*finding      // by the paths that types speak for; nil for a path of the whole type
 	wanted   map[string]*dpkg.Package // by package: the one that was installed by hand, and brings it
+
+	made      map[model.Object]bool // the objects other than files that an admin has made, also the declared ones
+	originals map[string]*string    // see findOriginal
 }
 
 // finding is an object with its declaration.
@@ -43,8 +46,9 @@ type finding struct {
 	object   model.Object
 	subject  string
 	drafts   []model.Draft
-	obstacle string // why it has none
-	file     *file  // nil for another object
+	obstacle string   // why it has none
+	file     *file    // nil for another object
+	head     *finding // of its paragraph; nil if it stands alone
 
 	needs    []model.Object // are written with it; settle finds the order itself
 	requires []model.Object // the same, with an edge
@@ -53,6 +57,7 @@ type finding struct {
 	isUnlisted bool // it is written only for a file: as its directory, or as what it notifies
 	isPart     bool // a resource declares the rest of its object
 	isBeside   bool // it lies in the tree of another object, which does not bring it back
+	isData     bool // it is a directory that is declared without its content
 	isAside    bool
 	isChosen   bool
 }
@@ -63,7 +68,7 @@ var subjects = []string{"packages", "accounts", "system", "", "databases", "apps
 // Run surveys the machine.
 func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture, error) {
 	s := &survey{ask: ask, env: env, db: dpkg.Read(), byObject: map[model.Object]*finding{}, visited: map[string]bool{}}
-	s.cover = newCover(ask, s.db)
+	s.cover, s.made, s.originals = newCover(ask, s.db), map[model.Object]bool{}, map[string]*string{}
 	s.SetAside, s.ask.Refs = map[model.SurveyRule][]string{}, s.cover.spellRefs(ask.Refs)
 	var err error
 	s.accounts, _, err = passwd.New(env).Inspect(ctx)
@@ -90,6 +95,11 @@ func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture,
 	if ask.All || ask.Refs != nil {
 		s.declareChosen(ctx)
 	}
+	if ask.Own && ask.Refs == nil {
+		s.findOwnable(ctx)
+	}
+	s.nameNeeded()
+	s.nameDiffering(ctx)
 	s.report()
 	return s.Capture, context.Cause(ctx)
 }
@@ -110,6 +120,7 @@ func (s *survey) lookAround(ctx context.Context) error {
 	err := s.findPackages(ctx)
 	s.findAccounts()
 	s.findFiles(ctx)
+	s.dropUnpurged()
 	s.findRemovals()
 	s.findHostLines()
 	s.findSwitchedUnits()
@@ -188,7 +199,7 @@ func (s *survey) report() {
 	for _, name := range slices.Sorted(maps.Keys(s.db.Unread)) {
 		s.addUnread(name, s.db.Unread[name])
 	}
-	s.Findings = []model.Finding{}
+	s.Findings, s.Needed = []model.Finding{}, append([]model.Remark{}, s.Needed...)
 	for _, f := range s.all {
 		if f.isChosen && !f.isUnlisted {
 			s.Findings = append(s.Findings, f.Finding)
@@ -196,7 +207,7 @@ func (s *survey) report() {
 	}
 	s.Data = slices.DeleteFunc(s.Data, s.cover.hasRemarked)
 	s.Identity = slices.DeleteFunc(s.Identity, s.cover.hasRemarked)
-	for _, list := range []*[]model.Remark{&s.Data, &s.Identity, &s.Gaps} {
+	for _, list := range []*[]model.Remark{&s.Data, &s.Identity, &s.Gaps, &s.Differing, &s.Unpurged} {
 		*list = slices.DeleteFunc(append([]model.Remark{}, *list...), func(r model.Remark) bool { return s.cover.ignores(r.ID) || !s.isAskedFor(r.ID) })
 	}
 }

@@ -91,6 +91,9 @@ func (s *survey) addListing(typeName string, listing model.Listing) (needed []st
 
 func (s *survey) addListed(typeName string, o model.Listed) *finding {
 	f := s.add(o.Object, model.Ref{Type: typeName, Name: o.Name}, model.FoundNew, "")
+	if o.IsOwnable && !o.HasData {
+		s.made[o.Object] = true
+	}
 	family, _, _ := strings.Cut(typeName, "_")
 	f.subject, f.Notes = typeSubjects[family], o.Notes
 	if f.subject == "" {

@@ -79,6 +79,7 @@ func (s *survey) findSwitchedUnits() {
 			s.addUnit(path.Base(link), model.FoundChanged, "masked by hand")
 		case path.Dir(link) != unitDir && !exists(enabledDir+strings.TrimPrefix(link, unitDir)):
 			s.addUnit(path.Base(link), model.FoundNew, "enabled by hand")
+			s.made[model.UnitObject(path.Base(link))] = true
 		}
 	}
 }

@@ -157,7 +157,7 @@ func (s *survey) visit(ctx context.Context, name string) {
 	}
 	s.visited[name] = true
 	f := s.look(name)
-	if f == nil {
+	if f == nil || s.leaveToCertbot(f) {
 		return
 	}
 	rule := s.judgeName(f)

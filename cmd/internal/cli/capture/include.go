@@ -24,8 +24,8 @@ func (w *writer) include(names []string) error {
 		}
 	}
 	if w.IsNew() {
-		text := fmt.Sprintf("edition: 3\nname: %s%sinclude: # in the order that a new machine needs\n  - %s\n",
-			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), proposeAccess(w.admins), strings.Join(names, "\n  - "))
+		text := fmt.Sprintf("edition: 3\nname: %s%s\n%sinclude: # in the order that a new machine needs\n  - %s\n",
+			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), pruneKey, proposeAccess(w.admins), strings.Join(names, "\n  - "))
 		return w.create(filepath.Base(w.Manifest), []byte(text))
 	}
 	former, err := os.ReadFile(w.Manifest)

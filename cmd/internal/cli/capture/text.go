@@ -25,6 +25,7 @@ var rules = []struct {
 	{model.AsideDpkg, "written while dpkg ran"},
 	{model.AsideDeclared, "the project has it"},
 	{model.AsideDeparted, "settle has made it, and it has left the manifest"},
+	{model.AsideUnpurged, "a removed package has left it"},
 	{model.AsideIgnored, "in " + ignoreFile},
 }
 
@@ -66,6 +67,9 @@ func (t *text) addSurvey(s *model.Survey, isVerbose bool) {
 	}
 	t.addRemarks("data, not copied", s.Data)
 	t.addRemarks("identity, not copied", s.Identity)
+	t.addRemarks("needed, not copied", s.Needed)
+	t.addRemarks("removed, not purged", s.Unpurged)
+	t.addRemarks("declared, but different", s.Differing)
 	t.addRemarks("not judged", s.Gaps)
 }
 
@@ -96,9 +100,12 @@ func DescribeWritten(s *model.Survey, w *Written, isVerbose bool) string {
 		t.add("  " + name)
 	}
 	t.WriteString(DescribeNotes(w))
+	if w.unowned > 0 {
+		t.add("note: the new resources lack own: true, so deleting them removes nothing; settle capture --own adds it")
+	}
 	if len(w.Resources) > 0 {
 		t.add("wrote " + model.CountNoun(len(w.Resources), "resource") + ". It is a draft: its plan checks only what was found")
-	} else if len(w.Replaced) == 0 {
+	} else if len(w.Replaced) == 0 && !w.hasRewritten {
 		t.add("nothing was written")
 	}
 	return t.String()
@@ -128,6 +135,8 @@ func describeOmissions(host string, s *model.Survey, leftOut []model.Remark) str
 	var t text
 	t.addRemarks("data", s.Data)
 	t.addRemarks("identity", s.Identity)
+	t.addRemarks("needed", s.Needed)
+	t.addRemarks("removed, not purged", s.Unpurged)
 	t.addRemarks("not judged", s.Gaps)
 	t.addRemarks("left out", leftOut)
 	t.addRemarks("doubts", doubts)

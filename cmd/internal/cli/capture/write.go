@@ -27,6 +27,10 @@ type Written struct {
 	Replaced  []model.Remark `json:"replaced"`
 	LeftOut   []model.Remark `json:"left_out"`
 	Notes     []string       `json:"notes"`
+	Owned     []string       `json:"owned"` // the resources that have got own: true
+
+	unowned      int  // the new resources that --own would have marked
+	hasRewritten bool // --own has changed a file that was there
 }
 
 // writer is one capture into a project.
@@ -37,6 +41,7 @@ type writer struct {
 	batch   string   // names the file of a later capture
 	created []string // files and directories, in their order
 	admins  []string // as in model.Capture
+	owns    bool     // new resources get own: true
 }
 
 // Write adds the drafts to the project, all or none, and then takes the hand edits back.
@@ -46,8 +51,9 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 		return Written{}, err
 	}
 	defer root.Close()
-	w := &writer{Project: p, root: root, admins: c.Admins, batch: time.Now().Format(time.DateOnly), Written: Written{
-		Resources: []string{}, Manifests: []string{}, Clear: []string{}, Notes: []string{},
+	isNew := p.IsNew()
+	w := &writer{Project: p, owns: isNew || p.Own, root: root, admins: c.Admins, batch: time.Now().Format(time.DateOnly), Written: Written{
+		Resources: []string{}, Manifests: []string{}, Clear: []string{}, Notes: []string{}, Owned: []string{},
 		Encrypted: []model.Remark{}, Replaced: []model.Remark{}, LeftOut: append([]model.Remark{}, c.Refused...),
 	}}
 	if p.IsOfSite {
@@ -66,6 +72,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 			w.LeftOut = append(w.LeftOut, model.Remark{ID: edit.ID, Reason: err.Error()})
 		}
 	}
+	w.finishOwning(isNew, c.Ownable)
 	if len(w.Manifests) == 0 {
 		return w.Written, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -20,24 +21,27 @@ type resource struct {
 	subscribe []string
 }
 
-// turnEdges lets the new services subscribe to their files. A file notifies only what the manifest has already.
+// turnEdges writes each edge where a deletion takes it along. A file notifies its service, but a service with a
+// paragraph subscribes to the files outside of it, which outlive it.
 func turnEdges(drafts []model.Draft) []resource {
 	all, index := make([]resource, len(drafts)), map[string]int{}
 	for i, d := range drafts {
 		all[i].Draft, index[d.String()] = d, i
 	}
+	isNotified := map[string]bool{}
 	for i, d := range drafts {
 		all[i].Notify = nil
 		for _, id := range d.Notify {
 			at, isNew := index[id]
-			if isNew {
+			isNotified[id] = true
+			if isNew && all[at].Paragraph != "" && all[at].Paragraph != d.Paragraph {
 				all[at].subscribe = append(all[at].subscribe, d.String())
 			} else {
 				all[i].Notify = append(all[i].Notify, id)
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(r resource) bool { return r.For == "" && r.subscribe == nil })
+	return slices.DeleteFunc(all, func(r resource) bool { return r.For == "" && !isNotified[r.String()] })
 }
 
 // width is the number of characters up to which a map or a list stands on one line.
@@ -106,20 +110,44 @@ func encode(n *yaml.Node) []byte {
 	return b.Bytes()
 }
 
-// addSubject writes one file of resources. Its secret values have a file of their own, so no later capture has to decrypt one.
-func (w *writer) addSubject(name string, resources []resource) error {
-	secrets, sections := newMap(), &yaml.Node{Kind: yaml.SequenceNode}
+// encodeParagraph returns resources as items of the key resources. They share no line with other paragraphs.
+func (w *writer) encodeParagraph(resources []resource, secrets *yaml.Node) (string, error) {
+	sections, heading := &yaml.Node{Kind: yaml.SequenceNode}, resources[0].Paragraph
 	var section *yaml.Node
 	for i, r := range resources {
 		properties, err := w.describe(r, secrets)
 		if err != nil {
-			return fmt.Errorf("%s: %w", r.Ref, err)
+			return "", fmt.Errorf("%s: %w", r.Ref, err)
 		}
 		if i == 0 || r.Type != resources[i-1].Type {
 			section = &yaml.Node{Kind: yaml.SequenceNode}
 			sections.Content = append(sections.Content, newMap(newScalar(r.Type), section))
 		}
 		section.Content = append(section.Content, newMap(newText(r.Name), fold(properties, len(r.Name))))
+		if r.NamedBy != nil {
+			heading += "; also named in " + model.ListPaths(r.NamedBy)
+		}
+	}
+	if heading != "" {
+		heading = "  # " + strings.Trim(strconv.Quote(heading), `"`) + "\n" // a name must not end the comment
+	}
+	return heading + strings.TrimPrefix(string(encode(newMap(newScalar("resources"), sections))), "resources:\n"), nil
+}
+
+// addSubject writes one file of resources. Its secret values have a file of their own, so no later capture has to decrypt one.
+func (w *writer) addSubject(name string, resources []resource) error {
+	secrets := newMap()
+	var paragraphs []string
+	for len(resources) > 0 {
+		end := slices.IndexFunc(resources, func(r resource) bool { return r.Paragraph != resources[0].Paragraph })
+		if end < 0 {
+			end = len(resources)
+		}
+		paragraph, err := w.encodeParagraph(resources[:end], secrets)
+		if err != nil {
+			return err
+		}
+		paragraphs, resources = append(paragraphs, paragraph), resources[end:]
 	}
 	top := newMap()
 	if secrets.Content != nil {
@@ -134,14 +162,20 @@ func (w *writer) addSubject(name string, resources []resource) error {
 			return err
 		}
 	}
-	put(top, "resources", sections)
+	put(top, "resources", &yaml.Node{Kind: yaml.ScalarNode})
 	w.Manifests = append(w.Manifests, w.path("captured/"+name+".yaml"))
-	return w.create("captured/"+name+".yaml", encode(top))
+	return w.create("captured/"+name+".yaml", append(encode(top), strings.Join(paragraphs, "\n")...))
 }
 
 // describe returns the properties of a resource. It writes its source, and adds its secret values to a map.
 func (w *writer) describe(r resource, secrets *yaml.Node) (*yaml.Node, error) {
 	properties := newMap()
+	if r.IsOwnable && w.owns {
+		put(properties, "own", newTrue())
+		w.Owned = append(w.Owned, r.String())
+	} else if r.IsOwnable {
+		w.unowned++
+	}
 	if r.Content != nil {
 		source, err := w.addSource(r.Draft)
 		if err != nil {

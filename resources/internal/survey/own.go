@@ -1,0 +1,107 @@
+package survey
+
+import (
+	"context"
+	"path"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/textedit"
+)
+
+// generated are made by the installer or by a program of a package, and no record says so. An editor may have given them a new date of birth.
+var generated = patterns(`/etc/environment /etc/motd /etc/profile /etc/aliases /etc/mailname /etc/modules /etc/networks /etc/shells /etc/nsswitch.conf
+	/etc/locale.* /etc/localtime /etc/timezone /etc/default/locale /etc/default/keyboard /etc/default/console-setup /etc/default/grub
+	/etc/apt/sources.list /etc/apt/trusted.gpg /etc/apt/sources.list.d/debian.sources /etc/apt/sources.list.d/ubuntu.sources /etc/pam.d/common-*
+	/etc/postgresql/*/postgresql.conf /etc/postgresql/*/pg_*.conf /etc/postgresql/*/start.conf /etc/postgresql/*/environment
+	/etc/postfix/main.cf /etc/postfix/master.cf /etc/ldap/slapd.d /etc/letsencrypt/options-ssl-* /etc/letsencrypt/ssl-dhparams.pem /root/.bashrc /root/.profile /root/.ssh`)
+
+// isOwnable reports whether an admin has made the object of a finding, so that the machine can do without it.
+func (s *survey) isOwnable(f *finding) bool {
+	switch {
+	case s.Since.IsZero(): // without dpkg's records nothing is known
+		return false
+	case f.file != nil:
+		return f.Kind == model.FoundNew && !f.isData && s.isOwnableEntry(f.file)
+	case f.object.Kind == model.ObjectUnit:
+		return s.isOwnableUnit(f)
+	}
+	return s.made[f.object]
+}
+
+func (s *survey) isOwnableEntry(f *file) bool {
+	owner := s.accounts.UserOf(f.UID)
+	switch {
+	case generated().MatchString(f.path), identity().MatchString(f.path), certbotState().MatchString(f.path), f.path == certbotDir:
+		return false
+	case disk.IsWithin(f.path, "/home"), owner != nil && owner.Home == f.path: // a home keeps its data
+		return false
+	case dataFile().MatchString(f.path) && !disk.IsWithin(f.path, "/etc"):
+		return false
+	}
+	return s.isByHand(f.path, f.Made()) && !s.db.MakesPath(f.path)
+}
+
+// isOwnableUnit reports whether an admin has written a unit, or has enabled an instance of a template.
+func (s *survey) isOwnableUnit(f *finding) bool {
+	unit := f.object.Name
+	if strings.Contains(unit, "@") && s.made[f.object] {
+		return true
+	}
+	for _, other := range s.all {
+		if other.file != nil && findUnit(other.file.path) != "" && definesUnit(other.file.path, unit) {
+			return s.findUnitOwner(unit) == nil && s.isOwnable(other)
+		}
+	}
+	return false
+}
+
+func definesUnit(name, unit string) bool {
+	return path.Base(name) == unit || path.Base(name) == units.Template(unit)
+}
+
+// findOwnable finds the resources in captured/ that a new capture would own.
+func (s *survey) findOwnable(ctx context.Context) {
+	if s.ask.Manifest == nil {
+		return
+	}
+	ids := map[string]bool{}
+	for _, f := range s.all {
+		ids[f.ID] = s.isOwnable(f) && s.findUnpurged(f) == nil
+		for _, r := range s.listAddedLines(ctx, f.file) {
+			ids[r.ID()] = true
+		}
+	}
+	for _, u := range s.accounts.Users() { // a declared user is no finding
+		ids["user#"+u.Name] = s.made[model.UserObject(u.Name)] && s.findUnpurgedUser(u) == nil
+	}
+	s.Ownable = map[string][]string{}
+	for _, r := range s.ask.Manifest.Resources {
+		if ids[r.ID()] && r.Off == "" && isCaptured(r.Pos) {
+			name := path.Base(r.Pos.File)
+			s.Ownable[name] = append(s.Ownable[name], r.ID())
+		}
+	}
+}
+
+// listAddedLines returns the resources that add a line to the original of a file. f may be nil.
+func (s *survey) listAddedLines(ctx context.Context, f *file) (added []*model.Resource) {
+	if f == nil || s.cover.lines[f.path] == nil {
+		return nil
+	}
+	original, ok := s.findOriginal(ctx, f.path)
+	if !ok {
+		return nil
+	}
+	for _, l := range textedit.Derive(original, string(f.content), maxPartLines) {
+		if r := s.cover.lines[f.path][l.Text]; r != nil && isAdded(l) {
+			added = append(added, r)
+		}
+	}
+	return added
+}
+
+// isAdded reports whether a file is as its package has made it once a line is taken out.
+func isAdded(l textedit.Derived) bool { return l.Former == "" && !l.Absent }

@@ -1,0 +1,139 @@
+package survey
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// arrange orders the findings so that those which an admin deletes together stand together, as a paragraph at the place of its head.
+func (s *survey) arrange(chosen []*finding) {
+	for _, head := range chosen {
+		if head.object.Kind == model.ObjectUser && head.Kind == model.FoundNew {
+			gather(chosen, head, func(f *finding) bool { return s.belongsToUser(f, head.object.Name) })
+		}
+	}
+	for _, head := range slices.Backward(chosen) {
+		switch {
+		case head.head != nil:
+		case head.object.Kind == objectCommand: // without its files it would get a warning
+			gather(chosen, head, func(f *finding) bool { return slices.Contains(f.notifies, head.object) })
+		case head.object.Kind == model.ObjectUnit && s.isOwnable(head):
+			gatherUnit(chosen, head)
+		case head.file != nil && head.file.Kind == disk.Link && strings.HasSuffix(path.Dir(head.file.path), "-enabled"):
+			gatherSite(chosen, head)
+		}
+	}
+	s.movePackages(chosen)
+	place := map[*finding]int{}
+	for i, f := range chosen {
+		place[f] = i
+	}
+	slices.SortStableFunc(chosen, func(a, b *finding) int {
+		return cmp.Or(compareSubjects(a, b), cmp.Compare(place[cmp.Or(a.head, a)], place[cmp.Or(b.head, b)]))
+	})
+}
+
+// gather adds the findings that are in no paragraph yet to that of head.
+func gather(chosen []*finding, head *finding, belongs func(*finding) bool) {
+	for _, f := range chosen {
+		if f.head == nil && belongs(f) {
+			f.head, head.head, f.subject = head, head, head.subject
+		}
+	}
+}
+
+func (s *survey) belongsToUser(f *finding, name string) bool {
+	u := s.accounts.User(name)
+	switch {
+	case f.file == nil:
+		return f.object == model.UserObject(name) || f.object == model.GroupObject(name) && s.accounts.GroupName(u.GID) == name
+	case path.Dir(f.file.path) == "/etc/sudoers.d":
+		return grantsOnly(string(f.file.content), name)
+	case f.file.path == crontabDir+"/"+name:
+		return true
+	case f.file.path == resolve(u.Home):
+		return f.file.UID == u.UID || hasPersonalHome(u)
+	}
+	return path.Dir(u.Home) == "/home" && disk.IsWithin(f.file.path, resolve(u.Home))
+}
+
+// grantsOnly reports whether all rules in a file of sudoers are about one user.
+func grantsOnly(text, name string) bool {
+	isNamed := false
+	for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
+		words := strings.Fields(line)
+		if isComment(line) || words[0] == "Cmnd_Alias" {
+			continue
+		}
+		if strings.TrimPrefix(words[0], "Defaults:") != name {
+			return false
+		}
+		isNamed = true
+	}
+	return isNamed
+}
+
+// gatherSite gathers a link and its file. The link waits, because a package that is installed in between may reload the server.
+func gatherSite(chosen []*finding, link *finding) {
+	target := model.PathObject(link.file.listNamed()[0])
+	gather(chosen, link, func(f *finding) bool { return f.object == target && f.file.Kind == disk.Regular })
+	if link.head != nil {
+		link.requires = append(link.requires, target)
+	}
+}
+
+// gatherUnit gathers the units of one name, such as a service and its timer, their files, and the files that only these name.
+func gatherUnit(chosen []*finding, head *finding) {
+	family := nameFamily(head.object.Name)
+	gather(chosen, head, func(f *finding) bool {
+		if f.file != nil {
+			return nameFamily(findUnit(f.file.path)) == family
+		}
+		return f.object.Kind == model.ObjectUnit && nameFamily(f.object.Name) == family
+	})
+	isInside := map[string]bool{}
+	for _, f := range chosen {
+		if f.file == nil {
+			continue
+		}
+		for _, name := range f.file.named {
+			others, isSeen := isInside[name]
+			isInside[name] = f.head == head && (others || !isSeen)
+		}
+	}
+	gather(chosen, head, func(f *finding) bool {
+		isNewFile := f.file != nil && f.file.Kind != disk.Directory && f.Kind == model.FoundNew
+		return isNewFile && isInside[f.file.path] && f.subject == head.subject // no package reads it
+	})
+}
+
+// nameFamily returns the name of a unit without its instance and its suffix.
+func nameFamily(unit string) string {
+	name, _, _ := strings.Cut(strings.TrimSuffix(unit, units.Suffix(unit)), "@")
+	return name
+}
+
+var (
+	namesUsers = patterns(`/etc/sudoers /etc/sudoers.d /etc/crontab /etc/cron.d /etc/ssh/sshd_config*`)
+	nameOfUser = model.Pattern(`[\w./-]+`)
+)
+
+// listNaming returns the findings outside of a user's paragraph that have the user as owner, or in a grant or a job.
+func listNaming(chosen []*finding, user *finding) (ids []string) {
+	if user.object.Kind != model.ObjectUser {
+		return nil
+	}
+	for _, f := range chosen {
+		isNamed := f.file != nil && namesUsers().MatchString(f.file.path) && slices.Contains(nameOfUser().FindAllString(string(f.file.content), -1), user.object.Name)
+		if f.head != user && (isNamed || slices.Contains(f.needs, user.object)) {
+			ids = append(ids, f.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,85 @@
+package survey
+
+import (
+	"bytes"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// nameNeeded names the files that the chosen findings name, and that a new machine would lack.
+func (s *survey) nameNeeded() {
+	seen := map[string]bool{}
+	for _, f := range s.all {
+		if !f.isChosen || f.file == nil {
+			continue
+		}
+		for _, name := range f.file.named {
+			if !seen[name] && !f.file.redirectsTo(name) && s.isLeftOut(resolve(name)) {
+				seen[name] = true
+				s.Needed = append(s.Needed, model.Remark{ID: name, Reason: f.file.path + " names it"})
+			}
+		}
+	}
+}
+
+func (f *file) redirectsTo(name string) bool {
+	return bytes.Contains(f.content, []byte(">"+name)) || bytes.Contains(f.content, []byte("> "+name))
+}
+
+var output = patterns(`/var/log /var/cache /var/mail *.log *.pid *.lock`)
+
+// isLeftOut reports whether a file is there, and neither a package nor the project brings it back.
+func (s *survey) isLeftOut(name string) bool {
+	f, found := &file{Dated: dates(name), path: name}, s.byObject[model.PathObject(name)]
+	switch {
+	case f.Kind != disk.Regular && f.Kind != disk.Link:
+	case notFollowed().MatchString(name), output().MatchString(name), identity().MatchString(name):
+	case derived().MatchString(name), slices.Contains(s.SetAside[model.AsideType], name):
+	case s.cover.isOwn(name), s.cover.ignores(name), s.cover.hasRemarked(model.Remark{ID: name}):
+	case found != nil && found.isChosen, s.db.Holders(name) != nil:
+	default:
+		tree := s.findNearest(name)
+		return s.isWrittenByHand(f) && (tree == nil || tree.file != nil)
+	}
+	return false
+}
+
+// nameDiffering names the declared files that are there, and are not as declared.
+func (s *survey) nameDiffering(ctx context.Context) {
+	if s.ask.Refs != nil {
+		return
+	}
+	reasons := map[string]string{}
+	for name, r := range s.cover.present {
+		if r.Type != "file" || !exists(name) || !s.differs(ctx, r) {
+			continue
+		}
+		reasons[name] = "settle plan shows how"
+		if dates(name).Kind == disk.Regular && r.FindSource() != "" {
+			reasons[name] += "; to keep an edit of its text, run " + s.env.Join([]string{"settle", "capture", name})
+		}
+	}
+	for name := range s.cover.lines {
+		if f := s.byObject[model.PathObject(name)]; f != nil && f.file.content != nil {
+			reasons[name] = s.explainLostLine(name, string(f.file.content))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(reasons)) {
+		if reasons[name] != "" {
+			s.Differing = append(s.Differing, model.Remark{ID: name, Reason: reasons[name]})
+		}
+	}
+}
+
+// differs leaves out a resource with a guard, because a survey runs no command of the manifest.
+func (s *survey) differs(ctx context.Context, r *model.Resource) bool {
+	if r.Spec == nil || r.Spec.About().Guarded {
+		return false
+	}
+	d, err := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true, Preview: true})
+	return err == nil && d.Act && d.Unread == nil
+}
