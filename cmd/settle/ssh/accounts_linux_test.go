@@ -66,6 +66,8 @@ func (b box) testSudo(t *testing.T) {
 		printf 'bob@h ansible_become_password="open sesame"\nann@h ansible_become=false' >mixed/hosts
 		echo wrong | settle apply --ask-sudo mixed/settle.yaml`, 0, `^bob@h +1 changed`, `^ann@h +1 changed`)
 	b.Shell(t, "test -f /root/mixed -a -f /home/ann/mixed")
+	b.expect(t, `cd mixed; echo 'bob@h ansible_become=true' >hosts; echo 'open sesame' >word; printf '[defaults]\nbecome_password_file = word' >ansible.cfg
+		printf '\nansible: "2.19"' >>settle.yaml; settle plan`, 0, `^bob@h +nothing to do`)
 }
 
 func (b box) testHostKeys(t *testing.T) {
