@@ -38,12 +38,15 @@ func (p *Records) reviewAccess() {
 }
 
 // isNeededOnlyForHome reports whether a needed object is an account, and all that needs it is a path in its home.
-// findUser has listed the claims.
+// For an account with own, a declared file counts wherever it is. findUser has listed the claims.
 func (p *Records) isNeededOnlyForHome(l *Leftover) bool {
 	if l.Kind != model.ObjectUser {
 		return false
 	}
 	isInHome := func(c model.Claim) bool {
+		if l.Own && c.Part == model.PartAttributes {
+			return true
+		}
 		return c.Kind == model.ObjectPath && c.Role != model.RoleNeeds && disk.IsWithin(c.Name, "/home/"+l.Name)
 	}
 	for _, user := range p.all.byObject[l.Object] {

@@ -272,6 +272,11 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 			want: prune.NeededForHome, id: "file#rc", text: "file#rc still needs it",
 		},
 		{
+			name:     "an owned leaver whose script is still declared",
+			declared: declared{resource("file#job", claim(model.RoleOwns, at("/opt/job"), model.PartAttributes), ofAnn)}, recorded: recorded{owned(found(ann))},
+			want: prune.NeededForHome, id: "file#job", text: "file#job still needs it",
+		},
+		{
 			name:     "a leaver who also owns a file elsewhere",
 			declared: declared{file("rc", "/home/ann/.profile", ofAnn), file("a", "/srv/a", ofAnn)}, recorded: recorded{ann}, want: prune.Needed,
 		},
