@@ -145,6 +145,9 @@ func NewTable(w World) Table {
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	runner.Logins = user.SingleKeys{Env: env, DB: accounts}
+	for i := range types {
+		types[i] = runner.WatchWriters(types[i])
+	}
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	checks := exec.Checks(commands)
 	checks.Probe = (&fetch.Client{Open: files.OpenSource}).Probe

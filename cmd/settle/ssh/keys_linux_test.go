@@ -69,6 +69,17 @@ var keyRuns = []struct {
 		[]string{"^added", "in: a$"},
 	},
 	{"a mode that sshd refuses is named", `chmod 777 ~kim/.ssh; run "$(key one a)"; chmod 700 ~kim/.ssh`, []string{"sshd ignores the keys"}},
+	{
+		"a saved plan moves a key from line",
+		`run "$(key one a)" "line: [b: {path: /home/kim/.ssh/authorized_keys, line: $(cat b.pub)}]"
+		write "$(key one a)" "$(key two b)"; settle plan --out ~/plan; settle apply --plan ~/plan`,
+		[]string{"authorized_key#two +created", "in: a b$"},
+	},
+	{
+		"pruning takes no key that a line or a file declares",
+		`f=/home/kim/.ssh/authorized_keys; run "$(key one a)" "line: [b: {path: $f, line: $(cat b.pub)}]"; run "file: [$f: {source: a.pub}]"`,
+		[]string{"line#b has taken it over", "authorized_keys has taken it over", "in: a$"},
+	},
 	{"ssh_keys takes a key over", `KIM="ssh_keys: '$(cat a.pub)'" run`, []string{"NOT removed", "exit 0", "in: a$"}},
 }
 

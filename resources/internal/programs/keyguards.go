@@ -23,6 +23,7 @@ const saysKeyFile = "@key_file"
 type keyState struct {
 	file      string   // from the last get
 	diff      []string // from the last get: lines of the file, each after + or -
+	recorded  []string // the keys of a leftover
 	hasLooked atomic.Bool
 
 	isAutomatic, isForced bool // of an undo
@@ -45,6 +46,9 @@ func (r *resource) guardKeys(compare comparer) comparer {
 	if r.Keys == "" {
 		return compare
 	}
+	if r.id == "" {
+		r.departed.Store(r.object.Name, true)
+	}
 	return func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		if err := r.findRival(); err != nil {
 			return nil, err
@@ -64,6 +68,11 @@ func (r *resource) guardKeys(compare comparer) comparer {
 		if err != nil || r.keys.file == "" {
 			return c, err
 		}
+		if id := r.findWriter(); id != "" {
+			return keepFor(id + " has taken it over"), nil
+		}
+		r.noteForeignKeys(ask, c)
+		r.doubtKeys(ask)
 		return r.judgeKeys(ctx, ask, c)
 	}
 }
@@ -118,53 +127,6 @@ func (r *resource) noteOtherHosts(c *kit.Change) {
 
 func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
 
-// prepareLeftover gives a leftover the keys that its record lacks as secrets, by the fingerprints in its name.
-// It returns a change when there is nothing left to compare.
-func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	if r.id != "" || r.isOfUndo {
-		return nil, nil
-	}
-	if r.isTakenOver(ask) {
-		return &kit.Change{}, nil
-	}
-	names, isWhole := strings.CutPrefix(r.object.Name, r.nameHolder()+" ")
-	if !isWhole || !startsWithKey().MatchString(names) {
-		return keepFor("its record does not tell the file; declare the key with ensure: absent"), nil
-	}
-	if r.textOf(propertyKey) != "" {
-		return nil, nil
-	}
-	have, err := r.get(ctx, ask)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(have[saysRefuse]) > 0:
-		return keepFor(r.join(have[saysRefuse])), nil
-	case r.keys.file == "": // the account is gone
-		return &kit.Change{}, nil
-	}
-	file, err := r.env.ReadFile(nil, r.keys.file)
-	lines := slices.DeleteFunc(sshkeys.Lines(file.Text), func(line string) bool {
-		return !slices.Contains(strings.Split(names, ","), r.parseKey(line).name())
-	})
-	if len(lines) == 0 {
-		return &kit.Change{}, err
-	}
-	r.Values = r.Values.With([]string{propertyKey}, toList(lines))
-	return nil, nil
-}
-
-// isTakenOver reports whether ssh_keys decides the file by now. It may list the same key.
-func (r *resource) isTakenOver(ask model.Ask) bool {
-	if r.Keys != program.LoginKeys || r.textOf("path") != "" || ask.Owner == nil {
-		return false
-	}
-	owner, _ := model.ParseRef(ask.Owner(user.KeyList(r.textOf("user"))))
-	return owner.Type == model.ObjectUser
-}
-
-var startsWithKey = model.Pattern(`^(SHA256:|@)`)
-
 // judgeKeys shows a change of authorized_keys to the guards of the accounts, and to the later resources of a plan.
 func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) (*kit.Change, error) {
 	isDue := c.Action != model.NoAction
@@ -194,6 +156,18 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 		r.markKeys(c, file, verdict.EndsLogin)
 	}
 	return c, nil
+}
+
+// doubtKeys makes a plan uncertain when a resource of another type takes a declared key out first, as a pruned line does.
+func (r *resource) doubtKeys(ask model.Ask) {
+	if ask.Ahead == nil || r.Absent {
+		return
+	}
+	file, _ := r.env.ReadFile(ask.Ahead, r.keys.file) // get has just read it
+	text := applyDiff(file.Text, r.keys.diff)
+	if slices.ContainsFunc(r.listKeys(), func(key keyLine) bool { return !strings.Contains(text, sshkeys.KeyOf(key.rest)) }) {
+		ask.Ahead.Distrust(model.PathObject(r.keys.file))
+	}
 }
 
 // markKeys tells plans, pruning and the undo that a change is one of keys.

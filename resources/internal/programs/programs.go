@@ -36,6 +36,7 @@ type Runner struct {
 
 	env     *kit.Env
 	environ []string // settle's own
+	writers sync.Map // by path: []writer
 	kinds   sync.Map // for undo: each *kind by the name of its copy
 
 	evaluating sync.Mutex // types list at the same time, and their Defaults share one evaluator
@@ -57,6 +58,7 @@ type kind struct {
 	judged   map[string]*resource // by id: the declared resources whose program answers for their health
 	decoded  map[string]*resource // by id: the declared resources of a type that lists
 	keyed    map[string]*resource // by id: the declared resources of a type with ssh keys
+	departed sync.Map             // has the name of each leftover of such a type
 	ahead    ahead
 
 	naming sync.Once

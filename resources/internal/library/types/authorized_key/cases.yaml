@@ -1,7 +1,6 @@
 - name: keys beside those of the user
   machine: true
   shares: keys
-  edition: 3
   setup: |
     useradd -m kim; install -d -m 700 -o kim ~kim/.ssh; install -m 640 -o kim -g kim /dev/null ~kim/.ssh/authorized_keys
     ln -s ~kim/.ssh/authorized_keys keys
@@ -44,7 +43,6 @@
 - name: a new user, a key of two resources, and a file of root
   machine: true
   shares: keys
-  edition: 3
   resources: |
     - authorized_key:
         - one: {user: lou, key: &key ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFWa6tCCZNV5XTkJcYzdBavUlXLoT+VVkO7zGoigj9/9}
@@ -67,7 +65,7 @@
       refused: refusing to follow /srv/lou/.ssh/authorized_keys
     - do: install -m 600 /dev/null ~lou/private; ln -f ~lou/private ~lou/.ssh/authorized_keys
       refused: cannot read authorized_keys
-    - do: "rm -r ~lou/.ssh; mv ~lou/real ~lou/.ssh; sed -i '/- two:/d' settle.yaml; settle apply --prune"
+    - do: "rm -r ~lou/.ssh; mv ~lou/real ~lou/.ssh; sed -i '/- two:/d; s|one: {|&unless: id, |' settle.yaml; settle apply --prune"
       stable: true
       verify: test "$(wc -l <~lou/.ssh/authorized_keys)" = 1
 

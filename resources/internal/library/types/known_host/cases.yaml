@@ -1,7 +1,6 @@
 - name: rotated keys among hashed and shared lines
   packages: openssh-client
   shares: keys
-  edition: 3
   setup: |
     old='ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFWa6tCCZNV5XTkJcYzdBavUlXLoT+VVkO7zGoigj9/9'
     echo "git.example.org $old" >hosts
@@ -33,7 +32,6 @@
 - name: for all users, for a new user, and a host that goes
   packages: openssh-client
   shares: keys
-  edition: 3
   resources: |
     - known_host:
         - "*.example.net": {key: "@cert-authority *.example.net ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFWa6tCCZNV5XTkJcYzdBavUlXLoT+VVkO7zGoigj9/9"}
