@@ -96,7 +96,7 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		}
 		result, more, ok := e.evaluateVariable(v)
 		found.Add(more)
-		e.noteVersions(v, f.Property == "with" || f.Property == "for_each")
+		e.noteVersions(v, v.difference != nil && passesTypeOn(f, n))
 		return e.walk(result, x.Path[1:]), ok
 	case "env":
 		if f.Scope.IsClosed() {

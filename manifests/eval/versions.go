@@ -1,9 +1,12 @@
 package eval
 
 import (
+	"slices"
+
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model/value"
@@ -15,6 +18,11 @@ func (e *Env) noteVersions(v *variable, keepsType bool) {
 	if d := v.difference; d != nil && (!d.HasSameText || keepsType) {
 		e.sink.Note(entry.Subject{Property: "vars"}.Problem(d.Pos, d.Message, d.Suggestion))
 	}
+}
+
+// passesTypeOn reports whether the value of an expression may reach a template or another expression with its type.
+func passesTypeOn(f Frame, n *yaml.Node) bool {
+	return slices.Contains([]string{"with", "for_each", "vars", "include"}, f.Property) && expressions.IsSingle(n)
 }
 
 // isScalar reports whether the declared type of a variable decides between a number and its string.

@@ -26,7 +26,7 @@ type comparison struct {
 	replay  *py.Rules // nil during the first rendering
 	names   answers
 	queries answers
-	files   map[string]*File
+	files   map[string]*File // nil for a missing one
 
 	isLost bool // the replay has asked for something that was not recorded
 }
@@ -125,9 +125,7 @@ func (m *comparison) open(name string) (*File, error) {
 			m.files = map[string]*File{}
 		}
 		f, err := m.Open(name)
-		if m.files[name] = nil; err == nil {
-			m.files[name] = f
-		}
+		m.files[name] = f
 		return f, err
 	}
 	f, ok := m.files[name]
