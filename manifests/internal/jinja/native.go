@@ -15,6 +15,9 @@ func (r *run) adopt(v py.Value) py.Value {
 }
 
 func (r *run) adoptArgs(a py.Args) py.Args {
+	if !r.copies {
+		return a
+	}
 	for _, values := range [][]py.Value{a.List, a.Named.Values} {
 		for i, v := range values {
 			values[i] = r.adopt(v)

@@ -40,23 +40,24 @@ func (t table) has() py.Method {
 	return is(func(name py.Value) bool { return t[py.String(name)] != nil })
 }
 
-func (t table) apply(noun, name string, v py.Value, a py.Args) py.Value {
-	method := t[strings.TrimPrefix(name, "ansible.builtin.")]
+func (t table) call(noun, name string, v py.Value, a py.Args) (result py.Value) {
+	short := strings.TrimPrefix(name, "ansible.builtin.")
+	method := t[short]
 	if method == nil {
 		panic(py.Errorf("the %s %q is not supported", noun, name).Suggest(t.suggest(name)))
 	}
 	defer func() {
 		if p := recover(); p != nil {
-			if err, ok := p.(*py.Error); ok {
-				err.Message = name + ": " + err.Message
-			}
-			panic(p)
+			result = excuse(name, p, a.Rules)
 		}
 	}()
-	if py.Is[*py.Tagged](v) && !slices.Contains(readsTags, strings.TrimPrefix(name, "ansible.builtin.")) {
+	if u := findUndefined(short, v, a); u != nil && a.Rules.ChooseNative() {
+		return u
+	}
+	if py.Is[*py.Tagged](v) && !slices.Contains(readsTags, short) {
 		v = py.Untag(v)
 	}
-	result := method(py.Known(v), a)
+	result = method(py.Known(v), a)
 	if l, ok := result.(*py.List); ok && l.IsLazy() {
 		return py.NewList(slices.Clone(l.Items)...)
 	}

@@ -9,7 +9,9 @@ import (
 )
 
 // takesUndefined lists the filters and tests that 2.19 calls with an undefined value.
-var takesUndefined = []string{"default", "d", "ternary", "defined", "undefined"}
+var takesUndefined = []string{"default", "d", "ternary", "defined", "undefined", "mandatory", "type_debug"}
+
+var failsAtUndefined = []string{"mandatory", "type_debug"}
 
 // These filters pass the items of a list, or the values of a map, on without a look at them. In 2.19 they stop at an undefined one.
 var (
@@ -22,30 +24,35 @@ func findUndefined(name string, v py.Value, a py.Args) py.Value {
 	if u := a.FindUndefined(v); u != nil && !slices.Contains(takesUndefined, name) {
 		return u
 	}
-	var parts py.Args
+	var parts []py.Value
 	if l, ok := v.(*py.List); ok && slices.Contains(passesItems, name) {
-		parts.List = l.Items
+		parts = l.Items
 	}
 	if d, ok := v.(*py.Dict); ok && slices.Contains(passesValues, name) {
-		parts.List = slices.Clone(d.Values)
+		parts = slices.Clone(d.Values)
 		for _, other := range a.List {
-			parts.List = append(parts.List, py.Parts(other)...)
+			parts = append(parts, py.Parts(other)...)
 		}
 	}
-	return parts.FindUndefined(nil)
+	if at := slices.IndexFunc(parts, py.IsMissing); at >= 0 {
+		return parts[at]
+	}
+	return nil
 }
 
-// call applies a filter or a test. In 2.19, one that meets an undefined value is undefined itself.
-func (t table) call(noun, name string, v py.Value, a py.Args) py.Value {
-	short := strings.TrimPrefix(name, "ansible.builtin.")
-	apply := func() py.Value { return t.apply(noun, name, v, a) }
-	if t[short] == nil || short == "mandatory" || short == "type_debug" {
-		return apply()
+// excuse returns the result of a filter or a test that has panicked, or panics on. In 2.19, one
+// that meets an undefined value is undefined itself.
+func excuse(name string, p any, rules *py.Rules) py.Value {
+	err, ok := p.(*py.Error)
+	if !ok {
+		panic(p)
 	}
-	if u := findUndefined(short, v, a); u != nil && a.Rules.ChooseNative() {
-		return u
+	isMissing := err.Undefined != nil && py.IsMissing(err.Undefined)
+	if isMissing && !slices.Contains(failsAtUndefined, strings.TrimPrefix(name, "ansible.builtin.")) && rules.ChooseNative() {
+		return err.Undefined
 	}
-	return a.Rules.PassUndefined(apply)
+	err.Message = name + ": " + err.Message
+	panic(err)
 }
 
 // defaultFilter keeps the result of an if without else in 2.19, unless it replaces every false value.

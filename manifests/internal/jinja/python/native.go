@@ -95,15 +95,3 @@ func (a Args) FindUndefined(v Value) Value {
 	}
 	return nil
 }
-
-// PassUndefined returns the result of a call. Where the call fails at an undefined value, 2.19 takes that value as the result.
-func (r *Rules) PassUndefined(call func() Value) (result Value) {
-	failure := Try(func() { result = call() })
-	if failure == nil {
-		return result
-	}
-	if u := failure.Undefined; u != nil && IsMissing(u) && r.ChooseNative() {
-		return u
-	}
-	panic(failure)
-}
