@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/posix"
 )
@@ -20,6 +22,12 @@ const propertyBackup = "backup"
 
 // partial ends the name of a dump until it is complete, so that a killed run leaves none that looks whole.
 const partial = ".partial"
+
+// isPrivate reports whether sensitive keeps a property out of the record. Pruning needs the identity, and backup: true.
+func (r *resource) isPrivate(e value.Entry) bool {
+	asksForDump := e.Key == propertyBackup && toText(e.Value) == "true"
+	return r.sensitive && !asksForDump && !slices.Contains(r.Identity, e.Key)
+}
 
 // planDump decides whether a change begins with a dump, and tells a plan so.
 func (r *resource) planDump(c *change, have state, ask model.Ask) error {
@@ -59,8 +67,11 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 		effect.Again = true
 		return fmt.Errorf("it stays as it is, because its backup has failed: %w", err)
 	}
-	command := r.join([]string{c.loader}) + " <" + posix.Join([]string{name})
-	effect.Notes = append(effect.Notes, fmt.Sprintf("its data is in a dump of %s; to load it, run: %s", download.Size(size), command))
+	lead := ": "
+	if !r.sensitive { // a shell would take the stars of a hidden command for a pattern
+		lead = "; to load it, run: " + r.join([]string{c.loader}) + " <"
+	}
+	effect.Notes = append(effect.Notes, "its data is in a dump of "+download.Size(size)+lead+posix.Join([]string{name}))
 	return nil
 }
 

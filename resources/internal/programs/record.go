@@ -28,13 +28,13 @@ type record struct {
 }
 
 // trace returns the record of the object after an action. It leaves out every secret, and of a
-// sensitive resource all but the identity.
+// sensitive resource all but the identity and backup.
 func (r *resource) trace(action model.Action) []model.Trace {
 	if r.Absent {
 		return []model.Trace{{Object: r.object, How: model.TraceGone}}
 	}
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
-		return findProperty(r.Properties, e.Key).Secret || r.sensitive && !slices.Contains(r.Identity, e.Key) || r.hasSecret(e.Value)
+		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) || r.hasSecret(e.Value)
 	})
 	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
 		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
