@@ -5,4 +5,3 @@
 - exec: [{e: {require: [exec#a, exec#b, scaffold#c, exec#d]}}]
 - community.general.npm: [{f: }]
 - timer: [{g: }]
-- ssh-authorized-key: [{h: }]

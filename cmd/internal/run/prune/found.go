@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
 
 // The history lists the objects that resources have found in place, so that a run can name those that leave the
-// manifest. An entry is markFound and five fields: the id, the kind, the part, the proof and the name.
+// manifest. An entry is markFound and these fields: the id, the kind, the part, the proof, the name, and each subscriber.
 
 const fieldEnd = "\x01"
 
@@ -24,24 +25,43 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 		if p.isDeclared(c) || p.isOffWithKeep(c.ID) || p.isReported(c) {
 			continue
 		}
-		if typ := p.findType(c.ID); typ != nil && typ.DeclareAbsent != nil {
-			l := &Leftover{Creation: c}
-			l.Stay = cmp.Or(p.findNeed(l), Stay{Why: NotCreated})
-			l.Spec = p.makeRemoval(l)
-			list = append(list, l)
-		}
+		l := &Leftover{Creation: c}
+		l.Stay = cmp.Or(p.findNeed(l), Stay{Why: NotCreated})
+		l.Spec = p.makeRemoval(l)
+		list = append(list, l)
 	}
 	return list
 }
 
-// DeclareAbsent asks model.Type.DeclareAbsent about a result of ListDepartedFound.
+// PutOffFound leaves it to a later run to name the objects of ListDepartedFound.
+func (p *Records) PutOffFound() { p.isFoundPutOff = true }
+
+// IsSetting reports whether a result of ListDepartedFound cannot be absent, as the time zone. Such an object has no
+// record, so the run may lack its type.
+func (p *Records) IsSetting(l *Leftover) bool {
+	typ := p.findType(l.ID)
+	return typ == nil || typ.DeclareAbsent == nil
+}
+
+// DeclareAbsent returns the resource that removes any other result of ListDepartedFound, and refreshes its subscribers.
 func (p *Records) DeclareAbsent(l *Leftover) (ref model.Ref, properties []string) {
 	typ := p.findType(l.ID)
 	name, properties := typ.DeclareAbsent(leftoverOf(l.Creation))
+	var refs []string
+	for _, id := range l.Subscribers {
+		if p.declared()[id] != nil {
+			refs = append(refs, strconv.Quote(id))
+		}
+	}
+	if len(refs) > 0 {
+		properties = append(properties, "notify: ["+strings.Join(refs, ", ")+"]")
+	}
 	return model.Ref{Type: typ.Name, Name: name}, properties
 }
 
-func (p *Records) namesFound() bool { return p.Options.Prune && !p.Options.Veto.IsSet() }
+func (p *Records) namesFound() bool {
+	return p.Options.Prune && !p.Options.Veto.IsSet() && !p.isFoundPutOff
+}
 
 // isDecided reports whether the resource with an id says what becomes of its objects.
 func (p *Records) isDecided(id string) bool {
@@ -66,9 +86,9 @@ func (p *Records) readFound() (list []*model.Creation) {
 		if len(entry) == 0 || entry[0] != markFound {
 			continue
 		}
-		if f := strings.SplitN(string(entry[1:]), fieldEnd, 5); len(f) == 5 {
+		if f := strings.Split(string(entry[1:]), fieldEnd); len(f) >= 5 {
 			object := model.Object{Kind: f[1], Name: f[4]}
-			list = append(list, &model.Creation{ID: f[0], Object: object, Part: f[2], Proofs: f[3:4], Found: true})
+			list = append(list, &model.Creation{ID: f[0], Object: object, Part: f[2], Proofs: f[3:4], Subscribers: f[5:], Found: true})
 		}
 	}
 	return list
@@ -79,11 +99,15 @@ func (p *Records) readFound() (list []*model.Creation) {
 func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	isTraced := map[model.CreationKey]bool{}
 	add := func(c *model.Creation) {
-		if p.hasSecret(c.ID+" "+c.Name) || p.isDecided(c.ID) {
+		if r := p.declared()[c.ID]; r != nil {
+			c.Subscribers = r.Subscribers
+		}
+		entry := strings.Join(append([]string{c.ID, c.Kind, c.Part, p.Options.Redact(c.Proofs[0]), c.Name}, c.Subscribers...), fieldEnd)
+		if p.hasSecret(entry) || p.isDecided(c.ID) {
 			return
 		}
 		text = append(text, markFound)
-		text = append(text, strings.Join([]string{c.ID, c.Kind, c.Part, c.Proofs[0], c.Name}, fieldEnd)...)
+		text = append(text, entry...)
 		text = append(text, 0)
 	}
 	for i := range results {

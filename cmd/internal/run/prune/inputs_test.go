@@ -41,7 +41,7 @@ func (s spec) Keeps(left model.Leftover) bool { return slices.Contains(s.keeps, 
 func remove(left model.Leftover) model.Spec { return spec{of: left} }
 
 var types = []model.Type{
-	{Name: "file", Remove: remove, DeclareAbsent: func(l model.Leftover) (string, []string) { return l.Name, nil }},
+	{Name: "file", Remove: remove},
 	{Name: "line", Remove: remove},
 	{Name: "rule", Remove: remove},
 	{Name: "service", Remove: remove},

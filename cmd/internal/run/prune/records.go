@@ -45,7 +45,8 @@ type Records struct {
 	Leftovers []*Leftover
 	Changed   []*model.Creation // the records that the journal lacks
 
-	history *history
+	history       *history
+	isFoundPutOff bool
 	// respelled has the key of each record that its resource reaches by another path, under the key
 	// of that path. A proof holds for one path, so the next change moves the record.
 	respelled map[model.CreationKey]model.CreationKey

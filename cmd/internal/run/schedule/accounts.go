@@ -32,6 +32,9 @@ func (s *Schedule) listLeavers() (list []leaver) {
 // access matches the objects of sudo and sshd, as Object.String has them.
 var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|package (sudo|openssh))|/\.ssh(/|$)`)
 
+// IsOfLogins reports whether an object belongs to sudo, sshd or PAM.
+func IsOfLogins(o model.Object) bool { return access().MatchString(o.String()) }
+
 // DelaysClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
 // leaver may then be the only one who can log in and repair it.
 func (s *Schedule) DelaysClosing(n int) bool {
@@ -40,6 +43,6 @@ func (s *Schedule) DelaysClosing(n int) bool {
 		return true
 	}
 	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
-		return c.Role != model.RoleNeeds && access().MatchString(c.String())
+		return c.Role != model.RoleNeeds && IsOfLogins(c.Object)
 	})
 }

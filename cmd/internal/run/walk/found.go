@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -41,6 +42,9 @@ func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 
 // noteFound names the objects that were found in place, have left the manifest, and are still there.
 func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
+	if w.limit.excess != "" { // the manifest may have lost them by accident
+		w.records.PutOffFound()
+	}
 	departed := w.records.ListDepartedFound()
 	if len(departed) == 0 {
 		return
@@ -59,7 +63,9 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 		if w.goesAlong(l, purged) {
 			continue
 		}
-		if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
+		if w.records.IsSetting(l) {
+			w.noteRun(l.ID+" has left the manifest", "its effect stays")
+		} else if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
 			isNoted[message] = true
 			w.noteRun(message, w.adviseRemoval(ctx, l, packages[l.Name]))
 		}
@@ -100,6 +106,9 @@ func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []
 	}
 	line := "- " + ref.Type + ": [" + strconv.Quote(ref.Name) + ": {" + strings.Join(properties, ", ") + "}]"
 	line = strings.ReplaceAll(line, "${", "$${")
+	if schedule.IsOfLogins(l.Object) {
+		return "logins or sudo may depend on it; to remove it all the same, add: " + line
+	}
 	if slices.Contains(l.Proofs, model.ProofOfDirectory) {
 		return "to remove it with all that is in it, add: " + line
 	}
