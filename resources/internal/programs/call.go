@@ -86,8 +86,7 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 	cmd.Output = func(line []byte) { // Exit.Output may lack the middle
 		if text, isNote := bytes.CutPrefix(line, []byte(saysNote+"=")); isNote {
 			effect.Notes = r.addNotes(effect.Notes, c.Notes, string(text))
-		}
-		if stage.Output != nil {
+		} else if stage.Output != nil {
 			stage.Output([]byte(r.hide(string(line))))
 		}
 	}

@@ -30,6 +30,8 @@
         sql "CREATE TABLE t (s text CHARSET utf8mb4, b blob); INSERT INTO t VALUES ('🐘', 0x00ff); CREATE FUNCTION f() RETURNS int RETURN 7;
           CREATE TABLE gone (n int); CREATE VIEW broken AS SELECT n FROM gone; DROP TABLE gone"
         settle apply drop.yaml | grep 'its backup has failed'; sql 'DROP VIEW broken'
+        printf '[mysqldump]\nno_data\n' >/etc/mysql/conf.d/part.cnf
+        settle apply drop.yaml | grep 'could be incomplete.*: no-data'; rm /etc/mysql/conf.d/part.cnf
         settle apply drop.yaml >out; sql 'SELECT 1' 2>&1 | grep 'Unknown database'
         sh -ec "$(sed -n 's/.*to load it, run: //p' out)"
         test "$(sql 'SELECT CONCAT(s, HEX(b), f()) FROM t')" = 🐘00FF7

@@ -40,6 +40,9 @@ SQL
 
 dump() {
   dumper=$(command -v mariadb-dump || command -v mysqldump) || fail 'mysqldump is not installed: install the package mariadb-client or mysql-client'
+  omitting=$("$dumper" --print-defaults | tr ' _' '\n-' | grep -viE '^--(no-[a-z-]+|force)=(0|false|off)$' |
+    sed -nE 's/^--(loose-)?(no-data|no-create-(db|info)|ignore-(table|table-data|database|error)|where|skip-triggers|force|tab|xml)(=.*)?$/\2/p' | paste -sd ' ')
+  [ -z "$omitting" ] || fail "the dump could be incomplete: remove these options of mysqldump from my.cnf: $omitting"
   set -- --routines --events --hex-blob --default-character-set=utf8mb4 --max-allowed-packet=1G
   # MySQL refuses to load a dump with the ids of transactions that it has already.
   if "$dumper" --help | grep -q set-gtid-purged; then set -- "$@" --set-gtid-purged=OFF; fi

@@ -99,3 +99,24 @@
   resources: |
     - postgres_database:
         - made: {owner: maker, extensions: [pg_trgm], grants: [connect to public, select on all tables in schema public to reader]}
+  then:
+    # SQL beyond the forms of a grant is refused with these forms, also before the database exists.
+    - do: |
+        write() { printf 'resources:\n  - postgres_role: [%s]\n  - postgres_database: [%s: {grants: [%s]}]\n' "${3-reader}" "$1" "$2" >try.yaml; }
+        refuse() { write "$1" "'$2'"; settle plan try.yaml >out 2>&1 && exit 1; grep -F "grant \"$2\": write PRIVILEGES [on OBJECT] to ROLES" out; }
+        for grant in 'GRANT ALL ON SCHEMA public TO reader' 'all to reader;' 'all to "reader"' 'all to reader,' 'all to reader with grant option' \
+          'select on t to reader' 'select on table public.t, public.v to reader' 'select on table public."t" to reader' 'usage on schema public, s to reader'; do
+          refuse made "$grant"
+        done
+        refuse new 'select on table public."t" to reader'
+        # A name that exists or is declared may have these characters.
+        su - postgres -c "psql -X made -c 'CREATE TABLE \"t, u\" (n int)'"
+        write made '"select on table public.t, u to x, y", "all to z;", "all to maker, reader"' '"x, y", "z;"'
+        settle plan --strict try.yaml; settle apply --strict try.yaml >out; settle plan --strict --detailed-exitcode try.yaml
+        test "$(grep -o 'add the grant.*' out)" = 'add the grant "create on schema public to reader, z;"'
+        su - postgres -c "psql -X made -c 'DROP TABLE \"t, u\"'"
+        # A failed dump names its cause.
+        table=$(su - postgres -c "psql -XAt made -c \"SELECT current_setting('data_directory') || '/' || pg_relation_filepath('t')\"")
+        echo 'resources: [postgres_database: [made: {ensure: absent, backup: true}]]' >try.yaml
+        mv "$table" "$table.away"; settle apply try.yaml | grep 'its backup has failed.*could not open file'; mv "$table.away" "$table"
+      stable: true

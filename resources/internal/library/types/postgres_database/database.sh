@@ -38,6 +38,26 @@ WHERE relkind IN ('r', 'p') AND c.oid >= 16384 AND has_table_privilege(new.oid, 
 SQL
 }
 
+# name_roles_without_tables tells of the roles that have all rights on the database, and still cannot create tables.
+name_roles_without_tables() {
+  (inside 2>/dev/null) <<'SQL' || true
+\i grants.sql
+:with_grants
+SELECT format('@note="all" on the database does not allow creating tables: add the grant "create on schema public to %s"', string_agg(DISTINCT role, ', '))
+FROM grants g JOIN pg_namespace n ON nspname = 'public'
+WHERE kind = 'd' AND word = 'all' AND NOT has_schema_privilege(role, n.oid, 'create')
+  AND NOT EXISTS (SELECT FROM grants WHERE role = g.role AND kind = 'n') HAVING count(*) > 0;
+SQL
+}
+
+# dump fails with the cause in one line, because settle shows the last line. pg_dump ends with the failed statement.
+dump() {
+  unset PGCLIENTENCODING # the bytes of a database in SQL_ASCII need not be UTF-8
+  { said=$(PGDATABASE=$SETTLE_PROP_name pg_dump --no-password --format=custom --create 2>&1 >&3); } 3>&1 ||
+    fail "$(printf '%s\n' "$said" | sed -E '/([Cc]ommand|[Qq]uery) was:/,$d; s/^pg_dump: ([a-z]+: )?//' | paste -sd ' ')"
+  printf %s "$said" >&2
+}
+
 get() {
   state=$(sql <get.sql)
   printf '%s\n' "$state"
@@ -69,10 +89,8 @@ SELECT pg_catalog.format('CREATE EXTENSION IF NOT EXISTS %I CASCADE'::pg_catalog
 FROM pg_catalog.unnest(pg_catalog.string_to_array(:'extensions', E'\n')) e \gexec
 SQL
   if looks_inside; then inside <set-inside.sql; fi
+  case ${SETTLE_PROP_grants-} in *[Aa][Ll][Ll]*) name_roles_without_tables ;; esac
   ;;
-dump)
-  unset PGCLIENTENCODING # the bytes of a database in SQL_ASCII need not be UTF-8
-  PGDATABASE=$SETTLE_PROP_name pg_dump --no-password --format=custom --create
-  ;;
+dump) dump ;;
 remove) echo 'DROP DATABASE :"name"' | sql ;;
 esac

@@ -22,12 +22,14 @@ SELECT :'grants' <> '' AS has_grants, :'former' <> '' AS has_former \gset
       FROM pg_default_acl JOIN pg_namespace n ON n.oid = defaclnamespace, aclexplode(defaclacl)
       WHERE nspname = schema AND lower(defaclobjtype::text) = kind))
   UNION
-  SELECT format(E'@refuse=the database has no schema %s: add it to schemas\n@waits=schema %1$s', schema) FROM grants
+  SELECT CASE WHEN schema ~ :'syntax' THEN format(:'unreadable', item) ELSE format('@refuse=the database has no schema %s: add it to schemas', schema) END
+    || E'\n@waits=schema ' || schema FROM grants
   WHERE kind <> 'd' AND schema <> ALL (string_to_array(:'schemas', E'\n')) AND NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = schema)
     AND NOT EXISTS (SELECT FROM unnest(string_to_array(:'extensions', E'\n')) e WHERE NOT EXISTS (SELECT FROM pg_extension WHERE extname = e))
   UNION
   -- A refusal would hold back the migration that creates the table.
-  SELECT format('@warning=there is no %s %s.%s yet: the first run after it exists gives the grant',
-    CASE kind WHEN 's' THEN 'sequence' ELSE 'table' END, schema, relation) FROM objects o
+  SELECT CASE WHEN relation ~ :'syntax' THEN format(:'unreadable', item) || E'\n@waits=table ' || relation
+    ELSE format('@warning=there is no %s %s.%s yet: the first run after it exists gives the grant',
+    CASE kind WHEN 's' THEN 'sequence' ELSE 'table' END, schema, relation) END FROM objects o
   WHERE relation IS NOT NULL AND NOT EXISTS (SELECT FROM needed WHERE item = o.item AND object !~ '^SCHEMA');
 \endif

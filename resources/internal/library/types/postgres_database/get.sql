@@ -43,19 +43,25 @@ FROM unnest(string_to_array(:'extensions', E'\n')) e WHERE NOT EXISTS (SELECT FR
 \if :has_grants
   \i grants.sql
   :with_grants
-  SELECT format('@refuse=grant "%s": write database NAME, schema NAME, table SCHEMA.NAME, sequence SCHEMA.NAME, all tables in schema NAME or all sequences in schema NAME after "on"', item) || :'final'
-  FROM grants WHERE kind IS NULL
+  SELECT format(:'unreadable', item) || :'final' FROM grants WHERE kind IS NULL
+  UNION
+  -- get-inside.sql judges the names in a database that has content.
+  SELECT format(:'unreadable', item) || :'final' FROM grants
+  WHERE (relation ~ :'syntax' OR schema ~ :'syntax' AND schema <> ALL (string_to_array(:'schemas', E'\n')))
+    AND :'template' = '' AND NOT EXISTS (SELECT FROM pg_database WHERE datname = :'name')
   UNION
   SELECT format('@refuse=grant "%s": this resource is the database %s: write that name without quotes, or move the grant to the other database', item, :'name') || :'final'
   FROM objects WHERE kind = 'd' AND schema NOT IN ('', :'name')
   UNION
-  SELECT format('@refuse=grant "%s": a comma stands only between two roles', item) || :'final' FROM items WHERE role = ''
-  UNION
   SELECT format('@refuse=grant "%s": there is no privilege %s on such an object', item, word) || :'final'
   FROM grants WHERE kind IS NOT NULL AND privilege IS NULL
   UNION
-  SELECT format(E'@refuse=there is no role %s: declare it as a postgres_role\n@waits=postgres_role %1$s', role)
-  FROM grants WHERE role NOT IN ('', 'public', :'owner') AND NOT EXISTS (SELECT FROM pg_authid WHERE rolname = role)
+  -- Each refusal needs a due role. The lists share one refusal, because a whole list may be the name of a due role.
+  SELECT coalesce(min(format(:'unreadable', item)) FILTER (WHERE role ~ :'syntax'),
+      format('@refuse=there is no role %s: declare it as a postgres_role', string_agg(DISTINCT role, ' or ')))
+    || string_agg(DISTINCT concat_ws(E'\n@waits=postgres_role ', '', nullif(role, ''), nullif(roles, role)), '')
+  FROM items WHERE role <> 'public' AND role IS DISTINCT FROM nullif(:'owner', '') AND NOT EXISTS (SELECT FROM pg_authid WHERE rolname = role)
+  GROUP BY CASE WHEN role IN (SELECT roles FROM items) THEN role END
   UNION
   SELECT 'grants=' || item FROM objects, pg_database WHERE kind = 'd' AND datname = :'name' AND NOT EXISTS (
     SELECT role, privilege FROM grants WHERE grants.item = objects.item EXCEPT

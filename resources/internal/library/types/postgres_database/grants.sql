@@ -2,11 +2,11 @@
 -- its kind is NULL if the item is none that this type knows. "needed" has a row for each privilege on each object in the database.
 SELECT format($$
 WITH items AS (
-  SELECT item, lower(part[1]) AS privileges, part[2] AS object,
+  SELECT item, lower(part[1]) AS privileges, part[2] AS object, part[3] AS roles,
     CASE WHEN lower(named) = 'public' AND NOT EXISTS (SELECT FROM pg_authid WHERE rolname = named) THEN 'public' ELSE named END AS role
   FROM unnest(string_to_array(%L, E'\n')) item, regexp_match(item, '^([a-z]+?(?:, *[a-z]+)*)(?: privileges)?(?: on (.+?))? to (.*)$', 'i') part,
     -- The name of a role may have a comma.
-    unnest(CASE WHEN EXISTS (SELECT FROM pg_authid WHERE rolname = part[3]) THEN ARRAY[part[3]] ELSE regexp_split_to_array(part[3], ' *, *') END) named
+    unnest(CASE WHEN part[3] = %L OR EXISTS (SELECT FROM pg_authid WHERE rolname = part[3]) THEN ARRAY[part[3]] ELSE regexp_split_to_array(part[3], ' *, *') END) named
 ), objects AS (
   SELECT items.*, kind, part[1] AS schema, part[2] AS relation FROM items LEFT JOIN LATERAL (
     SELECT kind, part FROM (VALUES ('d', '^$'), ('d', '^database (.+)$'), ('n', '^schema (.+)$'), ('r', '^all tables in schema (.+)$'),
@@ -17,7 +17,7 @@ WITH items AS (
   FROM objects CROSS JOIN regexp_split_to_table(privileges, ', *') word
     LEFT JOIN LATERAL aclexplode(acldefault(kind::"char", 10)) known
     ON grantee = 10 AND (word IN ('all', lower(privilege_type)) OR (word, privilege_type) = ('temp', 'TEMPORARY'))
-)$$, :'grants') AS with_grants \gset
+)$$, :'grants', :'owner') AS with_grants \gset
 
 SELECT :'with_grants' || $$, needed AS (
   SELECT item, role, CASE kind WHEN 'n' THEN privilege ELSE 'USAGE' END AS privilege, format('SCHEMA %I', schema) AS object,
@@ -29,3 +29,7 @@ SELECT :'with_grants' || $$, needed AS (
   FROM grants JOIN pg_namespace n ON nspname = schema JOIN pg_class c ON relnamespace = n.oid AND relname = coalesce(relation, relname)
   WHERE kind = 'r' AND relkind IN ('r', 'p', 'v', 'm', 'f') OR kind = 's' AND relkind = 'S'
 )$$ AS with_needed \gset
+
+-- Names are taken as they are. A name that does not exist and matches "syntax" is SQL that this type does not read.
+\set syntax '(?i)^$|[",;]| with grant option| granted by '
+\set unreadable '@refuse=grant "%s": write PRIVILEGES [on OBJECT] to ROLES, without GRANT, quotes, options or a semicolon. OBJECT is a single database NAME, schema NAME, table SCHEMA.NAME, sequence SCHEMA.NAME, all tables in schema NAME or all sequences in schema NAME'

@@ -25,7 +25,7 @@ vars:
   grants:
     type: list
     adds: true
-    pattern: '^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*( privileges)?|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$'
+    pattern: '^.+$'
     description: >-
       rights as in SQL, with names as they are: "all privileges on database shop to app" or just "connect, create to app", "all on schema public to app, migrate",
       "select on all tables in schema public to report", "usage on all sequences in schema public to app", "usage on sequence public.visits_id_seq to app", or
@@ -46,6 +46,11 @@ check:
     message: PostgreSQL would cut a name that is longer than 63 bytes
   - that: var.reassign_from == nil || (var.owner != nil && !(var.owner in var.reassign_from))
     message: reassign_from needs an owner, which is not one of its roles
+  - that: 'all(var.grants ?? [], string(#) matches "^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*( privileges)?|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$")'
+    message: >-
+      grant "${find(var.grants, not (string(#) matches "^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*( privileges)?|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$"))}":
+      write PRIVILEGES [on OBJECT] to ROLES, without GRANT, quotes, options or a semicolon.
+      OBJECT is a single database NAME, schema NAME, table SCHEMA.NAME, sequence SCHEMA.NAME, all tables in schema NAME or all sequences in schema NAME
 after:
   - package#postgresql
   - package#postgresql-server
