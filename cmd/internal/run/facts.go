@@ -20,7 +20,6 @@ func (j *Request) lookAhead(ctx context.Context, l *Loaded) {
 		return
 	}
 	memory, ok := j.peekState(l)
-	l.facts.AwaitsChecks = j.Mode == "apply" && j.saved == nil // a saved plan refuses new work
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.options.guards.Recall
 		return engine.Preview(ctx, t)

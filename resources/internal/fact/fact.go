@@ -25,7 +25,7 @@ type Options struct {
 // Decode returns the Spec of a fact. The loader has checked that its properties go together.
 func (o *Options) Decode(b *model.Body) model.Spec {
 	if b.Has("command") {
-		return &reader{read: o.Query(b), isCommand: true}
+		return &reader{read: o.Query(b), isCommand: true, isLate: b.Bool("late")}
 	}
 	path, ok := b.ResolvePath("file", b.Values["file"])
 	if ok && b.Has("file") && b.Has("generate") {
@@ -41,7 +41,11 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 type reader struct {
 	read      func(context.Context) model.Reading
 	isCommand bool
+	isLate    bool
 }
+
+// IsLate reports whether the fact also waits for a required command that can change nothing.
+func (r *reader) IsLate() bool { return r.isLate }
 
 // About says with Guarded that reading starts a process.
 func (r *reader) About() model.About { return model.About{Guarded: r.isCommand} }

@@ -26,12 +26,21 @@ type Facts struct {
 	RequiredBy map[string]string // the name of a fact that was read, by the id of a resource that it requires
 
 	SkipCommands bool // start no process
-	// AwaitsChecks makes the fact of a type wait for a due command that can change nothing. Such a command
-	// may still bring the type new work, as the update of an index does.
-	AwaitsChecks bool
 
 	read []model.Fact    // those of Readings that this run has read
 	due  map[string]bool // ids of the resources that the look-ahead has found due
+	runs map[string]bool // the same, with the commands that can change nothing
+}
+
+// lateReader is the Spec of a fact that can have the key late.
+type lateReader interface{ IsLate() bool }
+
+// selectDue returns the resources that count as due for a fact.
+func (f *Facts) selectDue(fact model.Fact) map[string]bool {
+	if spec, ok := fact.Spec.(lateReader); ok && spec.IsLate() {
+		return f.runs
+	}
+	return f.due
 }
 
 // ListReadable returns the facts that can be read once their resources have run, and the ids of those resources.
@@ -49,16 +58,16 @@ func (f *Facts) ListReadable(saved *model.SavedPlan) (readable []model.Fact, req
 // a plan of the resources that they require. A resource that fails or waits counts as due.
 func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []model.Result) (hasRead bool) {
 	if f.due == nil {
-		f.due = map[string]bool{}
+		f.due, f.runs = map[string]bool{}, map[string]bool{}
 	}
-	runs := map[string]bool{}
 	for i := range planned {
-		runs[planned[i].ID] = planned[i].Status != model.Stable
-		f.due[planned[i].ID] = planned[i].Pending || planned[i].Blocks()
+		o := &planned[i]
+		f.due[o.ID] = o.Pending || o.Blocks()
+		f.runs[o.ID] = f.due[o.ID] || o.Status != model.Stable
 	}
 	for _, fact := range list {
-		awaitsChecks := f.AwaitsChecks && strings.Contains(fact.Name, "#")
-		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return f.due[id] || awaitsChecks && runs[id] }) {
+		due := f.selectDue(fact)
+		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return due[id] }) {
 			f.note(fact, fact.Spec.Read(ctx))
 			hasRead = true
 		}
@@ -171,7 +180,7 @@ func (f *Facts) explain(w *model.Waiting, fact model.Fact) {
 		w.Unread = append(w.Unread, fact.Name)
 	}
 	for _, id := range fact.After {
-		if isDue, known := f.due[id]; (isDue || !known) && !slices.Contains(w.After, id) {
+		if isDue, known := f.selectDue(fact)[id]; (isDue || !known) && !slices.Contains(w.After, id) {
 			w.After = append(w.After, id)
 		}
 	}

@@ -83,11 +83,3 @@ upgrade() {
   patiently run_apt $request
   sed -n "s/^Configuration file '\(.*\)'.*/@note=kept \1; the package's is \1.dpkg-dist/p" "$work/said"
 }
-
-# Debian creates the file only with unattended-upgrades, so a new kernel counts too. The fact in type.yaml asks the same.
-list_reboot_causes() {
-  if [ -e /run/reboot-required ]; then
-    grep -s . /run/reboot-required.pkgs || echo 'an upgraded package'
-  fi
-  find /boot -maxdepth 1 -name 'vmlinu[xz]-*' -newerct "@$1" 2>/dev/null | sed 's,^/boot/vmlinu.,linux-image,'
-}

@@ -104,7 +104,10 @@
     # The output is read after the upgrade, also when only the update of the index brings a kernel.
     - do: |
         settle apply reboot.yaml; test ! -e rebooted
-        mkdir -p build/boot; touch build/boot/vmlinuz-9; sh publish test-security t-fixed 2.1; rm -r build/boot /var/cache/settle-apt-updated
+        mkdir -p build/boot; touch build/boot/vmlinuz-9; sh publish test-security t-fixed 2.1; rm -r build/boot
+        rm /var/cache/settle-apt-updated; settle apply --detailed-exitcode # a fresh index without a record is not updated
+        touch -d yesterday /var/cache/settle-apt-updated; settle plan reboot.yaml >out
+        grep 'exec#reboot .*may run' out; grep 'command: update_package_index' out
         settle apply reboot.yaml | grep 'a reboot is needed for linux-image-9'; rm rebooted /boot/vmlinuz-9
         touch /run/reboot-required; echo t-fixed >/run/reboot-required.pkgs; settle apply reboot.yaml; rm rebooted
         apt-mark manual t-overtaken; sed -i s/security/all/ settle.yaml
@@ -115,6 +118,8 @@
     - do: |
         sh publish test t-plain 3; touch -d '13 hours ago' /var/cache/settle-apt-updated
         mv /srv/test /srv/away; test -z "$(settle apply -q)"
+        rm /var/cache/settle-apt-updated; touch -d '1 hour ago' /var/cache/settle-apt-pending
+        test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*} 3...$' out
         touch -d '30 hours ago' /var/cache/settle-apt-updated; apt-get update || :
         settle apply -q --strict --detailed-exitcode >out; grep 'last succeeded 30 hours ago' out
         test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*upgrade#all"} 108...$' out

@@ -71,9 +71,3 @@ upgrade() {
   sed -n 's/^warning: \(.*\) created as \(.*\)/@note=kept \1; the package'\''s is \2/p' "$work/said"
   patiently run_autoremove -y --setopt=exit_on_lock=True
 }
-
-# The packages for which dnf needs-restarting asks for a reboot. That command is a plugin, and slow. The fact in type.yaml asks the same.
-list_reboot_causes() {
-  rpm -q --qf '%{INSTALLTIME} %{NAME}\n' kernel kernel-core kernel-rt glibc linux-firmware microcode_ctl systemd dbus dbus-broker |
-    awk -v booted="$1" '$1 + 0 > booted + 0 { print $2 }'
-}

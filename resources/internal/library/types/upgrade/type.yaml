@@ -18,9 +18,9 @@ resources:
   - exec:
       - index:
           when: var.update != "never"
-          command: eval "$UPDATE_INDEX"  # the scripts would fill the plan
-          unless: eval "$INDEX_IS_FRESH"
-          provider: shell
+          command: update_package_index
+          unless: package_index_is_fresh
+          shell: [/bin/sh, -c, 'eval "$FUNCTIONS"; "$0"']  # the scripts would fill the plan
           user: root
           cwd: /
           unchanged: true
@@ -34,46 +34,64 @@ resources:
             # upgrade.sh reads them too.
             UPDATED: /var/cache/settle-${var.provider}-updated
             PENDING: /var/cache/settle-${var.provider}-pending
-            UPDATE_INDEX: |
+            FUNCTIONS: |
+              # is_fresh STAMP
+              is_fresh() {
+                if [ "$PROVIDER" = dnf ]; then
+                  sources=/etc/yum.repos.d
+                  ls /var/cache/*dnf*/*/repodata/*primary.xml* || return 1
+                else
+                  sources='/etc/apt/sources.list*'
+                  ls /var/lib/apt/lists/*_Packages* && ! grep -qsx pending /var/lib/apt/lists/settle-updated || return 1
+                fi
+                [ ! -e "$PENDING" ] && [ -n "$(find "$1" -prune -mmin "-$MINUTES")" ] && [ -z "$(find $sources -cnewer "$1")" ]
+              }
+              package_index_is_fresh() { is_fresh "$UPDATED"; }
+              # The first run takes over the age of a fresh index.
+              adopt_index() {
+                stamp=/var/lib/apt/lists/partial
+                [ "$PROVIDER" = apt ] || stamp=$(ls -t /var/cache/*dnf*/*/repodata/*primary.xml* | head -n 1)
+                [ ! -e "$UPDATED" ] && is_fresh "$stamp" && touch -r "$stamp" "$UPDATED"
+              }
               succeed() { touch "$UPDATED" "$@" && rm "$PENDING"; exit; }
-              touch "$PENDING"
-              if [ "$PROVIDER" = dnf ]; then
-                said=$(dnf -y --refresh makecache 2>&1) || { echo "$said" >&2; exit 1; }
-                echo "$said" | grep -E '^Ignoring repositories|^>>> .*(Librepo error|Usable URL not found|All mirrors)' || succeed # see skip_if_unavailable
-                exit 0
-              fi
-              for _ in $(seq 300); do
-                said=$(apt-get -qq -o APT::Update::Error-Mode=any update 2>&1) && succeed /var/lib/apt/lists/partial
-                case $said in *'Could not get lock'*) sleep 1 ;; *) break ;; esac
-              done
-              touch -c -d @1 /var/lib/apt/lists/partial; echo "$said" >&2; exit 1
-            INDEX_IS_FRESH: |
-              if [ "$PROVIDER" = dnf ]; then
-                sources=/etc/yum.repos.d
-                ls /var/cache/*dnf*/*/repodata/*primary.xml* || exit 1
-              else
-                sources='/etc/apt/sources.list*'
-                ls /var/lib/apt/lists/*_Packages* && ! grep -qsx pending /var/lib/apt/lists/settle-updated || exit 1
-              fi
-              [ ! -e "$PENDING" ] && [ -n "$(find "$UPDATED" -mmin "-$MINUTES")" ] && [ -z "$(find $sources -cnewer "$UPDATED")" ]
+              update_package_index() {
+                if adopt_index >/dev/null 2>&1; then exit 0; fi
+                [ -e "$PENDING" ] || touch "$PENDING"
+                if [ "$PROVIDER" = dnf ]; then
+                  said=$(dnf -y --refresh makecache 2>&1) || { echo "$said" >&2; exit 1; }
+                  echo "$said" | grep -E '^Ignoring repositories|^>>> .*(Librepo error|Usable URL not found|All mirrors)' || succeed # see skip_if_unavailable
+                  exit 0
+                fi
+                for _ in $(seq 300); do
+                  said=$(apt-get -qq -o APT::Update::Error-Mode=any update 2>&1) && succeed /var/lib/apt/lists/partial
+                  case $said in *'Could not get lock'*) sleep 1 ;; *) break ;; esac
+                done
+                touch -c -d @1 /var/lib/apt/lists/partial; echo "$said" >&2; exit 1
+              }
 facts:
-  # A fact cannot call the program, so this asks what list_reboot_causes asks in apt.sh and dnf.sh.
+  # A fact cannot call the program, so upgrade.sh reads list_reboot_causes from here. With dnf, it names the packages for which the slow
+  # plugin needs-restarting asks for a reboot. Debian creates /run/reboot-required only with unattended-upgrades, so a new kernel counts too.
   needs_reboot:
     require: [exec#index, "upgrade#${var.name}"]
+    late: true
     format: json
     provider: shell
     cwd: /
     environment: {PROVIDER: "${var.provider}"}
     command: |
       set -e
-      booted=$(sed -n 's/^btime //p' /proc/stat) needed=false
-      if [ "$PROVIDER" = dnf ]; then
-        times=$(rpm -qa --qf '%{INSTALLTIME}\n' kernel kernel-core kernel-rt glibc linux-firmware microcode_ctl systemd dbus dbus-broker)
-        for installed in $times; do [ "$installed" -le "$booted" ] || needed=true; done
-      elif [ -e /run/reboot-required ] || [ -n "$(find /boot -maxdepth 1 -name 'vmlinu[xz]-*' -newerct "@$booted")" ]; then
-        needed=true
-      fi
-      echo "$needed"
+      list_reboot_causes() {
+        booted=$(sed -n 's/^btime //p' /proc/stat)
+        if [ "$1" = dnf ]; then
+          installed=$(rpm -qa --qf '%{INSTALLTIME}:%{NAME}\n' kernel kernel-core kernel-rt glibc linux-firmware microcode_ctl systemd dbus dbus-broker) || return
+          for package in $installed; do [ "${package%:*}" -le "$booted" ] || echo "${package#*:}"; done
+        else
+          [ ! -e /run/reboot-required ] || grep -s . /run/reboot-required.pkgs || echo 'an upgraded package'
+          for kernel in $(find /boot -maxdepth 1 -name 'vmlinu[xz]-*' -newerct "@$booted" 2>/dev/null); do echo "linux-image-${kernel#*-}"; done
+        fi
+      }
+      causes=$(list_reboot_causes "$PROVIDER")
+      if [ -n "$causes" ]; then echo true; else echo false; fi
 outputs:
   needs_reboot:
     value: ${host.needs_reboot}

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The upgrade is due when a simulation of it changes something, so an update that is kept back or phased is not.
-# apt.sh and dnf.sh each have prepare, list_changes, lacks_index, upgrade and list_reboot_causes BOOT-TIME.
+# apt.sh and dnf.sh each have prepare, list_changes, lacks_index and upgrade.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
 exec </dev/null
@@ -29,7 +29,8 @@ patiently() {
 find_error() { grep -m 1 -E '^(E:|Error|dpkg: error)' "$1" || tail -n 1 "$1"; }
 
 report_reboot() {
-  causes=$(list_reboot_causes "$(sed -n 's/^btime //p' /proc/stat)" | sort -u | paste -sd ' ')
+  eval "$(sed -n '/^ *list_reboot_causes() {$/,/^ *}$/p' "${0%/*}/type.yaml")"
+  causes=$(list_reboot_causes "$SETTLE_PROP_provider" | sort -u | paste -sd ' ')
   [ -z "$causes" ] || echo "@note=a reboot is needed for $causes"
 }
 
@@ -63,14 +64,13 @@ report_index() {
   *m) unit=60 ;;
   esac
   record=/var/cache/settle-$SETTLE_PROP_provider
-  [ -e "$record-updated" ] || [ -e "$record-pending" ] || return 0
-  updated=$(stat -c %Y "$record-updated" 2>/dev/null) || updated=0
-  age=$(($(date +%s) - updated))
+  stamp=$record-updated event='last succeeded'
+  [ -e "$stamp" ] || stamp=$record-pending event='first failed'
+  [ -e "$stamp" ] || return 0
+  age=$(($(date +%s) - $(stat -c %Y "$stamp")))
   echo "@metric=index_age_seconds=$age"
   [ -e "$record-pending" ] && [ "$age" -gt $((2 * ${SETTLE_PROP_update%?} * unit)) ] || return 0
-  success="last succeeded $(describe_age "$age") ago"
-  [ "$updated" != 0 ] || success='no earlier success is recorded'
-  echo "@alert=the update of the package index fails, and $success, so upgrades may be missing: $update shows the cause"
+  echo "@alert=the update of the package index fails, and $event $(describe_age "$age") ago, so upgrades may be missing: $update shows the cause"
 }
 
 report_changes() {
