@@ -28,7 +28,6 @@ var TypeKeys = []model.Property{
 	{Name: "program", Kind: model.Line},
 	{Name: "files", Kind: model.Lines},
 	{Name: "maps", Kind: model.Choice, Choices: []string{"json", "lines"}},
-	{Name: "keys", Kind: model.Choice, Choices: []string{"login", "host"}},
 	{Name: "needs", Kind: model.AnyMap},
 	{Name: "run_as", Kind: model.Line},
 	{Name: "owns", Kind: model.Lines},

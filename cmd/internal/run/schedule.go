@@ -22,7 +22,6 @@ func (r *run) describe() schedule.Input {
 	if r.visit.isSameProject {
 		opts.SameName = ""
 	}
-	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, opts.Creations)
 	if model.ComparesFacts.In(l.Whole.Edition) {
 		opts.Facts = l.facts.Sum(opts.Sum)
 	}
@@ -30,6 +29,7 @@ func (r *run) describe() schedule.Input {
 	if l.Report.State.Dir != "" {
 		opts.Last = l.locateState().ReadStanding()
 	}
+	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, append(prune.ListFound(opts.Last), opts.Creations...))
 	if guest := l.options.Guest; guest != nil {
 		opts.Origin = guest.Origin()
 		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }

@@ -20,9 +20,9 @@ bad='file: [/etc/bad: {content: a}]'
 access='access: {admins: [kim], from: [203.0.113.10]}'
 `
 
-const keysSetup = `for name in a b; do ssh-keygen -qN '' -t ed25519 -f $name; done
+const keysSetup = `for name in a b c; do ssh-keygen -C $name -qN '' -t ed25519 -f $name; done
 echo 'kim ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/kim; chmod 440 /etc/sudoers.d/kim
-install -D -m 600 a.pub /root/.ssh/authorized_keys; usermod -p '*' root
+install -D -m 600 a.pub /root/.ssh/authorized_keys; cp a.pub list; usermod -p '*' root
 echo "- known_host: [127.0.0.1: {hash: true, key: $(cat /etc/ssh/ssh_host_ed25519_key.pub)}]" >host.yaml; settle apply host.yaml
 `
 
@@ -53,7 +53,7 @@ var keyRuns = []struct {
 		"a broken site keeps no pruned key alive", `FLAGS=--again run "$(key one a)" "$(key two b)"; run "$(key one a)" "$bad"`,
 		[]string{"undone: file#/etc/bad;", "does not change the access of kim", "in: a$"},
 	},
-	{"the key of the last admin returns", `run "$(key one a)"; run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
+	{"the key of the last admin returns", `run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
 	{
 		"with access, a revoked key stays out when the account's return is enough",
 		`TOP=$access; run "$(key one a)" "$(key two b)"; KIM='shell: /bin/false' run "$(key one a)" "$(key two b 'ensure: absent')"`,
@@ -68,7 +68,11 @@ var keyRuns = []struct {
 		`B=$(cat b.pub) TOP='secrets: [B]' run "$(key one a)" 'authorized_key: [two: {user: kim, key: "${env.B}"}]'; enter b && echo added; run "$(key one a)"`,
 		[]string{"^added", "in: a$"},
 	},
-	{"a mode that sshd refuses is named", `chmod 777 ~kim/.ssh; run "$(key one a)"; chmod 700 ~kim/.ssh`, []string{"sshd ignores the keys"}},
+	{
+		"a mode that sshd refuses is named, and one that forbids a change",
+		`chmod 577 ~kim/.ssh; write "$(key one a)" "$(key two b)"; settle plan; chmod 700 ~kim/.ssh`,
+		[]string{"sshd ignores the keys", "cannot write to it"},
+	},
 	{
 		"a saved plan moves a key from line",
 		`run "$(key one a)" "line: [b: {path: /home/kim/.ssh/authorized_keys, line: $(cat b.pub)}]"
@@ -83,12 +87,46 @@ var keyRuns = []struct {
 	{"ssh_keys takes a key over", `KIM="ssh_keys: '$(cat a.pub)'" run`, []string{"NOT removed", "exit 0", "in: a$"}},
 }
 
+// listShell has team, which applies a list of keys with further entries, and then prints the comments in the file.
+// Its manifest asks no checks, and nobody logs in, so these runs are cheap.
+const listShell = `team() {
+  keys=$(for name in $1; do printf '%s,' "$(cat $name.pub)"; done); shift
+  { printf '%s\n' 'edition: 2' 'prune: true' "name: ${NAME:-team}" "$TOP" resources:
+    printf -- '- %s\n' "$@" ${keys:+"authorized_key: [team: {user: nobody, path: $PWD/list, key: [$keys], $OWN}]"}; } >${NAME:-team}.yaml
+  settle apply ${NAME:-team}.yaml; echo has: $(cut -d' ' -f3 list)
+}
+`
+
+// listRuns follow each other, and begin with a file that has the key a.
+var listRuns = []struct {
+	situation, script string
+	want              []string
+}{
+	{"a found key of an edited list is given back", `OWN='own: true' team 'a b'; team 'a b'; team b`, []string{`still logs in.* a"\].*ensure: absent`, "NOT revokes"}},
+	{"an undo takes only the added key", `TOP='undo: true' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT left behind", "has: a b$"}},
+	{"another manifest keeps one key of a list", `team a`, []string{"the manifest other still needs it", "has: a b$"}},
+	{"found keys are named after the last resource of their type", `NAME=other team '' 'user: [kim: {}]'`, []string{"still logs in"}},
+	{
+		"a failed key of another account delays no revocation",
+		`team '' "$(USER_OF_KEY=nosuch key new c)" "$(USER_OF_KEY=nobody key old a "path: $PWD/list, ensure: absent")"`,
+		[]string{`revokes "a"`, `revokes "b": no longer`, "has:$"},
+	},
+	{
+		"two keys of a host do not replace each other",
+		`team '' "known_host: [one: {host: db, key: $(cat a.pub)}, two: {host: DB, key: $(cat b.pub)}]"`, []string{"list both keys in one resource", "0 changed"},
+	},
+}
+
 // tryKeys needs a machine without an admin, and leaves it so.
 func tryKeys(t *testing.T, m *machine.Machine) {
 	t.Helper()
 	m.Shell(t, keysShell+keysSetup)
 	for _, run := range keyRuns {
 		out, _ := m.Run(t, "bash", "-c", keysShell+run.script+"\necho in: $(for name in a b; do enter $name && echo $name; done)")
+		expectMatch(t, run.situation, out, run.want...)
+	}
+	for _, run := range listRuns {
+		out, _ := m.Run(t, "bash", "-c", keysShell+listShell+run.script)
 		expectMatch(t, run.situation, out, run.want...)
 	}
 	m.Shell(t, "userdel -rf kim; rm -r /etc/sudoers.d/kim /var/lib/settle")

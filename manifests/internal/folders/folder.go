@@ -141,6 +141,8 @@ func (r reader) refuse(key string, n *yaml.Node, message, suggestion string) {
 func (r reader) readKey(key, under *yaml.Node) {
 	p, f := schema.Find(schema.TypeKeys, key.Value), r.folder
 	switch {
+	case key.Value == sshKeys:
+		r.values[sshKeys] = model.Value{Text: under.Value}
 	case strings.HasPrefix(key.Value, "x-"):
 	case p == nil:
 		u := schema.UnknownTypeKey(key.Value)

@@ -15,12 +15,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
+// sshKeys sets program.Type.Keys for two types of the library, and for their copies. It is no public key of a type.
+const sshKeys = "x-settle-keys"
+
 // readProgram makes the type of the resource that runs the program.
 func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"files", "maps", "keys", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
+		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -31,7 +34,7 @@ func (r reader) readProgram() {
 	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
 	t.TellsLockOut, t.Lister = r.values["lockout"].Bool, r.readLister()
 	t.TellsHealth = r.values["health"].Bool
-	t.Keys = r.values["keys"].Text
+	t.Keys = r.values[sshKeys].Text
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}

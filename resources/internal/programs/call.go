@@ -67,7 +67,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err = r.explainExit(verbGet, exit, err); err != nil {
 		return nil, model.UnreadyError{Err: err, Words: strings.TrimPrefix(err.Error(), fmt.Sprintf("%s: %s: ", verbGet, exit))}
 	}
-	have, err := parseState(exit.Reply, r.listProperties())
+	have, err := parseState(r.takeKeyFile(exit.Reply), r.listProperties())
 	if err != nil {
 		return nil, r.fault(verbGet, err)
 	}

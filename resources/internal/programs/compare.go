@@ -367,6 +367,11 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	if getErr == nil && c.Action == model.ActionCreate && !have.isPresent() {
 		// settle has not created it, and must not remove one that someone else creates later
 		effect.Traces = []model.Trace{{Object: r.object, How: model.TraceGone}}
+		for _, t := range c.Traces {
+			if t.How == model.TraceCreated && t.Object != r.object { // one of several keys
+				effect.Traces = append(effect.Traces, model.Trace{Object: t.Object, How: model.TraceGone})
+			}
+		}
 	}
 	if err != nil {
 		return err

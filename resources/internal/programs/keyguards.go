@@ -1,11 +1,13 @@
 package programs
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 
@@ -16,14 +18,15 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// saysKeyFile names the file to which the lines of @diff belong.
-const saysKeyFile = "@key_file"
+// saysKeyFile names the file to which the lines of @diff belong. Other types cannot print it.
+const saysKeyFile = "@key_file="
 
 // keyState is what a resource with ssh keys knows in a run.
 type keyState struct {
 	file      string   // from the last get
 	diff      []string // from the last get: lines of the file, each after + or -
-	recorded  []string // the keys of a leftover
+	found     []string // from the last get: the names of the keys in the file that concern the resource
+	formerID  string   // of a leftover
 	hasLooked atomic.Bool
 
 	isAutomatic, isForced bool // of an undo
@@ -31,12 +34,32 @@ type keyState struct {
 
 type comparer = func(context.Context, model.Ask) (*kit.Change, error)
 
+// takeKeyFile returns the output of get without saysKeyFile.
+func (r *resource) takeKeyFile(output []byte) (rest []byte) {
+	if r.Keys == "" {
+		return output
+	}
+	r.keys.file = ""
+	for line := range bytes.Lines(output) {
+		if file, ok := strings.CutPrefix(string(line), saysKeyFile); ok {
+			r.keys.file = strings.TrimSuffix(file, "\n")
+		} else {
+			rest = append(rest, line...)
+		}
+	}
+	return rest
+}
+
 // takeKeys takes the lines of the file out of an answer, because reports show only fingerprints.
 func (r *resource) takeKeys(have state) {
 	if r.Keys == "" {
 		return
 	}
-	r.keys.file = cmp.Or(have[saysKeyFile]...)
+	former, _ := splitFormer(have[saysFormer])
+	r.keys.found = nil
+	for _, line := range former["lines"] {
+		r.keys.found = append(r.keys.found, r.parseKey(line).name())
+	}
 	r.keys.diff = slices.DeleteFunc(have[saysDiff], func(line string) bool { return line == "" })
 	delete(have, saysDiff)
 }
@@ -46,9 +69,6 @@ func (r *resource) guardKeys(compare comparer) comparer {
 	if r.Keys == "" {
 		return compare
 	}
-	if r.id == "" {
-		r.departed.Store(r.object.Name, true)
-	}
 	return func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		if err := r.findRival(); err != nil {
 			return nil, err
@@ -57,7 +77,10 @@ func (r *resource) guardKeys(compare comparer) comparer {
 			return ended, err
 		}
 		c, err := compare(ctx, ask)
-		r.keys.hasLooked.Store(c != nil)
+		r.keys.hasLooked.Store(c != nil && err == nil)
+		if c != nil && c.KeepsGate && !r.isOfUndo {
+			c.Warnings = append(c.Warnings, "the key is not revoked: "+c.Keep)
+		}
 		if c == nil || c.Keep != "" {
 			return c, err
 		}
@@ -71,7 +94,7 @@ func (r *resource) guardKeys(compare comparer) comparer {
 		if id := r.findWriter(); id != "" {
 			return keepFor(id + " has taken it over"), nil
 		}
-		r.noteForeignKeys(ask, c)
+		r.nameRevoked(c)
 		r.doubtKeys(ask)
 		return r.judgeKeys(ctx, ask, c)
 	}
@@ -97,13 +120,16 @@ func (r *resource) mapKeys() map[string]string {
 	return options
 }
 
-// findRival refuses to give a key that another resource revokes, or gives with other options.
+// findRival refuses to give a key that another resource revokes, replaces, or gives with other options.
 func (r *resource) findRival() error {
 	if r.Absent {
 		return nil
 	}
 	mine := r.mapKeys()
 	for _, other := range r.listNeighbours() {
+		if r.replacesKeyOf(other) || other.replacesKeyOf(r) {
+			return fmt.Errorf("%s declares another key of the same type for this host: list both keys in one resource", other.id)
+		}
 		theirs := other.mapKeys()
 		for _, name := range slices.Sorted(maps.Keys(mine)) {
 			switch options, isShared := theirs[name]; {
@@ -115,6 +141,35 @@ func (r *resource) findRival() error {
 		}
 	}
 	return nil
+}
+
+// replacesKeyOf reports whether the keys of a host would take the place of one that another resource declares.
+func (r *resource) replacesKeyOf(other *resource) bool {
+	if r.Keys != program.HostKeys || r.Absent || other.Absent {
+		return false
+	}
+	mine := r.mapKeys()
+	return slices.ContainsFunc(other.listKeys(), func(theirs keyLine) bool {
+		_, isShared := mine[theirs.name()]
+		isAlike := func(key keyLine) bool { return key.marker+theirs.marker == "" && key.algorithm() == theirs.algorithm() }
+		return !isShared && slices.ContainsFunc(r.listKeys(), isAlike)
+	})
+}
+
+// nameRevoked makes the comments of the keys the reason of their removal, because a fingerprint does not tell whose key goes.
+func (r *resource) nameRevoked(c *kit.Change) {
+	if r.Keys != program.LoginKeys || c.Action != model.ActionRemove || r.sensitive {
+		return
+	}
+	var names []string
+	for _, line := range r.keys.diff {
+		if key := r.parseKey(line[1:]); line[0] == '-' {
+			names = append(names, strconv.Quote(r.join([]string{cmp.Or(key.comment(), key.name())})))
+		}
+	}
+	if len(names) > 0 && !r.isOfUndo {
+		c.Reason = "revokes " + strings.Join(toSet(names), ", ")
+	}
 }
 
 func (r *resource) noteOtherHosts(c *kit.Change) {
@@ -174,8 +229,10 @@ func (r *resource) doubtKeys(ask model.Ask) {
 func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
 	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
-	c.Closes = r.id == "" && !slices.ContainsFunc(r.listNeighbours(), func(other *resource) bool {
-		return !other.Absent && (other.failed || !other.keys.hasLooked.Load())
+	c.Closes = r.id == "" && !slices.ContainsFunc(slices.Collect(maps.Values(r.keyed)), func(other *resource) bool {
+		isRelated := other.id == r.keys.formerID || other.textOf("user") == r.textOf("user")
+		hasSucceeded := func() bool { return !other.failed && other.keys.hasLooked.Load() }
+		return isRelated && !other.Absent && !hasSucceeded()
 	})
 	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
 		c.Reversal.Subjects[i].IsKey, c.Reversal.Subjects[i].Revokes = true, endsLogin

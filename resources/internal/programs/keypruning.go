@@ -1,8 +1,8 @@
 package programs
 
 import (
+	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,7 +13,69 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// prepareLeftover gives a leftover the keys to remove. It returns a change when there is nothing left to compare.
+// Each key is an object with a record of its own, so a leftover has one key.
+
+func (r *resource) identifyKey(name string) model.Object {
+	return model.Object{Kind: r.object.Kind, Name: r.nameHolder() + " " + name}
+}
+
+// claimKeys claims each key. A present one is only provided, because several resources may share it.
+func (r *resource) claimKeys(b *model.Body) {
+	for _, key := range r.listKeys() {
+		switch {
+		case key.name() == "", r.textOf(cmp.Or(r.Identity...)) == "": // a value is not known yet
+		case r.Absent:
+			b.Removes(propertyKey, r.identifyKey(key.name()))
+		default:
+			b.Provides(r.identifyKey(key.name()))
+		}
+	}
+}
+
+// traceKeys returns a trace for each declared key, and for each key of a host that they replace.
+func (r *resource) traceKeys() (traces []model.Trace) {
+	all, _ := r.valueOf(propertyKey)
+	isSecret := r.hasSecret(all) // the redactor may not know a single line of a secret
+	isTraced := map[string]bool{"": true}
+	add := func(name string, how model.TraceKind, proof string) {
+		if !isTraced[name] {
+			isTraced[name] = true
+			traces = append(traces, model.Trace{Object: r.identifyKey(name), How: how, Proof: proof})
+		}
+	}
+	for _, line := range r.listKeyLines() {
+		one := &resource{kind: r.kind, Instance: r.Instance, sensitive: r.sensitive}
+		one.Values = slices.Clone(r.Values).With([]string{propertyKey}, toList([]string{line}))
+		if isSecret {
+			one.unset(propertyKey)
+		}
+		switch name := r.parseKey(line).name(); {
+		case r.Absent:
+			add(name, model.TraceGone, "")
+		case slices.Contains(r.keys.found, name):
+			add(name, model.TraceSeen, one.prove())
+		default:
+			add(name, model.TraceCreated, one.prove())
+		}
+	}
+	for _, name := range r.keys.found {
+		add(name, model.TraceGone, "")
+	}
+	return traces
+}
+
+// nameRevocation names a resource that revokes a key, or returns "" for a key that no report may show.
+// The former resource may still have other keys, so the name ends as the fingerprint does.
+func nameRevocation(left model.Leftover) string {
+	stored, values, _ := readRecord(left)
+	if _, hasKey := values.At(propertyKey); !hasKey || stored.Sensitive {
+		return ""
+	}
+	const ending = 6
+	return stored.Name + "-" + left.Name[max(0, len(left.Name)-ending):]
+}
+
+// prepareLeftover gives a leftover the key to remove. It returns a change when there is nothing left to compare.
 func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	if r.id != "" || r.isOfUndo {
 		return nil, nil
@@ -21,26 +83,18 @@ func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Cha
 	if r.isTakenOver(ask) {
 		return &kit.Change{}, nil
 	}
-	names, isWhole := strings.CutPrefix(r.object.Name, r.nameHolder()+" ")
-	if !isWhole || !startsWithKey().MatchString(names) {
+	name, isWhole := strings.CutPrefix(r.object.Name, r.nameHolder()+" ")
+	if !isWhole || !startsWithKey().MatchString(name) {
 		return keepFor("its record does not tell the file; declare the key with ensure: absent"), nil
 	}
 	if r.textOf(propertyKey) == "" {
-		if ended, err := r.recoverKeys(ctx, ask, names); ended != nil || err != nil {
-			return ended, err
-		}
+		return r.recoverKey(ctx, ask, name)
 	}
-	if r.keys.recorded == nil {
-		r.keys.recorded = r.listKeyLines()
-	}
-	if ask.IsAside { // the declared resources have not had their turn
-		return nil, nil
-	}
-	return r.spareUnasked(), nil
+	return nil, nil
 }
 
-// recoverKeys finds the keys that a record lacks as secrets in the file, by their fingerprints.
-func (r *resource) recoverKeys(ctx context.Context, ask model.Ask, names string) (*kit.Change, error) {
+// recoverKey finds a key that its record lacks as a secret in the file, by its fingerprint.
+func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	switch {
 	case err != nil:
@@ -52,7 +106,7 @@ func (r *resource) recoverKeys(ctx context.Context, ask model.Ask, names string)
 	}
 	file, err := r.env.ReadFile(nil, r.keys.file)
 	lines := slices.DeleteFunc(sshkeys.Lines(file.Text), func(line string) bool {
-		return !slices.Contains(strings.Split(names, ","), r.parseKey(line).name())
+		return r.parseKey(line).name() != name
 	})
 	if len(lines) == 0 {
 		return &kit.Change{}, err
@@ -116,50 +170,4 @@ func (r *resource) findWriter() string {
 		}
 	}
 	return ""
-}
-
-// spareUnasked leaves the keys of the declared resources that have not looked, as behind a guard. The others have printed @object.
-func (r *resource) spareUnasked() *kit.Change {
-	lines := slices.Clone(r.keys.recorded)
-	for _, other := range r.listNeighbours() {
-		if other.Absent || other.keys.hasLooked.Load() {
-			continue
-		}
-		declared := other.mapKeys()
-		lines = slices.DeleteFunc(lines, func(line string) bool {
-			_, isDeclared := declared[r.parseKey(line).name()]
-			return isDeclared
-		})
-		if len(lines) == 0 {
-			return keepFor(other.id + " declares it too")
-		}
-	}
-	r.Values = r.Values.With([]string{propertyKey}, toList(lines))
-	return nil
-}
-
-// noteForeignKeys tells of a key that has left a list, and stays although nothing else of the list is removed.
-func (r *resource) noteForeignKeys(ask model.Ask, c *kit.Change) {
-	if r.id != "" || r.isOfUndo || c.Action != model.NoAction {
-		return
-	}
-	left := r.mapKeys()
-	for _, other := range r.listNeighbours() {
-		for name := range other.mapKeys() {
-			delete(left, name)
-		}
-	}
-	for other := range r.departed.Range { // another leftover removes its own keys, or tells of them
-		if name, _ := other.(string); name != r.object.Name && strings.HasPrefix(name, r.nameHolder()+" ") {
-			maps.DeleteFunc(left, func(key, _ string) bool { return strings.Contains(name, key) })
-		}
-	}
-	isLeft := func(line string) bool {
-		_, ok := left[r.parseKey(line).name()]
-		return ok
-	}
-	file, _ := r.env.ReadFile(ask.Ahead, r.keys.file) // without the file, no key is left
-	if len(r.foreign) > 0 && slices.ContainsFunc(sshkeys.Lines(file.Text), isLeft) {
-		c.Notes = append(c.Notes, "pruning leaves a key that settle has not added; to revoke it, declare it with ensure: absent")
-	}
 }

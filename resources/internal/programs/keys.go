@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// The program of a type with the key "keys" edits a file of ssh keys. This file checks, names and claims the declared
+// The programs of authorized_key and known_host edit a file of ssh keys. This file checks, names and claims the declared
 // keys, which a program cannot do before the run. keyguards.go judges their changes.
 
 const propertyKey = "key"
@@ -35,6 +35,14 @@ func (k *kind) parseKey(line string) (l keyLine) {
 // name returns what identifies the key, or "" for a line without one.
 func (l keyLine) name() string {
 	return strings.TrimSpace(l.marker + " " + sshkeys.Fingerprint(l.rest))
+}
+
+// algorithm returns the type of the key, such as ssh-ed25519.
+func (l keyLine) algorithm() string { return cmp.Or(strings.Fields(sshkeys.KeyOf(l.rest))...) }
+
+func (l keyLine) comment() string {
+	words := strings.Fields(strings.TrimPrefix(l.rest, sshkeys.OptionsOf(l.rest)))
+	return strings.Join(words[min(2, len(words)):], " ")
 }
 
 func (r *resource) textOf(property string) string {
@@ -59,14 +67,18 @@ func (r *resource) listKeyLines() []string {
 func (r *resource) nameHolder() string {
 	var words []string
 	for _, property := range r.Identity {
-		if text := r.textOf(property); property != propertyKey && text != "" {
+		text := r.textOf(property)
+		if property == "host" {
+			text = strings.ToLower(text)
+		}
+		if property != propertyKey && text != "" {
 			words = append(words, text)
 		}
 	}
 	return strings.Join(words, " ")
 }
 
-// nameKeys returns the name of the object. Comments, options and the order of the keys are no part of it.
+// nameKeys names the keys together, as one change and its undo have them. Comments, options and order are no part of the name.
 func (r *resource) nameKeys() string {
 	var names []string
 	for _, key := range r.listKeys() {
@@ -87,6 +99,7 @@ func (r *resource) decodeKeys(b *model.Body) {
 		r.checkKeys(b)
 	}
 	r.keyed[r.id] = r
+	r.claimKeys(b)
 	name, piece := r.textOf("user"), model.Piece(r.id)
 	file := path.Join(user.AssumeHome(name), ".ssh/known_hosts")
 	switch {

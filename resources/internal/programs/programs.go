@@ -32,7 +32,7 @@ const (
 
 // Runner runs the programs of all types for one run.
 type Runner struct {
-	Logins user.SingleKeys // for the types with keys: login
+	Logins user.SingleKeys // for authorized_key
 
 	env     *kit.Env
 	environ []string // settle's own
@@ -58,7 +58,6 @@ type kind struct {
 	judged   map[string]*resource // by id: the declared resources whose program answers for their health
 	decoded  map[string]*resource // by id: the declared resources of a type that lists
 	keyed    map[string]*resource // by id: the declared resources of a type with ssh keys
-	departed sync.Map             // has the name of each leftover of such a type
 	ahead    ahead
 
 	naming sync.Once

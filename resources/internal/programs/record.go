@@ -27,12 +27,9 @@ type record struct {
 	Inherited  []string        `json:"inherited,omitempty"` // those of Instance.Inherited that Properties leaves out
 }
 
-// trace returns the record of the object after an action. It leaves out every secret, and of a
+// prove returns the record of the object. It leaves out every secret, and of a
 // sensitive resource all but the identity and backup.
-func (r *resource) trace(action model.Action) []model.Trace {
-	if r.Absent {
-		return []model.Trace{{Object: r.object, How: model.TraceGone}}
-	}
+func (r *resource) prove() string {
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
 		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) || r.hasSecret(e.Value)
 	})
@@ -45,7 +42,18 @@ func (r *resource) trace(action model.Action) []model.Trace {
 			return isRecorded
 		}),
 	})
-	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
+	return string(proof)
+}
+
+// trace returns the traces of an action.
+func (r *resource) trace(action model.Action) []model.Trace {
+	if r.Keys != "" {
+		return r.traceKeys()
+	}
+	if r.Absent {
+		return []model.Trace{{Object: r.object, How: model.TraceGone}}
+	}
+	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: r.prove()}
 	if action == model.ActionCreate {
 		trace.How = model.TraceCreated
 	}
@@ -76,6 +84,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited},
 	}
+	r.keys.formerID = left.ID
 	if k.Defaults != nil && k.Prune && !left.Found {
 		r.addDefaults(k.Defaults())
 	}
@@ -103,6 +112,9 @@ func (k *kind) declareAbsent(left model.Leftover) (name string, properties []str
 		if slices.Contains(k.Identity, e.Key) || findProperty(k.Properties, e.Key).IsRequired {
 			properties = append(properties, e.Key+": "+value.JSON(e.Value))
 		}
+	}
+	if k.Keys != "" {
+		stored.Name = nameRevocation(left)
 	}
 	return stored.Name, append(properties, "ensure: absent")
 }
@@ -199,7 +211,7 @@ func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, h
 	if err := r.planDump(c, have, ask); err != nil {
 		c.Keep = err.Error()
 	}
-	if len(r.foreign) > 0 {
+	if len(r.foreign) > 0 && r.Keys == "" {
 		c.Notes = append(c.Notes, "the parts that settle has not created stay")
 	}
 }
@@ -220,7 +232,7 @@ func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Le
 			continue
 		}
 		r.spared = append(r.spared, object)
-		if left.Found {
+		if left.Found || r.Keys != "" {
 			continue
 		}
 		r.created.Store(object, true)

@@ -45,7 +45,7 @@ const (
 
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
-	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached, saysKeyFile,
+	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached,
 	saysAlert, saysMetric, saysUnknown, saysDump,
 }
 

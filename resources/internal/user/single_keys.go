@@ -26,16 +26,17 @@ func KeyList(name string) model.Object { return model.Object{Kind: "the key list
 // AssumeHome returns the home of a user as far as the loader can know it.
 func AssumeHome(name string) string { return (&user{name: name}).assumeHome() }
 
-// Order lets a resource that revokes keys wait for those that give keys, and root for the other admins.
+// Order lets a resource that revokes keys wait for those that give keys to the same account, and root for the other admins.
 func (s SingleKeys) Order(b *model.Body, name string, revokes bool) {
+	given := model.Object{Kind: "the keys given to " + name} // a collective object closes no cycle
 	if revokes {
-		b.Needs(KeyList(""))
+		b.Needs(given)
 		if name == "root" {
 			waitForAdmins(b)
 		}
 		return
 	}
-	b.Provides(KeyList(""))
+	b.Provides(given)
 	if name != "root" {
 		b.Provides(passwd.Everyone())
 	}

@@ -34,6 +34,9 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		if reason != "" && slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == model.ObjectUser }) {
 			advice.Suggestion += "; a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent"
 		}
+		if slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == "authorized_key" }) {
+			advice.Suggestion += "; a key still logs in until it is pruned or declared with ensure: absent, and forget applies to all keys of its resource"
+		}
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
 		}

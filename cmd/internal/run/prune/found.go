@@ -81,8 +81,12 @@ func (p *Records) isReported(c *model.Creation) bool {
 	})
 }
 
-func (p *Records) readFound() (list []*model.Creation) {
-	for entry := range bytes.SplitSeq(p.history.ids, []byte{0}) {
+func (p *Records) readFound() []*model.Creation { return ListFound(p.Options.Last) }
+
+// ListFound returns the objects that Options.Last lists as found in place. Options.Types needs their types too.
+func ListFound(last []byte) (list []*model.Creation) {
+	_, entries, _ := bytes.Cut(last, []byte{'\n'})
+	for entry := range bytes.SplitSeq(entries, []byte{0}) {
 		if len(entry) == 0 || entry[0] != markFound {
 			continue
 		}

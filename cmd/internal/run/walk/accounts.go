@@ -90,7 +90,7 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 
 // findLockOutRisk returns the id of a failure of access, or of a check that fails after a change of access, or "".
 func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
-	if id := w.findAccessFailure(ctx); id != "" {
+	if id := w.findAccessFailure(ctx, w.Schedule.DelaysClosing); id != "" {
 		return id
 	}
 	if ask.Preview || !w.hasChangedAccess(ctx) {
@@ -105,28 +105,28 @@ func (w *Walk) mayNeedLeaver(ctx context.Context) bool {
 	return w.opts.ConfirmAccess == nil || !w.opts.ConfirmAccess(ctx)
 }
 
-// findAccessFailure returns the id of what may keep the other admins out, or "".
-func (w *Walk) findAccessFailure(ctx context.Context) string {
-	if id := w.guessAccessFailure(); id != "" && w.mayNeedLeaver(ctx) {
+// findAccessFailure returns the id of what may keep the other admins out, or "". counts says which nodes can.
+func (w *Walk) findAccessFailure(ctx context.Context, counts func(n int) bool) string {
+	if id := w.guessAccessFailure(counts); id != "" && w.mayNeedLeaver(ctx) {
 		return id
 	}
 	return ""
 }
 
-func (w *Walk) guessAccessFailure() string {
+func (w *Walk) guessAccessFailure(counts func(n int) bool) string {
 	for _, f := range w.listFailures() {
 		isCertain := !f.result.Pending || willFail(f.result)
-		if isCertain && w.Schedule.DelaysClosing(f.index) {
+		if isCertain && counts(f.index) {
 			return f.result.ID
 		}
 	}
 	for n := range w.declared {
-		if w.isCutShort && w.Schedule.DelaysClosing(n) && w.isStillDue(n) {
+		if w.isCutShort && counts(n) && w.isStillDue(n) {
 			return w.declared[n].ID()
 		}
 	}
 	for _, r := range w.removals {
-		if w.decidesAccess(r.waiting.ID) {
+		if w.decidesAccess(r.waiting.ID, counts) {
 			return r.waiting.ID
 		}
 	}
@@ -134,7 +134,7 @@ func (w *Walk) guessAccessFailure() string {
 }
 
 // decidesAccess reports whether an id is that of a check or a declared resource on which the admins depend.
-func (w *Walk) decidesAccess(id string) bool {
+func (w *Walk) decidesAccess(id string, counts func(n int) bool) bool {
 	if id == "" {
 		return false
 	}
@@ -142,7 +142,7 @@ func (w *Walk) decidesAccess(id string) bool {
 		return true
 	}
 	n := slices.IndexFunc(w.declared, func(r model.Resource) bool { return r.ID() == id })
-	return n >= 0 && w.Schedule.DelaysClosing(n)
+	return n >= 0 && counts(n)
 }
 
 func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }

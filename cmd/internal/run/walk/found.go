@@ -60,6 +60,9 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 	isNoted := map[string]bool{}
 	for _, l := range departed {
 		message := nameFound(l) + " has left the manifest, and stays: settle did not create it"
+		if isLoginKey(l.Spec) {
+			message = nameFound(l) + " has left the manifest, and still logs in: settle did not add it, and it had no own: true"
+		}
 		if w.goesAlong(l, purged) {
 			continue
 		}

@@ -119,7 +119,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Reason = "is gone already"
 		d.Traces = r.traceGone(traces)
 	case d.Act:
-		d.Reason = r.explain(ask)
+		d.Reason = r.explain(ask, d.Reason)
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.left.Object})
 		d.Notes = slices.Concat(d.Notes, r.scheduled.Notes)
 		d.Leaves = append(d.Leaves, r.respell(d.Leaves)...)
@@ -185,13 +185,15 @@ func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 }
 
 // explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
-func (r *removal) explain(ask model.Ask) string {
+func (r *removal) explain(ask model.Ask, ofType string) string {
 	reason := "no longer in the manifest"
 	if r.left.OffBy.Property != "" {
 		reason = "its condition no longer holds: " + r.left.OffBy.Condition
 	}
 	isNamed := strings.Contains(ask.ID, r.left.Name) || prune.IsAccess(r.left.Creation)
-	if !isNamed {
+	if isLoginKey(r.ofType) && ofType != "" { // it says whose key goes
+		reason = ofType + ": " + reason
+	} else if !isNamed {
 		reason = r.left.String() + ": " + reason
 	}
 	if ask.Preview && r.scheduled.Early.ID != "" {

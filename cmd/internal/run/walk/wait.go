@@ -78,7 +78,10 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	if !r.endsLogins || !r.takesAccess() {
 		return waitRules
 	}
-	d.accessFailure = w.findAccessFailure(ctx)
+	d.accessFailure = w.findAccessFailure(ctx, func(n int) bool {
+		areBothKeys := isLoginKey(r.left.Spec) && isLoginKey(w.node(n).Spec) // their type has said whether one waits for the other
+		return w.Schedule.DelaysClosing(n) && !areBothKeys
+	})
 	if d.accessFailure != "" && !w.pruneNow {
 		return failedAccessRules
 	}

@@ -38,7 +38,7 @@ after: ["user#${var.user}"]
 needs: {users: '${var.ensure == "present" ? var.user : ""}'}
 program: key.sh
 files: [../shared/key-file.sh, ../shared/key-file.awk]
-keys: login
+x-settle-keys: login # internal to settle: a copy of this type may not work with another release
 identity: [user, path, key]
 run_as: root
 prune: true

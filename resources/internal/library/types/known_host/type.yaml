@@ -41,7 +41,7 @@ before: [git]
 needs: {users: '${var.ensure == "present" ? (var.user ?? "") : ""}'}
 program: host.sh
 files: [../shared/key-file.sh, ../shared/key-file.awk]
-keys: host
+x-settle-keys: host # internal to settle: a copy of this type may not work with another release
 identity: [host, user, path, key]
 run_as: root
 prune: true

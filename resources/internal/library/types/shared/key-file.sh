@@ -93,7 +93,15 @@ read_file() {
   [ "$(stat -c %s "$scratch/old")" -le 16777216 ] || refuse "$next is larger than 16 MiB"
 }
 
-# write_file keeps the owner and the mode. ssh and sshd read as the user, so a new file of another owner is readable.
+# foresee_write says what it means that the owner of the directory writes the file.
+foresee_write() {
+  [ -z "$missing" ] && [ "$(stat -c %u .)" != 0 ] || return 0
+  as_owner test -w . || refuse "the owner of $PWD cannot write to it: set its mode with file"
+  [ -e "./$base" ] && [ "$(stat -c %u "./$base")" != "$(stat -c %u .)" ] || return 0
+  printf '@note=%s\n' "the change gives $next to $(stat -c %U .), who owns its directory"
+}
+
+# write_file keeps the mode, and in a directory of root the owner. ssh and sshd read as the user, so a new file of another owner is readable.
 write_file() {
   mode=644
   if [ -n "$user" ] && [ "$(stat -c %u .)" = "${account%:*}" ]; then mode=600; fi
@@ -122,7 +130,9 @@ edit_keys() {
   "$3"
   if [ "$verb" = get ]; then
     printf '@key_file=%s\n' "$file"
-    compare
+    answer=$(compare)
+    printf '%s\n' "$answer"
+    case $answer in *@diff=*) foresee_write ;; esac
   else
     compare >/dev/null
     write_file
