@@ -53,6 +53,7 @@ var keyRuns = []struct {
 		"a broken site keeps no pruned key alive", `FLAGS=--again run "$(key one a)" "$(key two b)"; run "$(key one a)" "$bad"`,
 		[]string{"undone: file#/etc/bad;", "does not change the access of kim", "in: a$"},
 	},
+	{"the last key waits for that of the next admin", `run "$(USER_OF_KEY=nosuch key next b)"`, []string{"its removal waits", "in: a$"}},
 	{"the key of the last admin returns", `run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
 	{
 		"with access, a revoked key stays out when the account's return is enough",

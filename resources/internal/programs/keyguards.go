@@ -28,6 +28,7 @@ type keyState struct {
 	found     []string // from the last get: the names of the keys in the file that concern the resource
 	formerID  string   // of a leftover
 	hasLooked atomic.Bool
+	isRefused atomic.Bool // its last comparison has failed
 
 	isAutomatic, isForced bool // of an undo
 }
@@ -77,7 +78,8 @@ func (r *resource) guardKeys(compare comparer) comparer {
 			return ended, err
 		}
 		c, err := compare(ctx, ask)
-		r.keys.hasLooked.Store(c != nil && err == nil)
+		r.keys.hasLooked.Store(c != nil)
+		r.keys.isRefused.Store(err != nil)
 		if c != nil && c.KeepsGate && !r.isOfUndo {
 			c.Warnings = append(c.Warnings, "the key is not revoked: "+c.Keep)
 		}
@@ -230,9 +232,11 @@ func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
 	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
 	c.Closes = r.id == "" && !slices.ContainsFunc(slices.Collect(maps.Values(r.keyed)), func(other *resource) bool {
-		isRelated := other.id == r.keys.formerID || other.textOf("user") == r.textOf("user")
-		hasSucceeded := func() bool { return !other.failed && other.keys.hasLooked.Load() }
-		return isRelated && !other.Absent && !hasSucceeded()
+		hasFailed := other.failed || other.keys.isRefused.Load()
+		if other.id == r.keys.formerID || other.textOf("user") == r.textOf("user") {
+			return !other.Absent && (hasFailed || !other.keys.hasLooked.Load())
+		}
+		return !other.Absent && hasFailed && endsLogin // the other account may be that of the next admin
 	})
 	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
 		c.Reversal.Subjects[i].IsKey, c.Reversal.Subjects[i].Revokes = true, endsLogin
