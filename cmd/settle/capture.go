@@ -104,7 +104,8 @@ func (c *captureCommand) run(a *app) []exit.Ending {
 	if a.guest != nil {
 		return c.list(a, ask)
 	}
-	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain, Own: c.Own}
+	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
+	p.Own = c.Own || c.All && p.IsNew() // a scratch project of one file must not prune what the real one owns
 	refused := c.open(a, p)
 	if refused != nil {
 		return a.printRefusal(refused)

@@ -8,6 +8,9 @@ apt-get -qq install relay
 until [ "$(touch /tmp/now && stat -c %Y /tmp/now)" -gt "$(stat -c %Y /var/log/dpkg.log)" ]; do :; done
 sed -i s/made/replaced/ /etc/relay/generated
 echo 'limit 5' >>/etc/relay/relay.conf
+echo 'MaxSessions 9' >/etc/ssh/sshd_config.d/own.conf
+echo '# none' >/etc/sudoers.d/90-cloud-init-users
+chmod 440 /etc/sudoers.d/*
 
 useradd -m -u 2000 -p '*' bob
 echo 'bob ALL=(ALL) NOPASSWD: /bin/true' | install -m 440 /dev/stdin /etc/sudoers.d/bob
@@ -22,8 +25,15 @@ done
 systemctl enable --now one two
 
 ssh-keygen -q -t ed25519 -N '' -f /share/site/key
-useradd --system -m -d /home/forge forge
-echo "no-pty,command=\"forge serve 1\" $(cat /share/site/key.pub)" | install -D -o forge /dev/stdin /home/forge/.ssh/authorized_keys
+useradd --system -m -d /srv/forge forge
+echo "no-pty,command=\"/usr/bin/gitea serv key-1\" $(cat /share/site/key.pub)" | install -D -o forge /dev/stdin /srv/forge/.ssh/authorized_keys
+echo 'repo shop' >/srv/forge/rules.conf
+useradd --system -m -p '*' borg
+for user in borg bob; do
+  install -d -m 700 -o $user -g $user /home/$user/.ssh
+  echo "command=\"borg serve\" $(cat /share/site/key.pub)" | install -m 600 -o $user -g $user /dev/stdin /home/$user/.ssh/authorized_keys
+done
+printf '[Service]\nUser=borg\nExecStart=/bin/true\n' >/etc/systemd/system/compact.service
 
 mkdir -p /etc/letsencrypt/live/shop /etc/letsencrypt/archive/shop /etc/letsencrypt/renewal /etc/relay/sites-available /etc/relay/sites-enabled
 echo 1 | tee /etc/letsencrypt/archive/shop/cert1.pem /etc/letsencrypt/renewal/shop.conf /var/lib/misc/hints

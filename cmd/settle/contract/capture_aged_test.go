@@ -9,16 +9,19 @@ func TestCaptureAged(t *testing.T) {
 	t.Parallel()
 	m := startCaptured(t, "openssh-server", "sudo")
 	m.Shell(t, "sh /share/aged.sh")
-	m.expect("settle capture --all; cat captured/*.yaml; ! grep -e letsencrypt/ -e 'letsencrypt.*own' -e ssh_keys captured/*.yaml", 0,
+	m.expect("settle capture --all; cat captured/*.yaml; ! grep -e letsencrypt -e gitea -e rules.conf -e README captured/*.yaml", 0,
 		`PasswordAuthentication:\n +path: .*\n +line: PasswordAuthentication no`, `relay.conf limit:\n +own: true`, `/etc/relay/generated:\n +source`,
-		"^  /etc/letsencrypt +certbot rewrites", "^  /home/forge/.ssh/authorized_keys +each key", "^  files/var/spool/cron/crontabs/bob$",
+		"^  /etc/letsencrypt +certbot rewrites", "^  /srv/forge/.ssh/authorized_keys +a git server", "^  files/var/spool/cron/crontabs/bob$",
+		`^\? file#/etc/ssh/sshd_config `, `own.conf:\s+\{?source`, `cloud-init-users:\s+\{?source`, `^\+ user#borg .*1 key`,
+		`# user#borg\n  # .* also in user#bob, file#/etc/systemd/system/compact.service$`,
 		`^needed, not copied:\n  /etc/letsencrypt/live/shop/cert.pem .*\n  /var/lib/misc/hints +/etc/relay/sites-available/shop names it`)
 
 	// --own makes the same of a project that lacks both keys.
 	m.expect(`cp -a . /tmp/new; sed -i -E '/^ *own: true$/d; s/own: true(, )?//; /^prune/d' settle.yaml captured/*.yaml
-		settle capture --own; diff -r . /tmp/new; settle apply -q --strict`, 0, "now has prune")
-	m.expect(`echo '# more' >>/etc/cron.d/report; settle capture; test -z "$(settle capture -q --detailed-exitcode || echo failed)"; settle apply -q`, 0,
-		`^declared, but different:\n  /etc/cron.d/report .*settle capture /etc/cron.d/report\n0 not covered`)
+		settle capture --own; diff -r . /tmp/new; settle apply -q --strict`, 0, "now has prune", "added own: true to .*user#bob")
+	m.expect(`echo '# more' >>/etc/cron.d/report; sed -i /^limit/d /etc/relay/relay.conf
+		settle capture; test -z "$(settle capture -q --detailed-exitcode || echo failed)"; settle apply -q`, 0,
+		`^declared, but different:\n  /etc/cron.d/report .*settle capture /etc/cron.d/report\n  /etc/relay/relay.conf +a declared line.*\n0 not covered`)
 
 	m.expect(`sed -i -E '/^  # (user#bob|service#one|file#.*enabled.blog)$/,/^$/d; /cron.d.report:/d' captured/*.yaml; settle apply --strict
 		test -z "$(getent group bob)"; test -f /home/bob/.vimrc; systemctl is-active two; ! systemctl is-active one`, 0,
@@ -26,10 +29,12 @@ func TestCaptureAged(t *testing.T) {
 		"^- file#/etc/systemd/system/one.service ", "^- file#/etc/relay/sites-enabled/blog ", "^- file#/etc/relay/sites-available/blog ")
 	m.expect("sed -i /relay.yaml/d settle.yaml; settle apply --strict; cd /; settle capture", 0,
 		"^- package#relay ", `^removed, not purged:\n  package#relay .*/etc/relay/generated`, "package#relay .*(user#relayd|more)")
+	m.expect("touch /etc/relay/new; mkdir /tmp/named; cd /tmp/named; settle capture user#forge /etc/letsencrypt/renewal; settle capture", 0,
+		`authorized_keys +a git server.*\n(.*\n)*  files/etc/letsencrypt/renewal/shop.conf`, `^\+ file#/etc/relay/generated`)
 
 	m.expect(`cat >captured/old.yaml <<END
 - file: [/etc/letsencrypt/live/shop/cert.pem: {ensure: link, target: ../../archive/shop/cert1.pem}]
-- user: [forge: {system: true, ssh_keys: ['$(cat /home/forge/.ssh/authorized_keys)']}]
+- user: [forge: {system: true, ssh_keys: ['$(cat /srv/forge/.ssh/authorized_keys)']}]
 END
-		echo 'include: captured/old.yaml' >old.yaml; settle plan --strict old.yaml`, 0, "note: .*cert.pem: certbot manages", "note: .*user#forge: each key")
+		echo 'include: captured/old.yaml' >old.yaml; settle plan --strict old.yaml`, 0, "note: .*cert.pem: certbot manages", "note: .*user#forge: a git server")
 }

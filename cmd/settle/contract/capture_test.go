@@ -113,7 +113,7 @@ func (m captured) checkLaterEdits() {
 
 // checkDeletedResource deletes a captured resource without own. Pruning leaves its object, and a capture lists it again.
 func (m captured) checkDeletedResource() {
-	m.expect(`mkdir /tmp/other; cd /tmp/other; groupadd auditors; settle capture -q group#auditors; sed -i 's/own: true//' captured/accounts.yaml; settle apply -q --adopt
+	m.expect(`mkdir /tmp/other; cd /tmp/other; groupadd auditors; settle capture -q group#auditors; test -z "$(grep -r -e own: -e prune: .)"; settle apply -q --adopt
 		sed -i s/auditors/successors/ captured/accounts.yaml; settle apply --prune; settle capture`, 0,
 		`^\+ group#successors +created`, `^\+ group#auditors `)
 }

@@ -23,7 +23,7 @@ var (
 	// Each group of these is a value.
 	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?i:mysql|mariadb|7z|(?:un)?rar\b).* -p` + quoted +
 		`|\b(?:(?:sshpass|mongo\w*|login)\b.* -p|redis-cli\b.* -a|(?:\w+_[ps]ub|ipmitool|sqlcmd|(?:un)?zip)\b.* -P|ldap\w+\b.* -w|openssl\b.* -k\b) ?` + quoted +
-		`|(?: -[uU] ?|\buser[ =]|\bauth[ =])["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
+		`|(?: -[uU] ?| -[a-zA-Z46#]{1,7}[uU] ?|\buser[ =]|\bauth[ =])["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
 		`|(?:new PDO|mysqli?(?:_p?connect)?) ?\([^,\n]+,[^,\n]+, *` + quoted + `|\.login\([^,\n]+, *` + quoted + `|:([^\s"']+)["']? *\| *(?:sudo )?chpasswd` +
 		`|:([^\s:@"']+)@(?:tcp|unix)\(|\bauth ?= ?\([^,]+, *` + quoted + `|^(?:createUser|com2sec6?|MONITOR \S+@\S+) +\S+ +\S+ +` + quoted + `|^user .* >(\S+)` +
 		`|(?i:basic_?auth) +\S+ +` + quoted + `| \w+:([^\s:@/]+)@[\w.-]+:\d|echo (?:-n )?` + quoted + ` *\|.*(?:-pass|sudo -S)`)

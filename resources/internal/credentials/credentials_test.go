@@ -12,6 +12,8 @@ $cfg['password'] = "two words";
 requirepass horse
 BasicAuth shop horse
 curl -ushop:horse
+curl -su shop:horse
+curl -fsSu "shop:horse"
 DB_PASS=12345
 PASSWORD_DB="horse"
 : ${DB_PASSWORD:-horse}
@@ -42,6 +44,7 @@ smtp_sasl_password_maps = hash:/etc/postfix/sasl_passwd
 X11Forwarding no
 # imap_capabilities "IMAP4rev1" "UIDPLUS";
 mkdir -p backups
+rsync -avu store:/srv/shop /srv
 Ciphers chacha20-poly1305@openssh.com
 KbdInteractiveAuthentication no
 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana`

@@ -43,6 +43,7 @@ type Package struct {
 type Conffile struct {
 	Package    *Package // nil if ucf does not name one
 	Sum        string   // MD5
+	UCFSum     string   // as ucf has recorded it; see templates
 	IsExpected bool     // the installed package has put it there
 }
 
@@ -190,10 +191,11 @@ func (db *Database) readUCF() {
 		owners[strings.TrimSpace(file)] = db.byName[name]
 	}
 	for name, sum := range db.readSums("/var/lib/ucf/hashfile") {
+		c := Conffile{Package: owners[name], Sum: sum, UCFSum: sum}
 		if template, err := os.ReadFile(templates[name]); err == nil {
-			sum = Sum(template)
+			c.Sum = Sum(template)
 		}
-		db.Conffiles[name] = Conffile{Package: owners[name], Sum: sum}
+		db.Conffiles[name] = c
 	}
 }
 

@@ -219,11 +219,7 @@ func (db *Database) WasWriting(name string, t time.Time) bool {
 
 // IsDoubtful reports whether neither the log nor a script tells that a package has written a file at a time.
 func (db *Database) IsDoubtful(name string, t time.Time) bool {
-	p := db.FindOwner(name)
-	isNamed := func(other *Package) bool {
-		return strings.Contains(other.scripts(), name) || other == p && strings.Contains(p.scripts(), "/"+path.Base(name))
-	}
-	return !db.IsLogged(t) && !slices.ContainsFunc(db.Packages, isNamed)
+	return !db.IsLogged(t) && !db.MakesPath(name)
 }
 
 // configuring is how long after its unpacking a package is taken to write files, where no log tells.

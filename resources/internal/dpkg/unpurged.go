@@ -1,21 +1,45 @@
 package dpkg
 
 import (
+	"io/fs"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 )
 
-// listUnpurged returns the removed packages whose configuration is left. It leaves out those with a successor, which may read the same files.
+// listUnpurged returns the removed packages whose configuration is left. It leaves out those whose files another program or a successor may read.
 func (db *Database) listUnpurged() []*Package {
 	return slices.DeleteFunc(slices.Clone(db.Packages), func(p *Package) bool {
-		return p.IsInstalled || slices.ContainsFunc(db.Packages, func(other *Package) bool {
+		return p.IsInstalled || db.isStillWritten(p) || slices.ContainsFunc(db.Packages, func(other *Package) bool {
 			return other.IsInstalled && other.Source != p.Source && slices.Contains(other.succeeds, p.Name)
 		})
 	})
+}
+
+// isStillWritten reports whether a file in a removed package's own directory in /etc is newer than the removal, as when certbot now comes from a snap.
+func (db *Database) isStillWritten(p *Package) (isWritten bool) {
+	removed := p.unpacked()
+	for _, topic := range p.topics {
+		if db.hasInstalledHolder("/etc/" + topic) {
+			continue
+		}
+		_ = filepath.WalkDir("/etc/"+topic, func(name string, e fs.DirEntry, _ error) error { // the survey reports what cannot be read
+			if d, err := files.ReadDates(name); err == nil && e != nil && !e.IsDir() {
+				isWritten = isWritten || d.Written().After(removed)
+			}
+			return nil
+		})
+	}
+	return isWritten
+}
+
+func (db *Database) hasInstalledHolder(name string) bool {
+	return slices.ContainsFunc(db.holders[name], func(holder *Package) bool { return holder.IsInstalled })
 }
 
 // FindUnpurged returns the removed package that has left a path in /etc behind, or nil. What was written after the removal is still in use.
@@ -39,7 +63,7 @@ func (db *Database) hasLeft(p *Package, name string) bool {
 	for db.holders[at] == nil && at != "/etc" {
 		at = path.Dir(at)
 	}
-	if slices.ContainsFunc(db.holders[at], func(holder *Package) bool { return holder.IsInstalled }) {
+	if db.hasInstalledHolder(at) {
 		return at != name && hasWord(strings.Join(removeCommand().FindAllString(p.postrm(), -1), "\n"), name)
 	}
 	return slices.Contains(db.holders[at], p)

@@ -189,7 +189,7 @@ func (s *survey) setKeys(f *finding, u *passwd.User) {
 	}
 	keys := sshkeys.Lines(string(s.read(name)))
 	if keys != nil && !slices.ContainsFunc(keys, func(key string) bool { return !isText(key) || sshkeys.Check(key) != nil }) {
-		s.visited[name] = true
+		s.visited[name], f.keys = true, keys
 		f.Reason += ", " + model.CountNoun(len(keys), "key")
 		set(f, "ssh_keys", keys)
 	}

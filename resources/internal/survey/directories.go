@@ -62,7 +62,7 @@ func (s *survey) walkDirectory(ctx context.Context, f *file) {
 
 // isImplied reports whether another resource makes a directory as it is.
 func (s *survey) isImplied(f *file) bool {
-	if certbotHooks().MatchString(f.path) {
+	if certbotDirs().MatchString(f.path) && f.hasUsualRights() {
 		return true
 	}
 	u := s.accounts.UserOf(f.UID)
@@ -111,6 +111,8 @@ func (s *survey) explainData(f *file) string {
 		return ""
 	case s.isNamed(f.path):
 		limit = maxEntries
+	case s.isGitHome(f.path):
+		return gitHomeReason
 	case path.Base(f.path) == ".git":
 		return "a program writes it"
 	case disk.IsWithin(f.path, "/etc"):

@@ -23,18 +23,22 @@ func (f *file) group() string { return accounts.GroupName(f.GID) }
 
 // read returns the content of a file, and nil after a gap. A link that a user has put in its place is not followed.
 func (s *survey) read(name string) []byte {
-	r, err := s.env.Disk.Open(name)
-	if err != nil {
-		s.addUnread(name, err)
-		return nil
-	}
-	defer r.Close()
-	content, err := io.ReadAll(io.LimitReader(r, maxNamedBytes))
+	content, err := s.readQuietly(name)
 	if err != nil {
 		s.addUnread(name, err)
 		return nil
 	}
 	return content
+}
+
+// readQuietly is read without a gap, which -q would print.
+func (s *survey) readQuietly(name string) ([]byte, error) {
+	r, err := s.env.Disk.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return io.ReadAll(io.LimitReader(r, maxNamedBytes))
 }
 
 // dateRule returns the rule for an entry that was not written by hand.
@@ -120,20 +124,32 @@ func (s *survey) judgeRecorded(f *file) model.SurveyRule {
 	if isPAM && !isSame {
 		isSame = s.db.IsGeneratedPAM(kind, string(content)) && !s.isSurelyByHand(f, f.Written())
 	}
-	isDisabled := bytes.HasPrefix(content, []byte("#!")) && f.Mode&0o100 == 0
+	hasNewRights := s.isSurelyByHand(f, f.Changed) && !f.hasStockRights(content)
 	switch {
 	case content == nil:
-	case isSame && s.isSurelyByHand(f, f.Changed) && (!f.hasUsualRights() || isDisabled):
+	case isSame && hasNewRights:
 		s.addFile(f, model.FoundChanged, "its owner or mode was changed")
 	case isSame:
 		return model.AsideChecksum
 	case !f.Changed.After(s.Since):
 		return model.AsideImage
+	case dpkg.Sum(content) == s.db.Conffiles[f.path].UCFSum && !hasNewRights:
+		f.content = content
+		s.addFile(f, model.FoundUnsure, "differs from its template; the installer may have set that")
 	default:
 		f.content = content
 		s.addFile(f, model.FoundChanged, "differs from its package")
 	}
 	return ""
+}
+
+// hasStockRights reports whether a package would give a file this owner and mode. dpkg records neither.
+func (f *file) hasStockRights(content []byte) bool {
+	if model.FindGrantor(f.path) == "sudo" && f.Mode == 0o440 {
+		return f.UID == 0 && f.GID == 0
+	}
+	isDisabled := bytes.HasPrefix(content, []byte("#!")) && f.Mode&0o100 == 0
+	return f.hasUsualRights() && !isDisabled
 }
 
 // isSurelyByHand is isByHand for a weak sign. Without a log, a long install must not count as an edit.

@@ -89,7 +89,7 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	for n := 2; s.isTaken(ref) || slices.ContainsFunc(found.drafts, func(d model.Draft) bool { return d.Ref == ref }); n++ {
 		ref.Name = fmt.Sprint(stem, " ", n)
 	}
-	found.drafts = append(found.drafts, model.Draft{Ref: ref, IsOwnable: isAdded(l)})
+	found.drafts = append(found.drafts, model.Draft{Ref: ref, IsOwnable: isAdded(l) && found.mayOwn()})
 	set(found, "path", name)
 	set(found, "line", l.Text).IsSecret = isSecret
 	if l.Absent {

@@ -16,12 +16,22 @@ var generated = patterns(`/etc/environment /etc/motd /etc/profile /etc/aliases /
 	/etc/locale.* /etc/localtime /etc/timezone /etc/default/locale /etc/default/keyboard /etc/default/console-setup /etc/default/grub
 	/etc/apt/sources.list /etc/apt/trusted.gpg /etc/apt/sources.list.d/debian.sources /etc/apt/sources.list.d/ubuntu.sources /etc/pam.d/common-*
 	/etc/postgresql/*/postgresql.conf /etc/postgresql/*/pg_*.conf /etc/postgresql/*/start.conf /etc/postgresql/*/environment
-	/etc/postfix/main.cf /etc/postfix/master.cf /etc/ldap/slapd.d /etc/letsencrypt/options-ssl-* /etc/letsencrypt/ssl-dhparams.pem /root/.bashrc /root/.profile /root/.ssh`)
+	/etc/postfix/main.cf /etc/postfix/master.cf /etc/ldap/slapd.d /etc/letsencrypt/options-ssl-* /etc/letsencrypt/ssl-dhparams.pem /root/.bashrc /root/.profile
+	/etc/*cloud-init*`)
+
+// wayIn is what all admins need to log in and to become root, so no deletion may remove it.
+var wayIn = patterns(`package#ssh package#openssh-* package#dropbear* package#sudo package#sudo-*
+	/etc/ssh /etc/dropbear /etc/systemd/system/ssh.* /etc/pam.d/sshd /root/.ssh`)
+
+// mayOwn reports whether a project may own the object of a finding, or lines of its file.
+func (f *finding) mayOwn() bool {
+	return f.Kind != model.FoundUnsure && !wayIn().MatchString(strings.TrimPrefix(f.ID, "file#"))
+}
 
 // isOwnable reports whether an admin has made the object of a finding, so that the machine can do without it.
 func (s *survey) isOwnable(f *finding) bool {
 	switch {
-	case s.Since.IsZero(): // without dpkg's records nothing is known
+	case !f.mayOwn(), s.Since.IsZero(): // without dpkg's records nothing is known
 		return false
 	case f.file != nil:
 		return f.Kind == model.FoundNew && !f.isData && s.isOwnableEntry(f.file)
@@ -71,7 +81,7 @@ func (s *survey) findOwnable(ctx context.Context) {
 	for _, f := range s.all {
 		ids[f.ID] = s.isOwnable(f) && s.findUnpurged(f) == nil
 		for _, r := range s.listAddedLines(ctx, f.file) {
-			ids[r.ID()] = true
+			ids[r.ID()] = f.mayOwn()
 		}
 	}
 	for _, u := range s.accounts.Users() { // a declared user is no finding

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
 // arrange orders the findings so that those which an admin deletes together stand together, as a paragraph at the place of its head.
@@ -23,7 +24,7 @@ func (s *survey) arrange(chosen []*finding) {
 		case head.head != nil:
 		case head.object.Kind == objectCommand: // without its files it would get a warning
 			gather(chosen, head, func(f *finding) bool { return slices.Contains(f.notifies, head.object) })
-		case head.object.Kind == model.ObjectUnit && s.isOwnable(head):
+		case head.object.Kind == model.ObjectUnit && s.isOwnable(head) && s.findUnitOwner(head.object.Name) == nil:
 			gatherUnit(chosen, head)
 		case head.file != nil && head.file.Kind == disk.Link && strings.HasSuffix(path.Dir(head.file.path), "-enabled"):
 			gatherSite(chosen, head)
@@ -124,16 +125,32 @@ var (
 	nameOfUser = model.Pattern(`[\w./-]+`)
 )
 
-// listNaming returns the findings outside of a user's paragraph that have the user as owner, or in a grant or a job.
+// listNaming returns the findings outside of a user's paragraph that have the user as owner, name the user, or have one of the user's keys.
 func listNaming(chosen []*finding, user *finding) (ids []string) {
 	if user.object.Kind != model.ObjectUser {
 		return nil
 	}
 	for _, f := range chosen {
-		isNamed := f.file != nil && namesUsers().MatchString(f.file.path) && slices.Contains(nameOfUser().FindAllString(string(f.file.content), -1), user.object.Name)
-		if f.head != user && (isNamed || slices.Contains(f.needs, user.object)) {
+		switch {
+		case f.head == user:
+		case f.namesUser(user.object.Name), slices.Contains(f.needs, user.object), slices.ContainsFunc(user.keys, f.hasKey):
 			ids = append(ids, f.ID)
 		}
 	}
 	return ids
+}
+
+// namesUser reports whether a finding is a grant, a job or a unit that names a user.
+func (f *finding) namesUser(name string) bool {
+	switch {
+	case f.file == nil:
+		return false
+	case findUnit(f.file.path) != "":
+		return slices.Contains(strings.Fields(string(f.file.content)), "User="+name)
+	}
+	return namesUsers().MatchString(f.file.path) && slices.Contains(nameOfUser().FindAllString(string(f.file.content), -1), name)
+}
+
+func (f *finding) hasKey(line string) bool {
+	return slices.ContainsFunc(f.keys, func(own string) bool { return sshkeys.KeyOf(own) == sshkeys.KeyOf(line) })
 }

@@ -64,8 +64,8 @@ func (s *survey) nameDiffering(ctx context.Context) {
 		}
 	}
 	for name := range s.cover.lines {
-		if f := s.byObject[model.PathObject(name)]; f != nil && f.file.content != nil {
-			reasons[name] = s.explainLostLine(name, string(f.file.content))
+		if content, err := s.readQuietly(name); err == nil && reasons[name] == "" {
+			reasons[name] = s.explainLostLine(name, string(content))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {

@@ -17,9 +17,9 @@ import (
 const certbotDir = "/etc/letsencrypt"
 
 var (
-	certbotState  = model.Pattern(`^/etc/letsencrypt/((accounts|archive|csr|keys|live|renewal)(/|$)|\.updated-)`)
-	certbotHooks  = model.Pattern(`^/etc/letsencrypt/renewal-hooks(/(pre|deploy|post))?$`) // each run of certbot makes these directories
-	forcedCommand = model.Pattern(`(?i)^\s*([\w-]+(="[^"]*")?,)*command="`)
+	certbotState = model.Pattern(`^/etc/letsencrypt/((accounts|archive|csr|keys|live|renewal)(/|$)|\.updated-)`)
+	certbotDirs  = model.Pattern(`^/etc/letsencrypt(/renewal-hooks(/(pre|deploy|post))?)?$`) // each run of certbot makes these directories
+	gitServerKey = model.Pattern(`(?i)^\s*([\w-]+(="[^"]*")?,)*command="[^"]*\b((gitea|forgejo|gogs)\b[^"]* serv |gitlab-shell|gitolite-shell)`)
 )
 
 // isCertbots reports whether certbot rewrites an entry. It keeps its settings for TLS up to date while they have the digest that it has recorded.
@@ -37,7 +37,8 @@ func isCertbots(f *file) bool {
 
 // leaveToCertbot names certbot's state as data, and reports whether an entry is part of it.
 func (s *survey) leaveToCertbot(f *file) bool {
-	if !isCertbots(f) {
+	namesIt := func(ref model.Ref) bool { return certbotState().MatchString(ref.Name) && includes(ref, f.path) }
+	if !isCertbots(f) || slices.ContainsFunc(s.ask.Refs, namesIt) {
 		return false
 	}
 	remark := model.Remark{ID: certbotDir, Reason: "certbot rewrites its state there: on a new machine, copy the directory with its links, or request the certificates again"}
@@ -47,25 +48,39 @@ func (s *survey) leaveToCertbot(f *file) bool {
 	return true
 }
 
-// areForced reports whether each key runs one command only, as the keys of Gitea, GitLab and gitolite do.
-func areForced(keys []string) bool {
-	return len(keys) > 0 && !slices.ContainsFunc(keys, func(key string) bool { return !forcedCommand().MatchString(key) })
+// areManaged reports whether each key runs a git server that writes the file of keys itself. An admin writes other commands, such as that of borg.
+func areManaged(keys []string) bool {
+	return len(keys) > 0 && !slices.ContainsFunc(keys, func(key string) bool { return !gitServerKey().MatchString(key) })
 }
 
-// leaveKeysToProgram names the keys of a service's account as data, and reports whether they are such keys.
+// leaveKeysToProgram names the keys of a git server's account as data, and reports whether they are such keys.
 func (s *survey) leaveKeysToProgram(u *passwd.User) bool {
 	name := keyFile(u)
-	if u.UID == 0 || dates(name).Kind != disk.Regular || !passwd.IsSystemUID(u.UID) {
+	if u.UID == 0 || dates(name).Kind != disk.Regular {
 		return false
 	}
-	if !areForced(sshkeys.Lines(string(s.read(name)))) {
+	content, _ := s.readQuietly(name) // setKeys reports the error
+	if !areManaged(sshkeys.Lines(string(content))) {
 		return false
 	}
 	if !s.visited[name] {
-		s.addData(name, "each key has a command, so a program may manage them: let it write the file on a new machine. If you manage the keys, capture this path")
+		s.addData(name, "a git server manages these keys: let it write the file on a new machine")
+		s.gitAccounts = append(s.gitAccounts, u)
 	}
 	s.visited[name] = true
 	return true
+}
+
+const gitHomeReason = "it is the home of a git server, which rewrites its files"
+
+// isGitHome reports whether a directory is the home of a git server's account, and no reference names it.
+func (s *survey) isGitHome(dir string) bool {
+	return !s.isNamed(dir) && slices.ContainsFunc(s.gitAccounts, func(u *passwd.User) bool { return keyFile(u) == dir+"/.ssh/authorized_keys" })
+}
+
+// isOfNamedGitAccount reports whether a path has the keys that the declaration of a named user lacks.
+func (s *survey) isOfNamedGitAccount(name string) bool {
+	return slices.ContainsFunc(s.gitAccounts, func(u *passwd.User) bool { return keyFile(u) == name && s.isNamed("user#"+u.Name) })
 }
 
 func isCaptured(pos model.Pos) bool { return path.Base(path.Dir(pos.File)) == "captured" }
@@ -94,9 +109,8 @@ func explainRewritten(b *model.Body) (message, step string) {
 			return "certbot manages this file, so an apply can take a renewal back", "delete the resource"
 		}
 	case "user":
-		isSystem := b.Bool("system") || !b.Has("shell") && b.Name != "root" // the account of a package is captured without its shell
-		if isSystem && areForced(b.Texts("ssh_keys")) {
-			return "each key of this system account has a command; if a program manages them, an apply puts revoked keys back", "delete ssh_keys"
+		if b.Name != "root" && areManaged(b.Texts("ssh_keys")) {
+			return "a git server manages these keys, so an apply puts revoked keys back", "delete ssh_keys"
 		}
 	}
 	return "", ""

@@ -34,7 +34,7 @@ func (s *survey) movePackages(chosen []*finding) {
 // listPackagesOf returns the admin's packages that a subject requires or is named after.
 func (s *survey) listPackagesOf(chosen []*finding, subject string) (own []model.Object) {
 	for _, p := range chosen {
-		if p.object.Kind != model.ObjectPackage || !s.made[p.object] {
+		if p.object.Kind != model.ObjectPackage || !s.isOwnable(p) {
 			continue
 		}
 		requires := func(f *finding) bool { return f.subject == subject && slices.Contains(f.requires, p.object) }

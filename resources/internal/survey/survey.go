@@ -36,8 +36,9 @@ type survey struct {
 	speakers map[string]*finding      // by the paths that types speak for; nil for a path of the whole type
 	wanted   map[string]*dpkg.Package // by package: the one that was installed by hand, and brings it
 
-	made      map[model.Object]bool // the objects other than files that an admin has made, also the declared ones
-	originals map[string]*string    // see findOriginal
+	gitAccounts []*passwd.User        // see leaveKeysToProgram
+	made        map[model.Object]bool // the objects other than files that an admin has made, also the declared ones
+	originals   map[string]*string    // see findOriginal
 }
 
 // finding is an object with its declaration.
@@ -48,6 +49,7 @@ type finding struct {
 	drafts   []model.Draft
 	obstacle string   // why it has none
 	file     *file    // nil for another object
+	keys     []string // of a user
 	head     *finding // of its paragraph; nil if it stands alone
 
 	needs    []model.Object // are written with it; settle finds the order itself
@@ -208,6 +210,8 @@ func (s *survey) report() {
 	s.Data = slices.DeleteFunc(s.Data, s.cover.hasRemarked)
 	s.Identity = slices.DeleteFunc(s.Identity, s.cover.hasRemarked)
 	for _, list := range []*[]model.Remark{&s.Data, &s.Identity, &s.Gaps, &s.Differing, &s.Unpurged} {
-		*list = slices.DeleteFunc(append([]model.Remark{}, *list...), func(r model.Remark) bool { return s.cover.ignores(r.ID) || !s.isAskedFor(r.ID) })
+		*list = slices.DeleteFunc(append([]model.Remark{}, *list...), func(r model.Remark) bool {
+			return s.cover.ignores(r.ID) || !s.isAskedFor(r.ID) && !s.isOfNamedGitAccount(r.ID)
+		})
 	}
 }

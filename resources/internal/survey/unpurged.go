@@ -30,7 +30,7 @@ func (s *survey) dropUnpurged() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(left)) {
 		slices.Sort(left[name])
-		s.Unpurged = append(s.Unpurged, model.Remark{ID: "package#" + name, Reason: "it has left " + model.ListPaths(left[name])})
+		s.Unpurged = append(s.Unpurged, model.Remark{ID: "package#" + name, Reason: "it has left " + model.ListPaths(left[name]) + "; capture by name what is still in use"})
 	}
 }
 

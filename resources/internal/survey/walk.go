@@ -56,6 +56,10 @@ func (s *survey) findFiles(ctx context.Context) {
 		}
 	}
 	for _, home := range s.listHomes() {
+		if s.isGitHome(home) {
+			s.addData(home, gitHomeReason)
+			continue
+		}
 		for _, e := range s.list(home) {
 			if !e.IsDir() && (e.Name()[0] == '.' || path.Ext(e.Name()) == ".sh") {
 				s.visit(ctx, path.Join(home, e.Name()))

@@ -24,8 +24,12 @@ func (w *writer) include(names []string) error {
 		}
 	}
 	if w.IsNew() {
-		text := fmt.Sprintf("edition: 3\nname: %s%s\n%sinclude: # in the order that a new machine needs\n  - %s\n",
-			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), pruneKey, proposeAccess(w.admins), strings.Join(names, "\n  - "))
+		keys := proposeAccess(w.admins)
+		if w.Own {
+			keys = pruneKey + "\n" + keys
+		}
+		text := fmt.Sprintf("edition: 3\nname: %s%sinclude: # in the order that a new machine needs\n  - %s\n",
+			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), keys, strings.Join(names, "\n  - "))
 		return w.create(filepath.Base(w.Manifest), []byte(text))
 	}
 	former, err := os.ReadFile(w.Manifest)
@@ -56,11 +60,11 @@ type outline struct {
 }
 
 func readOutline(text string) (o outline, ok bool) {
-	var doc yaml.Node
-	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {
+	top := parseTop(text)
+	if top.Kind != yaml.MappingNode {
 		return o, false
 	}
-	for pair := range slices.Chunk(doc.Content[0].Content, 2) {
+	for pair := range slices.Chunk(top.Content, 2) {
 		if pair[0].Value != "include" {
 			o.rest += flatten(pair[0]) + flatten(pair[1])
 			continue

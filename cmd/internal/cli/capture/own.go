@@ -18,10 +18,13 @@ const pruneKey = "prune: {max: 10} # deleting a resource removes its object, if 
 
 // finishOwning does the work of --own in a project that exists, and says what the project now owns.
 func (w *writer) finishOwning(isNew bool, ownable map[string][]string) {
+	if !w.Own {
+		return
+	}
 	if isNew && len(w.Manifests) > 0 {
 		w.Notes = append(w.Notes, w.Manifest+" has prune: {max: 10}")
 	}
-	if !isNew && w.Own {
+	if !isNew {
 		if err := w.handOver(ownable); err != nil {
 			w.LeftOut = append(w.LeftOut, model.Remark{ID: "the change of --own", Reason: err.Error()})
 		}
@@ -57,6 +60,12 @@ func (w *writer) handOver(ownable map[string][]string) error {
 		return err
 	}
 	w.Owned = append(w.Owned, owned...)
+	if len(owned) > 0 {
+		w.Notes = append(w.Notes, "added own: true to "+strings.Join(owned, ", ")+"; write own: false for an object that has to stay")
+	}
+	if w.IsOfSite && w.hasRewritten {
+		w.Notes = append(w.Notes, "only "+w.Host+" was judged, but prune holds for all hosts, and own for each host that includes the resource")
+	}
 	if note != "" {
 		w.Notes = append(w.Notes, w.Manifest+note)
 	}

@@ -23,7 +23,7 @@ type Project struct {
 	Manifest string
 	Keys     *encrypted.Keys
 	Plain    []string // the paths that hold no secret
-	Own      bool     // write prune and own also into a project that exists
+	Own      bool     // write prune and own
 
 	Host     string // the name of the captured machine
 	IsRemote bool

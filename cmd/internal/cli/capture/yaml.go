@@ -110,9 +110,16 @@ func encode(n *yaml.Node) []byte {
 	return b.Bytes()
 }
 
+func encodeComment(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "  # " + strings.Trim(strconv.Quote(text), `"`) + "\n" // a name must not end the comment
+}
+
 // encodeParagraph returns resources as items of the key resources. They share no line with other paragraphs.
 func (w *writer) encodeParagraph(resources []resource, secrets *yaml.Node) (string, error) {
-	sections, heading := &yaml.Node{Kind: yaml.SequenceNode}, resources[0].Paragraph
+	sections, heading := &yaml.Node{Kind: yaml.SequenceNode}, encodeComment(resources[0].Paragraph)
 	var section *yaml.Node
 	for i, r := range resources {
 		properties, err := w.describe(r, secrets)
@@ -125,11 +132,8 @@ func (w *writer) encodeParagraph(resources []resource, secrets *yaml.Node) (stri
 		}
 		section.Content = append(section.Content, newMap(newText(r.Name), fold(properties, len(r.Name))))
 		if r.NamedBy != nil {
-			heading += "; also named in " + model.ListPaths(r.NamedBy)
+			heading += encodeComment("the user or a key is also in " + strings.Join(r.NamedBy, ", "))
 		}
-	}
-	if heading != "" {
-		heading = "  # " + strings.Trim(strconv.Quote(heading), `"`) + "\n" // a name must not end the comment
 	}
 	return heading + strings.TrimPrefix(string(encode(newMap(newScalar("resources"), sections))), "resources:\n"), nil
 }
@@ -170,7 +174,7 @@ func (w *writer) addSubject(name string, resources []resource) error {
 // describe returns the properties of a resource. It writes its source, and adds its secret values to a map.
 func (w *writer) describe(r resource, secrets *yaml.Node) (*yaml.Node, error) {
 	properties := newMap()
-	if r.IsOwnable && w.owns {
+	if r.IsOwnable && w.Own {
 		put(properties, "own", newTrue())
 		w.Owned = append(w.Owned, r.String())
 	} else if r.IsOwnable {
