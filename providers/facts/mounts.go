@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/shirou/gopsutil/v4/disk"
+
+	"github.com/settle-cm/settle/providers/internal/mounttable"
 )
 
 // describeMounts returns Ansible's fact mounts, or nil. It has no free space, which changes from call to call.
@@ -31,24 +33,19 @@ func describeMounts(ctx context.Context, root fs.FS) any {
 	return measured
 }
 
-// mountEscapes reverses the kernel's escapes in its tables of mounts.
-func mountEscapes() *strings.Replacer {
-	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`, `\043`, "#", `\054`, ",")
-}
-
 // listMounts returns the mounts of devices and servers. It returns nil where the kernel does not list them.
 func listMounts(root fs.FS) []map[string]string {
 	table := readText(root, "proc/self/mounts")
 	if table == "" {
 		return nil
 	}
-	mounts, bound, uuids, escapes := []map[string]string{}, findBindMounts(root), listUUIDs(root), mountEscapes()
+	mounts, bound, uuids := []map[string]string{}, findBindMounts(root), listUUIDs(root)
 	for line := range strings.Lines(table) {
 		f := strings.Fields(line)
 		if len(f) < 4 || !isStorage(f[0]) || f[2] == "none" {
 			continue
 		}
-		m := map[string]string{"device": escapes.Replace(f[0]), "mount": escapes.Replace(f[1]), "fstype": f[2], "options": escapes.Replace(f[3])}
+		m := map[string]string{"device": mounttable.Unescape(f[0]), "mount": mounttable.Unescape(f[1]), "fstype": f[2], "options": mounttable.Unescape(f[3])}
 		if bound[m["mount"]] { // Ansible misses a path with a space too
 			m["options"] += ",bind"
 		}

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/providers/internal/mounttable"
 )
 
 // openDirectory also opens a directory that can be entered but not listed.
@@ -74,17 +76,13 @@ func (p *parent) lookUpMount(base string) (at string, known bool) {
 		return "", false
 	}
 	path := filepath.Join(dir, base)
-	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 	for line := range strings.Lines(string(table)) {
 		const pointField = 4
 		fields := strings.Fields(line)
 		if len(fields) <= pointField {
 			continue
 		}
-		at := fields[pointField]
-		if strings.Contains(at, `\`) { // the first Replace builds a large table
-			at = unescape.Replace(at)
-		}
+		at := mounttable.Unescape(fields[pointField])
 		if at == path || strings.HasPrefix(at, path+"/") {
 			return at, true
 		}

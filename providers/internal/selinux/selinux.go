@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/internal/mounttable"
 )
 
 const (
@@ -61,11 +62,10 @@ func isKept(path, label string) bool {
 
 // takesLabels reports whether a table of mounts has a path on a file system that stores labels, and is writable.
 func takesLabels(mounts, path string) (takes bool) {
-	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 	longest := 0
 	for line := range strings.Lines(mounts) {
 		fields := strings.Fields(line)
-		if len(fields) > 3 && len(fields[1]) >= longest && disk.IsWithin(path, unescape.Replace(fields[1])) {
+		if len(fields) > 3 && len(fields[1]) >= longest && disk.IsWithin(path, mounttable.Unescape(fields[1])) {
 			options := strings.Split(fields[3], ",")
 			longest, takes = len(fields[1]), slices.Contains(options, "seclabel") && options[0] != "ro"
 		}
