@@ -112,6 +112,8 @@ type Result struct {
 	VariableNames      []string     // that an inventory can set: its own, and those of its roles
 	GivenNames         []string     // of its variables that vars_from, the environment or the command line may have set
 	Matched            []string     // the absolute paths of the files that a for_each has listed by a pattern
+	OffFiles           []string     // those of the files that only resources look up which are off; needs Inputs.ListsEncrypted
+	AskedNames         []string     // that the lookup vars has asked for
 
 	Encrypted []outside.Encrypted // the encrypted variables in its files of values; see Inputs.ListsEncrypted
 	// Displaced are the notes among Warnings on vaults of the inventory that replace a different value. A host
@@ -137,6 +139,7 @@ func Read(src Source, types []model.Type) Result {
 		r.Displaced = l.displaced
 		peers, missing := l.describePeers()
 		r.Peers, r.Shared, l.facts = peers, l.shared, append(l.facts, missing...)
+		r.OffFiles, r.AskedNames = l.env.ListOffFiles(len(l.facts) == 0), l.env.ListAskedNames()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts

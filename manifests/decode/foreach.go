@@ -110,6 +110,8 @@ func suggestList(written string) string {
 	switch path, _, hasDefault := strings.Cut(written, ":-"); {
 	case value.MayHaveExpression(written) && hasDefault:
 		return fmt.Sprintf("a default after :- is a string: write %s ?? []}", path)
+	case strings.Contains(written, "jinja.lookup(") && strings.Contains(written, "fileglob"):
+		return "write jinja.query in place of jinja.lookup, which joins its results"
 	case value.MayHaveExpression(written):
 		return "declare a variable of type: list"
 	case isPath && slices.Contains(value.Roots, root):

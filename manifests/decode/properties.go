@@ -115,9 +115,10 @@ func (d *decoder) replaceApplied(v model.Value) model.Value {
 
 // renderJinja renders the Jinja template of a resource. That takes two properties, jinja
 // and with, so it comes after all are read. The output becomes the item of jinja.
-func (d *decoder) renderJinja(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) {
+// A vault is left to renderVault.
+func (d *decoder) renderJinja(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) (isVault bool) {
 	if v.For(model.ForJinja) == nil || !body.Has("jinja") {
-		return
+		return false
 	}
 	path := body.Values["jinja"]
 	isContent := func(name string) bool { return v.ByName[name].Purpose == model.ForContent }
@@ -125,14 +126,42 @@ func (d *decoder) renderJinja(frame eval.Frame, v *schema.Vocabulary, body *mode
 		hasOther := isContent(name) && !given.Default || name == "ensure" && given.Text != "present"
 		if hasOther && path.Default {
 			delete(body.Values, "jinja")
-			return
+			return false
 		}
 	}
 	maps.DeleteFunc(body.Values, func(name string, v model.Value) bool { return isContent(name) && v.Default })
+	if d.env.IsVault(frame, path) {
+		return true
+	}
+	d.renderTemplate(frame, body, r)
+	return false
+}
+
+// renderVault renders an encrypted template after the conditions, because a resource that is off must not ask for a password.
+func (d *decoder) renderVault(frame eval.Frame, body *model.Body, r *resource) {
+	unread := d.env.MarkReads()
+	switch {
+	case r.off == "":
+		d.renderTemplate(frame, body, r)
+	case d.env.IsLocked(): // the resource may be on where all values are known
+		d.renderTemplate(frame, body, r)
+		d.env.TurnReadsOff(unread, d.env.MarkReads())
+	default:
+		r.found.Add(eval.Found{Missing: model.Problems{frame.In("jinja").Problem(body.Values["jinja"].Pos, "the template is encrypted", "")}})
+		dropTemplate(body, r)
+	}
+}
+
+func dropTemplate(body *model.Body, r *resource) {
+	delete(body.Values, "jinja")
+	r.wrong = entry.Put(entry.Put(r.wrong, "jinja", true), "with", true)
+}
+
+func (d *decoder) renderTemplate(frame eval.Frame, body *model.Body, r *resource) {
+	path := body.Values["jinja"]
 	out, found, ok := d.env.RenderJinja(frame.In("jinja"), path, r.with, d.Secrets)
 	if r.found.Add(found); !ok {
-		delete(body.Values, "jinja")
-		r.wrong = entry.Put(entry.Put(r.wrong, "jinja", true), "with", true)
+		dropTemplate(body, r)
 		return
 	}
 	path.Items = []model.Value{out}

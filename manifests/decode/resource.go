@@ -37,12 +37,15 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
-	d.renderJinja(frame, v, body, &r)
+	isVault := d.renderJinja(frame, v, body, &r)
 	if r.off != "" {
 		d.turnOff(body)
 	}
 	if d.admit(v, body, r.found.Uses) {
 		d.decide(frame, body, &r, unread)
+		if isVault {
+			d.renderVault(frame, body, &r)
+		}
 		if r.settings = d.env.AddCondition(f.settings, f.scope, body.Text("when")); d.hold != nil {
 			d.hold(frame, item, r)
 		} else {

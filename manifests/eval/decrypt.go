@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/settle-cm/settle/manifests/internal/derived"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -48,6 +49,13 @@ func (e *Env) hideLines(text string) {
 	}
 }
 
+// hideLongLines has all lines of a text redacted that are long enough for that.
+func (e *Env) hideLongLines(text string) {
+	for _, line := range derived.ListLines(text) {
+		e.addSecret(line)
+	}
+}
+
 // findSecrets returns the parts of such a line that are unlikely to stand elsewhere, as the name of a host or a path would.
 func findSecrets(line string, shortest int) []string {
 	m, found := assignment().FindStringSubmatch(line), secret.ListCredentials(line)
@@ -80,11 +88,16 @@ func (e *Env) noteVault(f Frame, t *template) {
 	e.sink.Refuse(p)
 }
 
+// IsVault reports whether a file that a resource names is encrypted with ansible-vault.
+func (e *Env) IsVault(f Frame, path model.Value) bool {
+	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
+	return e.files.Peek != nil && outside.IsVault(e.files.Peek(abs))
+}
+
 // DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.
 // It reports a vault that would be copied as it is, because Ansible would decrypt it.
 func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
-	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
-	if e.files.Peek == nil || !outside.IsVault(e.files.Peek(abs)) {
+	if !e.IsVault(f, path) {
 		return false
 	}
 	if isDefault && model.DecryptsByDefaults.In(e.edition) {

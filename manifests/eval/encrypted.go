@@ -169,11 +169,8 @@ func (e *Env) TurnReadsOff(from, to int) {
 	e.reads.direct = slices.Delete(e.reads.direct, from, to)
 }
 
-// ListEncrypted returns the encrypted variables in the files of values, if Inputs.ListsEncrypted is set.
-func (e *Env) ListEncrypted() (list []outside.Encrypted) {
-	if !e.reads.isOn {
-		return nil
-	}
+// findUses returns the use of each name that was given to noteRead.
+func (e *Env) findUses() map[string]outside.Use {
 	uses := map[string]outside.Use{}
 	var mark func(names []string, use outside.Use)
 	mark = func(names []string, use outside.Use) {
@@ -189,6 +186,15 @@ func (e *Env) ListEncrypted() (list []outside.Encrypted) {
 	for _, names := range e.reads.by {
 		mark(names, outside.ReadWhileOff)
 	}
+	return uses
+}
+
+// ListEncrypted returns the encrypted variables in the files of values, if Inputs.ListsEncrypted is set.
+func (e *Env) ListEncrypted() (list []outside.Encrypted) {
+	if !e.reads.isOn {
+		return nil
+	}
+	uses := e.findUses()
 	for _, v := range e.reads.encrypted {
 		if !e.reads.replaced[place{v.Name, v.node}] {
 			v.Use = max(uses[v.Name], outside.Unread)
@@ -198,5 +204,5 @@ func (e *Env) ListEncrypted() (list []outside.Encrypted) {
 	for _, data := range e.files.Sources {
 		list = append(list, outside.Encrypted{Name: outside.WholeFile, Data: data, Use: outside.Read})
 	}
-	return append(list, e.lookedUp.listEncrypted(uses)...)
+	return append(list, e.lookedUp.listEncrypted(uses, e.ListOffFiles(false))...)
 }

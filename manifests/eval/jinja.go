@@ -171,9 +171,7 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 
 // readRoleValue returns a value of a file of Ansible, nil if it is undefined.
 func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (any, bool) {
-	for _, text := range e.hidden.All { // a filter may change a secret of the environment
-		e.secrets.Add(text)
-	}
+	e.trackHidden()
 	f := newFrame(d.File, "vars")
 	f.Scope = cmp.Or(v.seenIn, v.scope)
 	values := &jinjaValues{env: e, frame: f, at: d.Node}
@@ -182,9 +180,19 @@ func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (a
 	e.jinja.Chain = append(e.jinja.Chain, v.name)
 	values.take(out)
 	found.Add(values.found)
+	if text, isText := value.Text(result); isText && out.Sensitive {
+		e.hideLongLines(text)
+	}
 	v.undefined = undefined
 	if d := out.Difference; d == nil || !d.HasSameText || !v.isScalar() {
 		v.difference = d
 	}
 	return result, out.OK
+}
+
+// trackHidden lets Jinja follow the secrets of the environment too, which a filter may change.
+func (e *Env) trackHidden() {
+	for _, text := range e.hidden.All {
+		e.secrets.Add(text)
+	}
 }

@@ -14,9 +14,7 @@ func (e *Env) attachJinja(f Frame, pos model.Pos, c *condition.Condition, found 
 	if !c.CallsJinja() {
 		return c
 	}
-	for _, text := range e.hidden.All { // a template may change a secret of the environment
-		e.secrets.Add(text)
-	}
+	e.trackHidden()
 	return c.WithJinja(func(call condition.JinjaCall) (any, *model.Advice) {
 		values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: pos.Line, Column: pos.Column}}
 		v, mistake, out := e.jinja.Call(values.resource(model.Value{Pos: pos}, nil), call)

@@ -77,13 +77,20 @@ func (l *lookedUp) show(path string) string {
 	return filepath.Join(l.shownDir, name)
 }
 
-func (p projectFiles) Hide(text string) { p.env.addSecret(text) }
+func (p projectFiles) Hide(text string) {
+	p.env.hideLongLines(text)
+	p.env.hideLines(text)
+}
 
 func (p projectFiles) read(path string) ([]byte, error) {
 	if p.env.files.Read == nil {
 		return nil, errors.New("reading a file is not possible here")
 	}
-	return p.env.files.Read(path)
+	data, err := p.env.files.Read(path)
+	if err == nil {
+		p.env.noteRead(outside.WholeFile + path)
+	}
+	return data, err
 }
 
 func (p projectFiles) match(dir string, matches func(name string) bool) ([]string, error) {
@@ -119,10 +126,32 @@ func (p projectFiles) Decrypt(f lookups.File) (text string, ok bool, err error) 
 }
 
 // listEncrypted returns the files that Decrypt was asked for. uses has the names that were given to noteRead.
-func (l *lookedUp) listEncrypted(uses map[string]outside.Use) (list []outside.Encrypted) {
+func (l *lookedUp) listEncrypted(uses map[string]outside.Use, off []string) (list []outside.Encrypted) {
 	for _, path := range slices.Sorted(maps.Keys(l.opened)) {
 		use := max(uses[outside.WholeFile+path], outside.Unread)
-		list = append(list, outside.Encrypted{Name: outside.WholeFile, Path: l.show(path), Data: l.opened[path].data, Use: use})
+		list = append(list, outside.Encrypted{Name: outside.WholeFile, Path: l.show(path), Data: l.opened[path].data, Use: use, IsOff: slices.Contains(off, path)})
 	}
 	return list
 }
+
+// ListOffFiles returns the absolute paths of the files that lookups have read, but for no resource that is on.
+// Unless the load is complete, a host may still read any variable, so the files of variables are left out.
+func (e *Env) ListOffFiles(isComplete bool) (paths []string) {
+	if e.locked { // a condition that could not be decided has turned its resource off
+		return nil
+	}
+	ofVariables := slices.Concat(slices.Collect(maps.Values(e.reads.by))...)
+	for name, use := range e.findUses() {
+		path, isFile := strings.CutPrefix(name, outside.WholeFile)
+		if !isFile || use == outside.Read {
+			continue
+		}
+		if isComplete || !slices.Contains(ofVariables, name) {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// ListAskedNames returns the names that the lookup vars has asked for.
+func (e *Env) ListAskedNames() []string { return slices.Sorted(maps.Keys(e.jinja.AskedNames)) }

@@ -91,6 +91,7 @@ type Encrypted struct {
 	IsInline bool     // Data is a !vault value, and not the file
 	Keys     []string // of the maps in the variable that hold such a value
 	Use      Use
+	IsOff    bool // only resources that are known to be off look this file up, and no variable does
 }
 
 // WholeFile is the Name of an Encrypted that is no variable, but a file which a resource copies or Jinja reads.

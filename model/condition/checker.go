@@ -157,6 +157,8 @@ func (c *checker) refuseBare(n *ast.IdentifierNode) {
 		c.refuse(n, fmt.Sprintf("unknown name %q", name), fmt.Sprintf("did you mean var.%s?", name))
 	case slices.Contains(c.names.Facts, name):
 		c.refuse(n, fmt.Sprintf("unknown name %q", name), fmt.Sprintf("did you mean host.%s?", name))
+	case name == "True" || name == "False":
+		c.refuse(n, fmt.Sprintf("unknown name %q", name), "write "+strings.ToLower(name))
 	case name == "omit":
 		c.refuse(n, `unknown name "omit"`, "write nil to leave a property out")
 	case strings.HasPrefix(name, "ansible_"):

@@ -71,7 +71,7 @@ var rewordings = sync.OnceValue(func() []rewording {
 })
 
 // bareFilter matches a filter as Jinja has it.
-var bareFilter = model.Pattern(`[^|]\|\s*([A-Za-z]\w*)\s*(?:$|[|)])`)
+var bareFilter = model.Pattern(`[^|]\|\s*((?:jinja\.)?[A-Za-z]\w*)\s*(?:$|[|)])`)
 
 // jinjaFilters maps filters of Jinja to the functions that do their work.
 var jinjaFilters = map[string]string{

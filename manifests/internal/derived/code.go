@@ -20,7 +20,13 @@ func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets)
 	}
 	other, _ := c.ValueOf(masked) // without one, all of the result is secret
 	for _, text := range Secrets(result, other, code, masked) {
-		secrets.Add(text)
+		parts := []string{text}
+		if lines := ListLines(text); c.CallsJinja() && len(lines) > 0 { // it may be all of a file
+			parts = lines
+		}
+		for _, part := range parts {
+			secrets.Add(part)
+		}
 	}
 	return result, nil
 }

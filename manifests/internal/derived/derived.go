@@ -123,3 +123,13 @@ func (k *Known) List(ofVariables []string) []string {
 	k.All, k.taken = append(k.All, ofVariables[k.taken:]...), len(ofVariables)
 	return k.All
 }
+
+// ListLines returns the lines of a text that a redactor can hide. A bracket of JSON is not among them.
+func ListLines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); len(line) >= shortest {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}

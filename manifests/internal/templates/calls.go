@@ -27,6 +27,7 @@ func (s *Set) Call(res Resource, call condition.JinjaCall) (v any, mistake *mode
 		return nil, &model.Advice{Message: value.JinjaPrefix + call.Name + " lacks its first argument"}, out
 	}
 	r := s.start(res)
+	r.isTrial = call.IsTrial
 	result, mayDiffer, failure := r.runCall(call)
 	if mayDiffer && !r.unknown && !call.IsTrial {
 		r.Sink.Note(r.Problem(r.Path.Pos, "ansible-core 2.19 and later may give "+value.JinjaPrefix+call.Name+" another result", outside.ChooseAnsible))
@@ -46,7 +47,7 @@ func (r *rendering) runCall(call condition.JinjaCall) (v any, mayDiffer bool, fa
 		results = append(results, toValue(a.List[0]))
 		return py.None{}
 	}}
-	context := jinja.Context{Rules: r.set.Rules, Lookup: func(name string) py.Value { return operands[name] }, Query: r.query, Budget: r.Sink.Budget}
+	context := jinja.Context{Rules: r.set.Rules, Lookup: func(name string) py.Value { return operands[name] }, Query: r.queryInCall, Budget: r.Sink.Budget}
 	_, difference, failure := jinja.NewFile("", "{% do keep("+code+" | default(none)) %}").RenderBoth(context)
 	if len(results) == 0 { // in 2.19, an undefined part makes all of the call undefined
 		return value.Null{}, false, failure
@@ -66,4 +67,18 @@ func (r *rendering) writeCall(call condition.JinjaCall) (operands map[string]py.
 		return operands, "(missing if all[0] is none else all[0]) | default(*all[1:], **named)"
 	}
 	return operands, "all[0] | " + call.Name + "(*all[1:], **named)"
+}
+
+// queryInCall is query for a lookup that an expression calls itself.
+func (r *rendering) queryInCall(function string, a py.Args) py.Value {
+	l := r.newLookups(len(a.List))
+	l.IsInExpression = true
+	l.HidesTerms = len(r.Secrets()) > 0 // no tracker follows a secret through the code around the call
+	l.Suggest = func(name string) string {
+		if r.unknown || r.Values.Declares(name) {
+			return ""
+		}
+		return r.Values.Suggest(name, nil)
+	}
+	return l.Call(function, a)
 }

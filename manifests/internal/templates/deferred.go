@@ -184,12 +184,22 @@ func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
 	}
 }
 
+// findPassedOn returns the number or the null of a text that only names a variable, and nil for any other text.
+func (r *rendering) findPassedOn(text string) py.Value {
+	m := singleName().FindStringSubmatch(text)
+	if m == nil {
+		return nil
+	}
+	v := r.peek(m[1])
+	if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
+		return v
+	}
+	return nil
+}
+
 func (r *rendering) renderString(d *Deferred, n *yaml.Node) (v, native py.Value, failure *jinja.Error) {
-	if m := singleName().FindStringSubmatch(n.Value); m != nil {
-		v := r.peek(m[1])
-		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
-			return v, nil, nil
-		}
+	if v := r.findPassedOn(n.Value); v != nil {
+		return v, nil, nil
 	}
 	if d.parsed[n] == nil {
 		d.parsed = entry.Put(d.parsed, n, jinja.NewFile("", n.Value))

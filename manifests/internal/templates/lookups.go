@@ -17,7 +17,6 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
-	"github.com/settle-cm/settle/model/secret"
 )
 
 // Project gives a rendering the files of the project. All its paths are absolute.
@@ -26,7 +25,7 @@ type Project interface {
 	Search() (s lookups.Search, roles []string)
 	DirOf(f *parse.File) string
 	Show(path string) string // returns the path for messages
-	Hide(text string)        // has a text redacted
+	Hide(text string)        // has the clear text of a file redacted
 	// Decrypt returns the clear text of a file. Without the text and without an error, the key is missing and loading goes on.
 	Decrypt(f lookups.File) (text string, ok bool, err error)
 }
@@ -35,19 +34,35 @@ type Project interface {
 type lookupState struct {
 	valueFile *parse.File // of the deferred value that is being rendered
 	hasPaths  bool        // it may have got a path in the project
+	isTrial   bool        // see condition.JinjaCall
 	nesting   int         // of templates that lookups render
 }
 
 // query is jinja.Context.Query.
 func (r *rendering) query(function string, a py.Args) py.Value {
-	note := func(message, suggestion string) { r.Sink.Note(r.Problem(r.Path.Pos, message, suggestion)) }
+	return r.newLookups(len(a.List)).Call(function, a)
+}
+
+// newLookups returns the lookups of the present place, and spends the budget for a number of terms.
+func (r *rendering) newLookups(terms int) lookups.Lookups {
 	search, _ := r.findSearch()
 	const steps = 200 // for each term: it is tried in several directories
-	if !r.Sink.Budget.Spend(budget.Steps, steps*len(a.List)) {
+	if !r.Sink.Budget.Spend(budget.Steps, steps*terms) {
 		panic(py.Errorf("the template takes too long"))
 	}
-	l := lookups.Lookups{Search: search, Rules: r.set.Rules, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookup, Note: note}
-	return l.Call(function, a)
+	return lookups.Lookups{Search: search, Rules: r.set.Rules, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookupByName, Note: r.noteLookup}
+}
+
+func (r *rendering) noteLookup(message, suggestion string) {
+	if !r.isTrial {
+		r.Sink.Note(r.Problem(r.Path.Pos, message, suggestion))
+	}
+}
+
+// lookupByName is lookup for the lookup vars, whose name may stand in no file.
+func (r *rendering) lookupByName(name string) py.Value {
+	r.set.AskedNames = entry.Put(r.set.AskedNames, name, true)
+	return r.lookup(name)
 }
 
 // findSearch returns Ansible's search for the present place, and the folder of the role, "" for none.
@@ -58,7 +73,7 @@ func (r *rendering) findSearch() (s lookups.Search, role string) {
 	r.hasPaths = true
 	s, roles := r.Project.Search()
 	if len(roles) == 0 {
-		roles = r.findRoleByLayout()
+		roles = slices.DeleteFunc(r.findRoleByLayout(), func(dir string) bool { return !s.MayBeRole(dir) })
 	}
 	if len(roles) > 0 {
 		role = roles[0]
@@ -153,9 +168,8 @@ func (r *rendering) openAsValue(f lookups.File) string {
 // hide makes secrets of all texts in a value.
 func (r *rendering) hide(v py.Value) {
 	for _, text := range py.Scalars(v) {
-		text = strings.TrimSpace(text)
 		r.Project.Hide(text)
-		r.tracker.Short = r.tracker.Short || len(text) < secret.MinLength
+		r.tracker.Add(text)
 	}
 }
 
@@ -187,11 +201,8 @@ func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.V
 func (r *rendering) renderText(path, text string, asData bool) (v, native py.Value, failure *jinja.Error) {
 	if !jinja.IsTemplate(text) && !strings.HasPrefix(text, "#jinja2:") {
 		v = py.Str(text)
-	} else if m := singleName().FindStringSubmatch(text); m != nil {
-		named := r.peek(m[1])
-		if _, isNumber := py.Number(named); (isNumber || py.Is[py.None](named)) && !r.wasDeferred {
-			v = named
-		}
+	} else {
+		v = r.findPassedOn(text)
 	}
 	switch {
 	case v == nil:
@@ -201,14 +212,14 @@ func (r *rendering) renderText(path, text string, asData bool) (v, native py.Val
 		return &py.Tagged{Str: py.Str(py.Text(v)), Tag: py.Kept}, v, nil
 	}
 	open := func(name string) (*jinja.File, error) { return r.openBeside(path, name) }
-	return r.parseFound(path, text).LookUp(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
+	return r.parseFound(path, text, true).LookUp(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
 }
 
 // parseFound returns a template that a lookup has found, or that was encrypted. Set.files must not have
 // it, because each resource has to report its use of an encrypted file.
-func (r *rendering) parseFound(path, text string) *jinja.File {
+func (r *rendering) parseFound(path, text string, isLookedUp bool) *jinja.File {
 	if r.set.opened[path] == nil {
-		r.set.opened = entry.Put(r.set.opened, path, r.parse(r.Project.Show(path), text))
+		r.set.opened = entry.Put(r.set.opened, path, r.parse(r.Project.Show(path), text, isLookedUp))
 	}
 	return r.set.opened[path]
 }
@@ -231,7 +242,7 @@ func (r *rendering) openBeside(template, name string) (*jinja.File, error) {
 		case outside.IsVault(data):
 			return nil, errEncrypted
 		default:
-			return r.parseFound(path, string(data)), nil
+			return r.parseFound(path, string(data), true), nil
 		}
 	}
 	return nil, fs.ErrNotExist

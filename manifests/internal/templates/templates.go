@@ -38,6 +38,11 @@ type Set struct {
 	Rules           *py.Rules              // of the key ansible
 	Managed         func() outside.Managed // may be nil
 	hasNotedManaged bool
+	hasNotedLimit   bool
+	differing       map[*jinja.File]bool // the templates that have their note on 2.19
+
+	encrypted  map[string]bool // by the path in messages
+	AskedNames map[string]bool // by the lookup vars
 
 	Chain []string // the variables that are being evaluated, the outermost first
 
@@ -165,7 +170,9 @@ var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
 
 func (r *rendering) describe(failure *jinja.Error, mayShowSecret bool) model.Problem {
 	p := r.Problem(failure.Pos, failure.Message, failure.Suggestion)
-	if name := failure.Undefined; name != "" {
+	if name := failure.Undefined; name != "" && r.set.encrypted[failure.File] { // it may be a part of a password
+		p.Message, p.Suggestion = "the name at this place of the encrypted template is undefined", "declare it under vars, or keep the text between {% raw %} and {% endraw %}"
+	} else if name != "" {
 		p.Suggestion = r.suggest(name)
 	} else if mayShowSecret {
 		p.Message = quotedText().ReplaceAllString(p.Message, value.Redacted)
@@ -227,16 +234,21 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 	if outside.IsVault(data) {
 		return nil, errEncrypted
 	}
-	r.set.files = entry.Put(r.set.files, abs, r.parse(show, string(data)))
+	r.set.files = entry.Put(r.set.files, abs, r.parse(show, string(data), false))
 	return r.set.files[abs], nil
 }
 
-// parse returns the template with a text, and reports what is doubtful in it.
-func (r *rendering) parse(show, text string) *jinja.File {
-	if strings.HasPrefix(text, "\ufeff") {
-		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
+// parse returns the template with a text, and reports what is doubtful in it. The template
+// of a lookup gets only notes, because a lookup must not fail a manifest in which its resource is off.
+func (r *rendering) parse(show, text string, isLookedUp bool) *jinja.File {
+	warn := r.Sink.Warn
+	if isLookedUp {
+		warn = r.Sink.Note
 	}
-	r.checkExpressions(show, text)
+	if strings.HasPrefix(text, "\ufeff") {
+		warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
+	}
+	r.checkExpressions(show, text, isLookedUp)
 	r.noteHostVars(show, text)
 	return jinja.NewFile(show, text)
 }

@@ -57,7 +57,7 @@ func (r *rendering) isVariable(name string) bool {
 }
 
 // checkExpressions reports the first ${var.…} in the text of a Jinja template.
-func (r *rendering) checkExpressions(path, text string) {
+func (r *rendering) checkExpressions(path, text string, isLookedUp bool) {
 	if !ownPath().MatchString(text) {
 		return
 	}
@@ -70,7 +70,7 @@ func (r *rendering) checkExpressions(path, text string) {
 		pos := model.Pos{File: path, Line: 1 + strings.Count(before, "\n"), Column: 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])}
 		p := r.Problem(pos, "${"+name+"} is no expression in a Jinja template, and stays as it is",
 			"write {{ "+strings.TrimPrefix(name, "var.")+" }}, or keep the text between {% raw %} and {% endraw %}")
-		if model.RefusesStrayTemplateCode.In(r.Edition) {
+		if model.RefusesStrayTemplateCode.In(r.Edition) && !isLookedUp {
 			r.Sink.Refuse(p)
 		} else {
 			r.Sink.Note(p)

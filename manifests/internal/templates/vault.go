@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/internal/jinja/lookups"
 	"github.com/settle-cm/settle/model"
@@ -17,6 +18,7 @@ var (
 
 // decrypt returns the clear text of a file. After errLocked, the rendering reports nothing.
 func (r *rendering) decrypt(f lookups.File) (string, error) {
+	r.set.encrypted = entry.Put(r.set.encrypted, r.Project.Show(f.Path), true)
 	text, ok, err := r.Project.Decrypt(f)
 	if !ok && err == nil {
 		r.unknown = true
@@ -40,7 +42,7 @@ func (r *rendering) readOwn() (file *jinja.File, isVault bool, problems model.Pr
 	switch {
 	case err == nil:
 		r.tracker.Short = true // any part of it may be a secret
-		return r.parseFound(abs, text), true, nil
+		return r.parseFound(abs, text, false), true, nil
 	case errors.Is(err, errLocked):
 		return nil, true, nil
 	}

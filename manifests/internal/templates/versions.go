@@ -18,10 +18,18 @@ import (
 // renderFile renders a template, and notes where ansible-core 2.19 would give another result.
 func (r *rendering) renderFile(file *jinja.File, c jinja.Context) (string, *jinja.Error) {
 	c.Rules = r.set.Rules
+	if r.set.differing[file] {
+		return file.Render(c)
+	}
 	text, d, failure := file.RenderBoth(c)
+	if c.Rules.Spare.IsExhausted() && !r.set.hasNotedLimit {
+		r.set.hasNotedLimit = true
+		r.Sink.Note(r.Problem(r.Path.Pos, "the comparison with ansible-core 2.19 ends here, because it takes too long", outside.ChooseAnsible))
+	}
 	if d == nil || r.unknown {
 		return text, failure
 	}
+	r.set.differing = entry.Put(r.set.differing, file, true)
 	message := "ansible-core 2.19 and later may give another result here"
 	if d.IsCertain {
 		message = "ansible-core 2.19 and later give another result here"

@@ -77,7 +77,8 @@ func (c *Cargo) StopForVaults() {
 		if h.Stopped != nil {
 			continue
 		}
-		closed, names := h.ListReplaceable(c.checked[h.Name].VariableNames, c.inspector.isUsed, c.inspector.peers.listEncrypted)
+		found := c.checked[h.Name]
+		closed, names := h.ListReplaceable(found.VariableNames, c.inspector.findUsed(h, found.mayLookUpMore()), c.inspector.peers.listEncrypted)
 		if names = slices.DeleteFunc(names, func(name string) bool { return given[name] }); len(names) > 0 {
 			h.Stopped = &vault.Locked{Err: fmt.Errorf("%s: it may hold %s, but %s", closed.Path, model.ListPaths(names), model.AdviceOf(closed.Locked()))}
 		}

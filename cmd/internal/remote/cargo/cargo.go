@@ -222,6 +222,9 @@ func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Re
 // Supply gives a load on this machine the values and the inventory of the first host that has a login.
 func (c *Cargo) Supply(in *manifests.Inputs) {
 	h := &c.selected[max(0, slices.IndexFunc(c.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
+	if found := c.checked[h.Name]; found != nil {
+		c.inspector.learnAsked(h, found, true)
+	}
 	in.VarFiles, in.Inventory = c.inspector.varFiles(h), c.inspector.inventory(h, &inspection{})
 	in.AnsibleManaged = c.Inputs.AnsibleManaged
 }
@@ -238,7 +241,7 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	pack, err := c.site.Pack(ctx, found.Needs, name)
 	var machine wire.Machine
 	if err == nil && (mayNeedMore || found.needsMachine() && mayAsk(request, pack)) {
-		machine, err = s.Describe(listAnsibleFacts(request, pack)...)
+		machine, err = s.Describe(listAnsibleFacts(found.findMentioned(request, pack))...)
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
 		defer c.Terminal()() // a key may ask for its passphrase
@@ -265,12 +268,14 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		if q.Commit != "" {
 			return wire.Answer{Question: q, HasCommit: c.checkout.Has(ctx, q.Commit)}
 		}
-		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
+		return c.inspector.peers.answerHost(q, request, pack, c.findInspection(h))
 	}
 	decrypt, noteSecrets := c.offerSecrets(ctx, h, &machine, inspect, pack)
 	return request, client.Partner{
 		Site: pack.Data, Answer: answer, Decrypt: decrypt,
-		Notes:  func() model.Problems { return append(c.noteHeld(found, pack), noteSecrets()...) },
+		Notes: func() model.Problems {
+			return slices.Concat(c.noteHeld(found, pack), noteSecrets(), c.noteAllVariables(h))
+		},
 		Redact: func(m *wire.Message) { m.Redact(c.Redactor(h, m.QuotesHost()).Redact) },
 
 		CommonNotes: func() model.Problems { return c.findInspection(h).Displaced },

@@ -17,22 +17,28 @@ import (
 	"github.com/settle-cm/settle/providers/facts"
 )
 
-// isMentioned reports whether a text occurs in the files or the values that a host gets.
-func isMentioned(text string, r *wire.Request, pack *site.Pack) bool {
-	return pack.Mentions(text) || slices.ContainsFunc(r.VarFiles, func(f manifests.ValueFile) bool { return bytes.Contains(f.Bytes, []byte(text)) })
+// findMentioned returns a function that reports whether a text occurs in the files or the values that a host gets.
+func (f *inspection) findMentioned(r *wire.Request, pack *site.Pack) func(text string) bool {
+	texts := f.listJinja()
+	for _, file := range r.VarFiles {
+		texts = append(texts, file.Bytes)
+	}
+	return func(text string) bool {
+		return pack.Mentions(text) || slices.ContainsFunc(texts, func(file []byte) bool { return bytes.Contains(file, []byte(text)) })
+	}
 }
 
 // listAnsibleFacts returns the facts for Jinja that the files of a host name. Some take long to gather.
-func listAnsibleFacts(r *wire.Request, pack *site.Pack) []string {
-	if !isMentioned("ansible_", r, pack) {
+func listAnsibleFacts(isMentioned func(text string) bool) []string {
+	if !isMentioned("ansible_") {
 		return nil
 	}
 	prefix := "ansible_"
-	if isMentioned("ansible_facts", r, pack) {
+	if isMentioned("ansible_facts") {
 		prefix = ""
 	}
 	return slices.DeleteFunc(facts.ListForAnsible(), func(name string) bool {
-		isNamed := isMentioned(prefix+name, r, pack) || name == "fqdn" && isMentioned(prefix+"domain", r, pack)
+		isNamed := isMentioned(prefix+name) || name == "fqdn" && isMentioned(prefix+"domain")
 		return !isNamed
 	})
 }

@@ -35,6 +35,7 @@ type inspector struct {
 	files   map[string][]byte // of values, by path
 	words   map[string]bool   // in the files that loads have read
 	usesAll bool              // a host may read any variable, as with files of its own
+	asked   map[askedName]bool
 }
 
 // inspection is what one such load has found.
@@ -43,7 +44,7 @@ type inspection struct {
 	relative model.Problems        // managed paths in the directory
 	opened   map[string]openedFile // the encrypted files that it reads, by digest
 	answers  []wire.Answer         // to its questions about the inventory
-	isOwn    bool                  // it has looked at the inventory, so it holds for this host alone
+	isOwn    bool                  // it has looked at the inventory or asked for a name, so it holds for this host alone
 
 	valueTexts [][]byte // of the files of values that it was given
 
@@ -62,7 +63,7 @@ type openedFile struct {
 
 // varFiles returns the files of values of a host. Those of the command line come last, and win.
 func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
-	isUsed := i.isUsed
+	isUsed := i.findUsed(h, false)
 	if !model.ReadsInventoryValues.In(i.site.Edition) {
 		isUsed = nil
 	}
@@ -96,14 +97,19 @@ func (i *inspector) isUsed(name string) bool {
 	return i.words[name] || i.usesAll && !passwordName().MatchString(name)
 }
 
+// selectsVariables reports whether the hosts get only the variables of the inventory that the manifest may use.
+func (i *inspector) selectsVariables() bool {
+	return model.ReadsInventoryValues.In(i.site.Edition) && i.peers.inventory.IsAnsible
+}
+
 // learn notes the words of the files that a load has read, and reports whether some are new.
 func (i *inspector) learn(found *inspection) (isNew bool) {
-	if !model.ReadsInventoryValues.In(i.site.Edition) || !i.peers.inventory.IsAnsible {
+	if !i.selectsVariables() {
 		return false
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	isNew = !i.usesAll && found.mayUseAnyVariable()
+	isNew = !i.usesAll && found.NeedsHost
 	i.usesAll = i.usesAll || isNew
 	for _, text := range slices.Concat(found.Texts, found.listJinja()) {
 		for word := range bytes.FieldsFuncSeq(bytes.ReplaceAll(text, []byte{0}, nil), func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
@@ -141,7 +147,10 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 			continue
 		}
 		hasSecrets := i.peers.setSecrets(found.SecretNames) && len(found.answers) > 0
-		if !i.learn(found) && !hasSecrets {
+		if i.learn(found) || hasSecrets {
+			continue
+		}
+		if !i.learnAsked(h, found, machine != nil) {
 			return found, nil
 		}
 	}
@@ -183,9 +192,11 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 		return text, err
 	}
 	src.Inputs = in
-	if found.Inspection, src, err = i.site.Inspect(ctx, i.loader, src); err != nil || found.Manifest == nil {
+	given := src
+	if found.Inspection, src, err = i.site.Inspect(ctx, i.loader, given); err != nil || found.Manifest == nil {
 		return found, err
 	}
+	i.keepOffFilesBehind(ctx, given, found)
 	if machine == nil && !i.isLocal {
 		found.relative, err = i.loader.FindRelative(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
@@ -198,9 +209,12 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 // isValue reports whether a variable of the environment gives a value.
 func isValue(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_") }
 
-// mayNeedMore reports whether the manifest may name further files that stay behind, once the
+// mayNeedMore reports whether the manifest may name further files or variables that stay behind, once the
 // facts of a host are known.
 func (i *inspector) mayNeedMore(found *inspection) bool {
+	if i.selectsVariables() && found.mayLookUpMore() {
+		return true
+	}
 	return found.Incomplete && (len(i.site.Held(site.Key, site.Untracked, site.Linked)) > 0 ||
 		slices.ContainsFunc([]string{"../", "group_vars", "host_vars"}, found.Mentions))
 }

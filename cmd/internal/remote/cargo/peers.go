@@ -123,8 +123,9 @@ func (p *peers) answer(q wire.Question) wire.Answer {
 }
 
 // answerHost is answer for a question that a host has sent. It gets only what its files name.
-func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, needsHost bool) wire.Answer {
-	mentions := func(text string) bool { return needsHost || isMentioned(text, r, pack) }
+func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, found *inspection) wire.Answer {
+	isMentioned := found.findMentioned(r, pack)
+	mentions := func(text string) bool { return found.NeedsHost || isMentioned(text) }
 	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
 	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
 	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable)       // the file has only facts that hosts read

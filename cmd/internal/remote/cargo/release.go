@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -73,9 +75,19 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 			abs, _ := filepath.Abs(path) // the manifest was found from the working directory
 			needs.Named = append(needs.Named, abs)
 		}
+		var managed outside.Managed // if a template reads it
+		if find := in.AnsibleManaged; find != nil && s.Ansible != "" {
+			in.AnsibleManaged = func(manifest string) outside.Managed {
+				managed = find(manifest)
+				return managed
+			}
+		}
 		src.Inputs = in
 		found, _, err := s.Inspect(ctx, o.Loader, src)
 		if err != nil {
+			return needs, err
+		}
+		if err := checkManaged(s, managed); err != nil {
 			return needs, err
 		}
 		if at := found.Peers.FirstUse; at != (model.Pos{}) {
@@ -90,4 +102,17 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		}
 	}
 	return needs, nil
+}
+
+// checkManaged refuses an ansible_managed from an ansible.cfg that is not in the release.
+func checkManaged(s *site.Site, managed outside.Managed) error {
+	end := strings.LastIndexByte(managed.Place, ':')
+	if end < 0 {
+		return nil
+	}
+	config, _ := filepath.Abs(managed.Place[:end]) // the manifest was found from the working directory
+	if _, fate := s.Find(config); fate == site.Sent {
+		return nil
+	}
+	return fmt.Errorf("%s: a template reads ansible_managed, but the machines of a fleet do not get this file: set the variable ansible_managed under vars", managed.Place)
 }

@@ -30,7 +30,7 @@ type share struct {
 	cause  string                // of that
 }
 
-var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host")
+var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host; move a lookup out of a branch that depends on a declared fact")
 
 // answer returns the answer to a host that asks for a digest. One !vault value brings the others, which saves a round trip for each.
 func (s *share) answer(digest string) wire.Clear {
@@ -123,15 +123,19 @@ func (s *share) addValue(digest string, v outside.Encrypted, keys *encrypted.Key
 // If the host may load the manifest in another way than this machine has, it gets those that its files name.
 func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Machine, found *inspection, pack *site.Pack) *share {
 	found, machine = c.followRename(ctx, h, found, machine)
-	if found.mayDiffer() {
-		return c.findNamedShare(h, found, pack)
-	}
 	load := func(s *share) *model.Manifest {
 		again, err := c.inspector.inspectOnce(ctx, h, machine, s.decrypt)
 		if err != nil {
 			return nil
 		}
 		return again.Manifest
+	}
+	if found.mayDiffer() {
+		hasOff := found.findNewName() == "" && slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.IsOff })
+		if s := c.findNamedShare(h, found, pack, hasOff); !hasOff || haveSameResources(found.Manifest, load(s)) {
+			return s
+		}
+		return c.findNamedShare(h, found, pack, false)
 	}
 	found.sharing.Do(func() { found.whole = c.findWhole(found, load) })
 	whole, isForeign := found.whole, func(key string) bool { return c.inventory.IsForeign(h, key) }
@@ -141,7 +145,7 @@ func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Mach
 	// The entries of other hosts stay here if the manifest is the same without them.
 	narrow := newShare(found, c.keys, whole.filterOf, isForeign)
 	with, without := load(whole.share), load(narrow)
-	if with != nil && without != nil && with.Hash == without.Hash && listResources(with) == listResources(without) {
+	if haveSameResources(with, without) && with.Hash == without.Hash {
 		narrow.spare, narrow.cause = whole.spare, whole.cause
 		return narrow
 	}
@@ -199,12 +203,12 @@ func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) 
 }
 
 // findNamedShare returns the share of a host whose reads cannot be foreseen.
-func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack) *share {
+func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack, skipsOff bool) *share {
 	var spare []string
 	isNamed := c.findNamed(h, found, pack)
 	filterOf := func(v outside.Encrypted) hosts.Filter {
 		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(cmp.Or(v.Path, v.Name))
-		if !isSent {
+		if !isSent || skipsOff && v.IsOff {
 			return nil
 		}
 		if v.Use != outside.Read {
@@ -220,6 +224,11 @@ func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack
 	})
 	s.spare, s.cause = spare, "the manifest depends on what only the host knows, such as a declared fact"
 	return s
+}
+
+// haveSameResources is false if a manifest is nil.
+func haveSameResources(a, b *model.Manifest) bool {
+	return a != nil && b != nil && listResources(a) == listResources(b)
 }
 
 // listResources returns a line for each resource, with its id and whether it is on.

@@ -18,7 +18,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -84,7 +83,7 @@ func peek(path string) manifests.Source {
 	return src
 }
 
-// peekHead returns the head of a manifest. Without a manifest, all settings count of an ansible.cfg among the sources of hosts.
+// peekHead returns the head of a manifest. Without a manifest, an ansible.cfg among the sources of hosts selects the edition that reads it.
 func peekHead(manifest string, sources []string) site.Head {
 	return readHead(peek(manifest), sources)
 }
@@ -92,7 +91,7 @@ func peekHead(manifest string, sources []string) site.Head {
 func readHead(src manifests.Source, sources []string) site.Head {
 	head := site.ReadHead(src)
 	if src.Bytes == nil && slices.ContainsFunc(sources, ansiblecfg.IsConfig) {
-		head.Edition, head.Ansible = ansiblecfg.Edition, outside.Ansible214
+		head.Edition = ansiblecfg.Edition
 	}
 	return head
 }

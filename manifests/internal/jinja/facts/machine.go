@@ -36,7 +36,7 @@ const (
 		" ansible_inventory_sources ansible_play_batch ansible_play_hosts ansible_play_hosts_all ansible_play_name ansible_play_role_names" +
 		" ansible_playbook_python ansible_role_name ansible_role_names ansible_run_tags ansible_search_path ansible_skip_tags ansible_ssh_host" +
 		" ansible_verbosity ansible_version group_names groups hostvars inventory_dir inventory_file play_hosts playbook_dir role_name role_names role_path" +
-		" template_destpath template_fullpath template_host template_mtime template_path template_run_date template_uid vars "
+		" template_destpath template_fullpath template_host template_mtime template_path template_run_date template_uid "
 	partNames = " active alias broadcast description gateway ipv4_secondaries ipv6 module pciid promisc scope speed type features timestamping" +
 		" hw_timestamp_filters phc_index id interfaces slaves stp mode "
 )
@@ -52,6 +52,9 @@ func MayHave(name string) bool {
 
 // OfRun returns the value of a name that describes a run of Ansible, nil for another name.
 func OfRun(name string) py.Value {
+	if name == "vars" {
+		return &py.Undefined{Name: py.Str(name), Hint: "only Ansible defines vars: write lookup('vars', NAME)", Lacking: true}
+	}
 	if has(runNames, name) {
 		return lacking(name)
 	}

@@ -23,6 +23,10 @@ type Lookups struct {
 	Render   func(f File, vars *py.Dict, asData bool) py.Value // see jinja.File.LookUp
 	Variable func(name string) py.Value                        // returns nil for none
 	Note     func(message, suggestion string)
+
+	IsInExpression bool                     // the call is jinja.lookup, so fileglob has the rules of files()
+	HidesTerms     bool                     // the note on a missing file must not quote its name
+	Suggest        func(name string) string // for a variable that an expression misses; "" for no advice
 }
 
 // plugin is one kind of lookup.
@@ -50,6 +54,9 @@ func (l Lookups) Call(function string, a py.Args) py.Value {
 			all, natives = append(all, v), append(natives, cmp.Or(l.Rules.TakeOffer(v), v))
 		}
 	}
+	if len(all) == 0 && l.IsInExpression { // a loop over no files would prune all that it has made
+		return l.allowMissing(py.Errorf("the lookup finds nothing").Suggest(`to allow that, add errors="ignore"`), options.Str(1, "strict"), true)
+	}
 	if slices.Equal(all, natives) {
 		return join(all, wantsList)
 	}
@@ -68,12 +75,15 @@ func (l Lookups) findPlugin(name string) plugin {
 	case "vars":
 		return plugin{[]string{"default"}, l.readVariable}
 	}
-	panic(py.Errorf("the lookup %q is not supported", name).Suggest(suggestInstead(short)))
+	panic(py.Errorf("the lookup %q is not supported", name).Suggest(l.suggestInstead(short)))
 }
 
-func suggestInstead(name string) string {
+func (l Lookups) suggestInstead(name string) string {
 	switch name {
 	case "env":
+		if l.IsInExpression {
+			return "write env.NAME, as in ${env.HOME}"
+		}
 		return `give the value under with, such as {home: "${env.HOME}"}`
 	case "pipe", "lines", "url", "dig", "community.general.dig":
 		return "a lookup runs no program and uses no network: read a command of the machine with facts, or give the value with --var"
@@ -99,7 +109,9 @@ func (l Lookups) allowMissing(missing *py.Error, errors string, wantsList bool) 
 	if errors != "ignore" && errors != "warn" {
 		panic(missing)
 	}
-	if errors == "warn" {
+	if errors == "warn" && l.HidesTerms {
+		l.Note("the lookup finds no file", "")
+	} else if errors == "warn" {
 		l.Note(missing.Message, missing.Suggestion)
 	}
 	if wantsList {
@@ -165,6 +177,9 @@ func (l Lookups) readVariable(name string, options py.Params) ([]py.Value, *py.E
 		v = options[0]
 	case v == nil:
 		v = &py.Undefined{Name: py.Str(name)}
+		if l.IsInExpression && l.Suggest(name) != "" { // the expression gets null, which tells no cause
+			l.Note("the lookup finds no variable of that name", l.Suggest(name))
+		}
 	case py.IsMissing(v) && options.Has(0) && !l.Rules.IsNative: // 2.19 takes the default only for a name that does not exist
 		v = l.Rules.Offer(options[0], cmp.Or(l.Rules.TakeOffer(v), v))
 	}

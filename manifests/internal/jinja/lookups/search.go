@@ -46,6 +46,16 @@ func (s Search) isOutside(file string) bool {
 	})
 }
 
+// MayBeRole reports whether the parent of a directory such as vars may be searched as a role. Outside
+// of the project, that parent may be any directory, such as a home.
+func (s Search) MayBeRole(dir string) bool {
+	_, isInside := findWithin(s.Root, dir)
+	return isInside || slices.ContainsFunc([]string{"meta/main.yml", "meta/main.yaml", "tasks/main.yml", "tasks/main.yaml"}, func(name string) bool {
+		_, err := s.Read(filepath.Join(dir, name))
+		return err == nil
+	})
+}
+
 // listPlaces returns the paths inside the project that a term may stand for, and whether it may also stand for one outside.
 func (s Search) listPlaces(subdir, term string) (places []string, leaves bool) {
 	switch {
@@ -95,6 +105,9 @@ func (s Search) find(subdir, term string) (File, *py.Error) {
 	if leaves { // Ansible may find it there, so errors='ignore' must not hide this
 		panic(refuseOutside(term))
 	}
+	if strings.ContainsAny(term, "*?") {
+		return File{}, py.Errorf("the lookup finds no file %q", term).Suggest("only the lookup fileglob takes a pattern")
+	}
 	first, _ := findWithin(s.Root, places[0])
 	return File{}, py.Errorf("the lookup finds no file %q", term).Suggest("correct the name, or create " + first)
 }
@@ -117,6 +130,9 @@ func (l Lookups) listFiles(term string, _ py.Params) ([]py.Value, *py.Error) {
 	}
 	if leaves {
 		panic(refuseOutside(term))
+	}
+	if dir != "" && l.IsInExpression {
+		panic(py.Errorf("the lookup finds no directory %q", dir).Suggest("correct the path, in which only the last name can have wildcards"))
 	}
 	if dir != "" {
 		l.Note("the lookup finds no directory "+dir+", so it gives no files", "only the last name of a pattern can have wildcards")

@@ -47,6 +47,10 @@ func Repr(v Value) string {
 		if Is[*Dict](v.Self) {
 			panic(Errorf("%s is a method of every map", v.Name).Suggest(fmt.Sprintf("write ['%s'] for the key, or %[1]s() to call it", v.Name)))
 		}
+	case *Object:
+		if v.IsMap {
+			panic(Want("a value that can be printed", v).Suggest("take single keys of it, as with .KEY or map(attribute='KEY')"))
+		}
 	}
 	panic(Want("a value that can be printed", v))
 }

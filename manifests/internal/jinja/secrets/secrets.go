@@ -42,7 +42,7 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 		// One whole copy proves nothing about the others: a filter may have folded one of them.
 		isChanged := slices.ContainsFunc(used, func(line string) bool { return strings.Count(text, line) < strings.Count(all, line) })
 		if isChanged && !slices.Contains(given, text) && text != "key" && text != "value" { // the keys that dict2items adds
-			t.add(text)
+			t.Add(text)
 		}
 	}
 }
@@ -79,7 +79,8 @@ func (t *Tracker) update() bool {
 	return len(t.lines) > 0
 }
 
-func (t *Tracker) add(text string) {
+// Add makes a secret of each line of a text.
+func (t *Tracker) Add(text string) {
 	isContent := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	all := lines(text)
 	for _, line := range all {
