@@ -53,7 +53,22 @@ func (p projectFiles) Search() (s lookups.Search, roles []string) {
 		s.Dirs = append(s.Dirs, p.DirOf(f.File))
 	}
 	s.Dirs = slices.Compact(append(s.Dirs, s.Root))
+	for _, dir := range slices.Concat(roles, s.Dirs) {
+		p.hashAsRelative(dir)
+	}
 	return s, roles
+}
+
+// hashAsRelative keeps the place of the project out of a saved plan: a host plans in another copy than it applies.
+func (p projectFiles) hashAsRelative(dir string) {
+	root := p.env.lookedUp.dir
+	switch name, err := filepath.Rel(root, dir); {
+	case err != nil || root == "":
+	case filepath.IsLocal(name):
+		p.env.valueHash.NameDir(root, ".")
+	default:
+		p.env.valueHash.NameDir(dir, name)
+	}
 }
 
 func isShipped(dir string) bool { return strings.HasPrefix(dir, project.Shipped) }
@@ -97,6 +112,7 @@ func (p projectFiles) match(dir string, matches func(name string) bool) ([]strin
 	if isShipped(dir) {
 		return nil, fs.ErrNotExist
 	}
+	p.hashAsRelative(dir)
 	return p.env.matcher().MatchIn(dir, func(name string) bool { return matches(name) && p.isFile(filepath.Join(dir, name)) })
 }
 

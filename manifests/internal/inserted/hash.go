@@ -5,12 +5,24 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"hash"
+	"slices"
+	"strings"
 )
 
 // Hash hashes the values that are put into a manifest.
 type Hash struct {
 	sum    hash.Hash // nil before the first value
 	buffer []byte    // of Add
+	dirs   []namedDir
+}
+
+type namedDir struct{ path, name string }
+
+// NameDir has a name hashed in place of the path of a directory from now on.
+func (t *Hash) NameDir(path, name string) {
+	if dir := (namedDir{path, "\x00" + name}); !slices.Contains(t.dirs, dir) {
+		t.dirs = append(t.dirs, dir)
+	}
 }
 
 // Add adds texts to the hash.
@@ -20,6 +32,9 @@ func (t *Hash) Add(texts ...string) {
 	}
 	t.buffer = t.buffer[:0]
 	for _, text := range texts {
+		for _, dir := range t.dirs {
+			text = strings.ReplaceAll(text, dir.path, dir.name)
+		}
 		t.buffer = append(binary.BigEndian.AppendUint64(t.buffer, uint64(len(text))), text...)
 	}
 	_, _ = t.sum.Write(t.buffer) // a hash accepts every write
