@@ -53,8 +53,8 @@
         printf 'edition: 3\nresources: [upgrade: [security: {provider: dnf}], exec: [touch rebooted: {when: output.upgrade.security.needs_reboot}]]' >last.yaml
         settle apply --strict last.yaml >out; rm rebooted; grep 'a reboot is needed for glibc' out
         grep 'no repository has advisories' out; grep 'last succeeded 3 days ago' out
-        rpm -e glibc; rm /etc/yum.repos.d/gone.repo; echo 'resources: [upgrade: [all: {provider: dnf, onlyif: "false"}]]' >settle.yaml
-      stable: true
+        rpm -e glibc; rm /etc/yum.repos.d/gone.repo; rpm -U --oldpackage /srv/rpms/noarch/plain-1-1.*
+      shows: [plain 1-1 -> 3-1]
 
 - name: apt
   edition: 3
