@@ -86,7 +86,7 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
-	if !c.All && len(c.Words) == 0 && len(found.Findings) > 0 {
+	if c.onlyOwns() && len(found.Findings) > 0 {
 		written.Notes = append(written.Notes, "--own alone writes no new resource: add --all for what the project does not cover")
 	}
 	switch {
@@ -119,6 +119,9 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	}
 	return endings
 }
+
+// onlyOwns reports whether a capture that writes has no other request than --own.
+func (c *captureCommand) onlyOwns() bool { return !c.All && len(c.Words) == 0 }
 
 // plan runs settle plan for some resources, with the flags that both commands have.
 func (c *captureCommand) plan(a *app, manifest string, ids []string) []exit.Ending {

@@ -102,16 +102,14 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	for key, under := range parse.Pairs(n) {
 		name := key.Value
 		switch {
-		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if"}, name):
-			r.readMerging(&v, name, under)
+		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if", "doubtful"}, name):
+			r.readLaterKey(&v, name, under)
 		case name == "type" && under.Value == "path":
 			text := *under
 			text.Value, v.IsPath = string(value.String), true
 			rest.Content = append(rest.Content, key, &text)
 		case name == "pattern":
 			v.Pattern = r.readPattern(under)
-		case isDeclaration && name == "doubtful":
-			v.Doubtful = r.readDoubt(under)
 		case name == "compare":
 			read, ok := r.shape("vars").ReadBool(under)
 			v.Uncompared = ok && !read.Bool
@@ -127,7 +125,12 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	return v, rest
 }
 
-func (r reader) readMerging(v *Variable, key string, n *yaml.Node) {
+// readLaterKey reads a key that the first format lacked. In a map that is no declaration, it stays a part of the default.
+func (r reader) readLaterKey(v *Variable, key string, n *yaml.Node) {
+	if key == "doubtful" {
+		v.Doubtful = r.readDoubt(n)
+		return
+	}
 	if key == "exact_if" {
 		read, _ := r.shape("vars").ReadText(n, "the name of a property")
 		v.ExactIf = read.Text

@@ -36,8 +36,7 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 // PutOffFound leaves it to a later run to name the objects of ListDepartedFound.
 func (p *Records) PutOffFound() { p.isFoundPutOff = true }
 
-// IsSetting reports whether a result of ListDepartedFound cannot be absent, as the time zone. Such an object has no
-// record, so the run may lack its type.
+// IsSetting reports whether a result of ListDepartedFound cannot be absent, as the time zone. So it is when its type is gone.
 func (p *Records) IsSetting(l *Leftover) bool {
 	typ := p.findType(l.ID)
 	return typ == nil || typ.DeclareAbsent == nil
