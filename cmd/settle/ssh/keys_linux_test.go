@@ -54,6 +54,7 @@ var keyRuns = []struct {
 		[]string{"undone: file#/etc/bad;", "does not change the access of kim", "in: a$"},
 	},
 	{"the last key waits for that of the next admin", `run "$(USER_OF_KEY=nosuch key next b)"`, []string{"its removal waits", "in: a$"}},
+	{"also for one that is skipped", `run 'exec: ["false"]' "$(USER_OF_KEY=root key next b 'require: exec#false')"`, []string{"its removal waits", "in: a$"}},
 	{"the key of the last admin returns", `run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
 	{
 		"with access, a revoked key stays out when the account's return is enough",
@@ -114,7 +115,8 @@ var listRuns = []struct {
 	},
 	{
 		"two keys of a host do not replace each other",
-		`team '' "known_host: [one: {host: db, key: $(cat a.pub)}, two: {host: DB, key: $(cat b.pub)}]"`, []string{"list both keys in one resource", "0 changed"},
+		`team '' "known_host: [one: {host: db, key: $(cat a.pub)}, two: {host: DB, key: $(cat b.pub)}]"`,
+		[]string{"list both keys in one resource", "0 changed"},
 	},
 }
 

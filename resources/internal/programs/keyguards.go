@@ -81,7 +81,7 @@ func (r *resource) guardKeys(compare comparer) comparer {
 		r.keys.hasLooked.Store(c != nil)
 		r.keys.isRefused.Store(err != nil)
 		if c != nil && c.KeepsGate && !r.isOfUndo {
-			c.Warnings = append(c.Warnings, "the key is not revoked: "+c.Keep)
+			c.Warnings = append(c.Warnings, notRevoked+c.Keep)
 		}
 		if c == nil || c.Keep != "" {
 			return c, err
@@ -182,6 +182,8 @@ func (r *resource) noteOtherHosts(c *kit.Change) {
 	}
 }
 
+const notRevoked = "the key is not revoked: "
+
 func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
 
 // judgeKeys shows a change of authorized_keys to the guards of the accounts, and to the later resources of a plan.
@@ -232,11 +234,10 @@ func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
 	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
 	c.Closes = r.id == "" && !slices.ContainsFunc(slices.Collect(maps.Values(r.keyed)), func(other *resource) bool {
-		hasFailed := other.failed || other.keys.isRefused.Load()
-		if other.id == r.keys.formerID || other.textOf("user") == r.textOf("user") {
-			return !other.Absent && (hasFailed || !other.keys.hasLooked.Load())
-		}
-		return !other.Absent && hasFailed && endsLogin // the other account may be that of the next admin
+		isMissing := other.failed || other.keys.isRefused.Load() || !other.keys.hasLooked.Load()
+		// After the last key of an account, any other account may be that of the next admin.
+		maySucceed := endsLogin || other.id == r.keys.formerID || other.textOf("user") == r.textOf("user")
+		return !other.Absent && isMissing && maySucceed
 	})
 	for i := 0; c.Reversal != nil && i < len(c.Reversal.Subjects); i++ {
 		c.Reversal.Subjects[i].IsKey, c.Reversal.Subjects[i].Revokes = true, endsLogin

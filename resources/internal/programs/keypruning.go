@@ -100,7 +100,9 @@ func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (
 	case err != nil:
 		return nil, err
 	case len(have[saysRefuse]) > 0:
-		return keepFor(r.join(have[saysRefuse])), nil
+		kept := keepFor(r.join(have[saysRefuse]))
+		kept.KeepsGate, kept.Warnings = true, []string{notRevoked + kept.Keep}
+		return kept, nil
 	case r.keys.file == "": // the account is gone
 		return &kit.Change{}, nil
 	}
@@ -164,7 +166,7 @@ func (r *resource) findWriter() string {
 	}
 	for _, w := range r.listWriters(r.keys.file) {
 		for _, line := range r.keys.diff {
-			if w.isWhole || strings.Contains(w.text, sshkeys.KeyOf(r.parseKey(line[1:]).rest)) {
+			if w.isWhole || strings.Contains(strings.Join(sshkeys.Lines(w.text), "\n"), sshkeys.KeyOf(r.parseKey(line[1:]).rest)) {
 				return w.ref.String()
 			}
 		}
