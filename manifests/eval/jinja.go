@@ -180,9 +180,6 @@ func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (a
 	e.jinja.Chain = append(e.jinja.Chain, v.name)
 	values.take(out)
 	found.Add(values.found)
-	if text, isText := value.Text(result); isText && out.Sensitive {
-		e.hideLongLines(text)
-	}
 	v.undefined = undefined
 	if d := out.Difference; d == nil || !d.HasSameText || !v.isScalar() {
 		v.difference = d
