@@ -7,13 +7,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listAlerts returns the notes of resources that --quiet prints too.
+// listAlerts returns the notes that --quiet prints too.
 func listAlerts(r *model.Report, o Options) (texts []string) {
-	for i := range r.Resources {
-		for _, w := range r.Resources[i].Warnings {
-			if w.IsAlert {
-				texts = append(texts, WarningText(w, o))
-			}
+	for _, w := range allWarnings(r) {
+		if w.IsAlert {
+			texts = append(texts, WarningText(w, o))
 		}
 	}
 	return texts

@@ -70,7 +70,8 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 			w.noteRun(l.ID+" has left the manifest", "its effect stays")
 		} else if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
 			isNoted[message] = true
-			w.noteRun(message, w.adviseRemoval(ctx, l, packages[l.Name]))
+			advice := model.Advice{Message: message, Suggestion: w.adviseRemoval(ctx, l, packages[l.Name])}
+			w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true, IsAlert: !w.isPlan}) // a timer may make the only apply that has it
 		}
 	}
 }
