@@ -160,7 +160,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 		r.readChecks(under)
 	case p.Name == "example" && under.Kind != yaml.ScalarNode:
 		r.values[p.Name] = model.Value{Text: format(under, 0)}
-	case p.Name == "identity" && under.Kind == yaml.SequenceNode && len(under.Content) == 0:
+	case p.Name == "identity" && isEmptyList(under):
 		r.values[p.Name] = model.Value{Shape: model.List}
 	default:
 		if v, ok := r.shape(p.Name).Read(p, under); ok {
@@ -169,6 +169,8 @@ func (r reader) readKey(key, under *yaml.Node) {
 		}
 	}
 }
+
+func isEmptyList(n *yaml.Node) bool { return n.Kind == yaml.SequenceNode && len(n.Content) == 0 }
 
 // keepNodes keeps the value of a key that each instance evaluates.
 func (r reader) keepNodes(key string, n *yaml.Node) {

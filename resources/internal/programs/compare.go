@@ -365,13 +365,7 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	have, getErr := r.get(ctx, model.Ask{})
 	effect.Notes = r.addNotes(effect.Notes, c.Notes, have[saysNote]...)
 	if getErr == nil && c.Action == model.ActionCreate && !have.isPresent() {
-		// settle has not created it, and must not remove one that someone else creates later
-		effect.Traces = []model.Trace{{Object: r.object, How: model.TraceGone}}
-		for _, t := range c.Traces {
-			if t.How == model.TraceCreated && t.Object != r.object { // one of several keys
-				effect.Traces = append(effect.Traces, model.Trace{Object: t.Object, How: model.TraceGone})
-			}
-		}
+		effect.Traces = r.traceUncreated(c)
 	}
 	if err != nil {
 		return err

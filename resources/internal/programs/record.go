@@ -65,6 +65,17 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	return []model.Trace{trace, found}
 }
 
+// traceUncreated drops the records of a creation that has failed, so that settle does not remove what someone else creates later.
+func (r *resource) traceUncreated(c *change) []model.Trace {
+	traces := []model.Trace{{Object: r.object, How: model.TraceGone}}
+	for _, t := range c.Traces {
+		if t.How == model.TraceCreated && t.Object != r.object { // one of several keys
+			traces = append(traces, model.Trace{Object: t.Object, How: model.TraceGone})
+		}
+	}
+	return traces
+}
+
 // listForeign returns the parts that exist, and that are not known as the work of settle.
 func (r *resource) listForeign(ask model.Ask, have state) []string {
 	var stored record

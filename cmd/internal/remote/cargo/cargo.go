@@ -68,10 +68,7 @@ type Cargo struct {
 
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
 func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
-	managed := inv.Managed()
-	if o.Sources == nil && o.Inputs.AnsibleManaged != nil {
-		managed = o.Inputs.AnsibleManaged(o.Path)
-	}
+	managed := o.findManaged(inv)
 	o.Inputs.AnsibleManaged = func(string) outside.Managed { return managed }
 	i := &inspector{
 		loader: o.Loader, vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
@@ -298,4 +295,12 @@ func (c *Cargo) Locate(file string) string {
 		return file
 	}
 	return filepath.Join(dir, file)
+}
+
+// findManaged returns ansible_managed. Without a file of hosts, it is that of the manifest's own ansible.cfg.
+func (o *Options) findManaged(inv *hosts.Inventory) outside.Managed {
+	if o.Sources == nil && o.Inputs.AnsibleManaged != nil {
+		return o.Inputs.AnsibleManaged(o.Path)
+	}
+	return inv.Managed()
 }

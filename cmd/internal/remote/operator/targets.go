@@ -189,7 +189,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		}
 	}
 	// Also without an inventory, ansible.cfg may name a password that must not travel.
-	if badConfig != nil && (model.ReadsAnsibleConfig.In(head.Edition) || head.Ansible != "") {
+	if badConfig != nil && readsConfig(head) {
 		return inv, exit.Refuse(exit.Invalid, "%w", badConfig)
 	}
 	if err == nil && len(t.SSH) == 1 && isHostsFile(t.SSH[0]) {
@@ -210,6 +210,10 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		inv.setOutsidersApart()
 	}
 	return inv, nil
+}
+
+func readsConfig(head site.Head) bool {
+	return model.ReadsAnsibleConfig.In(head.Edition) || head.Ansible != ""
 }
 
 // isHostsFile reports whether the name of a host was meant as that of a file.

@@ -1,0 +1,164 @@
+package templates
+
+import (
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// This file finds the values of the names in a template.
+
+// lookup returns the value of a name in a template, nil for none.
+func (r *rendering) lookup(name string) py.Value {
+	if r.wasDeferred = false; r.reads != nil {
+		r.reads[name] = true
+	}
+	if given := r.with[name]; given != nil {
+		return given()
+	}
+	if v := r.take(name, r.Values.Lookup); v != nil {
+		return v
+	}
+	if v := r.take(name, func(name string) (any, bool) { return r.Values.Undeclared(name, r.reads != nil) }); v != nil {
+		return v
+	}
+	switch {
+	case name == "var":
+		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(name, r.Values.Variable) }}
+	case name == "host" && r.Values.HasOwnFacts(): // they are read only when they are used
+		return &py.Object{What: "the set of facts", IsMap: true, Get: r.factOfHost}
+	case name == "host":
+		return r.fact(name)
+	}
+	return r.lookupOfAnsible(name)
+}
+
+// lookupOfAnsible returns the value of a name that Ansible defines, nil for none.
+func (r *rendering) lookupOfAnsible(name string) py.Value {
+	if dir := r.lookupDir(name); dir != nil {
+		return dir
+	}
+	switch v, isDecided := r.lookupInventory(name); {
+	case isDecided:
+		return v
+	case name == "ansible_managed":
+		return r.findManaged()
+	case facts.MayHave(name):
+		return r.fact(name)
+	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
+		return nil
+	}
+	return facts.OfRun(name)
+}
+
+// take finds the value of a name, which may be missing, unknown or deferred, and converts it.
+func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
+	v, ok := find(name)
+	if r.unknown = r.unknown || !ok; v == nil {
+		return nil
+	}
+	d, isDeferred := v.(*Deferred)
+	if !isDeferred {
+		return r.convert(name, v)
+	}
+	got := r.resolve(d)
+	if got.value != nil && !r.unknown {
+		r.unknown = !r.Values.Use(d, got.value)
+	}
+	r.wasDeferred = true
+	return r.set.Rules.Offer(py.Copy(got.forJinja), got.native) // a template may change a list
+}
+
+// convert converts the value of a name.
+func (r *rendering) convert(name string, v any) py.Value {
+	return converter{r.set.Words, r.Sink, func(text string) { r.checkBraces(name, text) }}.convert(v)
+}
+
+// factOfHost returns host.NAME.
+func (r *rendering) factOfHost(name string) py.Value {
+	v, isOwn, ok := r.Values.OwnFact(name)
+	if !isOwn {
+		var all value.Map
+		all, _, ok = r.Values.Facts()
+		v, _ = all.At(name)
+	}
+	if r.unknown = r.unknown || !ok; !ok || v == nil {
+		return nil
+	}
+	return converter{}.convert(v)
+}
+
+func (r *rendering) fact(name string) py.Value {
+	all, given, ok := r.Values.Facts()
+	if r.unknown = r.unknown || !ok; !ok {
+		return nil
+	}
+	if name == "host" {
+		return converter{}.convert(all) // no fact was written in the manifest
+	}
+	r.set.Machine.Host, r.set.Machine.Given = all, given
+	r.set.Machine.Interpreter = r.findInterpreter
+	return r.set.Machine.Lookup(name)
+}
+
+// findInterpreter returns ansible_python_interpreter, "" where it is not set.
+func (r *rendering) findInterpreter() string {
+	const name = "ansible_python_interpreter"
+	v := r.take(name, r.Values.Lookup)
+	if v == nil {
+		v = r.take(name, func(name string) (any, bool) { return r.Values.Undeclared(name, true) })
+	}
+	if v == nil {
+		return ""
+	}
+	return py.Text(v)
+}
+
+// readWith evaluates the property with.
+func (r *rendering) readWith() {
+	if r.With == nil {
+		return
+	}
+	r.with = map[string]func() py.Value{}
+	n := parse.Target(r.With)
+	if n.Kind == yaml.MappingNode {
+		for key, under := range parse.Pairs(n) {
+			v := r.readGiven(under)
+			r.with[key.Value] = func() py.Value { return r.convert(key.Value, v) }
+		}
+		return
+	}
+	got := parse.Describe(n)
+	if r.Values.HasExpression(n.Value) {
+		v, ok := r.Values.Evaluate(n)
+		if m, isMap := v.(value.Map); isMap || !ok {
+			for _, e := range m {
+				r.with[e.Key] = func() py.Value { return r.convert(e.Key, e.Value) }
+			}
+			r.unknown = !ok
+			return
+		}
+		got = value.Describe(v)
+	}
+	r.unknown = true
+	r.Sink.Refuse(entry.Subject{ID: r.ID, Property: "with"}.Problem(r.File.Pos(n), "want a map of values, got "+got, "write with: {NAME: VALUE}"))
+}
+
+// readGiven evaluates the expressions in a value under with.
+func (r *rendering) readGiven(n *yaml.Node) any {
+	return outside.WrittenWith(r.File, n, func(n *yaml.Node) (any, bool) {
+		if !r.Values.HasExpression(n.Value) {
+			return strings.ReplaceAll(n.Value, "$${", "${"), strings.Contains(n.Value, "$${")
+		}
+		v, ok := r.Values.Evaluate(n)
+		r.unknown = r.unknown || !ok
+		return v, true
+	})
+}
