@@ -27,7 +27,7 @@ func defineQuery(inv *Inventory, variable func(name string) py.Value) func(strin
 		}
 		search := lookups.Search{Root: inv.Dir, Dirs: []string{inv.Dir}, Alias: func() string { return inv.Dir }, Read: inv.ReadShared}
 		note := func(string, string) {} // the host that has the value gets the notes
-		return lookups.Lookups{Search: search, Rules: a.Rules, Open: openClear, Variable: variable, Note: note}.Call(function, a)
+		return lookups.Lookups{Search: search, Rules: a.Rules, Open: openClear, Variable: variable, Note: note, Doubt: note}.Call(function, a)
 	}
 }
 

@@ -50,13 +50,22 @@ func (r *rendering) newLookups(terms int) lookups.Lookups {
 	if !r.Sink.Budget.Spend(budget.Steps, steps*terms) {
 		panic(py.Errorf("the template takes too long"))
 	}
-	return lookups.Lookups{Search: search, Rules: r.set.Rules, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookupByName, Note: r.noteLookup}
+	return lookups.Lookups{Search: search, Rules: r.set.Rules, Open: r.openAsValue, Render: r.renderFound, Variable: r.lookupByName, Note: r.noteLookup, Doubt: r.doubtLookup}
 }
 
 func (r *rendering) noteLookup(message, suggestion string) {
 	if !r.isTrial {
 		r.Sink.Note(r.Problem(r.Path.Pos, message, suggestion))
 	}
+}
+
+// doubtLookup gives a warning for a variable that the manifest reads, because pruning then keeps what a loop over it has made.
+func (r *rendering) doubtLookup(message, suggestion string) {
+	if r.Property != "vars" {
+		r.noteLookup(message, suggestion)
+		return
+	}
+	r.Sink.Warn(r.Problem(r.Path.Pos, message, suggestion))
 }
 
 // lookupByName is lookup for the lookup vars, whose name may stand in no file.

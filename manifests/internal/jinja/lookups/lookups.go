@@ -23,6 +23,7 @@ type Lookups struct {
 	Render   func(f File, vars *py.Dict, asData bool) py.Value // see jinja.File.LookUp
 	Variable func(name string) py.Value                        // returns nil for none
 	Note     func(message, suggestion string)
+	Doubt    func(message, suggestion string) // is Note for a result that may be empty by accident
 
 	IsInExpression bool                     // the call is jinja.lookup, so fileglob has the rules of files()
 	HidesTerms     bool                     // the note on a missing file must not quote its name

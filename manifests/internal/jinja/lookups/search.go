@@ -135,7 +135,7 @@ func (l Lookups) listFiles(term string, _ py.Params) ([]py.Value, *py.Error) {
 		panic(py.Errorf("the lookup finds no directory %q", dir).Suggest("correct the path, in which only the last name can have wildcards"))
 	}
 	if dir != "" {
-		l.Note("the lookup finds no directory "+dir+", so it gives no files", "only the last name of a pattern can have wildcards")
+		l.Doubt("the lookup finds no directory "+dir+", so it gives no files", "only the last name of a pattern can have wildcards")
 	}
 	return nil, nil
 }
