@@ -95,6 +95,8 @@ func (r Reader) RefuseNull(p *model.Property, key, n *yaml.Node) {
 		suggestion = "quote it if that is the name"
 	case p == schema.NameProperty:
 		suggestion = "write the name"
+	case p.Kind == model.Texts && p.Default == "unchanged": // the last item may have been deleted to remove it
+		suggestion = "write [] to remove all; without the property, what is there stays"
 	case p.Kind == model.Text:
 		suggestion += `, or write "" for an empty text`
 	}

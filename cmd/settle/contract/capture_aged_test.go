@@ -16,6 +16,8 @@ func TestCaptureAged(t *testing.T) {
 		`# user#borg\n  # .* also in user#bob, file#/etc/systemd/system/compact.service$`,
 		`^needed, not copied:\n  /etc/letsencrypt/live/shop/cert.pem .*\n  /var/lib/misc/hints +/etc/relay/sites-available/shop names it`)
 
+	m.expect(`cp -a . /tmp/keyless; cd /tmp/keyless; sed -i /ssh-ed25519/d captured/*.yaml; settle validate`, 65, `user#bob: ssh_keys: no value; write \[\]`)
+
 	// --own makes the same of a project that lacks both keys.
 	m.expect(`cp -a . /tmp/new; sed -i -E '/^ *own: true$/d; s/own: true(, )?//; /^prune/d' settle.yaml captured/*.yaml
 		settle capture --own; diff -r . /tmp/new; settle apply -q --strict`, 0, "now has prune", "added own: true to .*user#bob")

@@ -19,8 +19,8 @@ var generated = patterns(`/etc/environment /etc/motd /etc/profile /etc/aliases /
 	/etc/postfix/main.cf /etc/postfix/master.cf /etc/ldap/slapd.d /etc/letsencrypt/options-ssl-* /etc/letsencrypt/ssl-dhparams.pem /root/.bashrc /root/.profile
 	/etc/*cloud-init*`)
 
-// wayIn is what all admins need to log in and to become root, so no deletion may remove it.
-var wayIn = patterns(`package#ssh package#openssh-* package#dropbear* package#sudo package#sudo-*
+// wayIn is what all admins need to log in and to become root, and the firewall that guards it, so no deletion may remove it.
+var wayIn = patterns(`package#ssh package#openssh-* package#dropbear* package#sudo package#sudo-* package#ufw package#firewalld package#nftables
 	/etc/ssh /etc/dropbear /etc/systemd/system/ssh.* /etc/pam.d/sshd /root/.ssh`)
 
 // mayOwn reports whether a project may own the object of a finding, or lines of its file.

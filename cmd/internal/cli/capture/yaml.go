@@ -11,6 +11,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -74,9 +75,13 @@ func measure(n *yaml.Node) int {
 	return size
 }
 
-// fold puts a short map or list on one line.
+// fold puts a short map or list on one line. Each ssh key gets a line of its own, because deleting the whole property revokes nothing.
 func fold(n *yaml.Node, used int) *yaml.Node {
 	n.Style = 0
+	if keys := parse.Lookup(n, "ssh_keys"); keys != nil {
+		keys.Style = 0
+		return n
+	}
 	if used+measure(n) <= width {
 		n.Style = yaml.FlowStyle
 	}

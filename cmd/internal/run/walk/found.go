@@ -105,6 +105,8 @@ func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []
 		return "to remove it, declare it again with ensure: absent"
 	case user != "":
 		return user + " still needs it"
+	case schedule.IsOfLogins(l.Object) && (l.Kind == model.ObjectUnit || l.Kind == model.ObjectPackage):
+		return "its removal could lock the admins out"
 	case len(packages) > 0:
 		return "it belongs to the " + packages[0].String()
 	}
