@@ -48,7 +48,7 @@ type runFlags struct {
 
 	Refresh []string `sep:"none" placeholder:"REF" help:"Force a refresh of this resource (type#name, or only the name if it is unique). If it changes, settle refreshes its subscribers. Repeatable."`
 
-	Prune    bool `help:"Remove what settle has created for resources that have left the manifest."`
+	Prune    bool `help:"Remove what settle has created or owns for resources that have left the manifest."`
 	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`
 
 	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it makes the machine worse), manual (only record) or never. Default: undo in the manifest, else auto in edition 3 and never before."`

@@ -24,7 +24,7 @@ var Keys = []model.Property{
 
 A map has the paths under file, and describes the rollout with limit, order, batch, unreachable, before and after.`, Example: "hosts.yaml"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
-	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
+	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created or owns for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
 	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto in edition 3, else never", Meaning: "auto records each change, and undoes a run that makes the machine worse; manual only records, for settle undo; never does neither",
 		More: `Worse means that something passed before the run and fails after it: a check, a service, sudo or the login. --undo overrides the key for one run. undo: false on a resource keeps its change.`, Example: "manual"},
 	{Name: "again", Kind: model.Int, Default: "0", Meaning: "raise this number to try a change once more that a check or a service has undone",

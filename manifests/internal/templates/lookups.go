@@ -61,7 +61,7 @@ func (r *rendering) noteLookup(message, suggestion string) {
 
 // doubtLookup gives a warning for a variable that the manifest reads, because pruning then keeps what a loop over it has made.
 func (r *rendering) doubtLookup(message, suggestion string) {
-	if r.Property != "vars" {
+	if r.isTrial || !slices.Contains([]string{"vars", "for_each", "when"}, r.Property) {
 		r.noteLookup(message, suggestion)
 		return
 	}
