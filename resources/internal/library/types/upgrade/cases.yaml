@@ -119,7 +119,7 @@
         sh publish test t-plain 3; touch -d '13 hours ago' /var/cache/settle-apt-updated
         mv /srv/test /srv/away; test -z "$(settle apply -q)"
         rm /var/cache/settle-apt-updated; touch -d '1 hour ago' /var/cache/settle-apt-pending
-        test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*} 3...$' out
+        settle plan --report metrics=out | grep 'first failed 6. minutes ago'; grep -E '^settle_resource_index_age_seconds.*} 3...$' out
         touch -d '30 hours ago' /var/cache/settle-apt-updated; apt-get update || :
         settle apply -q --strict --detailed-exitcode >out; grep 'last succeeded 30 hours ago' out
         test -z "$(settle apply -q --report metrics=out)"; grep -E '^settle_resource_index_age_seconds.*upgrade#all"} 108...$' out

@@ -64,12 +64,12 @@ report_index() {
   *m) unit=60 ;;
   esac
   record=/var/cache/settle-$SETTLE_PROP_provider
-  stamp=$record-updated event='last succeeded'
-  [ -e "$stamp" ] || stamp=$record-pending event='first failed'
+  stamp=$record-updated event='last succeeded' limit=$((2 * ${SETTLE_PROP_update%?} * unit))
+  [ -e "$stamp" ] || stamp=$record-pending event='first failed' limit=0 # nobody knows how old the index is
   [ -e "$stamp" ] || return 0
   age=$(($(date +%s) - $(stat -c %Y "$stamp")))
   echo "@metric=index_age_seconds=$age"
-  [ -e "$record-pending" ] && [ "$age" -gt $((2 * ${SETTLE_PROP_update%?} * unit)) ] || return 0
+  [ -e "$record-pending" ] && [ "$age" -ge "$limit" ] || return 0
   echo "@alert=the update of the package index fails, and $event $(describe_age "$age") ago, so upgrades may be missing: $update shows the cause"
 }
 
