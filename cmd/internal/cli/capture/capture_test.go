@@ -71,3 +71,17 @@ func TestIgnoreKeepsWhatAPersonWrote(t *testing.T) {
 		t.Errorf("got %q, %v, %v", got, setup, err)
 	}
 }
+
+func TestACaptureOfOnlyDataStartsAProject(t *testing.T) {
+	p := &Project{Manifest: filepath.Join(t.TempDir(), "settle.yaml"), Own: true}
+	if _, err := p.Write(t.Context(), &model.Capture{}); err != nil || !p.IsNew() {
+		t.Fatalf("a capture of nothing starts a project, or fails: %v", err)
+	}
+	data := []model.Remark{{ID: "/etc/letsencrypt", Reason: "certbot rewrites it"}}
+	if _, err := p.Write(t.Context(), &model.Capture{Survey: model.Survey{Data: data}}); err != nil {
+		t.Fatal(err)
+	}
+	if notes, _ := os.ReadFile(p.path("captured/NOTES.md")); p.IsNew() || !strings.Contains(string(notes), data[0].ID) {
+		t.Errorf("the manifest is missing, or the notes lack the data:\n%s", notes)
+	}
+}

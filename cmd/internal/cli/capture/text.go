@@ -103,7 +103,7 @@ func DescribeWritten(s *model.Survey, w *Written, isVerbose bool) string {
 	if w.unowned > 0 {
 		t.add("note: the new resources lack own: true, so deleting them removes nothing; settle capture --own adds it")
 	}
-	if len(w.Resources) > 0 {
+	if len(w.Manifests) > 0 {
 		t.add("wrote " + model.CountNoun(len(w.Resources), "resource") + ". It is a draft: its plan checks only what was found")
 	} else if len(w.Replaced) == 0 && !w.hasRewritten {
 		t.add("nothing was written")

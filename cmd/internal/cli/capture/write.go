@@ -58,7 +58,11 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	if p.IsOfSite {
 		w.batch = toName(p.Host, "-") + "-" + w.batch
 	}
-	err = w.addDrafts(c.Drafts)
+	if isNew && p.Own && hasOnlyData(c) {
+		err = w.startEmpty()
+	} else {
+		err = w.addDrafts(c.Drafts)
+	}
 	if err != nil {
 		for _, name := range slices.Backward(w.created) {
 			_ = root.Remove(name) // the first error is the one to tell
@@ -80,6 +84,16 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 		w.Notes = append(w.Notes, "git ignores "+model.ListPaths(ignored)+", which the project needs: add them with git add --force")
 	}
 	return w.Written, p.appendTo("captured/NOTES.md", notesHead, describeOmissions(p.Host, &c.Survey, w.LeftOut))
+}
+
+func hasOnlyData(c *model.Capture) bool { return len(c.Drafts) == 0 && len(c.Data) > 0 }
+
+// startEmpty starts a project without resources, so that its notes say which data a new machine needs.
+func (w *writer) startEmpty() error {
+	if err := w.addSubject("system", nil); err != nil {
+		return err
+	}
+	return w.include([]string{"captured/system.yaml"})
 }
 
 var notInName = model.Pattern(`[^a-z0-9]+`)
