@@ -26,6 +26,7 @@ type ResourceReport struct {
 	Signal      string        `json:"signal"`
 	Attempts    int           `json:"attempts"`
 	DurationMS  int64         `json:"duration_ms"`
+	CheckMS     int64         `json:"check_ms,omitempty"` // the time to decide whether it has to act
 	Output      string        `json:"output"`
 	Truncated   bool          `json:"output_truncated"`
 	Diff        string        `json:"diff"`
@@ -75,6 +76,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Values,
 		Causes:       slices.Clone(result.Causes),
 		Gauges:       result.Gauges,
+		CheckMS:      result.CheckDuration.Milliseconds(),
 		Presentation: Presentation{Expects: about.Expects, Quiet: about.Quiet},
 	}
 	if HasCause(result.Causes, CauseChangedOutside) {

@@ -20,6 +20,8 @@ type Result struct {
 	Change   Change
 	Warnings []string
 
+	CheckDuration time.Duration // of its Check; Duration is that of acting
+
 	NotPermitted bool      // it failed because settle lacks rights
 	Measures     Measures  // summed over its attempts
 	Acted        bool      // its Run was called

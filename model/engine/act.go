@@ -72,7 +72,9 @@ func actLater(t Task, o model.Result) Rest {
 // check asks the resource, in the same way for a preview and for an apply.
 func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o := model.Result{ID: t.ID}
+	start := t.readClock()
 	d, err := t.Resource.Spec.Check(ctx, t.Ask)
+	o.CheckDuration = t.readClock().Sub(start)
 	o.Action, o.Reason, o.Missing, o.Diff = d.Action, d.Reason, d.Missing, d.Diff
 	if o.Causes, o.Traces, o.Keep = d.Causes, d.Traces, d.Keep; o.Reason == "" {
 		o.Reason = model.DescribeCauses(d.Causes)
@@ -108,6 +110,14 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		}
 	}
 	return o, d, err
+}
+
+// readClock returns the time. A walk in which nothing acts may have no clock.
+func (t *Task) readClock() time.Time {
+	if t.now == nil {
+		return time.Time{}
+	}
+	return t.now()
 }
 
 // refreshers returns the ids of the publishers that refresh a resource, those of

@@ -313,6 +313,7 @@ func (o *observer) noteJSON(path string, value any) {
 	switch v := value.(type) {
 	case map[string]any:
 		delete(v, "duration_ms")
+		delete(v, "check_ms")
 		for key, item := range v {
 			o.noteJSON(path+"."+key, item)
 		}

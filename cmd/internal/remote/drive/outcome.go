@@ -73,6 +73,7 @@ func (r *Run) adopt(ctx context.Context, report *model.Report) {
 	for i := range report.Resources {
 		r.adoptResource(&report.Resources[i])
 		report.Resources[i].DurationMS = bound(report.Resources[i].DurationMS)
+		report.Resources[i].CheckMS = bound(report.Resources[i].CheckMS)
 		report.Times[i] = model.Times{FromMS: bound(report.Times[i].FromMS), ToMS: bound(report.Times[i].ToMS)}
 	}
 }

@@ -31,6 +31,7 @@ func (w *Walk) mergePurges() []model.Result {
 func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	dir.Warnings = slices.Concat(dir.Warnings, purge.Warnings)
 	dir.Notes = slices.Concat(dir.Notes, purge.Notes)
+	dir.CheckDuration += purge.CheckDuration
 	switch {
 	case dir.Blocks() || hasFailed(&dir):
 		return dir
@@ -47,6 +48,7 @@ func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	merged.Warnings = dir.Warnings
 	merged.Notes = dir.Notes
 	merged.Guards = dir.Guards
+	merged.CheckDuration = dir.CheckDuration
 	if dir.Status == model.Stable {
 		return merged
 	}
@@ -85,6 +87,7 @@ func (w *Walk) mergeSecondResult(n int, second *model.Result) bool {
 	merged := *second
 	merged.Attempts += first.Attempts
 	merged.Duration += first.Duration
+	merged.CheckDuration += first.CheckDuration
 	merged.Diff = first.Diff + second.Diff
 	merged.Output = first.Output + second.Output
 	if w.kindOf(n) == schedule.KindPurge {
