@@ -1,0 +1,84 @@
+edition: 3
+description: |
+  a backup of files and databases with restic, on a timer
+
+  "systemctl start job-backup-NAME" makes a backup now, and the first backup creates the repository. A failure shows in
+  that unit, and fails no apply. The command restic-NAME is restic with the repository and its password.
+  "settle help backups" is the guide.
+
+  Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
+example: |
+  - backup:
+      - main:
+          repository: /mnt/backup/restic
+          password: ${var.backup_password}   # a secret of the project: see settle help backups
+          paths: [/etc, /home, /srv]
+vars:
+  repository:
+    type: string
+    required: true
+    pattern: '^(/|(sftp|rest|s3|b2|azure|gs|swift|rclone):)[^\x00-\x1f]+$'
+    description: where restic stores the snapshots, such as s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or an absolute path
+  password:
+    type: string
+    required: true
+    secret: true
+    description: encrypts the repository. Keep it as a secret of the project, because nothing can be restored without it
+  environment: {type: map, default: {}, description: "variables for restic, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"}
+  paths: {type: list, default: [], pattern: '^/[^\x00-\x1f]*$', description: "the files and directories to save, without wildcards"}
+  exclude: {type: list, default: [], description: 'patterns of restic for the files to leave out, such as "*.log" or /srv/cache'}
+  postgres:
+    type: list
+    default: []
+    pattern: '^\w[\w.-]*$'
+    description: databases of the local PostgreSQL. Each is saved as postgres-DATABASE.dump, and the accounts as postgres-globals.sql
+  mysql:
+    type: list
+    default: []
+    pattern: '^\w[\w.-]*$'
+    description: databases of the local MariaDB. Each is saved as mysql-DATABASE.sql
+  dumps: {type: map, default: {}, description: "further dumps: the name of each file, with a command of bash that runs as root and prints the dump"}
+  schedule: {default: "02:00", description: "when the backup starts, as OnCalendar of systemd takes it. Each start waits for up to 30 minutes"}
+  keep_daily: {default: 7, description: the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too}
+  keep_weekly: {default: 4, description: the number of weeks whose last snapshot is kept}
+  keep_monthly: {default: 12, description: the number of months whose last snapshot is kept}
+  on_success: {type: string, description: "a command of bash that runs after each complete backup, such as a request to a monitor"}
+  ensure: {enum: [present], description: "to end the backups, delete the instance from the manifest and prune"}
+check:
+  - that: host.family != "rhel" && host.family != "suse"
+    message: this role needs Debian, from which it installs restic
+  - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
+    message: the name becomes part of a unit's name, so use only letters, digits, "_", "." and "-"
+  - {that: var.password != "", message: "the password is empty; settle secret set --generate makes one"}
+  - that: len(var.paths) + len(var.postgres) + len(var.mysql) + len(var.dumps) > 0
+    message: there is nothing to save; give paths, postgres, mysql or dumps
+  - that: 'all(keys(var.dumps), # matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$")'
+    message: a dump has the name of a file without a directory, such as shop.sql
+  - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
+    message: the name of a variable has only letters, digits and "_", and does not begin with a digit
+  - that: var.keep_daily >= 1 && var.keep_weekly >= 0 && var.keep_monthly >= 0
+    message: keep_daily is at least 1, and keep_weekly and keep_monthly are at least 0
+resources:
+  - package:
+      - defaults: {recommends: false}
+      - restic: {}
+      - ca-certificates: {keep: true}
+      - openssh-client: {keep: true}
+  - file:
+      - environment: {path: "/etc/default/restic-${var.name}", jinja: environment.j2, mode: "0600"}
+      - restic:
+          path: /usr/local/sbin/restic-${var.name}
+          mode: "0755"
+          content: |
+            #!/bin/sh
+            . /etc/default/restic-${var.name}
+            exec restic "$@"
+          require: [package#restic, file#environment]
+      - script: {path: "/usr/local/sbin/job-backup-${var.name}", jinja: backup.sh.j2, mode: "0700", require: file#restic}
+  - job:
+      - backup-${var.name}:
+          command: [nice, "/usr/local/sbin/job-backup-${var.name}"]
+          schedule: ${var.schedule}
+          random_delay: 30m
+          time_limit: 23h # a backup that hangs would keep all later ones from starting
+          require: file#script

@@ -1,0 +1,106 @@
+edition: 3
+description: |
+  a hardened server: admins with keys and sudo, sshd without passwords, a firewall, automatic updates, fail2ban and time
+
+  The firewall, ufw, closes every port but that of sshd and those of each ufw_rule. On a server that is in use,
+  declare these rules first. "settle help new-server" is the guide.
+
+  When the role leaves the manifest, the settings of sshd and sudo are kept, and the firewall remains on.
+  The role runs on Debian 12 and 13, and does not support the RHEL family.
+example: |
+  - baseline:
+      - main:
+          admins:   # put your own name and public key here
+            ana: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana@laptop
+identity: []
+vars:
+  admins:
+    type: map
+    required: true
+    description: each admin's name with a public key or a list of keys. The account has exactly these keys, and sudo without a password
+  root_login:
+    default: true
+    description: false ends root's logins over ssh; a run as root then needs --next-login ADMIN@. true leaves PermitRootLogin as it is
+  ssh_port:
+    default: 22
+    description: the port of sshd. Name the port that sshd has already, or move sshd with --next-login :PORT
+  ssh_from:
+    type: list
+    default: [any]
+    pattern: '^(any|([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?)$'
+    description: the addresses and networks for which the firewall opens the port of sshd
+  never_ban:
+    type: list
+    default: []
+    pattern: '^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?$'
+    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either
+  reboot_at:
+    type: string
+    pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$'
+    description: the time, such as "04:30", at which the server reboots after an update that needs a reboot. By default it does not reboot
+  ensure: {enum: [present], description: "to remove the role, delete it from the manifest and prune"}
+check:
+  - that: host.family != "rhel" && host.family != "suse"
+    message: this role needs Debian, with apt and ufw
+  - that: 'len(var.admins) > 0 && all(values(var.admins), # != nil && # != "" && len(flatten([#])) > 0)'
+    message: name at least one admin, and give each a public key, because sshd will take no password
+  - that: 'all(keys(var.admins), # matches "^[a-z_][a-z0-9_.-]*$" && # != "root")'
+    message: an admin is an account other than root, with a name in lower case such as ana
+  - {that: var.ssh_port >= 1 && var.ssh_port <= 65535, message: a port is 1 to 65535}
+  - {that: len(var.ssh_from) > 0, message: "nobody could reach sshd; name an address, or any"}
+checks:
+  keys_only:
+    command: [sh, -c, '/usr/sbin/sshd -T | grep -qix "passwordauthentication no" || ! echo sshd does not refuse passwords']
+    covers: file#sshd
+  fail2ban: {command: fail2ban-client status sshd, patience: 30s, covers: service#fail2ban}
+resources:
+  - package:
+      - defaults: {recommends: false}
+      - openssh-server: {keep: true, undo: false}
+      - sudo: {keep: true, undo: false}
+      - iproute2: {keep: true, undo: false} # for the test of access
+      - ufw: {keep: true, undo: false}
+      - unattended-upgrades: {}
+      - python3-systemd: {} # fail2ban reads the journal with it
+      - fail2ban: {}
+
+  # The admins get in before sshd closes any other way.
+  - user:
+      - ${each.key}: {for_each: "${var.admins}", shell: /bin/bash, ssh_keys: "${flatten([each.value])}", before: file#sshd}
+  - file:
+      - sudoers:
+          path: /etc/sudoers.d/baseline
+          content: |
+            ${join(keys(var.admins), ", ")} ALL=(ALL:ALL) NOPASSWD: ALL
+          mode: "0440"
+          validate: /usr/sbin/visudo -cf %s
+          keep: true
+          require: package#sudo
+      - sshd:
+          path: /etc/ssh/sshd_config.d/00-baseline.conf # sshd takes the first value, so this file wins over 50-cloud-init.conf
+          jinja: sshd.j2
+          mode: "0644"
+          keep: true
+          require: [package#openssh-server, file#sudoers]
+  - ufw_rule:
+      - baseline-ssh: {port: "${var.ssh_port}", protocol: tcp, from: "${var.ssh_from}", before: file#sshd}
+  - service:
+      - ssh: {enable: true, refresh: reload, keep: true, subscribe: file#sshd}
+  - ufw:
+      - firewall: {incoming: deny}
+
+  - file:
+      - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
+      - updates: {path: /etc/apt/apt.conf.d/90baseline, jinja: updates.j2, mode: "0644", require: package#unattended-upgrades}
+  - service:
+      - fail2ban: {enable: true, require: package#python3-systemd, subscribe: file#jail}
+      - apt-daily.timer: {enable: true, steady: 0}
+      - apt-daily-upgrade.timer: {enable: true, steady: 0}
+
+  # A container has the clock of its host, and a server may have come with another time daemon.
+  - package:
+      - systemd-timesyncd:
+          keep: true
+          unless: &has-time [systemd-detect-virt -qc, test -x /usr/sbin/chronyd, test -x /usr/sbin/ntpd]
+  - service:
+      - systemd-timesyncd: {enable: true, keep: true, unless: *has-time, require: package#systemd-timesyncd}
