@@ -27,10 +27,13 @@ func offerFolders(*complete.CommandLine, string) complete.Answer {
 	return complete.OfferWords(typetest.ListFolders(types)...)
 }
 
-// typeCommands help to write a type that is a folder.
+// typeCommands work on the types that are folders.
 type typeCommands struct {
-	New  typeNewCommand  `cmd:"" help:"Create the folder of a new type in types/."`
-	Test typeTestCommand `cmd:"" help:"Test a type with the cases in its folder."`
+	Add    typeAddCommand    `cmd:"" help:"Copy roles of the catalogue or of a git repository into types/."`
+	Update typeUpdateCommand `cmd:"" help:"Replace copied types by what their sources have now."`
+	List   typeListCommand   `cmd:"" help:"List the types of the project with their origins."`
+	New    typeNewCommand    `cmd:"" help:"Create the folder of a new type in types/."`
+	Test   typeTestCommand   `cmd:"" help:"Test a type with the cases in its folder."`
 }
 
 type typeNewCommand struct {

@@ -1,0 +1,145 @@
+// Package origins copies types into a project, from the catalogue or from a git repository, and
+// records where each copy has come from. Loading a manifest never reads that record.
+package origins
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// fileName is the file of origins in types/. With the ending .yaml it would be taken for a manifest.
+const fileName = "origins.lock"
+
+// Catalogue is the source of the roles that settle embeds.
+const Catalogue = "catalogue"
+
+// Origin says where the folder of a type has come from.
+type Origin struct {
+	Source   string `json:"source"`   // Catalogue, a URL without credentials, or a path from the project
+	Version  string `json:"version"`  // of the settle whose catalogue it is
+	Path     string `json:"path"`     // of the folder in the repository
+	Ref      string `json:"ref"`      // that an update follows
+	Commit   string `json:"commit"`   // that the ref has named
+	Checksum string `json:"checksum"` // of the folder as it was copied
+}
+
+// field is a key of an origin in the file.
+type field struct {
+	key   string
+	value *string
+}
+
+func (o *Origin) listFields() []field {
+	return []field{{"source", &o.Source}, {"version", &o.Version}, {"path", &o.Path}, {"ref", &o.Ref}, {"commit", &o.Commit}, {"checksum", &o.Checksum}}
+}
+
+var (
+	nameForm     = model.Pattern(`^[a-z][a-z0-9_]*$`)
+	checksumForm = model.Pattern(`^sha256:[0-9a-f]{64}$`)
+	conflictForm = model.Pattern(`(?m)^(<{7}|={7}|>{7})`)
+)
+
+func (o *Origin) check() error {
+	switch {
+	case o.Source == "":
+		return errors.New("the source is missing")
+	case !checksumForm().MatchString(o.Checksum):
+		return errors.New("the checksum is not sha256: with 64 hexadecimal digits")
+	case o.Source == Catalogue:
+		return nil
+	}
+	public, err := removeCredentials(o.Source)
+	if err == nil && public != o.Source {
+		err = errors.New("the source has credentials, which belong into a credential helper of git")
+	}
+	return cmp.Or(err, checkRef(o.Ref))
+}
+
+// readOrigins returns the origins by the names of their types. A missing file has none.
+func readOrigins(path string) (map[string]Origin, error) {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return map[string]Origin{}, nil
+	}
+	if err != nil {
+		return nil, exit.Refuse(exit.Unreadable, "read %s: %w", path, model.WithoutPath(err))
+	}
+	if at := conflictForm().FindIndex(data); at != nil {
+		line := 1 + strings.Count(string(data[:at[0]]), "\n")
+		return nil, exit.Refuse(exit.Invalid, "%s:%d: the file has a merge conflict: keep one line for each type, and delete the markers", path, line)
+	}
+	if !contentForm().Match(data) {
+		return map[string]Origin{}, nil
+	}
+	sink := entry.NewSink(path)
+	file := parse.Parse(path, data, sink)
+	if file.Root != nil {
+		file.Check(parse.Counts{}, sink)
+	}
+	if problems := sink.Problems(); len(problems) > 0 {
+		return nil, exit.Refuse(exit.Invalid, "%s: %s", problems[0].Pos, problems[0].Advice)
+	}
+	return decodeOrigins(file)
+}
+
+// contentForm matches a line that is neither empty nor a comment.
+var contentForm = model.Pattern(`(?m)^[\s\x{feff}]*[^#\s\x{feff}]`)
+
+func decodeOrigins(file *parse.File) (map[string]Origin, error) {
+	const advice = "correct the line, or restore the file from git"
+	if file.Root == nil || file.Root.ShortTag() != "!!map" {
+		return nil, exit.Refuse(exit.Invalid, "%s:1: want a line NAME: {source: …} for each type: %s", file.Path, advice)
+	}
+	all := map[string]Origin{}
+	for name, under := range parse.Pairs(file.Root) {
+		var o Origin
+		fields := o.listFields()
+		for key, value := range parse.Pairs(under) {
+			at := slices.IndexFunc(fields, func(f field) bool { return f.key == key.Value })
+			if at < 0 {
+				return nil, exit.Refuse(exit.Invalid, "%s: unknown key %q: correct it, or upgrade settle if a later release has written it", file.Pos(key), key.Value)
+			}
+			*fields[at].value = value.Value
+		}
+		if err := cmp.Or(checkName(name.Value), o.check()); err != nil {
+			return nil, exit.Refuse(exit.Invalid, "%s: %w; %s", file.Pos(name), err, advice)
+		}
+		all[name.Value] = o
+	}
+	return all, nil
+}
+
+func checkName(name string) error {
+	if !nameForm().MatchString(name) {
+		return exit.Refuse(exit.Usage, "%q is no name of a type: use lower-case letters, digits and _, starting with a letter", name)
+	}
+	return nil
+}
+
+// formatOrigins gives each type one line, so that a merge cannot mix two origins. With the empty
+// lines between them, git merges the updates of two neighbours without a conflict.
+func formatOrigins(all map[string]Origin) []byte {
+	text := []byte("# settle type add and settle type update write this file. Commit it with the folders.\n")
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		origin := all[name]
+		var pairs []string
+		for _, f := range origin.listFields() {
+			if *f.value != "" {
+				pairs = append(pairs, fmt.Sprintf("%s: %q", f.key, *f.value))
+			}
+		}
+		text = fmt.Appendf(text, "\n%s: {%s}\n", name, strings.Join(pairs, ", "))
+	}
+	return text
+}

@@ -1,0 +1,146 @@
+package origins
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	manifestfile "github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
+)
+
+// Project is the directory of a manifest, with the origins of its types.
+type Project struct {
+	manifest  string   // "" for the default, which need not exist
+	version   string   // of settle
+	dir       string   // from the working directory
+	shared    []string // the directories of types_from, the same
+	origins   map[string]Origin
+	temporary []string // directories with fetched repositories
+}
+
+// Open reads the project of a manifest, and for "" that of the working directory.
+func Open(ctx context.Context, manifest, version string) (*Project, error) {
+	p := &Project{manifest: manifest, version: version, dir: filepath.Dir(manifest)}
+	src, _, err := manifestfile.ReadManifest(ctx, cmp.Or(manifest, manifestfile.DefaultManifest), strings.NewReader(""))
+	if err != nil && manifest != "" {
+		return nil, exit.Refuse(exit.Unreadable, "%s: %w", manifest, err)
+	}
+	for _, dir := range site.ReadHead(src).Types {
+		if !filepath.IsAbs(dir) {
+			dir = filepath.Join(p.dir, dir)
+		}
+		if dir != p.locate() {
+			p.shared = append(p.shared, dir)
+		}
+	}
+	p.origins, err = readOrigins(p.locate(fileName))
+	return p, err
+}
+
+// locate returns a path below types/.
+func (p *Project) locate(names ...string) string {
+	return filepath.Join(p.dir, "types", filepath.Join(names...))
+}
+
+// ListCopied returns the names of the types that have an origin, sorted.
+func (p *Project) ListCopied() []string { return slices.Sorted(maps.Keys(p.origins)) }
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// State says how a folder compares with its origin.
+type State string
+
+// The states of a folder.
+const (
+	Unedited State = "unedited"
+	Edited   State = "edited"
+	Missing  State = "missing"
+	Own      State = "own" // it has no origin
+)
+
+// present is a folder as the project has it now.
+type present struct {
+	state   State
+	files   folder
+	ignored folder // files beside those of the type that git ignores, such as an editor's
+}
+
+func (p *Project) inspect(ctx context.Context, name string) (present, error) {
+	dir := p.locate(name)
+	if !exists(dir) {
+		return present{state: Missing}, nil
+	}
+	files, err := readFolder(os.DirFS(dir))
+	if err != nil {
+		return present{}, exit.Refuse(exit.Unreadable, "read %s: %w", dir, model.WithoutPath(err))
+	}
+	origin, isCopied := p.origins[name]
+	switch {
+	case !isCopied:
+		return present{state: Own, files: files}, nil
+	case files.sum() == origin.Checksum:
+		return present{state: Unedited, files: files}, nil
+	}
+	now := present{state: Edited, files: files, ignored: folder{}}
+	for _, path := range listIgnored(ctx, dir) {
+		if f, isFile := files[path]; isFile {
+			now.ignored[path] = f
+			delete(files, path)
+		}
+	}
+	if files.sum() == origin.Checksum {
+		now.state = Unedited
+	} else if len(files) == 0 && !exists(filepath.Join(dir, definition)) { // git rm leaves the ignored files
+		now.state = Missing
+	}
+	return now, nil
+}
+
+// Row is one type of the project.
+type Row struct {
+	Name   string  `json:"name"`
+	Folder string  `json:"folder"`
+	State  State   `json:"state"`
+	Origin *Origin `json:"origin"` // nil for the state Own
+}
+
+// List returns the types in types/ and in the directories of types_from, and those whose folder is missing.
+func (p *Project) List(ctx context.Context) ([]Row, error) {
+	rows := []Row{}
+	for _, name := range p.ListCopied() {
+		now, err := p.inspect(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		rows = append(rows, Row{Name: name, Folder: p.locate(name), State: now.state, Origin: new(p.origins[name])})
+	}
+	for _, dir := range append([]string{p.locate()}, p.shared...) {
+		entries, _ := os.ReadDir(dir) // validate tells of a directory that cannot be read
+		for _, e := range entries {
+			row := Row{Name: e.Name(), Folder: filepath.Join(dir, e.Name()), State: Own}
+			isHidden := slices.ContainsFunc(rows, func(r Row) bool { return r.Name == row.Name && r.State != Missing })
+			if isType(row.Folder) && !isHidden {
+				rows = append(rows, row)
+			}
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b Row) int { return cmp.Compare(a.Name, b.Name) })
+	return rows, nil
+}
+
+func isType(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, definition))
+	return err == nil && nameForm().MatchString(filepath.Base(dir))
+}

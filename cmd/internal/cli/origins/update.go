@@ -1,0 +1,195 @@
+package origins
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/model"
+)
+
+// UpdateOptions are the operands and flags of settle type update.
+type UpdateOptions struct {
+	Names []string // none for all types that have an origin
+	Ref   string   // "" keeps the ref of each type
+	Force bool
+}
+
+// update is one call of Update.
+type update struct {
+	project *Project
+	options UpdateOptions
+	sources map[Origin]*source // by source and ref, so that each is fetched once
+}
+
+// Update replaces copied types by what their sources have now.
+func (p *Project) Update(ctx context.Context, o UpdateOptions) ([]Change, error) {
+	u := update{project: p, options: o, sources: map[Origin]*source{}}
+	return p.change(ctx, func() ([]Change, error) { return u.decideAll(ctx) })
+}
+
+func (u *update) decideAll(ctx context.Context) (changes []Change, err error) {
+	names, err := u.chooseNames()
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		if len(u.options.Names) == 0 && !isType(u.project.locate(name)) { // it may have been deleted on purpose
+			continue
+		}
+		c, err := u.decide(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, c)
+	}
+	changes, err = bringAlong(changes, func(user Change, name string) (Change, error) { return u.decideUsed(ctx, user, name) })
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		if !hasChange(changes, name) {
+			changes = append(changes, Change{name: name, dir: u.project.locate(name), outcome: skipped})
+		}
+	}
+	types, _, _ := run.ReadTypes(ctx, u.project.manifest) // the properties of an invalid type are not compared
+	for i, c := range changes {
+		if at := slices.IndexFunc(types, func(t model.Type) bool { return t.Name == c.name }); at >= 0 && c.outcome == updated {
+			changes[i].before = &types[at]
+		}
+	}
+	return changes, nil
+}
+
+func (u *update) chooseNames() ([]string, error) {
+	p, names := u.project, slices.Compact(slices.Sorted(slices.Values(u.options.Names)))
+	if len(names) == 0 {
+		names = p.ListCopied()
+	}
+	for _, name := range names {
+		switch origin, isCopied := p.origins[name]; {
+		case isRepository(name):
+			return nil, exit.Refuse(exit.Usage, "settle type update takes names of types, and no URL or path: settle type list shows the names")
+		case !isCopied:
+			return nil, exit.Refuse(exit.Usage, "%s records no type %q: it has %s", p.locate(fileName), name, cmp.Or(strings.Join(p.ListCopied(), ", "), "none"))
+		case u.options.Ref != "" && !origin.hasSourceOf(p.origins[names[0]]):
+			return nil, exit.Refuse(exit.Usage, "--ref is for one repository, but %s and %s have different sources: name the types to update", names[0], name)
+		}
+	}
+	if len(names) == 0 {
+		return nil, exit.Refuse(exit.Unreadable, "%s records no type: run this in the directory of the manifest, after settle type add", p.locate(fileName))
+	}
+	return names, nil
+}
+
+// openSource returns the source of a copied type, at the ref to update to.
+func (u *update) openSource(ctx context.Context, name string) (*source, error) {
+	origin := u.project.origins[name]
+	if origin.Source == Catalogue {
+		if u.options.Ref != "" {
+			return nil, refuseRef()
+		}
+		return openCatalogue(u.project.version), nil
+	}
+	key := Origin{Source: origin.Source, Ref: cmp.Or(u.options.Ref, origin.Ref)}
+	from := u.sources[key]
+	if from == nil {
+		var err error
+		if from, err = u.project.openRepository(ctx, key.Source, key.Ref); err != nil {
+			return nil, err
+		}
+		u.sources[key] = from
+	}
+	if from.isOneType && origin.Path == wholeRepository {
+		from.paths[name] = wholeRepository
+	}
+	return from, nil
+}
+
+func (u *update) decide(ctx context.Context, name string) (Change, error) {
+	from, err := u.openSource(ctx, name)
+	if err != nil {
+		return Change{}, err
+	}
+	c, err := u.project.compare(ctx, from, name)
+	switch {
+	case isLater(c.former.Version, u.project.version) && !c.isSourceUnchanged():
+		err = exit.Refuse(exit.Stale, "%s is from settle %s, and this is the older %s: upgrade settle; or to go back, delete the folder and add it again", c.dir, c.former.Version, u.project.version)
+	case err != nil:
+	case c.now.state == Missing:
+		c.outcome, err = added, cmp.Or(u.project.checkShared(&c), c.checkIgnored())
+	case c.isInPlace(), c.isSourceUnchanged() && len(u.options.Names) == 0: // one edited role must not stop each update of all
+		c.outcome = recorded
+		if c.isSourceUnchanged() && c.former.Ref == c.offer.origin.Ref {
+			c.outcome = current
+		}
+	default:
+		c.outcome, err = updated, cmp.Or(c.checkLink(), c.checkEdits(ctx, u.options.Force), c.checkIgnored())
+	}
+	return c, err
+}
+
+// decideUsed updates a type together with a role that uses it, if it has the role's ref and no edits.
+func (u *update) decideUsed(ctx context.Context, user Change, name string) (Change, error) {
+	from, err := u.openSource(ctx, user.name)
+	if err != nil {
+		return Change{}, err
+	}
+	c, err := u.project.decideAdd(ctx, from, name, user.name)
+	if err != nil || c.former.Ref != user.former.Ref {
+		return c, err
+	}
+	if c.now.state == Unedited || c.now.state == Edited && c.isInPlace() {
+		c, err = u.decide(ctx, name)
+		c.usedBy = user.name
+	}
+	return c, err
+}
+
+// isLater compares the three numbers of two versions. A version without them is not comparable.
+func isLater(a, b string) bool {
+	var numbers [2][3]int
+	for i, version := range []string{a, b} {
+		n := &numbers[i]
+		if _, err := fmt.Sscanf(strings.TrimPrefix(version, "v"), "%d.%d.%d", &n[0], &n[1], &n[2]); err != nil {
+			return false
+		}
+	}
+	return slices.Compare(numbers[0][:], numbers[1][:]) > 0
+}
+
+func (c *Change) checkLink() error {
+	if _, err := os.Readlink(c.dir); err == nil {
+		return exit.Refuse(exit.Unwritten, "%s is a link: delete the link to get a copy again", c.dir)
+	}
+	return nil
+}
+
+// checkEdits lets only those edits be replaced that git can bring back.
+func (c *Change) checkEdits(ctx context.Context, force bool) error {
+	if c.now.state != Edited {
+		return nil
+	}
+	if !force {
+		return exit.Refuse(exit.Unwritten, "%s has been edited, so nothing was updated: commit the edits, and give --force to replace them", c.dir)
+	}
+	if paths := c.now.files.listDifferences(readCommitted(ctx, c.dir)); len(paths) > 0 {
+		return exit.Refuse(exit.Unwritten, "%s has changes that are not committed to git (%s): commit them, or move the folder away", c.dir, model.ListPaths(paths))
+	}
+	return nil
+}
+
+// checkIgnored refuses to write over a file that git does not have.
+func (c *Change) checkIgnored() error {
+	for _, name := range c.now.ignored.listPaths() {
+		if f, isTaken := c.offer.files[name]; isTaken && !slices.Equal(f.data, c.now.ignored[name].data) {
+			return exit.Refuse(exit.Unwritten, "the new version of %s would replace %q, which git ignores: move that file away", c.dir, name)
+		}
+	}
+	return nil
+}
