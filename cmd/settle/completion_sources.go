@@ -26,6 +26,8 @@ func completionSources(a *app) map[string]complete.Source {
 		"TYPE.PROPERTY": offerProperties,
 		"TYPE":          offerShipped,
 		"TYPE-NAME":     offerFolders,
+		"URL-OR-NAME":   offerCatalogue,
+		"ADDED-TYPE":    offerCopied,
 		"N":             offerKind(complete.KindWords), // only the user knows these
 		"TIME":          offerKind(complete.KindWords),
 		"DATE":          offerKind(complete.KindWords),

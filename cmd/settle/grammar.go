@@ -31,7 +31,7 @@ type grammar struct {
 	Explain  explainCommand  `cmd:"" group:"write" help:"Describe a resource type or a property."`
 	Secret   secretCommands  `cmd:"" group:"write" help:"Edit files of encrypted values, and change their keys."`
 	Schema   schemaCommand   `cmd:"" group:"write" help:"Print the JSON Schema of manifests, for editors."`
-	Type     typeCommands    `cmd:"" group:"write" help:"Start and test a resource type of your own."`
+	Type     typeCommands    `cmd:"" group:"write" help:"Add and update roles, or start and test a type of your own."`
 
 	Helper helperCommands `cmd:"" group:"helpers" help:"Write and test helpers for the provision type."`
 

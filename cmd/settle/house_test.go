@@ -31,10 +31,11 @@ var rooms = map[string][]string{
 	"cmd/internal/exit":       {"model", "providers"},
 	"cmd/internal/signals":    {"providers"},
 	"cmd/internal/bounded":    {},
+	"cmd/internal/catalogue":  {},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/run", "cmd/internal/report"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
