@@ -1,0 +1,111 @@
+#!/bin/sh
+# Compares certbot's certificate with the declared one, and requests it. certbot.timer renews it.
+set -euf
+name=$SETTLE_PROP_name aliases=${SETTLE_PROP_aliases-} webroot=$SETTLE_PROP_webroot
+domains=$(printf '%s\n' "$name" "$aliases" | grep . | sort -u)
+live=/etc/letsencrypt/live/$name
+renewal=/etc/letsencrypt/renewal/$name.conf
+managed=/etc/letsencrypt/renewal/$name.settle # tells our certificate from one that was made by hand
+failure=/var/lib/letsencrypt/$name.failed
+hook=/etc/letsencrypt/renewal-hooks/deploy/reload-$name
+staging=https://acme-staging-v02.api.letsencrypt.org/directory
+
+fail() { printf '%s\n' "$*" >&2 && exit 1; }
+read_setting() { [ ! -f "$2" ] || sed -n "s/^$1 *= *\([^ ,]*\).*/\1/p" "$2"; }
+is_valid_for() { openssl x509 -in "$live/cert.pem" -noout -checkend $(($1 * 86400)) >/dev/null 2>&1; }
+list_domains() { openssl x509 -in "$live/cert.pem" -noout -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5- | sort -u; }
+
+read_webroot() {
+  case $(read_setting authenticator "$renewal") in
+  standalone) echo none ;;
+  webroot) read_setting webroot_path "$renewal" ;;
+  esac
+}
+
+choose_server() {
+  # An undo must not bring a certificate of staging back.
+  if [ -n "${SETTLE_UNDOING-}" ] && read_setting server "$renewal" | grep .; then return; fi
+  case $SETTLE_PROP_authority in
+  default) read_setting server /etc/letsencrypt/cli.ini | grep . || echo https://acme-v02.api.letsencrypt.org/directory ;;
+  staging) echo $staging ;;
+  *) echo "$SETTLE_PROP_authority" ;;
+  esac
+}
+
+describe() {
+  echo ensure=present
+  if [ "$(list_domains)" = "$domains" ]; then echo @same=aliases; else
+    echo aliases= && list_domains | grep -vxF "$name" | sed s/^/aliases=/
+  fi
+  # An undo keeps the webroot, because the former way to renew may be one that this role lacks.
+  if [ -n "${SETTLE_UNDOING-}" ]; then echo @same=webroot; else echo "webroot=$(read_webroot)"; fi
+  issuer=$(read_setting server "$renewal")
+  if [ "$issuer" = "$server" ]; then echo @same=authority; else
+    echo "authority=$issuer"
+    [ "$server" != $staging ] || echo "@refuse=staging would replace the certificate of $issuer by one that no browser trusts: remove authority"
+  fi
+  lost=$(list_domains | grep -vxF "$domains" | xargs)
+  if [ -n "$lost" ] && [ ! -e "$managed" ]; then
+    echo "@refuse=$live was made by hand, and would lose $lost: add that to aliases, or give a site these files as certificate and key"
+  fi
+  is_valid_for 0 || echo "@drift=the certificate has expired"
+  is_valid_for 10 || echo "@alert=the certificate of $name has less than ten days left; journalctl -u certbot shows why it was not renewed"
+}
+
+is_as_declared() {
+  is_valid_for 0 || return
+  [ "$(list_domains) $(read_setting server "$renewal") $(read_webroot)" = "$domains $server $webroot" ]
+}
+
+# A timer that applies every few minutes would use up the failures that the authority allows.
+limit_requests() {
+  request="$server $webroot ${SETTLE_PROP_email-}"
+  for domain in $domains; do
+    addresses=$(getent ahosts "$domain" | cut -d' ' -f1 | sort -u | xargs)
+    [ -n "$addresses" ] || fail "$domain has no address: point it to this machine in DNS, and apply again"
+    request="$request $domain $addresses"
+  done
+  if [ -n "$(find "$failure" -mmin -60 2>/dev/null)" ] && [ "$(head -n 1 "$failure")" = "$request" ]; then
+    sed 1d "$failure" >&2
+    fail "this request failed less than an hour ago; to repeat it now, remove $failure"
+  fi
+}
+
+request_certificate() {
+  set -- --cert-name "$name" --server "$server" --domains "$(printf '%s\n' "$name" "$domains" | paste -sd,)"
+  if [ "$webroot" = none ]; then set -- "$@" --standalone; else
+    (umask 022 && mkdir -p "$webroot")
+    set -- "$@" --webroot --webroot-path "$webroot"
+  fi
+  if [ -n "${SETTLE_PROP_email-}" ]; then set -- "$@" "--email=$SETTLE_PROP_email" --no-eff-email; else
+    set -- "$@" --register-unsafely-without-email
+  fi
+  # certbot would forget a hook that was given by hand.
+  former_hook=$(/usr/bin/python3 -c 'import configobj, sys
+print(configobj.ConfigObj(sys.argv[1]).get("renewalparams", {}).get("renew_hook", ""))' "$renewal")
+  [ -z "$former_hook" ] || set -- "$@" --deploy-hook "$former_hook"
+
+  if ! output=$(certbot certonly --non-interactive --agree-tos --force-renewal "$@" 2>&1); then
+    printf '%s\n' "$request" "$output" | tee "$failure" | sed 1d >&2
+    fail "certbot got no certificate; each domain has to lead to port 80 of this machine, with all of its addresses"
+  fi
+  rm -f "$failure"
+  touch "$managed"
+}
+
+server=$(choose_server)
+case $1 in
+get) if [ -f "$renewal" ] && [ -f "$live/cert.pem" ]; then describe; else echo ensure=absent; fi ;;
+set)
+  if [ -f "$renewal.disabled" ] && [ ! -f "$renewal" ]; then mv "$renewal.disabled" "$renewal"; fi
+  if ! is_as_declared; then
+    limit_requests
+    request_certificate
+  fi
+  [ ! -x "$hook" ] || RENEWED_LINEAGE=$live "$hook"
+  ;;
+remove)
+  mv "$renewal" "$renewal.disabled"
+  echo "@note=$live is kept, and is no longer renewed"
+  ;;
+esac
