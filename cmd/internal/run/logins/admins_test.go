@@ -11,6 +11,8 @@ import (
 
 const outOfReach = "AllowUsers, DenyUsers or from= of a key admits no remaining admin from the address of a known login"
 
+// A name without an address in AllowUsers counts as the pattern *. After an undone lock-out, only an admin with
+// that pattern is admitted without a known login.
 func TestWhetherAnAdminIsLeft(t *testing.T) {
 	for _, c := range []struct {
 		name, before, after, leavers string
@@ -142,6 +144,9 @@ func TestWhoHasLostAccess(t *testing.T) {
 	}
 }
 
+// An undo tries no other remaining admin when its choice is open but cannot log in or become root, when only a
+// command has closed that account, or when a partial undo has caused the lock-out. Its last choice is the first open
+// account in /etc/passwd that waits for pruning, unless all former admins have left the manifest.
 func TestWhomAnUndoTriesNext(t *testing.T) {
 	for _, c := range []struct{ name, after, leavers, tried, want string }{
 		{name: "the chosen account has stayed closed", after: "ann closed; ben locked; eve closed", tried: "ann", want: "eve"},

@@ -86,6 +86,7 @@ func TestARecordAfterDropComesAfterTheHold(t *testing.T) {
 }
 
 // A run links a file into its record, and is killed before it removes the file.
+// A record has a large removed file as a hard link. An undo links the file back as it was at its removal.
 func TestAFileThatWasNotRemovedLeavesItsRecord(t *testing.T) {
 	for name, isChangedLater := range map[string]bool{"the record is closed": false, "a later step writes into it": true} {
 		t.Run(name, func(t *testing.T) {

@@ -76,6 +76,7 @@ func TestThePinsOfALaterRunHoldForAnEarlierOne(t *testing.T) {
 	expect(t, "the second undo", tell(m.undo(undo.Order{})), want)
 }
 
+// The passes of an apply that waits for facts count as one run.
 func TestWhichRunsShareARecord(t *testing.T) {
 	for _, c := range []struct {
 		name    string

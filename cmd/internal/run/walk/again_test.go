@@ -10,6 +10,7 @@ import (
 // assemble builds a list from files, and is due once the old file has gone.
 var assemble = declared{id: "exec#assemble", stoppedWhile: "file#old"}
 
+// The second walk asks every guard again. If both walks purge one path, the backup has the first entry.
 func TestTheSecondWalk(t *testing.T) {
 	old := []departed{oldFile}
 	check(t, []situation{{

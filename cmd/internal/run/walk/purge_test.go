@@ -58,6 +58,8 @@ func TestADirectoryAndItsPurgeHaveOneResult(t *testing.T) {
 	}})
 }
 
+// No other resource runs during an early purge. Its entries come back as copies, so a process that has a file open
+// keeps the former file. An entry that was created again meanwhile is kept with a warning, and the backup has the former entry.
 func TestAFailedCheckIsAskedAgainAfterThePurge(t *testing.T) {
 	files := []string{stray}
 	isCheck := model.About{Check: true}
