@@ -313,6 +313,8 @@ type Ask struct {
 	// Recall returns the exit code of a guard: an earlier answer for the same key while that still
 	// holds, else that of run. May be nil.
 	Recall func(key string, run func() (exit int, err error)) (exit int, err error)
+	// Batched waits for Batchable.ReadBatch, and returns its answer unless something has acted since. May be nil.
+	Batched func() BatchAnswer
 	// IsRepeated is set in a second walk through the manifest. No answer of the first one holds.
 	IsRepeated bool
 	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.

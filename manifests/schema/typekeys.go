@@ -36,6 +36,7 @@ var TypeKeys = []model.Property{
 	{Name: "undo", Kind: model.Bool},
 	{Name: "lockout", Kind: model.Bool},
 	{Name: "health", Kind: model.Bool},
+	{Name: "get_many", Kind: model.Bool},
 	{Name: "list", Kind: model.Bool},
 }
 

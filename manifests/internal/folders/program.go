@@ -23,7 +23,7 @@ func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
+		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "get_many", "list"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -33,7 +33,7 @@ func (r reader) readProgram() {
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
 	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
 	t.TellsLockOut, t.Lister = r.values["lockout"].Bool, r.readLister()
-	t.TellsHealth = r.values["health"].Bool
+	t.TellsHealth, t.GetsMany = r.values["health"].Bool, r.values["get_many"].Bool
 	t.Keys = r.values[sshKeys].Text
 	if !f.IsShipped {
 		t.Dir = f.Dir

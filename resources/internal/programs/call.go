@@ -23,6 +23,7 @@ import (
 // The verbs of a program.
 const (
 	verbGet     = "get"
+	verbGetMany = "get_many"
 	verbSet     = "set"
 	verbRemove  = "remove"
 	verbRefresh = "refresh"
@@ -51,17 +52,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ask.IsSecondLook {
-		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
-	}
-	if watches.find(r.object).excusesRestarts {
-		cmd.Env = append(cmd.Env, "SETTLE_WATCHED=1")
-	}
-	if len(ask.Reached) > 0 {
-		const most = 500 // the kernel limits the size of a variable
-		cmd.Env = append(cmd.Env, "SETTLE_REACHED="+strings.Join(ask.Reached[:min(most, len(ask.Reached))], "\n"))
-	}
-	cmd.Env = append(cmd.Env, r.tellAhead(ask)...)
+	cmd.Env = append(cmd.Env, r.tellMoment(ask)...)
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {
@@ -73,6 +64,21 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	}
 	r.takeKeys(have)
 	return have, nil
+}
+
+// tellMoment returns the variables that tell get how far the run is.
+func (r *resource) tellMoment(ask model.Ask) (env []string) {
+	if ask.IsSecondLook {
+		env = append(env, "SETTLE_SECOND_LOOK=1")
+	}
+	if watches.find(r.object).excusesRestarts {
+		env = append(env, "SETTLE_WATCHED=1")
+	}
+	if len(ask.Reached) > 0 {
+		const most = 500 // the kernel limits the size of a variable
+		env = append(env, "SETTLE_REACHED="+strings.Join(ask.Reached[:min(most, len(ask.Reached))], "\n"))
+	}
+	return append(env, r.tellAhead(ask)...)
 }
 
 // act calls the program with a verb that changes the machine.
@@ -114,8 +120,44 @@ func (r *resource) explainExit(verb string, exit model.Exit, err error) error {
 	return fmt.Errorf("%s: %s: %s", verb, exit, strings.ReplaceAll(last, copies.root(r.kind, r.RunAs)+"/", ""))
 }
 
-// command returns one call of the program.
+// command returns one call of the program for the resource.
 func (r *resource) command(verb string, changed []string) (model.Command, error) {
+	env := append(r.listVariables(), "SETTLE_CHANGED="+strings.Join(changed, "\n"))
+	if r.isOfUndo {
+		env = append(env, "SETTLE_UNDOING=1")
+	}
+	if len(r.spared) > 0 {
+		env = append(env, "SETTLE_SPARE="+strings.Join(r.spared, "\n"))
+	}
+	cmd, err := r.bareCommand(verb, env)
+	cmd.Stdin = r.formatInput(changed)
+	return cmd, err
+}
+
+func (r *resource) listValues() value.Map {
+	return append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
+}
+
+// listVariables returns the name and the properties as variables.
+func (r *resource) listVariables() []string {
+	env := []string{"SETTLE_PROP_name=" + r.Name}
+	for _, e := range r.listValues() {
+		env = append(env, "SETTLE_PROP_"+e.Key+"="+r.toVariable(e.Value))
+	}
+	return env
+}
+
+// formatInput returns the resource as a line of JSON.
+func (r *resource) formatInput(changed []string) []byte {
+	names := []any{}
+	for _, name := range changed {
+		names = append(names, name)
+	}
+	return []byte(value.JSON(value.Map{{Key: "name", Value: r.Name}, {Key: "properties", Value: r.listValues()}, {Key: "changed", Value: names}}) + "\n")
+}
+
+// bareCommand returns a call of the program as the user of the resource, without its properties.
+func (r *resource) bareCommand(verb string, variables []string) (model.Command, error) {
 	login, switches, err := r.findLogin()
 	if err != nil {
 		return model.Command{}, err
@@ -128,24 +170,9 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	if err != nil {
 		return model.Command{}, r.fault(verb, err)
 	}
-	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
 	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
-		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"), "SETTLE_EDITION="+strconv.Itoa(max(1, r.Edition)))
-	if r.isOfUndo {
-		env = append(env, "SETTLE_UNDOING=1")
-	}
-	if len(r.spared) > 0 {
-		env = append(env, "SETTLE_SPARE="+strings.Join(r.spared, "\n"))
-	}
-	names := []any{}
-	for _, name := range changed {
-		names = append(names, name)
-	}
-	for _, e := range properties {
-		env = append(env, "SETTLE_PROP_"+e.Key+"="+r.toVariable(e.Value))
-	}
-	cmd := r.env.System(slices.Concat(argv, []string{verb}), env...)
-	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")
+		"SETTLE_EDITION="+strconv.Itoa(max(1, r.Edition)))
+	cmd := r.env.System(slices.Concat(argv, []string{verb}), append(env, variables...)...)
 	cmd.Path, cmd.Sensitive = search, r.sensitive
 	if switches {
 		cmd.User = &login.Credential

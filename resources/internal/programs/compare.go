@@ -45,7 +45,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 
 // compareObject asks get, and compares its answer.
 func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	have, err := r.get(ctx, ask)
+	have, err := r.read(ctx, ask)
 	r.onceSecret = listOnceSecret(ask.LastState)
 	plansObject := ask.Preview && !r.Absent
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && plansObject {

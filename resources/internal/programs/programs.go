@@ -160,10 +160,13 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	if k.Undo && k.Refresh && !r.Absent {
 		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
 	}
+	if r.sharesCalls() {
+		return batchable{r.drive(r.compare), r}
+	}
 	return r.drive(r.compare)
 }
 
-func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
+func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) *kit.Driver {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
 	about.Stays, about.Paths = r.id == "" && !r.Prune, r.Owns
 	about.IsLoginKey = r.Keys == program.LoginKeys

@@ -67,15 +67,16 @@ func (w *Walk) lookAgain(ctx context.Context) {
 	for _, o := range earlier {
 		hasActedEarlier = hasActedEarlier || o.Acted
 	}
-	for n := range w.declared {
-		o := &w.Decisions[n]
-		_, isEarlier := earlier[o.ID]
+	isLookedAt := func(n int) bool {
+		_, isEarlier := earlier[w.Decisions[n].ID]
 		isStale := w.looks.hasMissedChange(n) || (isEarlier && hasActedEarlier)
-		if ctx.Err() != nil || !isStale || !w.hasProgramSucceeded(n) {
-			continue
-		}
-		if w.lookAt(ctx, n) {
-			w.opts.Engine.Watch.Finished(n, o)
+		return ctx.Err() == nil && isStale && w.hasProgramSucceeded(n)
+	}
+	w.beginBatches(ctx, true, isLookedAt)
+	defer w.batches.end()
+	for n := range w.declared {
+		if isLookedAt(n) && w.lookAt(ctx, n) {
+			w.opts.Engine.Watch.Finished(n, &w.Decisions[n])
 		}
 	}
 }
@@ -92,6 +93,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	o := &w.Decisions[n]
 	ask := w.askAfter(n, o)
 	ask.IsSecondLook = true
+	ask.Batched = w.batches.take(ctx, w.node(n).Type, n)
 	d, err := w.probeDeclared(ctx, n, ask)
 	finding := d.Reason
 	if err != nil {

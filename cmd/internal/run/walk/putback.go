@@ -52,6 +52,8 @@ func (r *removal) hasMadeRoomInVain(n int) bool {
 
 // takeBack brings back the removed object with its record. It tries that once, also after a signal.
 func (r *removal) takeBack(ctx context.Context) error {
+	resume := r.walk.batches.pause()
+	defer resume()
 	undo := r.undo
 	r.undo = nil
 	if err := undo(context.WithoutCancel(ctx)); err != nil {

@@ -26,6 +26,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 
 	w.prepare(ctx, &t)
 	w.looks.noteCheck(t.Index)
+	t.Ask.Batched = w.batches.take(ctx, t.Resource.Type, t.Index)
 	o, rest := w.chooseAct(t.Index)(ctx, t)
 	if rest == nil {
 		w.failOnWarnings(t.Resource, &o)
@@ -78,6 +79,8 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	w := t.walk
 	w.working.RLock()
 	defer w.working.RUnlock()
+	resume := w.batches.pause()
+	defer resume()
 	t.stage = stage
 
 	t.superviseChange(ctx)

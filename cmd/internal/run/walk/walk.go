@@ -66,6 +66,7 @@ type Walk struct {
 	handover handover
 	guards   guardAnswers
 	looks    looks
+	batches batches
 	uses     useCache
 	limit    limit
 	units    unitWatch
@@ -124,7 +125,13 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	opts.Outcomes = &w.outcomes
 	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
 	plan.Later = w.Schedule.ListLater()
+	w.beginBatches(ctx, false, func(n int) bool {
+		id := w.node(n).ID()
+		_, isDone := plan.Done[id]
+		return !isDone && !plan.Later[id]
+	})
 	w.Decisions, err = engine.Run(ctx, plan, opts)
+	w.batches.end()
 	if err == nil && opts.FailFast && ctx.Err() == nil {
 		err = w.closeAfterStop(ctx, opts)
 	}

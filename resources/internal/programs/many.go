@@ -1,0 +1,183 @@
+package programs
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// A program with get_many answers for many resources in one call. Only an answer that finds its object as
+// declared is used. So each change, refusal and error comes from get, as it does without that verb.
+
+const (
+	saysResource = "@resource" // begins the answer for the resource with this number
+
+	manyResources = 100         // in one call; the kernel limits the size of a variable
+	manyTimeout   = time.Minute // get follows with its own
+
+	manyVariable = "SETTLE_GET_MANY" // off or compare
+)
+
+// batchable is the Spec of a resource that may share a call.
+type batchable struct {
+	*kit.Driver
+	resource *resource
+}
+
+// sharesCalls reports whether get_many may answer for the resource.
+func (r *resource) sharesCalls() bool {
+	return r.GetsMany && !r.sensitive && r.timeout == 0
+}
+
+// ReadBatch calls get_many once for each user.
+func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSecondLook bool) []model.BatchAnswer {
+	answers := make([]model.BatchAnswer, len(batch))
+	if b.resource.getenv(manyVariable) == "off" {
+		return answers
+	}
+	byUser, places := map[string][]*resource{}, map[*resource]int{}
+	for i, spec := range batch {
+		if member, ok := spec.(batchable); ok {
+			r := member.resource
+			byUser[r.RunAs], places[r] = append(byUser[r.RunAs], r), i
+		}
+	}
+	ask := model.Ask{IsSecondLook: isSecondLook}
+	for _, all := range byUser {
+		for some := range slices.Chunk(all, manyResources) {
+			given := some[0].listGiven(ask)
+			texts, _ := getMany(ctx, some, ask) // get reports what is wrong
+			for i, text := range texts {
+				answers[places[some[i]]] = model.BatchAnswer{Text: text, Given: given}
+			}
+		}
+	}
+	return answers
+}
+
+// listGiven returns the variables of get that may change during a run.
+func (r *resource) listGiven(ask model.Ask) []string { return append(r.inherit(), r.tellMoment(ask)...) }
+
+// getMany returns the answer for each of the resources, which have one type and one user.
+func getMany(ctx context.Context, resources []*resource, ask model.Ask) ([][]byte, error) {
+	first := resources[0]
+	cmd, err := first.bareCommand(verbGetMany, append(first.tellMoment(ask), "SETTLE_EACH="+formatEach(resources)))
+	if err != nil {
+		accounts.Forget() // its user may exist by the time of its turn
+		return nil, err
+	}
+	for _, r := range resources {
+		cmd.Stdin = append(cmd.Stdin, r.formatInput(nil)...)
+	}
+	cmd.Reply, cmd.Timeout = getBytes, manyTimeout
+	exit, err := first.env.Run(ctx, cmd)
+	if err = first.explainExit(verbGetMany, exit, err); err != nil {
+		return nil, err
+	}
+	return splitAnswers(exit.Reply, len(resources))
+}
+
+// formatEach returns shell text that calls the function each with the number and the variables of each resource.
+func formatEach(resources []*resource) string {
+	var text strings.Builder
+	for i, r := range resources {
+		var names, pairs []string
+		for _, variable := range r.listVariables() {
+			name, v, _ := strings.Cut(variable, "=")
+			names, pairs = append(names, name), append(pairs, name+"='"+strings.ReplaceAll(v, "'", `'\''`)+"'")
+		}
+		fmt.Fprintf(&text, "export %s\neach %d\nunset %s\n", strings.Join(pairs, " "), i+1, strings.Join(names, " "))
+	}
+	return text.String()
+}
+
+// splitAnswers cuts the output of get_many. A resource that the program has left out gets nil.
+func splitAnswers(output []byte, count int) ([][]byte, error) {
+	answers, n := make([][]byte, count), 0
+	for line := range bytes.Lines(output) {
+		number, begins := bytes.CutPrefix(line, []byte(saysResource+"="))
+		switch {
+		case begins:
+			n, _ = strconv.Atoi(string(bytes.TrimSpace(number)))
+			if n < 1 || n > count || answers[n-1] != nil {
+				return nil, fmt.Errorf("%s: print %s at most once for each number from 1 to %d", verbGetMany, saysResource, count)
+			}
+			answers[n-1] = []byte{}
+		case n > 0:
+			answers[n-1] = append(answers[n-1], line...)
+		case len(bytes.TrimSpace(line)) > 0:
+			return nil, fmt.Errorf("%s: begin each answer with the line %s=NUMBER", verbGetMany, saysResource)
+		}
+	}
+	return answers, nil
+}
+
+// read returns the state of the object: from get_many if that has found it as declared, and else from get.
+func (r *resource) read(ctx context.Context, ask model.Ask) (state, error) {
+	var text []byte
+	if ask.Batched != nil {
+		if answer := ask.Batched(); slices.Equal(answer.Given, r.listGiven(ask)) {
+			text = answer.Text
+		}
+	}
+	if r.sharesCalls() && r.id != "" && r.getenv(manyVariable) == "compare" {
+		return r.compareVerbs(ctx, ask, text)
+	}
+	if have := r.accept(text); have != nil {
+		return have, nil
+	}
+	return r.get(ctx, ask)
+}
+
+// accept returns the state in an answer of get_many, or nil unless the object is as declared.
+func (r *resource) accept(text []byte) state {
+	have, err := parseState(text, r.listProperties())
+	if err != nil || !r.isAsDeclared(have) {
+		return nil
+	}
+	return have
+}
+
+func (r *resource) isAsDeclared(have state) bool {
+	c, err := r.findChange(have)
+	return err == nil && c.Action == model.NoAction && len(have[saysUnknown]) == 0
+}
+
+// compareVerbs returns the answer of get, and fails if settle would have used another one of get_many.
+func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte) (state, error) {
+	have, err := r.get(ctx, ask)
+	if err != nil && r.accept(text) == nil {
+		return nil, err
+	}
+	if text == nil && r.tellAhead(ask) == nil { // it was in no call, or that has failed: the error of a call for it alone can be shown
+		texts, err := getMany(ctx, []*resource{r}, ask)
+		if err != nil && r.isAsDeclared(have) {
+			return nil, err
+		}
+		text = slices.Concat(texts...)
+	}
+	used := r.accept(text)
+	if used == nil {
+		return have, nil
+	}
+	if names := listDifferences(have, used); len(names) > 0 {
+		return nil, r.fault(verbGetMany, errors.New("its answer differs from that of get in "+strings.Join(names, ", ")))
+	}
+	return have, nil
+}
+
+// listDifferences returns the names that two states have other values for. A metric may change at any time.
+func listDifferences(a, b state) []string {
+	names := toSet(slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)))
+	return slices.DeleteFunc(names, func(name string) bool { return name == saysMetric || slices.Equal(a[name], b[name]) })
+}
