@@ -115,7 +115,7 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 		argv = append(argv, "--system")
 	}
 	c.Run(append(argv, g.name)...)
-	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated}}
+	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.UnknownID}}
 	c.Finish = func(_ context.Context, t *passwd.Table, effect *model.Effect) error {
 		if made := t.Group(g.name); made != nil {
 			effect.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.GID)}}

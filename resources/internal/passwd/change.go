@@ -223,6 +223,9 @@ func (db *Database) DecodeID(b *model.Body, property string) *uint32 {
 // the users have left it.
 func Everyone() model.Object { return model.UserObject("") }
 
+// UnknownID is the proof of an account that is about to be created. An empty proof would not be recorded.
+const UnknownID = ","
+
 // IsProof reports whether one of the proofs of a leftover is for this id. A proof is the id,
 // or empty when the run was killed before it knew the id; a comma and more may follow.
 func IsProof(proofs []string, id uint32) bool {

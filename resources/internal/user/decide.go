@@ -66,7 +66,7 @@ func (c *comparison) create() error {
 	c.runUsermod()
 	c.compareAgeing(true)
 	c.leave(home)
-	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: proof}}, c.given...)
+	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: cmp.Or(proof, passwd.UnknownID)}}, c.given...)
 	c.Finish = func(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
 		if made := t.User(c.name); made != nil {
 			effect.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.UID) + proof}}, c.given...)
