@@ -55,6 +55,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_HOST", Meaning: "settle sets it for before and after of a rollout: the name of the host"},
 	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
 	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
+	{Name: "SETTLE_GET_MANY", Meaning: "off: settle asks the program of a type for each resource singly. compare: it asks both ways, and fails where the answers differ"},
 	{Name: "SETTLE_TEST_BEAT", Meaning: "for tests: the interval of the heartbeat over ssh, from which all waits for a new login follow"},
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},

@@ -27,7 +27,7 @@ type Type struct {
 	Undo         bool     `json:"undo"`      // what get prints can bring an object back
 	TellsLockOut bool     `json:"-"`         // get may print @lockout
 	TellsHealth  bool     `json:"-"`         // the program knows the verb health
-	GetsMany bool `json:"-"` // the program knows the verb get_many
+	GetsMany     bool     `json:"-"`         // the program knows the verb get_many
 	MapLines     bool     `json:"map_lines"` // maps: lines
 	Edition      int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
 	// Keys is LoginKeys or HostKeys for a type that edits a file of ssh keys, and else "".

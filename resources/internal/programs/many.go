@@ -66,7 +66,9 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSec
 }
 
 // listGiven returns the variables of get that may change during a run.
-func (r *resource) listGiven(ask model.Ask) []string { return append(r.inherit(), r.tellMoment(ask)...) }
+func (r *resource) listGiven(ask model.Ask) []string {
+	return append(r.inherit(), r.tellMoment(ask)...)
+}
 
 // getMany returns the answer for each of the resources, which have one type and one user.
 func getMany(ctx context.Context, resources []*resource, ask model.Ask) ([][]byte, error) {

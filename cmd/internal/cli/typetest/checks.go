@@ -161,7 +161,7 @@ func (p *Place) checkSourcesAreBound() {
 
 // ApplyAsPlanned saves a plan, applies it with several jobs, and verifies the result.
 func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
-	plan := p.Settle(exit.Pending, "plan --detailed-exitcode --out saved"+p.formatRecording())
+	plan := p.planBothWays(exit.Pending, " --out saved"+p.formatRecording())
 	if len(shows) > 0 {
 		text, _ := p.Run(p.Command + " plan -v")
 		for _, want := range p.expandAll(shows) {
@@ -176,9 +176,16 @@ func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
 	p.Script("verify", p.Verify)
 }
 
+// planBothWays makes a plan in which a resource fails if get_many and get answer differently.
+func (p *Place) planBothWays(want int, flags string) model.Report {
+	defer func(plain string) { p.Command = plain }(p.Command)
+	p.Command = "SETTLE_GET_MANY=compare " + p.Command
+	return p.Settle(want, "plan --detailed-exitcode"+flags)
+}
+
 // CheckConverged wants a plan and an apply to find nothing to do.
 func (p *Place) CheckConverged() {
-	p.Settle(exit.OK, "plan --detailed-exitcode")
+	p.planBothWays(exit.OK, "")
 	p.Settle(exit.OK, "apply --detailed-exitcode")
 }
 

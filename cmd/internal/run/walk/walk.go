@@ -66,7 +66,7 @@ type Walk struct {
 	handover handover
 	guards   guardAnswers
 	looks    looks
-	batches batches
+	batches  batches
 	uses     useCache
 	limit    limit
 	units    unitWatch

@@ -2,7 +2,9 @@
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -euf
 exec </dev/null
-path=$SETTLE_PROP_path key=$SETTLE_PROP_key
+# shellcheck source=../shared/many.sh
+. "${0%/*}/many.sh"
+path=${SETTLE_PROP_path-} key=${SETTLE_PROP_key-}
 mark='settle self-signed' # the organization of the certificates that may be replaced
 command -v openssl >/dev/null || { echo "openssl is missing: install the package openssl" >&2 && exit 1; }
 
@@ -142,8 +144,14 @@ make_certificate() {
   mv "$path.settle-new" "$path"
 }
 
+each() {
+  path=$SETTLE_PROP_path key=$SETTLE_PROP_key
+  answer "$1" get
+}
+
 case $1 in
 get) get ;;
+get_many) eval "$SETTLE_EACH" ;;
 set)
   [ -e "$key" ] || make_key
   chmod o= "$key"

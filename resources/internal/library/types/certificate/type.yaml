@@ -18,6 +18,8 @@ check:
   - {that: 'var.renew_days >= 0 && var.days > var.renew_days', message: "days has to be more than renew_days, or every run would make a new certificate"}
   - {that: 'var.path != var.key', message: "the certificate and the key need two files"}
 program: certificate.sh
+get_many: true
+files: [../shared/many.sh]
 undo: true
 identity: [path]
 owns: ["${var.path}", "${var.key}"]

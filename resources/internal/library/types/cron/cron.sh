@@ -2,48 +2,17 @@
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -euf
 
-# cron skips a file with a dot or another sign in its name. The prefix keeps the files of packages safe.
-name=$SETTLE_PROP_name
-case $name in *[!A-Za-z0-9_-]*) name=$(printf %s "$name" | sed 's/[^A-Za-z0-9_-]/_/g') ;; esac
-file=/etc/cron.d/settle-$name
+# find_file sets file. cron skips one with a dot or another sign in its name. The prefix keeps the files of packages safe.
+find_file() {
+  name=$SETTLE_PROP_name
+  case $name in *[!A-Za-z0-9_-]*) name=$(printf %s "$name" | sed 's/[^A-Za-z0-9_-]/_/g') ;; esac
+  file=/etc/cron.d/settle-$name
+}
 
 # render prints the file. With -v explain=1 it prints what is wrong with the declaration instead.
-# shellcheck disable=SC2016 # the text is for awk
-render() {
-  awk "$@" '
-    function refuse(text) { if (explain) print "@refuse=" text }
-    function add(line) {
-      if (length(line) > 990) refuse("cron takes no line of more than 990 characters: put the command into a script")
-      if (!explain) print line
-    }
-    # cron has no escapes in a variable, and takes quotes away only from its ends.
-    function variable(key, text, quote) {
-      if (text ~ /^$|^["\047 ]/) quote = index(text, "\"") ? "\047" : "\""
-      if (quote && index(text, quote)) refuse(key " has both kinds of quotes, and cron cannot keep it: start it with another character")
-      add(key "=" quote text quote)
-    }
-    function number(word, at) {
-      if ((at = index("sun mon tue wed thu fri sat", word))) return (at - 1) / 4
-      if ((at = index("jan feb mar apr may jun jul aug sep oct nov dec", word))) return (at + 3) / 4
-      return word + 0
-    }
-    BEGIN {
-      for (i = split(tolower(ENVIRON["SETTLE_PROP_schedule"]), parts, /[ ,]+/); i > 0; i--) {
-        n = split(parts[i], ends, /[-\/]/)
-        if (parts[i] ~ /-/ && number(ends[1]) > number(ends[2])) refuse("the range " parts[i] " runs backwards: write two ranges")
-        if (parts[i] ~ /^[^*-]*\//) refuse("the step in " parts[i] " needs a range or * before it")
-      }
-      add("# Written by settle, which undoes changes to this file.")
-      n = split(ENVIRON["SETTLE_PROP_environment"], pairs, "\n")
-      for (i = 1; i <= n; i++) { at = index(pairs[i], "="); variable(substr(pairs[i], 1, at - 1), substr(pairs[i], at + 1)) }
-      command = ENVIRON["SETTLE_PROP_command"]
-      gsub(/^[ \t\n]+|\n$/, "", command)
-      # The crons disagree on a backslash before a backslash or %, but all leave a variable alone.
-      if (command ~ /\\([\\%]|$)/) { variable("SETTLE_COMMAND", command); command = "eval \"$SETTLE_COMMAND\"" }
-      gsub(/%/, "\\\\&", command)
-      add(ENVIRON["SETTLE_PROP_schedule"] " " ENVIRON["SETTLE_PROP_user"] " " command)
-    }'
-}
+render() { awk "$@" -f "${0%/*}/render.awk"; }
+
+has_cron() { command -v cron || command -v crond || command -v crontab; } >/dev/null
 
 # describe prints the properties of the job in the file.
 describe() {
@@ -94,8 +63,7 @@ get() {
     return
   fi
   echo ensure=present
-  command -v cron >/dev/null || command -v crond >/dev/null || command -v crontab >/dev/null ||
-    echo '@warning=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
+  has_cron || echo '@warning=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
   [ "$(stat -c %u:%a "$file")" = 0:600 ] || printf '@drift=%s has another owner or mode\n@lasting=it repairs the owner or mode\n' "$file"
   if render | cmp -s - "$file"; then
     printf '@same=%s\n' schedule user command environment
@@ -112,8 +80,27 @@ get() {
   done
 }
 
+# each NUMBER hands a job to render.awk if its user, and the owner and mode of its file, are right.
+each() {
+  find_file
+  case $SETTLE_PROP_ensure:$private in present:*"$file "*) ;; *) return 0 ;; esac
+  case $users in *" $SETTLE_PROP_user "*) ;; *) [ -z "$(check_user)" ] || return 0 ;; esac
+  users="$users$SETTLE_PROP_user " jobs="$jobs $1"
+  export "JOB$1_file=$file" "JOB$1_schedule=$SETTLE_PROP_schedule" "JOB$1_user=$SETTLE_PROP_user" \
+    "JOB$1_command=$SETTLE_PROP_command" "JOB$1_environment=${SETTLE_PROP_environment-}"
+}
+
+get_many() {
+  has_cron && [ -d /etc/cron.d ] || return 0
+  private=$(find /etc/cron.d/ -maxdepth 1 -type f -uid 0 -perm 600 -printf '%p ') users=' root ' jobs=''
+  eval "$SETTLE_EACH"
+  [ -z "$jobs" ] || render -v many="$jobs"
+}
+
+[ "$1" = get_many ] || find_file
 case $1 in
 get) get ;;
+get_many) get_many ;;
 set)
   mkdir -p /etc/cron.d
   umask 077

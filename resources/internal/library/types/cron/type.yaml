@@ -59,6 +59,7 @@ needs:
     ${filter(split(regexReplace(var.command ?? "", '>+\\s*\\S+|[\\s;&|()<=\x22\x27]', " "), " "), {# matches '^/[^/$*?`][^$*?`]*$'})}
 maps: lines
 program: cron.sh
+get_many: true
 undo: true
 run_as: root
 owns: ['/etc/cron.d/settle-${regexReplace(var.name, "[^A-Za-z0-9_-]", "_")}']

@@ -10,10 +10,11 @@ vars:
   force: {type: bool, default: false, compare: false, description: close the port of a running sshd all the same}
   ensure: {enum: [present]}
 program: firewalld.sh
+get_many: true
 undo: true
 lockout: true
 refresh: true
-files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py]
+files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
 run_as: root
 needs: {programs: firewall-cmd, paths: '${var.default_zone == nil ? "" : "/etc/firewalld/zones/" + var.default_zone + ".xml"}'}
 identity: []

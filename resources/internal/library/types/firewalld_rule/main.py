@@ -5,8 +5,8 @@ import os
 from ipaddress import ip_network
 
 from parts import join, list_entries, list_objects, make_entries, make_parts, parse, spell
-from system import prop, refuse, require
-from zones import IS_RUNNING, PATH, Layer, call, check_name, check_state, find_flush, read_unit, serve
+from system import leave_to_get, prop, refuse, require
+from zones import IS_RUNNING, PATH, Layer, call, check_name, check_state, find_flush, read_layer, read_unit, serve
 
 ZONE, IS_PRESENT, IS_UNDO = prop("zone"), prop("ensure") == "present", prop("permanent") is not None
 METHODS = {"services": "Service", "ports": "Port", "sources": "Source", "rules_str": "RichRule"}
@@ -41,7 +41,7 @@ class Side:
     """The permanent or the running configuration: what it has of the rule, and what it has to gain and to lose."""
 
     def __init__(self, is_running: bool) -> None:
-        self.layer, self.name = Layer(is_running), "running" if is_running else "permanent"
+        self.layer, self.name = read_layer(is_running), "running" if is_running else "permanent"
         # A source belongs to one zone.
         rivals = {part._replace(zone=zone) for part in declared if part.kind == "source" and (IS_PRESENT or IS_UNDO) for zone in self.layer.names}
         self.has = {part for zone in {part.zone for part in declared | rivals} for part in read_parts(self.layer, zone)} & (declared | rivals)
@@ -126,6 +126,8 @@ def get() -> None:
         for name in list_items("service"):
             check_name("service", name)
     sides = list_sides()
+    if any(side.gains or side.losses for side in sides):
+        leave_to_get()
     report_state(sides)
     if IS_PRESENT:
         note_unused(sides[-1].layer)

@@ -19,8 +19,9 @@ check:
   - that: 'all(map(flatten([var.port ?? []]), split(split(string(#), "/")[0], "-")), int(#[0]) <= int(#[-1]) && int(#[-1]) <= 65535)'
     message: "a port is a number up to 65535, and a range starts with its lower end"
 program: firewalld.sh
+get_many: true
 undo: true
-files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py]
+files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
 run_as: root
 needs:
   programs: firewall-cmd

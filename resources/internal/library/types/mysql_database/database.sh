@@ -4,6 +4,8 @@ set -eu
 [ "$1" != list ] || exec sh "${0%/*}/list.sh"
 # shellcheck source=../shared/mysql.sh
 . "${0%/*}/mysql.sh"
+# shellcheck source=../shared/many.sh
+. "${0%/*}/many.sh"
 
 options="${SETTLE_PROP_encoding:+CHARACTER SET $SETTLE_PROP_encoding} ${SETTLE_PROP_collation:+COLLATE $SETTLE_PROP_collation}"
 
@@ -16,12 +18,13 @@ compare() {
   fi
 }
 
+query() {
+  printf "SELECT CONCAT(default_character_set_name, ' ', default_collation_name) FROM information_schema.schemata WHERE schema_name = "
+  quote "'" "$SETTLE_PROP_name" && echo ';'
+}
+
+# get judges the row of query, which is in found.
 get() {
-  found=$(sql <<SQL
-SELECT CONCAT(default_character_set_name, ' ', default_collation_name) FROM information_schema.schemata
-WHERE schema_name = $(quote "'" "$SETTLE_PROP_name");
-SQL
-  )
   if [ -z "$found" ]; then
     echo ensure=absent
     [ "$SETTLE_PROP_ensure" = absent ] || try "CREATE DATABASE new $options"
@@ -38,6 +41,8 @@ SQL
   esac
 }
 
+get_existing() { [ -z "$found" ] || get; }
+
 dump() {
   dumper=$(command -v mariadb-dump || command -v mysqldump) || fail 'mysqldump is not installed: install the package mariadb-client or mysql-client'
   omitting=$("$dumper" --print-defaults | tr ' _' '\n-' | grep -viE '^--(no-[a-z-]+|force)=(0|false|off)$' |
@@ -50,7 +55,11 @@ dump() {
 }
 
 case $1 in
-get) get ;;
+get)
+  found=$(query | sql)
+  get
+  ;;
+get_many) get_many query get_existing ;;
 dump) dump ;;
 set) printf 'CREATE DATABASE IF NOT EXISTS %s %s;\n' "$(quote '`' "$SETTLE_PROP_name")" "$options" | sql ;;
 remove) printf 'DROP DATABASE %s;\n' "$(quote '`' "$SETTLE_PROP_name")" | sql ;;

@@ -19,7 +19,8 @@ vars:
     description: dump the database into the backup of the run before it is dropped. If the dump fails, the database stays
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
+get_many: true
 undo: true
 list: true
-files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh]
+files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh, ../shared/many.sh]
 run_as: root

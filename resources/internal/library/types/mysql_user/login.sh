@@ -1,6 +1,5 @@
 # How an account logs in. MySQL has one plugin for an account. MariaDB has several ways, such as "ed25519 USING '…' OR unix_socket".
 # shellcheck shell=sh disable=SC2154 # user.sh and settle set them
-password=${SETTLE_PROP_password-}
 
 # performance_schema and the log of failed statements keep the start of a statement, by default 1024 bytes. So many spaces go before a password.
 gap=65536

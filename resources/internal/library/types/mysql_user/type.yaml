@@ -35,8 +35,9 @@ vars:
 after:
   [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld, mysql_database]
 program: user.sh
+get_many: true
 undo: true
 list: true
-files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh]
+files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh, ../shared/many.sh]
 run_as: root
 identity: [user, host]

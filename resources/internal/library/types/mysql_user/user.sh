@@ -5,24 +5,31 @@ set -eu
 here=${0%/*}
 # shellcheck source=../shared/mysql.sh
 . "$here/mysql.sh"
+# shellcheck source=../shared/many.sh
+. "$here/many.sh"
 # shellcheck source=login.sh
 . "$here/login.sh"
 
-account=$(quote '`' "$SETTLE_PROP_user")@$(quote '`' "$SETTLE_PROP_host")
-user=$(quote "'" "$SETTLE_PROP_user")
-row="FROM mysql.user WHERE User = $user AND Host = LOWER($(quote "'" "$SETTLE_PROP_host"))"
+name_account() {
+  account=$(quote '`' "$SETTLE_PROP_user" && printf @ && quote '`' "$SETTLE_PROP_host")
+  user=$(quote "'" "$SETTLE_PROP_user")
+  row="FROM mysql.user WHERE User = $user AND Host = LOWER($(quote "'" "$SETTLE_PROP_host"))"
+}
 
-# look sets what the server knows: its kind, whether its grants lack wildcards, whether settle logs in as this account, and the account's
-# login. The other lines of found are those of SHOW GRANTS.
-look() {
-  found=$(sql <<SQL
-SELECT VERSION() LIKE '%MariaDB%', /*!80016 @@partial_revokes + */ 0, @exists := COUNT(User), IFNULL(MAX(CONCAT(User, '@', Host) = CURRENT_USER()), 0),
-  MAX(plugin), MAX(HEX(authentication_string)) $row;
+query() {
+  name_account
+  printf '%s\n' "SELECT VERSION() LIKE '%MariaDB%', /*!80016 @@partial_revokes + */ 0, @exists := COUNT(User),
+  IFNULL(MAX(CONCAT(User, '@', Host) = CURRENT_USER()), 0), MAX(plugin), MAX(HEX(authentication_string)) $row;
 SET @show = IF(@exists, $(quote "'" "SHOW GRANTS FOR $account"), 'DO 0');
 PREPARE s FROM @show;
-EXECUTE s;
-SQL
-  )
+EXECUTE s;"
+}
+
+# look sets what the server has answered to query: its kind, whether its grants lack wildcards, whether settle logs in as this account, and the account's
+# login. The other lines of found are those of SHOW GRANTS.
+look() {
+  name_account
+  password=${SETTLE_PROP_password-}
   read -r is_mariadb is_literal exists is_self plugin stored <<EOF
 $found
 EOF
@@ -69,6 +76,14 @@ get() {
   esac
 }
 
+# get_existing leaves out an account whose password is tried by a login, because the server counts the failed ones.
+get_existing() {
+  look
+  case $exists:$ways in 0:* | *' OR ed25519'* | *' OR parsec'*) ;; *) get ;; esac
+}
+
+[ "$1" != get_many ] || { get_many query get_existing; exit; }
+found=$(query | sql)
 look
 case $1 in
 get) get ;;

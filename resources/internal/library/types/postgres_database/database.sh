@@ -66,7 +66,6 @@ get() {
     echo '@lasting=it drops a database'
     echo "@dump=su - postgres -c 'pg_restore --create -d postgres${SETTLE_PROP_port:+ -p $SETTLE_PROP_port}'"
     ;;
-  *:ensure=present*) echo '@lasting=it changes a database' ;;
   esac
   case $SETTLE_PROP_ensure:$state in
   absent:*) return ;;
@@ -80,8 +79,14 @@ owner=${SETTLE_PROP_owner-}
   if looks_inside; then inside <get-inside.sql; fi
 }
 
+each() {
+  looks_inside || enqueue "$1" owner="${SETTLE_PROP_owner-}" encoding="${SETTLE_PROP_encoding-}" locale="${SETTLE_PROP_locale-}" \
+    template="${SETTLE_PROP_template-}" extensions= schemas= grants="${SETTLE_PROP_grants-}"
+}
+
 case $1 in
 get) get ;;
+get_many) get_many ;;
 set)
   sql <set.sql
   [ -z "${SETTLE_PROP_extensions-}" ] || PGOPTIONS='' inside <<'SQL' # an extension goes into the first schema of the usual search path

@@ -23,6 +23,8 @@ SELECT :'ensure' = 'absent' AS is_absent, :'grants' <> '' AS has_grants \gset
 
 SELECT unnest(ARRAY['extensions=', 'schemas=', 'grants=', 'reassign_from='])
 UNION ALL
+SELECT '@lasting=it changes a database' FROM pg_database WHERE datname = :'name'
+UNION ALL
 SELECT format('@refuse=encoding %s → %s: the encoding of a database cannot change; dump it and create it anew', pg_encoding_to_char(encoding), :'encoding') || :'final'
 FROM pg_database WHERE datname = :'name' AND :'encoding' <> '' AND pg_char_to_encoding(:'encoding') <> encoding
 UNION ALL

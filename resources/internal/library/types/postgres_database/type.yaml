@@ -59,6 +59,7 @@ after:
   - '${var.template != nil ? ["postgres_database#" + var.template] : []}'
   - '${var.locale != nil ? ["locale"] : []}'
 program: database.sh
+get_many: true
 undo: true
 list: true
 files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]

@@ -1,10 +1,10 @@
--- Judges the declared password, which the setting settle.password has in base64, by the stored verifier.
+-- Judges the declared password, which the setting named by :setting has in base64, by the stored verifier.
 -- Where the server cannot, the last line is undecided=VERIFIER: it has sha256 since version 11, and normalize since 13, only with UTF8.
 SELECT coalesce(convert_to(rolpassword, 'UTF8'), '') = password AS is_verifier, coalesce(rolpassword ~ '^SCRAM-', false) AS is_scram,
   coalesce(rolpassword = 'md5' || md5(password || convert_to(rolname, getdatabaseencoding())), false) AS is_md5,
   encode(password, 'hex') ~ '^([0-7].)*$' AS is_ascii, current_setting('server_version_num')::int < 110000 AS lacks_sha256,
   getdatabaseencoding() = 'UTF8' AND current_setting('server_version_num')::int >= 130000 AS normalizes
-FROM pg_authid, decode(current_setting('settle.password'), 'base64') password WHERE rolname = :'name' \gset
+FROM pg_authid, decode(current_setting(:'setting'), 'base64') password WHERE rolname = :'name' \gset
 
 \if :is_verifier
   \echo @same=password
@@ -37,7 +37,7 @@ FROM pg_authid, decode(current_setting('settle.password'), 'base64') password WH
     SELECT ('x' || repeat('36', 64))::bit(512) AS inner_bits, ('x' || repeat('5c', 64))::bit(512) AS outer_bits
   ), keys AS (
     SELECT DISTINCT ('x' || encode(CASE WHEN length(form) > 64 THEN sha256(form) ELSE form END, 'hex'))::bit(512) AS key
-    FROM decode(current_setting('settle.password'), 'base64') password, unnest(ARRAY[password, :normal]) form
+    FROM decode(current_setting(:'setting'), 'base64') password, unnest(ARRAY[password, :normal]) form
   ), pbkdf2 (remaining, inner_pad, outer_pad, link, salted) AS (
     SELECT rounds, inner_pad, outer_pad, sha256(outer_pad || sha256(inner_pad || salt || int4send(1))), 0::bit(256)::"bit"
     FROM stored, pads, keys, substr(varbit_send(key # inner_bits), 5) inner_pad, substr(varbit_send(key # outer_bits), 5) outer_pad

@@ -7,17 +7,16 @@ set -eu
 
 # The password is a setting of the session, so no statement and no command line has it. The session logs nothing,
 # because the context of an error would show the statement that the server builds from the setting.
-password=${SETTLE_PROP_password-}
-encoded=''
-if [ -n "$password" ]; then
+encode_password() {
+  password=${SETTLE_PROP_password-} has_password=${SETTLE_PROP_password+true} encoded=''
+  [ -n "$password" ] || return 0
   encoded=$(printf %s "$password" | base64 -w 0)
-  PGOPTIONS="$PGOPTIONS -c log_min_messages=panic -c pg_stat_statements.track_utility=off"
-fi
+  case $PGOPTIONS in *=panic\ *) ;; *) PGOPTIONS="$PGOPTIONS -c log_min_messages=panic -c pg_stat_statements.track_utility=off" ;; esac
+}
 
 sql() {
-  has_password=${SETTLE_PROP_password+true}
   PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v strangers="${SETTLE_PROP_strangers-}" \
-    -v has_password="${has_password:-false}" "$@"
+    -v has_password="${has_password:-false}" -v setting=settle.password "$@"
 }
 
 # verifier [STORED] computes the password's verifier here. It fails where perl or its Digest::SHA is missing; the server then does what it can.
@@ -60,8 +59,17 @@ change() {
   sql --single-transaction -v options="$options" -v sets_password="$sets_password" <set.sql
 }
 
+each() {
+  [ "$SETTLE_PROP_name" != postgres ] || return 0 # get may refuse it
+  encode_password
+  [ -z "$has_password" ] || PGOPTIONS="$PGOPTIONS -c settle.password$1=$encoded"
+  enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= has_password="${has_password:-false}" setting="settle.password$1"
+}
+
+encode_password
 case $1 in
 get) get ;;
+get_many) get_many ;;
 set) change ;;
 remove) echo 'DROP ROLE :"name"' | sql ;;
 esac

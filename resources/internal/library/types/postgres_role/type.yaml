@@ -30,6 +30,7 @@ check:
     message: PostgreSQL would cut a name that is longer than 63 bytes
 after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
 program: role.sh
+get_many: true
 undo: true
 list: true
 files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]

@@ -3,7 +3,7 @@ import os
 import sys
 from ipaddress import ip_network
 
-from system import read, run
+from system import read, run, share
 
 POLICIES = {"ACCEPT": "allow", "DROP": "deny", "REJECT": "reject"}
 RULES = {4: "/etc/ufw/user.rules", 6: "/etc/ufw/user6.rules"}
@@ -24,6 +24,7 @@ def is_new(*paths: str) -> bool:
     return any(os.path.exists(path) and os.stat(path).st_ctime >= int(os.environ["SETTLE_SINCE"]) for path in paths)
 
 
+@share
 def read_settings() -> dict:
     lines = (read("/etc/default/ufw") + "\n" + read("/etc/ufw/ufw.conf")).splitlines()
     return {key: value.strip("\"' ") for key, _, value in (line.partition("=") for line in lines)}
@@ -80,6 +81,7 @@ class Rule:
         return " ".join(words + [self.app or service]).strip()
 
 
+@share
 def read_rules(version: int) -> tuple:
     """Returns the file of a version as the text before its rules, the rules, and the text after."""
     body, end, rest = read(RULES[version]).partition(END)

@@ -37,3 +37,19 @@ try() {
   esac
   refuse "${objection#ERROR *: }"
 }
+
+# get_many QUERY JUDGE sends what the function QUERY prints for each resource in one session. It then calls JUDGE with its rows in found.
+# shellcheck disable=SC2317,SC2329,SC2154 # SETTLE_EACH calls each
+get_many() {
+  query=$1 judge=$2 end='
+@end'
+  each() { "$query" && echo "SELECT '@end';"; }
+  rows="
+$(eval "$SETTLE_EACH" | sql)"
+  each() {
+    found=${rows%%"$end"*} rows=${rows#*"$end"}
+    found=${found#?}
+    answer "$1" "$judge"
+  }
+  eval "$SETTLE_EACH"
+}

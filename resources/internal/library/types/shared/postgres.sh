@@ -3,13 +3,17 @@
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
 cd "${0%/*}" || exit # psql includes files from here
 
-# Debian's psql is a wrapper that takes longer than the query. It is needed only to find another port.
-psql=psql
-if [ -S "/var/run/postgresql/.s.PGSQL.${SETTLE_PROP_port-5432}" ]; then
-  for newest in /usr/lib/postgresql/[1-9][0-9]/bin/psql; do [ ! -x "$newest" ] || psql=$newest; done
-fi
-command -v "$psql" >/dev/null || fail 'psql is not installed: install the package postgresql'
-[ -z "${SETTLE_PROP_port-}" ] || export PGPORT="$SETTLE_PROP_port"
+# choose_server sets psql for the port of the resource. Debian's psql is a wrapper that takes longer than the query.
+# It is needed only to find another port.
+choose_server() {
+  psql=psql port=${SETTLE_PROP_port-}
+  if [ -S "/var/run/postgresql/.s.PGSQL.${port:-5432}" ]; then
+    for newest in /usr/lib/postgresql/[1-9][0-9]/bin/psql; do [ ! -x "$newest" ] || psql=$newest; done
+  fi
+  command -v "$psql" >/dev/null || fail 'psql is not installed: install the package postgresql'
+  if [ -n "$port" ]; then export PGPORT="$port"; else unset PGPORT; fi
+}
+choose_server
 export PGDATABASE=postgres PGCLIENTENCODING=UTF8
 # The owner of a database must not decide which functions a superuser calls in it.
 export PGOPTIONS='-c search_path=pg_catalog -c client_min_messages=error'
@@ -18,4 +22,29 @@ export PGOPTIONS='-c search_path=pg_catalog -c client_min_messages=error'
 run_psql() {
   { error=$("$psql" -XqAtw -v ON_ERROR_STOP=1 -v VERBOSITY=terse -v name="$SETTLE_PROP_name" -v ensure="$SETTLE_PROP_ensure" \
     -v edition="${SETTLE_EDITION-2}" "$@" -f - 2>&1 >&3); } 3>&1 || fail "$(printf '%s\n' "$error" | sed 's/^psql:[^ ]* //; q')"
+}
+
+# enqueue NUMBER VARIABLE=VALUE… has get_many run get.sql for a resource, with these variables of psql.
+# It leaves out a resource that is absent, or on another server than the first one.
+enqueue() {
+  [ -n "$script" ] || choose_server
+  [ "$SETTLE_PROP_ensure:${SETTLE_PROP_port-}" = "present:$port" ] || return 0
+  number=$1
+  shift
+  for pair in name="$SETTLE_PROP_name" "$@"; do
+    variable=${pair%%=*}_$number
+    eval "$variable=\${pair#*=}"
+    arguments="$arguments -v $variable=\"\$$variable\""
+    script="$script \\set ${pair%%=*} :$variable"
+  done
+  script="$script \\echo @resource=$number \\i get.sql
+"
+}
+
+# get_many answers in one session for the resources that the function each enqueues.
+get_many() {
+  script='' arguments=''
+  eval "$SETTLE_EACH"
+  SETTLE_PROP_name='' SETTLE_PROP_ensure=present
+  [ -z "$script" ] || printf %s "$script" | eval "run_psql $arguments"
 }

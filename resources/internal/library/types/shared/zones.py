@@ -7,7 +7,7 @@ from typing import Callable
 import dbus
 from firewall.core.io.zone import zone_reader
 from firewall.errors import FirewallError
-from system import read, refuse, run, suggest
+from system import read, refuse, run, share, suggest
 
 NAME, PATH = "org.fedoraproject.FirewallD1", "/org/fedoraproject/FirewallD1"
 FOLDERS = "/usr/lib/firewalld", "/etc/firewalld"  # the later one wins
@@ -39,6 +39,7 @@ def call(method: str, *arguments: object, path: str = PATH) -> object:
     return unwrap(bus.call_blocking(NAME, path, interface, name, None, arguments, timeout=600))
 
 
+@share
 def check_state() -> None:
     if IS_RUNNING and bus.call_blocking(NAME, PATH, dbus.PROPERTIES_IFACE, "Get", "ss", (NAME, "state"), timeout=600) == "FAILED":
         refuse("firewalld could not load its configuration: correct what firewall-offline-cmd --check-config names, and restart it")
@@ -49,6 +50,7 @@ def read_setting(name: str, default: str) -> str:
     return next((value.strip() for key, _, value in lines if key.strip() == name and value.strip()), default)
 
 
+@share
 def list_files(kind: str) -> dict:
     """Returns the directory of each zone or service."""
     directories = [f"{folder}/{kind}s" for folder in FOLDERS if os.path.isdir(f"{folder}/{kind}s")]
@@ -98,6 +100,9 @@ class Layer:
             is_asked = self.is_running and name in self.names
             self.zones[name] = call("zone.getZoneSettings2", name) if is_asked else {} if self.is_running else read_file("zone", name, zone_reader)
         return self.zones[name]
+
+
+read_layer = share(Layer)
 
 
 def find_flush() -> str:

@@ -5,19 +5,25 @@
 set -eu
 IFS='
 '
-here=${0%/*} name=$SETTLE_PROP_name file=$SETTLE_PROP_file former_value=${SETTLE_PROP_value-}
+here=${0%/*}
 . "$here/boot-files.sh"
-# The kernel takes only numbers for a switch.
-case ${SETTLE_PROP_value-} in
-[Tt]rue | [Yy]es) SETTLE_PROP_value=1 ;;
-[Ff]alse | [Nn]o) SETTLE_PROP_value=0 ;;
-esac
+. "$here/many.sh"
 
-# As in sysctl.d(5): after a first dot, a slash stands for a dot in the name of an interface.
-case ${name%%/*} in
-*.*) setting=/proc/sys/$(printf %s "$name" | tr ./ /.) ;;
-*) setting=/proc/sys/$name ;;
-esac
+# read_declaration: sets $setting to the path of the name, which may be a pattern.
+read_declaration() {
+  name=$SETTLE_PROP_name file=$SETTLE_PROP_file former_value=${SETTLE_PROP_value-}
+  # The kernel takes only numbers for a switch.
+  case ${SETTLE_PROP_value-} in
+  [Tt]rue | [Yy]es) SETTLE_PROP_value=1 ;;
+  [Ff]alse | [Nn]o) SETTLE_PROP_value=0 ;;
+  esac
+  # As in sysctl.d(5): after a first dot, a slash stands for a dot in the name of an interface.
+  setting=/proc/sys/$name
+  case ${name%%/*}:$name in
+  *.*:*/*) setting=/proc/sys/$(printf %s "$name" | tr ./ /.) ;;
+  *.*:*) while [ "${setting#*.}" != "$setting" ]; do setting=${setting%%.*}/${setting#*.}; done ;;
+  esac
+}
 
 # doubt TEXT: a warning. Before edition 3 it is a note, because the server may have its own way to load the line.
 doubt() { if [ "${SETTLE_EDITION-2}" -ge 3 ]; then printf '@warning=%s\n' "$1"; else printf '@note=%s\n' "$1"; fi; }
@@ -45,10 +51,8 @@ find_ufw_file() {
   [ -f "$ufw_file" ] || ufw_file=
 }
 
-# find_files: sets $files to those of a boot, and $own to the name under which it reads the declared file, or "".
+# find_files: completes $files, those of a boot, and sets $own to the name under which it reads the declared file, or "".
 find_files() {
-  find_ufw_file
-  list_boot_files sysctl.d
   own=
   for other in $files $ufw_file; do
     [ ! "$other" -ef "$file" ] || own=$other
@@ -154,8 +158,19 @@ give_back() {
   done
 }
 
-find_settings
-find_files
+look() {
+  read_declaration
+  find_settings
+  find_files
+}
+
+look_and_get() { look; get; }
+each() { answer "$1" look_and_get; }
+
+find_ufw_file
+list_boot_files sysctl.d
+[ "$1" != get_many ] || { eval "$SETTLE_EACH"; exit; }
+look
 [ -z "${SETTLE_PROP_kernel+set}" ] || { give_back "$1"; exit; }
 case $1 in
 get) get ;;

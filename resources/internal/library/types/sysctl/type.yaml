@@ -13,8 +13,9 @@ check:
   - {that: 'var.name matches "^[a-z][a-z0-9_]*([./][A-Za-z0-9_@*-]+)+$"', message: "the name is that of the setting, such as net.ipv4.ip_forward"}
   - {that: 'var.ensure == "absent" || var.value != nil', message: "value is missing"}
 program: sysctl.sh
+get_many: true
 undo: true
-files: [../shared/boot-files.sh]
+files: [../shared/boot-files.sh, ../shared/many.sh]
 run_as: root
 identity: [name, file]
 prune: true

@@ -10,10 +10,11 @@ vars:
   force: {type: bool, default: false, compare: false, description: close the port of a running sshd all the same}
   ensure: {enum: [present]}
 program: ufw.sh
+get_many: true
 undo: true
 list: true
 lockout: true
-files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py]
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
 run_as: root
 needs: {programs: ufw}
 identity: []

@@ -1,10 +1,10 @@
-"""The type ufw_rule. A run starts it for each rule, so it loads the other files only when it needs them."""
+"""The type ufw_rule. Starting is most of its time, so it loads the other files only when it needs them."""
 import os
 import sys
 
 from declared import IS_PRESENT, list_items
 from firewall import EDITION, POLICIES, Rule, list_versions, read_rules, read_settings
-from system import prop
+from system import leave_to_get, prop
 
 LOGS = {"off": "", "new": "log", "all": "log-all"}
 settings = read_settings()
@@ -120,6 +120,8 @@ def get() -> None:
             print("@found=" + entry.wanted[0].entry)
     print("@gate=")
     changes = report_present() if IS_PRESENT else report_absent()
+    if changes:
+        leave_to_get()
     if changes and found:
         from order import list_exceptions
         for rules in before.values():

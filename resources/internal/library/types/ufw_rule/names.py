@@ -2,12 +2,13 @@
 import os
 from _socket import getservbyname  # the module socket takes longer to load than this program to run
 
-from system import read
+from system import read, share
 
 PROFILES = "/etc/ufw/applications.d"
 IGNORED = ".dpkg-new", ".dpkg-old", ".dpkg-dist", ".rpmnew", ".rpmsave", "~"
 
 
+@share
 def read_profiles() -> dict:
     """Returns the ports of each profile, such as 80,443/tcp|53."""
     profiles = {}

@@ -46,9 +46,10 @@ check:
   - {that: 'var.port == nil || var.protocol in ["tcp", "udp"] || var.protocol == "any" && none(flatten([var.port]), string(#) matches "[,:]")', message: "this port needs protocol: tcp or udp"}
   - {that: 'var.interface == nil || var.direction == "routed" || !(var.interface contains " ")', message: "two interfaces need direction: routed"}
 program: ufw.sh
+get_many: true
 undo: true
 list: true
-files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py]
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
 run_as: root
 needs: {programs: ufw}
 identity: [port, protocol, from, to, direction, interface]
