@@ -1,0 +1,101 @@
+edition: 3
+description: |
+  the Docker engine with Compose, rotated logs, and published ports that are closed until you name them
+
+  Docker forwards a published port past ufw. So the service docker-ports drops connections from other machines to
+  the containers of each bridge network, except for public_ports and trusted_interfaces. It also drops what another
+  program, such as libvirt, forwards from a port to a bridge. ufw alone decides for the host's network, and for IPv6
+  clients of a container without an IPv6 address.
+
+  The role writes all of /etc/docker/daemon.json, so copy what you have there to settings. Containers keep running while
+  the engine restarts. Pruning keeps images and volumes, and stops no container that you have started by hand.
+
+  The role runs on Debian 12 and 13, with Debian's engine. It does not support the RHEL family.
+example: |
+  - docker:
+      - main: {public_ports: [80, 443]}
+identity: []
+vars:
+  public_ports:
+    type: list
+    default: []
+    adds: true
+    pattern: '^[1-9][0-9]{0,4}(/(tcp|udp))?$'
+    description: the published ports that every machine may reach, such as 443 or 53/udp. For "8080:80", write 8080
+  trusted_interfaces:
+    type: list
+    default: []
+    adds: true
+    pattern: '^[A-Za-z0-9_.-]{1,15}$'
+    description: the interfaces through which all published ports can be reached, such as wg0. Those named docker0 and br-… are trusted too
+  compose:
+    default: true
+    description: install Compose. Debian 12 has no Compose 2, so there the package comes from download.docker.com
+  settings:
+    type: map
+    default: {}
+    description: more keys of daemon.json, which replace those of the role. By default, a new container keeps five logs of 20 MB
+  ensure: {enum: [present], description: "to remove Docker, delete it from the manifest and prune"}
+check:
+  - {that: 'host.family not in ["rhel", "suse"]', message: the role docker supports only Debian}
+  - {that: 'all(var.public_ports, int(regexFind(string(#), "^[0-9]+") ?? 1) <= 65535)', message: a port is 1 to 65535}
+before: [compose]
+checks:
+  engine: {command: docker version, timeout: 30s}
+  ports: nft list table inet docker_ports
+resources:
+  # The filter comes before the engine, so that no port is open in between.
+  - package:
+      - nftables: {}
+      - ca-certificates: {}
+      - ufw: {when: len(var.public_ports) > 0}
+  - file:
+      - rules: {path: /etc/docker-ports.nft, jinja: ports.nft.j2, mode: "0644", require: package#nftables}
+      - unit: {path: /etc/systemd/system/docker-ports.service, source: docker-ports.service, mode: "0644"}
+  - service:
+      - docker-ports: {enable: true, steady: 0, refresh: reload, subscribe: file#rules}
+  - exec:
+      - restore-rules: # after "nft flush ruleset"
+          command: systemctl reload docker-ports
+          unless: nft list table inet docker_ports
+          undo: skip
+          require: service#docker-ports
+  # IPv6 clients come through docker-proxy, which is behind ufw.
+  - ufw_rule:
+      - public-${replace(string(each.value), "/", "-")}:
+          for_each: ${var.public_ports}
+          port: ${split(string(each.value), "/")[0]}
+          protocol: '${string(each.value) endsWith "/udp" ? "udp" : "tcp"}'
+
+  - file:
+      - settings: {path: /etc/docker/daemon.json, jinja: daemon.json.j2, mode: "0600", parents: true, backup: true}
+  - repository:
+      - docker:
+          when: var.compose and host.codename == "bookworm"
+          url: https://download.docker.com/linux/debian
+          components: stable
+          key: https://download.docker.com/linux/debian/gpg
+          fingerprint: 9DC8 5822 9FC7 DD38 854A E2D8 8D81 803C 0EBF CD88
+          priority: 100
+          require: package#ca-certificates
+  - package:
+      - defaults: {recommends: false, require: [file#settings, service#docker-ports], before: service#docker}
+      - apparmor: {} # without it, no container starts on Debian's kernel
+      - docker.io: {}
+      - docker-cli: {when: 'host.codename != "bookworm"'}
+      - compose:
+          when: var.compose
+          package: '${host.codename == "bookworm" ? ["docker-compose-plugin", "docker-buildx-plugin"] : ["docker-compose", "docker-buildx"]}'
+  - exec:
+      # An engine that ran before this role would stop its containers in the first restart.
+      - keep-containers:
+          when: (get(var.settings, "live-restore") ?? true) == true
+          provider: shell
+          command: systemctl reload docker && until docker info -f '{{.LiveRestoreEnabled}}' | grep -qx true; do sleep 0.2; done
+          onlyif: systemctl -q is-active docker && docker info -f '{{.LiveRestoreEnabled}}' | grep -qx false
+          timeout: 30s
+          undo: skip
+          require: [file#settings, package#docker.io]
+          before: service#docker
+  - service:
+      - docker: {enable: true, subscribe: file#settings}
