@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -19,6 +20,9 @@ func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.
 	found := timer.Ask(ctx, unit)
 	if unit == "" {
 		unit, found = timer.Packaged, askPackaged(ctx, identity)
+	}
+	if found == nil {
+		unit, found = p.askPulling(ctx)
 	}
 	if found == nil {
 		return nil
@@ -66,4 +70,22 @@ func askPackaged(ctx context.Context, identity string) *timer.State {
 		return nil
 	}
 	return found
+}
+
+// pullPrefix begins the name of a timer of the role pull.
+const pullPrefix = "job-settle-pull-"
+
+// askPulling returns the timer of the role pull that the manifest has enabled, or nil. No run names that timer
+// until one of its fetches has succeeded.
+func (p *past) askPulling(ctx context.Context) (string, *timer.State) {
+	for _, created := range p.snap.Memory().Creations {
+		unit := strings.TrimPrefix(created.ID, "service#")
+		if !strings.HasPrefix(unit, pullPrefix) {
+			continue
+		}
+		if found := timer.Ask(ctx, unit); found != nil {
+			return unit, found
+		}
+	}
+	return "", nil
 }
