@@ -26,7 +26,8 @@ import (
 type Case struct {
 	Name    string
 	At      model.Pos
-	Edition int // of its manifests; 0 leaves the key out
+	Edition int    // of its manifests; 0 leaves the key out
+	As      string // the host of hosts.yaml that it runs as, or ""
 
 	Machine  bool   // it changes more than its directory, so it needs a disposable machine
 	Offline  bool   // it needs a disposable machine with a network of its own
@@ -118,7 +119,7 @@ func ReadCases(path string, data []byte) ([]Case, model.Problems) {
 func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 	c, before := Case{At: r.File.Pos(n)}, r.Sink.Count()
 	r.readKeys(n, map[string]any{
-		"name": &c.Name, "edition": &c.Edition, "machine": &c.Machine, "offline": &c.Offline, "packages": &c.Packages, "program": &c.Program,
+		"name": &c.Name, "edition": &c.Edition, "as": &c.As, "machine": &c.Machine, "offline": &c.Offline, "packages": &c.Packages, "program": &c.Program,
 		"shares": &c.Shares, "files": &c.Files, "setup": &c.Setup, "resources": &c.Resources, "conflict": &c.Conflict, "by_hand": &c.ByHand,
 		"may_run": &c.MayRun, "shows": &c.Shows, "secret": &c.Secret, "rights": &c.Rights, "edit": &c.Edit, "verify": &c.Verify,
 		"drift": &c.Drift, "then": &c.Then, "pruned": &c.Pruned, "kept": &c.Kept, "waives": &c.Waives, "undone": &c.Undone,

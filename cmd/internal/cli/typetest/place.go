@@ -101,6 +101,9 @@ func (p *Place) formatHead() string {
 	if p.Edition != 0 {
 		head += fmt.Sprintln("edition:", p.Edition)
 	}
+	if p.As != "" {
+		head += "hosts: hosts.yaml\n"
+	}
 	if len(p.TypesFrom) > 0 {
 		list, _ := json.Marshal(p.TypesFrom) // strings always marshal
 		head += fmt.Sprintln("types_from:", string(list))
@@ -113,7 +116,11 @@ func (p *Place) Run(script string) (out string, code int) {
 	if p.Err != nil {
 		return "", 0
 	}
-	out, code, err := p.Shell(p.expand("cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'; " + script))
+	enter := "cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'; "
+	if p.As != "" {
+		enter += "export SETTLE_AS='" + strings.ReplaceAll(p.As, "'", `'\''`) + "'; "
+	}
+	out, code, err := p.Shell(p.expand(enter + script))
 	if err != nil {
 		p.fail("%w:\n%s", err, formatRun(script, out))
 	}
