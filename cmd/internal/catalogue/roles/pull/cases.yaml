@@ -1,7 +1,9 @@
 - name: a tag
   edition: 3
   packages: git openssh-client ca-certificates
+  as: one
   files:
+    hosts.yaml: "groups: {web: [one]}"
     "it's $a %n/site.yaml": |
       edition: 3
       name: pulled
@@ -11,7 +13,7 @@
   setup: |
     ln -s "$(command -v settle)" program
     cd it*
-    echo "groups: {web: [$(hostname)]}" >hosts.yaml
+    cp ../hosts.yaml .
     git init -q; git add .; git -c user.name=case -c user.email=case@example.org commit -qm first; git tag v1
   resources: |
     - pull:
@@ -23,6 +25,7 @@
             program: "@DIR@/program"
             arguments: [--no-state]
             schedule: yearly
+  may_run: [service#job-settle-pull-case.timer]
   verify: |
     systemctl is-active job-settle-pull-case.timer
     rm -f pulled; systemctl start job-settle-pull-case; grep -x web pulled
