@@ -26,6 +26,9 @@ type Folders struct {
 	Program program.Builder // makes the types that have a program
 	// Guards decodes onlyif and unless of an instance.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
+	// AdviseUnknown says how to get a type that none of the project's directories has, or returns "".
+	// The paths start at the working directory, and the first is types/ beside the manifest.
+	AdviseUnknown func(name string, dirs []string) string
 }
 
 func (src *Source) files() folders.Files {
@@ -43,6 +46,7 @@ func (src *Source) readFile() func(path string) ([]byte, error) {
 // newCatalog returns the types that the manifest in a file can use. It adds those that it reads to types.
 func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.Env, sink *entry.Sink) *folders.Catalog {
 	c := &folders.Catalog{Files: src.files(), Types: types, Program: src.Folders.Program, Env: env, Sink: sink, Edition: main.Edition}
+	c.AdviseUnknown = src.Folders.AdviseUnknown
 	c.ReadEdition = func(f *parse.File) bool { return readTypeEdition(f, main.Edition, sink) }
 	add := func(dir string) {
 		place := folders.Place{Dir: filepath.Clean(dir), Show: dir}

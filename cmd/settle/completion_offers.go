@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/origins"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -117,7 +118,7 @@ func offerProperties(_ *complete.CommandLine, text string) complete.Answer {
 	typ, _, _ := strings.Cut(text, ".")
 	ans := complete.Answer{Kind: complete.KindWords}
 	types, _, _ := run.ReadTypes(context.TODO(), "") // an error would appear in the middle of the command line
-	for _, p := range manifests.Explained(types) {
+	for _, p := range manifests.Explained(origins.AppendCatalogue(types, typ)) {
 		of, _, dotted := strings.Cut(p.Name, ".")
 		if !dotted || of == typ {
 			ans.Offers = append(ans.Offers, complete.Offer{Value: p.Name, About: p.Meaning})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/origins"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -65,7 +66,7 @@ func (c *explainCommand) run(a *app) []exit.Ending {
 	if len(problems) > 0 {
 		return a.printRefusal(exit.Refuse(exit.Invalid, "the type %s is invalid:\n%w", name, problems))
 	}
-	text, err := manifests.Explain(types, c.What)
+	text, err := origins.Explain(types, c.What)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}

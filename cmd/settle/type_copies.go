@@ -53,7 +53,7 @@ func (f copiesFlag) withProject(a *app, work func(context.Context, *origins.Proj
 	if !isRefusal {
 		refused = &exit.Refusal{Code: exit.Failed, Err: err}
 	}
-	return a.printRefusal(refused)
+	return a.printRefusal(refused.See("catalogue"))
 }
 
 type typeAddCommand struct {

@@ -107,7 +107,12 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 	}
 	t := e.openTemplate(f, path.Text)
 	if t.err != nil {
-		found.Missing = append(found.Missing, templates.Unread(f.Subject, path, t.err))
+		exists := func(other string) bool {
+			abs, _ := templates.Locate(f.File, f.Dir, other)
+			_, err := e.files.Read(abs)
+			return err == nil
+		}
+		found.Missing = append(found.Missing, templates.Unread(f.Subject, path, t.err, exists))
 		return model.Value{}, e.finish(f, found), false
 	}
 	if e.sink.Budget.Spend(budget.TextBytes, len(t.text)); !e.sink.Spend(path.Pos, budget.Expressions, expressions.Count(t.parts)/3) { // they are parsed already

@@ -158,7 +158,7 @@ func explainType(v *Vocabulary) string {
 		b.WriteString(line + "\n")
 	}
 	writeParagraphs(&b, v.More, "")
-	fmt.Fprintf(&b, "\n  - %s:\n      %s\n", v.Name, strings.ReplaceAll(v.Example, "\n", "\n      "))
+	b.WriteString("\n" + FormatExample(v.Type) + "\n")
 	b.WriteString("\nProperties\n\n")
 	writeList(&b, v.Properties)
 	b.WriteString("\nProperties of every type\n\n")

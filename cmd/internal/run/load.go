@@ -146,6 +146,7 @@ func (l *Loaded) decode(ctx context.Context) {
 	}
 	if o.Mode == "validate" || o.Mode == "plan" || o.Mode == "apply" {
 		warnings = append(warnings, encrypted.NoteStale(slices.Concat(files.Paths, o.Files))...)
+		warnings = append(warnings, l.noteSubmodules(ctx)...)
 	}
 	if o.Strict {
 		problems, warnings = RefuseWarnings(problems, warnings)
@@ -246,6 +247,7 @@ func ShareBudget(src manifests.Source, world resources.World) (manifests.Source,
 	table := resources.NewTable(world)
 	src.DecodeFact = table.Fact
 	src.Folders = foldersOf(table)
+	src.Folders.AdviseUnknown = newTypeAdviser()
 	return src, table.Types
 }
 

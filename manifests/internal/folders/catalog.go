@@ -81,6 +81,8 @@ type Catalog struct {
 	Edition int // of the manifest
 	// ReadEdition sets the edition of a type's file. It returns false after reporting a wrong one.
 	ReadEdition func(*parse.File) bool
+	// AdviseUnknown is that of manifests.Folders, and may be nil.
+	AdviseUnknown func(name string, dirs []string) string
 
 	Used    []*Folder     // that were read, each after the types that it uses
 	Parsed  []*parse.File // their files, also the invalid ones
@@ -116,18 +118,34 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 	}
 }
 
-// refuseFolder says why the folder that a key names is no type. It does nothing without such a folder.
+// refuseFolder says why the folder that a key names is no type. Without such a folder it says
+// how to get one, if that is known.
 func (c *Catalog) refuseFolder(f *parse.File, key *yaml.Node) {
 	c.addNames()
 	switch dir := c.unfinished[key.Value]; {
 	case dir == "":
-		return
+		advice := c.adviseUnknown(key.Value)
+		if advice == "" {
+			return
+		}
+		f.Refuse(c.Sink, key, "unknown type "+parse.Quote(key.Value), advice)
 	case IsName(key.Value):
 		f.Refuse(c.Sink, key, "the folder "+dir+" has no "+definition, "give the file that describes the type this name")
 	default:
 		f.Refuse(c.Sink, key, parse.Quote(key.Value)+" is no name of a type", "rename the folder "+dir+": use lower-case letters, digits and _")
 	}
 	c.addUnread(key.Value)
+}
+
+func (c *Catalog) adviseUnknown(name string) string {
+	if c.AdviseUnknown == nil || !IsName(name) {
+		return ""
+	}
+	var dirs []string
+	for _, place := range c.Places {
+		dirs = append(dirs, place.Show)
+	}
+	return c.AdviseUnknown(name, dirs)
 }
 
 // NameOf returns the name of the type that the file at an absolute path seems to describe, else "".

@@ -207,11 +207,13 @@ func Locate(by *parse.File, dir, path string) (abs, show string) {
 }
 
 // Unread returns the problem about a template that cannot be read.
-func Unread(s entry.Subject, path model.Value, err error) model.Problem {
-	suggestion := ""
+func Unread(s entry.Subject, path model.Value, err error, exists func(path string) bool) model.Problem {
+	suggestion, below := "", filepath.Join("templates", path.Text)
 	switch {
 	case strings.HasPrefix(path.Text, "~"):
 		suggestion = "write the whole path: nothing expands ~ here"
+	case errors.Is(err, fs.ErrNotExist) && filepath.IsLocal(path.Text) && exists(below): // only a type looks there
+		suggestion = entry.DidYouMean(below)
 	case errors.Is(err, fs.ErrNotExist): // a resource may be meant to bring it
 		suggestion = "a template is read before anything runs: keep it with the manifest"
 	}

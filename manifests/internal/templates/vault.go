@@ -34,7 +34,11 @@ func (r *rendering) readOwn() (file *jinja.File, isVault bool, problems model.Pr
 		return file, false, nil
 	}
 	if !errors.Is(err, errEncrypted) {
-		return nil, false, model.Problems{Unread(r.Subject, r.Path, err)}
+		return nil, false, model.Problems{Unread(r.Subject, r.Path, err, func(path string) bool {
+			abs, _ := Locate(r.File, r.Dir, path)
+			_, err := r.ReadFile(abs)
+			return err == nil
+		})}
 	}
 	abs, _ := Locate(r.File, r.Dir, r.Path.Text)
 	data, _ := r.ReadFile(abs) // it has just been read

@@ -78,6 +78,7 @@ func (s *source) load(name string) (offer, error) {
 	r := &reading{from: s, asked: []string{name}}
 	src, builtIn := run.ShareBudget(manifests.Source{Path: "-", Dir: "/"}, resources.World{})
 	src.Include, src.List = r.readFile, r.listFiles
+	src.Folders.AdviseUnknown = nil // the project may have the types that the source lacks
 	types, problems := manifests.ReadTypes(src, builtIn, name)
 	switch {
 	case r.err != nil:
@@ -97,8 +98,8 @@ func (s *source) load(name string) (offer, error) {
 	return o, nil
 }
 
-// DescribeCatalogue returns the roles of the catalogue that have one of the names.
-func DescribeCatalogue(names ...string) (types []model.Type) {
+// describeCatalogue returns the roles of the catalogue that have one of the names.
+func describeCatalogue(names ...string) (types []model.Type) {
 	s := openCatalogue("")
 	for _, name := range names {
 		if o, err := s.load(name); err == nil { // tests keep the catalogue valid

@@ -36,7 +36,7 @@ func (o Origin) describeVersion() string {
 // FormatCatalogue returns a line for each role of the catalogue.
 func FormatCatalogue() []byte {
 	var rows [][]string
-	for _, t := range DescribeCatalogue(catalogue.ListNames()...) {
+	for _, t := range describeCatalogue(catalogue.ListNames()...) {
 		name := t.Name
 		for _, line := range model.Wrap(t.Meaning, 66) {
 			rows, name = append(rows, []string{name, line}), ""
@@ -159,9 +159,8 @@ func ListDeclarations(changes []Change) []string {
 		if c.usedBy != "" {
 			continue
 		}
-		lines = append(lines, "  - "+c.name+":")
-		for line := range strings.Lines(c.offer.described.Example) {
-			lines = append(lines, strings.TrimRight("      "+line, " \r\n"))
+		for line := range strings.Lines(schema.FormatExample(&c.offer.described)) {
+			lines = append(lines, strings.TrimRight(line, " \r\n"))
 		}
 	}
 	return lines

@@ -162,7 +162,7 @@ func (c *Command) check(ctx context.Context, load *cargo.Cargo) (model.Problems,
 		load.StopForVaults()
 	}
 	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
-		problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...), c.Cargo.Strict)
+		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Cargo.Strict)
 	}
 	return problems, refused
 }

@@ -8,14 +8,17 @@ import (
 )
 
 // MayBeInGit reports whether a directory lies in a work tree. It starts no program.
-func MayBeInGit(dir string) bool {
+func MayBeInGit(dir string) bool { return findTop(dir) != "" }
+
+// findTop returns the top of the work tree around a directory, or "".
+func findTop(dir string) string {
 	dir, err := filepath.EvalSymlinks(dir)
 	for last := ""; err == nil && dir != last; last, dir = dir, filepath.Dir(dir) {
 		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			return true
+			return dir
 		}
 	}
-	return false
+	return ""
 }
 
 // CountBehind returns how many commits of the checkout follow a commit that a host has named. It returns

@@ -1,0 +1,38 @@
+package origins
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/catalogue"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+func hasType(types []model.Type, name string) bool {
+	return slices.ContainsFunc(types, func(t model.Type) bool { return t.Name == name })
+}
+
+// AppendCatalogue appends the roles of the catalogue that begin with a prefix, and that the types lack.
+func AppendCatalogue(types []model.Type, prefix string) []model.Type {
+	names := slices.DeleteFunc(catalogue.ListNames(), func(name string) bool { return !strings.HasPrefix(name, prefix) || hasType(types, name) })
+	return append(types, describeCatalogue(names...)...)
+}
+
+// Explain is manifests.Explain, and also knows the roles of the catalogue that the project lacks.
+func Explain(types []model.Type, what string) (string, error) {
+	text, err := manifests.Explain(types, what)
+	if what == "" {
+		return text + "Roles to start from: settle type add\n", err
+	}
+	name, _, _ := strings.Cut(what, ".")
+	if hasType(types, name) || !slices.Contains(catalogue.ListNames(), name) {
+		return text, err
+	}
+	role, err := manifests.Explain(describeCatalogue(name), what)
+	role += "\nThe role " + name + " is not in this project yet: settle type add " + name + "\n"
+	if text != "" { // backup is also a property of databases
+		role += "\nOther types have a property of this name:\n\n" + text
+	}
+	return role, err
+}

@@ -1,0 +1,91 @@
+package checkout
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// submodule is a repository inside that of the project.
+type submodule struct {
+	name     string // its path from the top of the repository
+	dir      string // absolute, without links
+	recorded string // the commit that git submodule update checks out
+}
+
+// listSubmodules returns the submodules of the repository around a directory that lie above or below
+// one of some paths. It starts git only if the repository has submodules.
+func listSubmodules(ctx context.Context, dir string, paths []string) (found []submodule) {
+	top := findTop(resolve(dir))
+	if _, err := os.Stat(filepath.Join(top, ".gitmodules")); top == "" || err != nil {
+		return nil
+	}
+	resolved := make([]string, len(paths))
+	for i, path := range paths {
+		resolved[i] = resolve(path)
+	}
+	index, _ := (&Dir{dir: top}).git(ctx, "ls-files", "--stage", "-z") // without git nothing is known
+	for line := range strings.SplitSeq(index, "\x00") {
+		rest, isSubmodule := strings.CutPrefix(line, "160000 ")
+		commit, name, isMerged := strings.Cut(rest, " 0\t")
+		if !isSubmodule || !isMerged {
+			continue
+		}
+		if s := (submodule{name: name, dir: filepath.Join(top, name), recorded: commit}); slices.ContainsFunc(resolved, s.overlaps) {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+// resolve returns an absolute path without links. The end of the path may be missing.
+func resolve(path string) string {
+	path, _ = filepath.Abs(path) // without a working directory no submodule matches
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	if path == "" || path == filepath.Dir(path) {
+		return path
+	}
+	return filepath.Join(resolve(filepath.Dir(path)), filepath.Base(path))
+}
+
+func (s submodule) overlaps(path string) bool {
+	const slash = string(filepath.Separator)
+	return strings.HasPrefix(path+slash, s.dir+slash) || strings.HasPrefix(s.dir, path+slash)
+}
+
+// ListEmptySubmodules returns the submodules that are not checked out, and that some directories of the project in dir need.
+func ListEmptySubmodules(ctx context.Context, dir string, needed []string) (names []string) {
+	for _, s := range listSubmodules(ctx, dir, needed) {
+		if entries, _ := os.ReadDir(s.dir); len(entries) == 0 { // a missing directory needs the same command
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+// NoteSubmodules returns a note for each submodule that a manifest reads from, and that lacks the commit
+// that the project records. A plain git pull leaves a submodule like that.
+func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes model.Problems) {
+	for _, s := range listSubmodules(ctx, filepath.Dir(manifest), read) {
+		if findTop(s.dir) != s.dir { // git would answer for the project
+			continue
+		}
+		own := Dir{dir: s.dir}
+		own.Commit, _ = own.git(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // without a commit, Has says maybe
+		if own.Commit == s.recorded || own.Has(ctx, s.recorded) != model.No {
+			continue
+		}
+		notes = append(notes, model.Problem{Pos: model.Pos{File: manifest}, Note: true, IsAlert: true, Advice: model.Advice{
+			Message:    fmt.Sprintf("the submodule %s is at %.7s and lacks the commit %.7s that the project records, so an apply may revert newer work", s.name, own.Commit, s.recorded),
+			Suggestion: "run git submodule update",
+		}})
+	}
+	return notes
+}
