@@ -2,7 +2,7 @@
 # pebble.sh DOMAIN...: makes pebble certbot's authority in a disposable machine with a network of its own, and points
 # the domains to that machine. A second authority, on port 14001, stands in for staging, so the machine does not trust it.
 set -eu
-mkdir -p /etc/pebble /etc/letsencrypt
+mkdir -p /etc/pebble /root/.config/letsencrypt
 cd /etc/pebble
 sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 echo "127.0.0.1 localhost $*" >>/etc/hosts
@@ -22,4 +22,4 @@ for n in 0 1; do
   curl -fs --noproxy '*' --cacert cert.pem --retry 60 --retry-delay 1 --retry-all-errors -o root$n.pem https://localhost:1500$n/roots/0
 done
 trust pebble-root <root0.pem
-echo 'server = https://localhost:14000/dir' >>/etc/letsencrypt/cli.ini
+echo 'server = https://localhost:14000/dir' >>/root/.config/letsencrypt/cli.ini

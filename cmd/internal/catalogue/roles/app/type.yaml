@@ -3,8 +3,8 @@ description: |
   a program as a hardened systemd service, with its user, its environment and a check
 
   The unit is app-NAME.service. The program can write only to /var/lib/app-NAME, which is its HOME, to a /tmp of its own,
-  and to the paths under writable. Undo and pruning keep /var/lib/app-NAME. Let the instance subscribe to the resources
-  that bring the code: a new version then restarts the program, and is undone if the program no longer answers.
+  and to the paths under writable. Undo and pruning keep /var/lib/app-NAME. Name the resources that bring the code
+  in restart_on: a new version then restarts the program, and is undone if the program no longer answers.
 
   The role runs on Debian 12 and 13. It needs only systemd, but it has not been tested on the RHEL family.
 example: |
@@ -27,6 +27,10 @@ vars:
     type: string
     pattern: '^/\S*$'
     description: a path that has to answer with 2xx, such as /health. Without it, the check asks / and also accepts a redirect or a refusal such as 404
+  restart_on:
+    type: list
+    default: []
+    description: the resources whose change restarts the program, such as git#/srv/shop. Unlike those of subscribe, they may use the program's account
   writable: {type: list, default: [], pattern: '^/[^\x00-\x1f\\"]+$', description: further existing directories to which the program may write}
   ensure: {enum: [present], description: "to remove an application, delete it from the manifest and prune"}
 check:
@@ -54,9 +58,14 @@ checks:
 resources:
   # The account may be a person's, so its shell and its home are left alone.
   - user:
-      - account: {user: "${var.user}", system: true}
+      - app-account: {user: "${var.user}", system: true}
   - file:
-      - environment: {path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
-      - unit: {path: "/etc/systemd/system/app-${var.name}.service", jinja: service.j2, mode: "0644"}
+      - app-environment: {path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+      - app-unit: {path: "/etc/systemd/system/app-${var.name}.service", jinja: service.j2, mode: "0644"}
   - service:
-      - program: {unit: "app-${var.name}", enable: true, require: user#account, subscribe: [file#environment, file#unit]}
+      - program:
+          unit: app-${var.name}
+          enable: true
+          require: user#app-account
+          subscribe: [file#app-environment, file#app-unit]
+          restart_on: ${var.restart_on}

@@ -26,7 +26,12 @@ choose_server() {
   # An undo must not bring a certificate of staging back.
   if [ -n "${SETTLE_UNDOING-}" ] && read_setting server "$renewal" | grep .; then return; fi
   case $SETTLE_PROP_authority in
-  default) read_setting server /etc/letsencrypt/cli.ini | grep . || echo https://acme-v02.api.letsencrypt.org/directory ;;
+  default)
+    for file in ~/.config/letsencrypt/cli.ini /etc/letsencrypt/cli.ini; do
+      if read_setting server "$file" | grep .; then return; fi
+    done
+    echo https://acme-v02.api.letsencrypt.org/directory
+    ;;
   staging) echo $staging ;;
   *) echo "$SETTLE_PROP_authority" ;;
   esac

@@ -89,7 +89,7 @@ resources:
           email: ${var.email ?? nil}
           webroot: /var/lib/acme-challenge
           reload: nginx
-          require: service#nginx
+          require: [service#nginx, ufw_rule#http]
           before: file#https
   - file:
       - https:
