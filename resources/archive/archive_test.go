@@ -429,6 +429,8 @@ func TestKilledExchangeIsFinishedBeforeTheDownload(t *testing.T) {
 }
 
 // The administrator may have put the directory on another disk.
+//
+// Without purge, a link to a directory within extract_parent is written through too. A link of another user is followed as for a file.
 func TestLinkAtExtractParentIsFollowed(t *testing.T) {
 	s := newSite(t)
 	s.write("data/app/own", "old")

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
+// A query is a part of the URL, unless it has a secret, a token or a signature.
 func TestNewURLWithTheOldChecksumIsDownloadedOnce(t *testing.T) {
 	s, r := newFileServer(t), newRemembered(t)
 	step := func(path string, act engine.Act, status model.Status, reason string, requests int32) {

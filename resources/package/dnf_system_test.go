@@ -93,6 +93,8 @@ func TestPackagesOfDnf(t *testing.T) {
 	testDnf(t, "")
 }
 
+// The marks are read after a transaction, without state, and with dnf 4 whenever a group is declared. Without root, dnf 4 reads none. A repository
+// with skip_if_unavailable that does not answer is left out, with a warning if it is new.
 func testDnf(t *testing.T, root string) {
 	h := rpms{start(t, root, rpmRepository, "dnf", "rpm", "rpmbuild", "createrepo_c")}
 	// The subtests share the machine and run in order.

@@ -43,6 +43,7 @@ func (h rpms) testEnabled() {
 }
 
 // testGroup uses the repository of testEnabled.
+// dnf chooses the packages of a group, by default the mandatory and default ones. Their dependencies outlive the group.
 func (h rpms) testGroup() {
 	h.Shell(h.t, "unset HOME; rm -rf /root/state; rpm -e tool; rpm -i /srv/extra/noarch/own-1-1.noarch.rpm")
 	const kit = `"@kit": {repositories: extra}`

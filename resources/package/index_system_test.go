@@ -45,6 +45,9 @@ func (s *server) count(suffix string) (n int) {
 	return n
 }
 
+// An installed present package causes no update. Updates are recorded in files named settle-* below /var/lib/apt or /var/cache/dnf. A package counts
+// as adding a repository if its source names the sources, is a URL that is not downloaded yet, or if its name has -release, -repo, -apt-source or
+// -apt-config. A component or architecture that apt skips is an error only for a declared repository.
 func (h *host) testUpdates() {
 	web := h.serve()
 	updates := func(want int, after string) {
@@ -161,6 +164,8 @@ echo "Codename: $VERSION_CODENAME\nComponents: main\nDate: $(date -Ru)\nSHA256:\
 }
 
 // testExpiredKey has a vendor who lets the key expire, and extends it later.
+//
+// With apt, each run downloads the key while all keys have expired. A failed download keeps the keyring, with a warning.
 func (h *host) testExpiredKey() {
 	h.Shell(h.t, reset+debTools+`repo=/share/www/lapsed; build lib 8 '' '' ''; publish 'Suite: ./'`)
 	out := h.Machine.Shell(h.t, `export GNUPGHOME=$(mktemp -d); cd /share/www/lapsed; exec 3>&1 >&2

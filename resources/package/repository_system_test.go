@@ -10,6 +10,9 @@ func withRepositories(name string, repositories ...string) []string {
 }
 
 // testOtherSources uses the key that testRepository has made.
+//
+// A conflicting file that comes after the repository is a warning in each run. A keyring that another source names outlives its repository. A
+// priority is pinned to the host of the URL, or to the suites if another source has that host.
 func (h *host) testOtherSources() {
 	const (
 		dir    = "/etc/apt/sources.list.d/"

@@ -5,6 +5,8 @@ package service_test
 import "strings"
 
 // testForeignLinks has a unit that only systemctl add-wants starts at boot, and a hidden file among its drop-ins.
+//
+// No link is removed from a unit that settle sees for the first time, and no unit loses its last place in the boot.
 func (h *host) testForeignLinks() {
 	h.sh(`cd /etc/systemd/system; printf '[Service]\nExecStart=/bin/sleep 1000\n' >wanted.service; systemctl -q add-wants multi-user.target wanted.service
 systemctl start wanted; mkdir wanted.service.d; printf '[Service]\nNice=1\n' | tee wanted.service.d/.old.conf >wanted.service.d/nice.conf`)
@@ -123,6 +125,8 @@ ln -s renamed.service new-name.service; systemctl daemon-reload; systemctl enabl
 }
 
 // testSupervised has services under supervise-daemon, in the root of testOpenRC.
+//
+// A service whose program has ended does not run. OpenRC cannot stop a program whose supervisor is gone, so the failure names the process.
 func (h *host) testSupervised() {
 	h.sh(`cd /etc/init.d
 printf "#!/sbin/openrc-run\nsupervisor=supervise-daemon\ncommand=/bin/false\nrespawn_delay=20\n" >loop

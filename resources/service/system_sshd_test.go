@@ -20,6 +20,9 @@ sed -i 's/127.0.0.1:2201/192.0.2.1:2201/' "$1/ssh.socket.d/addresses.conf"
 G
 chmod 755 sshd`
 
+// A refresh covers the socket also in an undo, and with ensure: any while sshd is stopped. Once a reload has moved Debian's sshd to the ports of its
+// configuration, the property refresh decides: a reload keeps these ports, and a restart returns to those of the socket. On Ubuntu, dropping the last
+// Port without a refresh is undone too. Any other Port on which nothing listens is a warning.
 func TestSSHDBehindItsSocket(t *testing.T) {
 	t.Parallel()
 	h := &host{Machine: machine.StartOffline(t), t: t}

@@ -5,6 +5,11 @@ package contract_test
 import "testing"
 
 // The project of an aged server leaves to programs what they rewrite, and one deletion removes one thing.
+//
+// An owned package is written beside its configuration, unless another new package, another file or an earlier file needs it or its accounts. Other
+// packages go to packages.yaml, which is installed first. The flag --own skips a renamed resource.
+// A file that differs only from its template in /usr/share is unsure. Files in a git server's home get no note. The lists of needed, unpurged and
+// differing files change no exit code.
 func TestCaptureAged(t *testing.T) {
 	t.Parallel()
 	m := startCaptured(t, "openssh-server", "sudo")

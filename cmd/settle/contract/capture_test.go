@@ -72,6 +72,11 @@ const describeServer = `find /etc/relay /opt/job/run -type f ! -name '*.bak' -ex
 	systemctl is-active job; systemctl is-enabled job suspend.target; readlink -f /etc/localtime /usr/bin/pager; debconf-show relay`
 
 // A server that was built by hand becomes a project, which builds it again, and then follows further edits.
+//
+// An edit becomes lines only if they give the file byte for byte, and each is a setting that the file has once. The original is never downloaded. A
+// hand edit of a declared line is not taken back. Of an edited file, only a secret line becomes a variable. Certificates, public keys and the lines
+// of a package's original (for NAME.local, of NAME.conf) are no secret, and the list shows no content.
+// A directory that a found file only names is declared empty. A removal in a directory such as conf.d is unsure.
 func TestCapture(t *testing.T) {
 	t.Parallel()
 	m, twin := startCaptured(t), startCaptured(t)
@@ -119,6 +124,9 @@ func (m captured) checkDeletedResource() {
 }
 
 // checkPendingChanges changes the project without an apply. A capture must not take that back.
+//
+// A replaced source is encrypted again if it was. The clear source of a private file may gain only plain settings. With hosts, the sources are in
+// files/HOST, and the name of a dot file begins with dot.
 func (m captured) checkPendingChanges() {
 	m.expect("sed -i 's/- leaver:/- successor:/' captured/accounts.yaml; settle capture -v", 0, "user#leaver +set aside: .* has left the manifest")
 	m.expect(`unit=/etc/systemd/system/job.service; echo '# ours' >>files$unit

@@ -33,6 +33,8 @@ Match all
 MaxSessions 3
 `
 
+// A setting is without effect if sshd -T would print another value with that line at the top, or if it is a ListenAddress that the socket lacks. It
+// counts as meant for a Match block if its resource declares the Match line, indents the setting, or has insert_after.
 func (h host) testSettings(t *testing.T) {
 	const (
 		setting  = "PasswordAuthentication no"

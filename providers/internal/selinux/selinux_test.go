@@ -2,6 +2,8 @@ package selinux
 
 import "testing"
 
+// Only file and user compare labels, by the path without links, and without matchpathcon only setype. Other types label an entry before it takes its
+// place, and fail if they cannot. With SELinux off, replaced files, archives and backups keep the labels that they find.
 func TestOnlyWritableMountsWithLabelsHaveDrift(t *testing.T) {
 	const mounts = `/dev/vda / ext4 rw,seclabel,relatime 0 0
 host:/a /srv/my\040share nfs4 rw,relatime 0 0

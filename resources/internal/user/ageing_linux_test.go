@@ -2,6 +2,7 @@ package user_test
 
 import "testing"
 
+// A new user without a password gets no maximum age, because sshd would demand a change. A plan warns of a maximum that the password has passed.
 func (m box) testAgeing(t *testing.T) {
 	const old = "chage -M -1 -I -1 -d $(date -d '100 days ago' +%F) ida"
 	const afterSu = `SUDO_USER=keyed su --login -c '"$0" "$@"; exit' -- root`

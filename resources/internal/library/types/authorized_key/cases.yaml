@@ -1,3 +1,5 @@
+# A key is the same under any comment, and is recorded on its own, so it can move between resources. Pruning leaves a key that another resource or
+# manifest declares. Resources may share a key if their options agree, but not the very same set of keys for one user.
 - name: keys beside those of the user
   machine: true
   shares: keys

@@ -1,3 +1,5 @@
+# Inline services reach Compose on standard input. A $$ in them remains doubled, with a note unless it comes from a variable. A container that Docker
+# has restarted in the last ten seconds is down. The watch does not wait for a container that has exited for good.
 - name: a service, a job and a volume
   offline: true
   shares: offline

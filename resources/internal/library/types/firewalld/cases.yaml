@@ -1,3 +1,5 @@
+# Besides a refresh, only a new file of a service or zone, or rules that the kernel has lost, cause a reload. Such a reload is refused if it would
+# drop a rule. While the daemon is off, a rule changes only the permanent configuration.
 - name: a firewall that keeps ssh open
   offline: true
   shares: firewalld

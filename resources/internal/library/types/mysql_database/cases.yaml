@@ -1,3 +1,4 @@
+# A dump is refused if my.cnf limits it, as with no-data or ignore-table.
 - name: a database with an odd name
   offline: true
   packages: mariadb-server

@@ -1,3 +1,4 @@
+# Under --quiet, the note on an old index is printed once for each outage.
 # The machine knows only a small repository of its own, so nothing else is upgraded.
 - name: dnf
   packages: dnf rpm createrepo-c
