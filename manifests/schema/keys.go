@@ -11,9 +11,9 @@ import (
 // JSON Schema, `settle explain` and the reference all follow from this table.
 var Keys = []model.Property{
 	{Name: "edition", Kind: model.Count, Default: "1", Meaning: "the rules that the manifest is written for: 1, 2 or 3. Write 3 in a new manifest",
-		More: `A rule that would change a working manifest applies only from a later edition on. The reference lists the differences under "Editions". Included files have the edition of their manifest, and edition 3 also holds inside its types.`, Example: "3"},
+		More: `A rule that would change a working manifest applies only from a later edition on. settle help editions lists the differences. Included files have the edition of their manifest, and edition 3 also applies inside its types.`, Example: "3"},
 	{Name: "ansible", Kind: model.Choice, Choices: []string{"2.14", "2.19"}, Meaning: "the version of ansible-core whose results Jinja gives: 2.19 for that version and later ones, 2.14 for earlier ones",
-		More: `The key holds for all templates, defaults of roles and values of the inventory. Without it the results are those of 2.14, and a note names each place where 2.19 differs. With either value, settle also reads ansible_managed, become_password_file and vault_identity from ansible.cfg.`, Example: `"2.19"`},
+		More: `The key applies to all templates, defaults of roles and values of the inventory. Without it the results are those of 2.14, and a note names each place where 2.19 differs. With either value, settle also reads ansible_managed, become_password_file and vault_identity from ansible.cfg.`, Example: `"2.19"`},
 	{Name: "name", Kind: model.Line, Default: "the file's absolute path", Meaning: "name of the manifest; its state is stored under this name",
 		More: `With a name you can move the file without losing its state. Two manifests with one name would share their state on a machine, so give each its own name.`, Example: "web"},
 	{Name: "description", Kind: model.Text, Meaning: "purpose of the manifest, in one line", Example: "the web servers"},
@@ -25,8 +25,8 @@ var Keys = []model.Property{
 A map has the paths under file, and describes the rollout with limit, order, batch, unreachable, before and after.`, Example: "hosts.yaml"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
 	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created or owns for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
-	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto in edition 3, else never", Meaning: "auto records each change, and undoes a run that makes the machine worse; manual only records, for settle undo; never does neither",
-		More: `Worse means that something passed before the run and fails after it: a check, a service, sudo or the login. --undo overrides the key for one run. undo: false on a resource keeps its change.`, Example: "manual"},
+	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto", Meaning: "auto records each change, and undoes a run that breaks a check, a service, sudo or the login; manual only records, for settle undo; never does neither",
+		More: `A run has broken something if it worked before the run and fails after it. Without edition: 3 the default is never. --undo overrides the key for one run. undo: false on a resource keeps its change.`, Example: "manual"},
 	{Name: "again", Kind: model.Int, Default: "0", Meaning: "raise this number to try a change once more that a check or a service has undone",
 		More: `settle holds back a change that it has undone. The hold ends when this number is higher than at the time of the undo, so one commit does on all machines what --again does on one. It does not end a hold after settle undo or after a lock-out.`, Example: "1"},
 	{Name: "access", Kind: model.AnyValue, Meaning: "who must be able to log in and become root, and from where; settle tests that before and after its changes",
