@@ -17,7 +17,7 @@ import (
 type generalFlags struct {
 	Color   string `enum:"auto,always,never" default:"auto" placeholder:"WHEN" help:"Colour: auto (on a terminal, unless NO_COLOR or TERM=dumb), always or never."`
 	Verbose bool   `short:"v" help:"List every resource with details. Report progress while running."`
-	Quiet   bool   `short:"q" help:"Print nothing unless something failed."`
+	Quiet   bool   `short:"q" help:"Print only failures and alerts, such as a firewall rule that pruning has to keep."`
 }
 
 // app is the environment of a command: its general flags and its streams. It does

@@ -19,7 +19,7 @@ type applyCommand struct {
 	Confirm bool           `help:"Show the plan, and ask before it is applied."`
 	Adopt   bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name."`
 	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. The JSON report and history -o json show it. Repeatable."`
-	Keep    *int           `placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Backups stay for at least 30 days, unless you give an N of at most 50. Default: 50."`
+	Keep    *int           `placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Backups are kept for at least 30 days, unless you give an N of at most 50. Default: 50."`
 
 	Remote operator.Flags `embed:"" group:"ssh"`
 }

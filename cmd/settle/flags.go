@@ -51,8 +51,8 @@ type runFlags struct {
 	Prune    bool `help:"Remove what settle has created or owns for resources that have left the manifest."`
 	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`
 
-	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it makes the machine worse), manual (only record) or never. Default: undo in the manifest, else auto in edition 3 and never before."`
-	Again bool           `help:"Apply also the changes that were undone, and stop departing services again for a successor that has failed."`
+	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto (never, without edition: 3)."`
+	Again bool           `help:"Repeat changes that were undone. Also stop an old service again for a replacement that has failed."`
 	Older bool           `help:"Go on although this checkout lacks the commit that a host got last."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`

@@ -30,7 +30,7 @@ func (*forgetCommand) Help() string {
 
 An instance stands for its resources, except those that another instance of the manifest shares.
 
-With --undo, it drops the records of all runs and frees their space: no earlier run can be undone, and a killed undo is not continued. A change that was undone stays held.
+With --undo, it drops the records of all runs and frees their space: no earlier run can be undone, and a killed undo is not continued. A change that was undone is still held.
 
 Examples:
 

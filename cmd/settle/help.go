@@ -9,18 +9,19 @@ import (
 )
 
 // purpose describes settle in one line.
-const purpose = "bring one machine into the state that a YAML manifest declares"
+const purpose = "set up the servers of a site as a YAML manifest declares them"
 
 // description is the head of settle --help.
-const description = `settle brings one machine into the state that a YAML manifest declares.
+const description = `settle sets up the servers of a site as a YAML manifest declares them.
+It works on this machine, or on many hosts over ssh.
 
-To begin, run settle init.`
+To begin, run settle init. settle help lists the pages of the manual.`
 
 // about is the description in the manual page.
 var about = []string{
 	`A manifest lists resources, such as packages, users, files, services and commands; settle explain lists all types. settle applies them from top to bottom, and each after the resources that it depends on. A resource that subscribes to others is refreshed when one of them changes.`,
 	`settle plan shows what settle apply would do. It follows the same rules and changes nothing, but runs guards, checks and other commands that read the machine. settle apply does the work once and exits. An owed refresh survives failures, interrupts and kills.`,
-	`Standard output holds only the result, in the format of --output. Progress, warnings and errors go to standard error.`,
+	`Standard output contains only the result, in the format of --output. Progress, warnings and errors go to standard error.`,
 }
 
 // helpGroups are the groups of commands and flags in help.
@@ -44,6 +45,10 @@ func describeHelpFlag(k *kong.Kong) error {
 
 // printHelp prints the help of a command with its page, or of settle with all exit codes.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	if command := ctx.Selected(); command != nil && (command.Name == "apply" || command.Name == "plan") {
+		command.Detail = describeCommonFlags(command) + "\n" + command.Detail
+		command.Flags = groupFlags(command.Flags)
+	}
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
 		return err
 	}

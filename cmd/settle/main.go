@@ -1,4 +1,4 @@
-// Settle brings one machine into the state that a YAML manifest declares.
+// Settle sets up the servers of a site as a YAML manifest declares them.
 //
 // This package is the command line: it parses flags, reads manifests, connects the
 // packages below it, and reports results to people and programs.

@@ -28,7 +28,7 @@ var commandTopics = map[string]string{
 
 type helpCommand struct {
 	Search string   `placeholder:"WORD" help:"List the sections of the manual that have these words in one paragraph."`
-	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the commands and the pages."`
+	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the pages and the commands."`
 }
 
 // Help is shown by settle help --help.
@@ -63,7 +63,7 @@ func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 	case len(c.Topic) == 0:
 		var commands strings.Builder
 		_, _, _ = parseArgs([]string{"--help"}, &commands) // its error says that help was requested
-		return commands.String() + "\nsettle help TOPIC shows a page of the manual, and --search WORD finds a word.\n" + m.Index(), nil
+		return "settle help TOPIC shows a page of the manual, and --search WORD finds a word.\n" + m.Index() + "\n" + commands.String(), nil
 	}
 	page, err := m.Show(strings.Join(c.Topic, "-"))
 	if err != nil {

@@ -32,7 +32,7 @@ type undoCommand struct {
 	// The timer of a host that was cut off gives these.
 	Name      string `placeholder:"NAME" help:"The name of the manifest, in place of its file. Only for this machine."`
 	Run       string `placeholder:"RUN" help:"Stop (exit 69) unless this is the run that goes back."`
-	LostLogin string `placeholder:"NAME" help:"With --run: undo as settle does when this user is locked out, unless the run has had its verdict."`
+	LostLogin string `placeholder:"NAME" help:"With --run: undo as settle does when this user is locked out, unless settle has already decided whether to keep the run."`
 }
 
 // Help is shown by settle undo --help.
@@ -48,7 +48,7 @@ Examples:
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal
 
-Exits 1 when a step fails, or when something stays that --force would take back.`
+Exits 1 when a step fails, or when a change is kept that --force would take back.`
 }
 
 // Validate refuses flags that exclude each other. kong calls it.
