@@ -94,7 +94,7 @@ func readOrigins(path string) (map[string]Origin, error) {
 }
 
 // contentForm matches a line that is neither empty nor a comment.
-var contentForm = model.Pattern(`(?m)^[\s\x{feff}]*[^#\s\x{feff}]`)
+var contentForm = model.Pattern(`(?:^|[\r\n])[\s\x{feff}]*[^#\s\x{feff}]`)
 
 func decodeOrigins(file *parse.File) (map[string]Origin, error) {
 	const advice = "correct the line, or restore the file from git"

@@ -115,6 +115,7 @@ func TestCredentialsLeaveASource(t *testing.T) {
 		"https://ana:token/x@host/r":   "",
 		"https://token/x@host/r":       "",
 		"https://host/r?key=token123":  "",
+		"ana:token@host/r":             "",
 		"--option=host:r":              "",
 	} {
 		got, err := removeCredentials(source)
@@ -130,6 +131,7 @@ func TestTheFileOfOrigins(t *testing.T) {
 	for _, c := range []struct{ text, problem string }{
 		{text, ""},
 		{"\ufeff" + strings.ReplaceAll(text, "\n", "\r\n"), ""},
+		{strings.ReplaceAll(text, "\n", "\r"), ""},
 		{text + "<<<<<<< HEAD\n", ":4: the file has a merge conflict"},
 		{text + text, ":6:1: "},
 		{text[:len(text)-9], fileName + ":"},

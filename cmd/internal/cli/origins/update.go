@@ -57,13 +57,18 @@ func (u *update) decideAll(ctx context.Context) (changes []Change, err error) {
 			changes = append(changes, Change{name: name, dir: u.project.locate(name), outcome: skipped})
 		}
 	}
-	types, _, _ := run.ReadTypes(ctx, u.project.manifest) // the properties of an invalid type are not compared
+	u.project.describeFormer(ctx, changes)
+	return changes, nil
+}
+
+// describeFormer reads the types that are about to be replaced.
+func (p *Project) describeFormer(ctx context.Context, changes []Change) {
+	types, _, _ := run.ReadTypes(ctx, p.manifest) // the properties of an invalid type are not compared
 	for i, c := range changes {
 		if at := slices.IndexFunc(types, func(t model.Type) bool { return t.Name == c.name }); at >= 0 && c.outcome == updated {
 			changes[i].before = &types[at]
 		}
 	}
-	return changes, nil
 }
 
 func (u *update) chooseNames() ([]string, error) {

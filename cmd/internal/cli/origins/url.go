@@ -22,10 +22,16 @@ func isPath(source string) bool {
 	return !strings.Contains(first, ":")
 }
 
+// passwordForm matches USER:PASSWORD@HOST, which git would take for a path on the host USER.
+var passwordForm = model.Pattern(`^[^/@]*:[^/]*@`)
+
 // removeCredentials returns a source as it may be stored and shown. Its errors do not quote the source.
 func removeCredentials(source string) (string, error) {
 	if strings.HasPrefix(source, "-") {
 		return "", exit.Refuse(exit.Usage, "the URL begins with a dash: write ./ before such a path")
+	}
+	if passwordForm().MatchString(source) {
+		return "", exit.Refuse(exit.Usage, "the URL has a password but no scheme: begin it with https://")
 	}
 	if !strings.Contains(source, "://") || strings.HasPrefix(source, "file://") {
 		return source, nil

@@ -85,9 +85,7 @@ func (p *Project) write(changes []Change) error {
 	var staged []string
 	for _, c := range changes {
 		if c.writesFolder() {
-			files := maps.Clone(c.offer.files)
-			maps.Copy(files, c.now.ignored)
-			if err := files.write(p.locate(staging, "new", c.name)); err != nil {
+			if err := p.stage(&c); err != nil {
 				return err
 			}
 			staged = append(staged, c.name)
@@ -105,6 +103,19 @@ func (p *Project) write(changes []Change) error {
 		return nil
 	}
 	return replace.File(p.locate(fileName), formatOrigins(origins), plainMode)
+}
+
+// stage writes the new folder of a type, with the ignored files of the present one.
+func (p *Project) stage(c *Change) error {
+	if !exists(p.locate(staging)) {
+		hiding := folder{".gitignore": {data: []byte("*\n"), mode: plainMode}} // what a kill leaves must not be committed
+		if err := hiding.write(p.locate(staging)); err != nil {
+			return err
+		}
+	}
+	files := maps.Clone(c.offer.files)
+	maps.Copy(files, c.now.ignored)
+	return files.write(p.locate(staging, "new", c.name))
 }
 
 // exchange puts a staged folder in its place.
