@@ -55,7 +55,7 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	end := "Exit codes:" + formatColumns(exitCodes)
 	if ctx.Selected() != nil {
 		name, _, _ := strings.Cut(ctx.Selected().Path(), " ")
-		end = "More: settle help " + cmp.Or(commandTopics[name], "reference")
+		end = "More: settle help " + cmp.Or(commandTopics[ctx.Selected().Path()], commandTopics[name], "reference")
 	}
 	_, err := fmt.Fprintln(ctx.Stdout, "\n"+end)
 	return err
