@@ -84,11 +84,17 @@ check_access() {
   esac
 }
 
+# read_date NAME prints a date of the certificate in seconds, and ends its subshell.
+read_date() {
+  rest=${text#*"$1="}
+  exec date -ud "${rest%%GMT*}GMT" +%s
+}
+
 # judge: sets "stale" to the reason for a new certificate, or to nothing.
 judge() {
   text=$(openssl x509 -in "$path" -noout -subject -dates -ext subjectAltName -pubkey 2>&1) || refuse "$path holds no certificate: move it away"
-  end=$(date -ud "$(field 's/^notAfter=//p')" +%s) names=$(list_names) stale=
-  days=$(((end - $(date -ud "$(field 's/^notBefore=//p')" +%s) + 43200) / 86400))
+  end=$(read_date notAfter) names=$(list_names) stale=
+  days=$(((end - $(read_date notBefore) + 43200) / 86400))
   if [ ! -e "$key" ] || [ "$(field '/^-----BEGIN PUBLIC/,/^-----END PUBLIC/p')" != "$public" ]; then
     stale="it does not belong to the key $key"
   elif [ $((end - $(date +%s))) -lt $((SETTLE_PROP_renew_days * 86400)) ]; then

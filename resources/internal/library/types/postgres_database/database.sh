@@ -86,7 +86,10 @@ each() {
 
 case $1 in
 get) get ;;
-get_many) get_many ;;
+get_many)
+  ask_many
+  printf '%s\n' "$answers"
+  ;;
 set)
   sql <set.sql
   [ -z "${SETTLE_PROP_extensions-}" ] || PGOPTIONS='' inside <<'SQL' # an extension goes into the first schema of the usual search path

@@ -2,7 +2,7 @@
 -- Where the server cannot, the last line is undecided=VERIFIER: it has sha256 since version 11, and normalize since 13, only with UTF8.
 SELECT coalesce(convert_to(rolpassword, 'UTF8'), '') = password AS is_verifier, coalesce(rolpassword ~ '^SCRAM-', false) AS is_scram,
   coalesce(rolpassword = 'md5' || md5(password || convert_to(rolname, getdatabaseencoding())), false) AS is_md5,
-  encode(password, 'hex') ~ '^([0-7].)*$' AS is_ascii, current_setting('server_version_num')::int < 110000 AS lacks_sha256,
+  encode(password, 'hex') ~ '^([0-7].)*$' AS is_ascii, :prefers_perl OR current_setting('server_version_num')::int < 110000 AS leaves_to_perl,
   getdatabaseencoding() = 'UTF8' AND current_setting('server_version_num')::int >= 130000 AS normalizes
 FROM pg_authid, decode(current_setting(:'setting'), 'base64') password WHERE rolname = :'name' \gset
 
@@ -19,7 +19,7 @@ FROM pg_authid, decode(current_setting(:'setting'), 'base64') password WHERE rol
     FROM pg_hba_file_rules, unnest(user_name) u
     WHERE u IN ('all', :'name') OR EXISTS (SELECT FROM pg_authid WHERE '+' || rolname = u AND pg_has_role(:'name', oid, 'member'))) rules;
 \elif :is_scram
-  \if :lacks_sha256
+  \if :leaves_to_perl
     SELECT 'undecided=' || rolpassword FROM pg_authid WHERE rolname = :'name';
     \quit
   \endif

@@ -16,7 +16,7 @@ encode_password() {
 
 sql() {
   PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v strangers="${SETTLE_PROP_strangers-}" \
-    -v has_password="${has_password:-false}" -v setting=settle.password "$@"
+    -v has_password="${has_password:-false}" -v setting=settle.password -v prefers_perl=false "$@"
 }
 
 # verifier [STORED] computes the password's verifier here. It fails where perl or its Digest::SHA is missing; the server then does what it can.
@@ -63,13 +63,23 @@ each() {
   [ "$SETTLE_PROP_name" != postgres ] || return 0 # get may refuse it
   encode_password
   [ -z "$has_password" ] || PGOPTIONS="$PGOPTIONS -c settle.password$1=$encoded"
-  enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= has_password="${has_password:-false}" setting="settle.password$1"
+  export "PASSWORD$1=$password"
+  enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= has_password="${has_password:-false}" setting="settle.password$1" \
+    prefers_perl="$prefers_perl"
+}
+
+# perl compares a password several times faster than SQL does.
+get_roles() {
+  prefers_perl=false
+  case $SETTLE_EACH in *SETTLE_PROP_password=*) ! perl -e 'exit !grep -e "$_/Digest/SHA.pm", @INC' 2>/dev/null || prefers_perl=true ;; esac
+  ask_many
+  if $prefers_perl; then printf '%s\n' "$answers" | perl verifier.pl judge; else printf '%s\n' "$answers"; fi
 }
 
 encode_password
 case $1 in
 get) get ;;
-get_many) get_many ;;
+get_many) get_roles ;;
 set) change ;;
 remove) echo 'DROP ROLE :"name"' | sql ;;
 esac

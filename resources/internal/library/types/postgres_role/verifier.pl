@@ -1,4 +1,5 @@
 # Prints the SCRAM verifier of the password. Its rounds and salt are those of the verifier on standard input, or new ones.
+# With the argument "judge", it copies the answers of get_many, and decides each line undecided=VERIFIER by PASSWORD<number>.
 use strict;
 use Digest::SHA qw(hmac_sha256 sha256);
 use MIME::Base64;
@@ -30,7 +31,13 @@ sub verifier {
         map { encode_base64($_, '') } $salt, sha256(hmac_sha256('Client Key', $key)), hmac_sha256('Server Key', $key);
 }
 
-if ($password =~ $scram || $password =~ /^md5[0-9a-f]{32}\z/) {
+if ($ARGV[0] eq 'judge') {
+    while (my $line = <STDIN>) {
+        $password = $ENV{"PASSWORD$1"} if $line =~ /^\@resource=(\d+)$/;
+        my ($stored) = $line =~ /^undecided=(.*)/;
+        print $stored =~ $scram && verifier($1, decode_base64($2)) eq $stored ? "\@same=password\n" : $line;
+    }
+} elsif ($password =~ $scram || $password =~ /^md5[0-9a-f]{32}\z/) {
     print $password;
 } elsif (<STDIN> =~ $scram) {
     print verifier($1, decode_base64($2));

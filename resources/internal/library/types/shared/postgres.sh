@@ -24,7 +24,7 @@ run_psql() {
     -v edition="${SETTLE_EDITION-2}" "$@" -f - 2>&1 >&3); } 3>&1 || fail "$(printf '%s\n' "$error" | sed 's/^psql:[^ ]* //; q')"
 }
 
-# enqueue NUMBER VARIABLE=VALUE… has get_many run get.sql for a resource, with these variables of psql.
+# enqueue NUMBER VARIABLE=VALUE… has ask_many run get.sql for a resource, with these variables of psql.
 # It leaves out a resource that is absent, or on another server than the first one.
 enqueue() {
   [ -n "$script" ] || choose_server
@@ -41,10 +41,11 @@ enqueue() {
 "
 }
 
-# get_many answers in one session for the resources that the function each enqueues.
-get_many() {
-  script='' arguments=''
+# ask_many sets answers to the output of one session for the resources that the function each enqueues.
+# shellcheck disable=SC2034 # the caller prints them
+ask_many() {
+  script='' arguments='' answers=''
   eval "$SETTLE_EACH"
   SETTLE_PROP_name='' SETTLE_PROP_ensure=present
-  [ -z "$script" ] || printf %s "$script" | eval "run_psql $arguments"
+  [ -z "$script" ] || answers=$(printf %s "$script" | eval "run_psql $arguments")
 }

@@ -37,8 +37,8 @@ def find_listeners() -> set:
 
 def find_socket_units() -> set:
     found = set()
-    for unit in "ssh.socket", "sshd.socket":
-        shown = run("systemctl", "show", "--property=ActiveState,Listen", unit)[1].splitlines()
+    for unit in run("systemctl", "show", "--property=ActiveState,Listen", "ssh.socket", "sshd.socket")[1].split("\n\n"):
+        shown = unit.splitlines()
         ports = [line.split()[0].rpartition(":")[2] for line in shown if line.startswith("Listen=") and "ActiveState=active" in shown]
         found.update((version, int(port)) for port in ports if port.isdigit() for version in (4, 6))
     return found
