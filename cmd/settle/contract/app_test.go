@@ -40,6 +40,9 @@ func TestTheApplicationExample(t *testing.T) {
 	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
 	p.ApplyAsPlanned([]string{typetest.AnyID}, nil)
 	p.CheckConverged()
+	// get_many answers for all other types.
+	p.script(`strace -f --seccomp-bpf -e execve -s 200 -o calls env ` + p.Command + ` plan
+		test "$(sed -n 's,.*/\([a-z]*\)\.sh". "get"].*,\1,p' calls | xargs)" = 'git pip'`)
 	p.checkCapture("git#/srv/shop", "pip#/srv/shop-venv", "postgres_role#shop", "postgres_database#shop", "ufw_rule#443/tcp", "ufw#firewall")
 
 	for _, step := range []struct{ do, shows, changes, verify string }{
@@ -56,7 +59,11 @@ func TestTheApplicationExample(t *testing.T) {
 		{"sed -i '/- cron:/,+1d' settle.yaml", "cron#cleanup", "cron#cleanup", "! grep -r app.py /etc/cron.d"},
 	} {
 		p.script(step.do)
-		if text, _ := p.run(p.Command + " plan"); !strings.Contains(text, step.shows) {
+		text, _ := p.run(p.Command + " plan")
+		if singly, _ := p.run("SETTLE_GET_MANY=off " + p.Command + " plan"); singly != text {
+			t.Errorf("after %s the plan is\n%s\nbut without get_many\n%s", step.do, text, singly)
+		}
+		if !strings.Contains(text, step.shows) {
 			t.Errorf("after %s the plan does not show %q:\n%s", step.do, step.shows, text)
 		}
 		plan := p.settle(exit.Pending, "plan --detailed-exitcode --out saved")

@@ -5,7 +5,8 @@ import os
 from ipaddress import ip_network
 
 from parts import join, list_entries, list_objects, make_entries, make_parts, parse, spell
-from system import leave_to_get, prop, refuse, require
+from sharing import leave_to_get
+from system import prop, refuse, require
 from zones import IS_RUNNING, PATH, Layer, call, check_name, check_state, find_flush, read_layer, read_unit, serve
 
 ZONE, IS_PRESENT, IS_UNDO = prop("zone"), prop("ensure") == "present", prop("permanent") is not None

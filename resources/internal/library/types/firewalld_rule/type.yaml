@@ -21,7 +21,7 @@ check:
 program: firewalld.sh
 get_many: true
 undo: true
-files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
+files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
 run_as: root
 needs:
   programs: firewall-cmd

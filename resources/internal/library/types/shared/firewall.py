@@ -3,7 +3,8 @@ import os
 import sys
 from ipaddress import ip_network
 
-from system import read, run, share
+from sharing import share
+from system import read, run
 
 POLICIES = {"ACCEPT": "allow", "DROP": "deny", "REJECT": "reject"}
 RULES = {4: "/etc/ufw/user.rules", 6: "/etc/ufw/user6.rules"}

@@ -7,7 +7,8 @@ from typing import Callable
 import dbus
 from firewall.core.io.zone import zone_reader
 from firewall.errors import FirewallError
-from system import read, refuse, run, share, suggest
+from sharing import share
+from system import read, refuse, run, suggest
 
 NAME, PATH = "org.fedoraproject.FirewallD1", "/org/fedoraproject/FirewallD1"
 FOLDERS = "/usr/lib/firewalld", "/etc/firewalld"  # the later one wins

@@ -4,7 +4,8 @@ import sys
 
 from declared import IS_PRESENT, list_items
 from firewall import EDITION, POLICIES, Rule, list_versions, read_rules, read_settings
-from system import leave_to_get, prop
+from sharing import leave_to_get
+from system import prop
 
 LOGS = {"off": "", "new": "log", "all": "log-all"}
 settings = read_settings()

@@ -2,7 +2,8 @@
 import os
 from _socket import getservbyname  # the module socket takes longer to load than this program to run
 
-from system import read, share
+from sharing import share
+from system import read
 
 PROFILES = "/etc/ufw/applications.d"
 IGNORED = ".dpkg-new", ".dpkg-old", ".dpkg-dist", ".rpmnew", ".rpmsave", "~"

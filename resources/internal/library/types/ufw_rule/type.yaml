@@ -49,7 +49,7 @@ program: ufw.sh
 get_many: true
 undo: true
 list: true
-files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py]
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py, ../shared/many.py, ../shared/sharing.py]
 run_as: root
 needs: {programs: ufw}
 identity: [port, protocol, from, to, direction, interface]
