@@ -17,6 +17,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
+var forMaintainers = []string{"CONTRIBUTING.md", "cmd/ARCHITECTURE.md", "testdata/README.md"}
+
 // docPages returns the pages that people read, by their path from the top.
 func docPages(t *testing.T) map[string]string {
 	t.Helper()
@@ -31,7 +33,7 @@ func readPagesOf(t *testing.T, programs string) map[string]string {
 		t.Fatalf("%d pages, %v", len(names), err)
 	}
 	pages := map[string]string{}
-	for _, name := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md"} {
+	for _, name := range append([]string{"README.md", "CHANGELOG.md"}, forMaintainers...) {
 		names = append(names, filepath.Join(top, name))
 	}
 	for _, name := range names {
@@ -107,7 +109,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 	command := regexp.MustCompile(`^settle ([a-z]+)`)
 	n := 0
 	for name, text := range docPages(t) {
-		if name == "CONTRIBUTING.md" {
+		if slices.Contains(forMaintainers, name) {
 			continue
 		}
 		for _, code := range docCode.FindAllStringSubmatch(docFence.ReplaceAllString(text, ""), -1) {

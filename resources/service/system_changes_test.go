@@ -161,7 +161,7 @@ func (h *host) testOneQuery() {
 	}
 }
 
-// rounds is how many random changes are made. CONTRIBUTING.md has the long form.
+// rounds is how many random changes are made. testdata/README.md has the long form.
 var rounds = flag.Int("rounds", 8, "random changes of a service that are made and repaired")
 
 // changes are what people and programs do to a unit behind settle's back.

@@ -32,7 +32,7 @@ func (b *docBlock) mark(key string) (string, bool) {
 	return "", false
 }
 
-// docKeys are the marks that there are; CONTRIBUTING.md says what they mean.
+// docKeys are the marks that there are; testdata/README.md says what they mean.
 var docKeys = []string{"scene", "setup", "file", "applied", "picture", "server", "offline", "syntax only", "not run"}
 
 // docComment finds marks: a comment that begins with one of docKeys and a colon.
