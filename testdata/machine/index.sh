@@ -7,6 +7,7 @@ wanted=(
   busybox-static cron curl dnf createrepo-c docker.io docker-registry firewalld git haproxy iproute2 iptables
   libnss-extrausers libpam-systemd locales mariadb-server nftables nginx nginx-light openrc openssh-server openssl php-fpm
   policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
+  fail2ban python3-systemd restic unattended-upgrades
 )
 mkdir -p "$1/partial"
 # shellcheck disable=SC2016 # dpkg-query and apt-get expand these

@@ -1,0 +1,34 @@
+//go:build linux
+
+package catalogue_test
+
+import "testing"
+
+func (r rental) secure(t *testing.T) {
+	r.typeGuide(t, "new-server.md", func(string) {})
+	r.laptop.expect(t, "ssh root@server.example.org true", 255, "Permission denied (publickey)")
+	r.server.expect(t, "ufw status verbose", 0, "deny (incoming)", "22/tcp", "25/tcp")
+	r.server.expect(t, "test -d /home/ben; cat /etc/sudoers.d/baseline; getent passwd ben || true", 0, "ana", "!ben")
+	r.server.expect(t, "systemctl is-active apt-daily-upgrade.timer; apt-config dump", 0,
+		`Periodic::Unattended-Upgrade "1"`, "Debian-Security", "!Automatic-Reboot")
+	for _, word := range []string{"harden", "fail2ban", "unattended-upgrades"} {
+		r.laptop.expect(t, "settle help --search "+word, 0, "new-server")
+	}
+}
+
+func (r rental) moveSshd(t *testing.T) {
+	t.Log(r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' settle.yaml
+settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply`, 0))
+	r.server.expect(t, "ufw status", 0, "\n2222/tcp", "!\n22/tcp")
+}
+
+// fail2ban reads the journal in order, so the ban of the last address shows that it has seen the earlier logins.
+func (r rental) banStranger(t *testing.T) {
+	r.laptop.expect(t, `ip address add 203.0.113.12/24 dev eth0
+fail() { for try in 1 2 3 4 5; do ssh -p 2222 -b "203.0.113.$1" "$2@server.example.org" true || true; done; }
+fail 10 anna; fail 11 root; fail 12 anna`, 0)
+	r.server.expect(t, `timeout 60 sh -c 'until iptables -S | grep -q 203.0.113.12; do sleep 0.2; done'
+fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
+	r.laptop.expect(t, "ssh -p 2222 -b 203.0.113.12 ana@server.example.org true", 255, "Connection refused")
+	r.laptop.expect(t, "ssh -p 2222 ana@server.example.org sudo true", 0)
+}

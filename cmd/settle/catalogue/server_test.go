@@ -1,0 +1,115 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// rental is a rented server, and the project on the computer of its admin.
+type rental struct{ server, laptop project }
+
+// Each step begins with the machines as the step before has left them.
+func TestRentedServer(t *testing.T) {
+	t.Parallel()
+	r := rentServer(t)
+	for _, step := range []struct {
+		name string
+		run  func(*testing.T)
+	}{
+		{"wrong values", r.refuseWrongValues},
+		{"job", r.runJobs},
+		{"new-server.md", r.secure},
+		{"backups.md", r.backUpAndRestore},
+		{"failing dump", r.failDump},
+		{"shared repository", r.shareRepository},
+		{"another port", r.moveSshd},
+		{"fail2ban", r.banStranger},
+		{"cases", func(t *testing.T) { r.server.runCases(t, "backup"); r.server.runCases(t, "baseline") }},
+	} {
+		if !t.Run(step.name, step.run) {
+			return
+		}
+	}
+}
+
+// rentServer connects two machines. The server has only root's login, and cloud-init has allowed passwords.
+func rentServer(t *testing.T) rental {
+	t.Helper()
+	r := rental{
+		server: newProject(t, boot(t, "openssh-server iproute2 postgresql"), "local", "job", "backup", "baseline"),
+		laptop: newProject(t, boot(t, "openssh-client iproute2"), "server"),
+	}
+	r.server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic ca-certificates")
+	r.laptop.Download(t, "restic ca-certificates")
+	r.server.Connect(t, "eth0", r.laptop.Machine)
+	key := r.laptop.expect(t, `for last in 10 11; do ip address add 203.0.113.$last/24 dev eth0; done; ip link set eth0 up
+echo 203.0.113.1 server.example.org >>/etc/hosts
+mkdir -p /root/.ssh; mount -t tmpfs -o mode=700 none /root/.ssh; cd /root/.ssh
+printf 'StrictHostKeyChecking accept-new\nLogLevel error\nBatchMode yes\nKexAlgorithms curve25519-sha256\n' >config
+ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub`, 0)
+	r.server.save(t, "key", key)
+	r.server.expect(t, `ip address add 203.0.113.1/24 dev eth0; ip link set eth0 up
+install -D -m 600 key /root/.ssh/authorized_keys
+echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; systemctl restart systemd-user-sessions ssh`, 0)
+	return r
+}
+
+// typeGuide saves the files of a page on the laptop, with the laptop's key for ana, and types the page's commands.
+// It calls before with each command.
+func (r rental) typeGuide(t *testing.T, name string, before func(command string)) {
+	t.Helper()
+	page, err := os.ReadFile("../docs/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key := r.server.expect(t, "cat key", 0)
+	text := regexp.MustCompile(`ssh-ed25519 \S+ ana@laptop\n`).ReplaceAllLiteralString(string(page), key)
+	blocks := regexp.MustCompile("(?:<!-- file: (\\S+) -->\n(?:<!--.*\n)?)?```\\w+\n((?s).*?)```")
+	steps := regexp.MustCompile(`\$ (.*\n(?:> .*\n)*)((?:[^$].*\n)*)`)
+	for _, block := range blocks.FindAllStringSubmatch(text, -1) {
+		if block[1] != "" {
+			r.laptop.save(t, block[1], block[2])
+			continue
+		}
+		for _, step := range steps.FindAllStringSubmatch(block[2], -1) {
+			before(step[1])
+			out := r.laptop.expect(t, strings.ReplaceAll(step[1], "\n> ", "\n"), 0, "!warning:")
+			t.Logf("$ %s%s", step[1], out)
+			shown := strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(step[2])), "…", ".*")
+			if !regexp.MustCompile(`(?s)\A` + shown + `\s*\z`).MatchString(out) {
+				t.Errorf("the page shows:\n%s", step[2])
+			}
+		}
+	}
+}
+
+func (r rental) refuseWrongValues(t *testing.T) {
+	const admin = "admins: {ana: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX}"
+	const store = "repository: /r, password: long-enough"
+	for _, c := range []struct{ resource, flags, want string }{
+		{`job: [a: {command: a, schedule: "30 2 * * *"}]`, "", "a schedule of cron"},
+		{`job: [a: {command: a, schedule: "daily\nUnit=b"}]`, "", "schedule"},
+		{`job: [a: {command: [], schedule: daily}]`, "", "a list of words"},
+		{`job: [a/b: {command: a, schedule: daily}]`, "", "a unit's name"},
+		{`job: [a: {command: a, schedule: daily, environment: {a b: c}}]`, "", "name of a variable"},
+		{`baseline: [a: {admins: {}}]`, "", "at least one admin"},
+		{`baseline: [a: {admins: {ana: []}}]`, "", "a public key"},
+		{`baseline: [a: {admins: {ana: ~/.ssh/id.pub}}]`, "", "key"},
+		{`baseline: [a: {admins: {ALL: a}}]`, "", "lower case"},
+		{`baseline: [a: {` + admin + `, ssh_from: []}]`, "", "nobody could reach sshd"},
+		{`baseline: [a: {` + admin + `, never_ban: [office]}]`, "", "never_ban"},
+		{`baseline: [a: {` + admin + `}]`, "--fact family=rhel", "needs Debian"},
+		{`backup: [a: {repository: /r, paths: /etc}]`, "", "password"},
+		{`backup: [a: {` + store + `}]`, "", "nothing to save"},
+		{`backup: [a: {` + store + `, dumps: {../a: b}}]`, "", "without a directory"},
+		{`backup: [a: {` + store + `, paths: /etc, keep_daily: 0}]`, "", "at least 1"},
+		{`backup: [a: {` + store + `, paths: /etc}]`, "--fact family=rhel", "needs Debian"},
+	} {
+		r.server.declare(t, c.resource)
+		r.server.expect(t, "settle validate "+c.flags, 65, c.want)
+	}
+}
