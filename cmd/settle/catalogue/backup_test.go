@@ -21,8 +21,8 @@ echo logo >/srv/upload; `+sql+`"CREATE TABLE orders AS SELECT 'three pears' AS i
 }
 
 func (r rental) failDump(t *testing.T) {
-	r.server.expect(t, "runuser -u postgres -- dropdb shop; job-backup-main", 1, "the dump postgres-shop.dump has failed")
-	r.server.expect(t, "restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
+	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "the dump postgres-shop.dump has failed")
+	r.server.expect(t, "/usr/local/sbin/restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
 	r.server.expect(t, "mv /mnt/backup /mnt/away; systemctl start job-backup-main", 1)
 	r.server.expect(t, "test ! -e /mnt/backup; mv /mnt/away /mnt/backup", 0)
 }
@@ -40,16 +40,16 @@ resources:
       paths: /etc/hosts, keep_daily: 1, keep_weekly: 0, keep_monthly: 0}
 `)
 	p.converge(t)
-	p.expect(t, "restic-main dump latest /srv/upload", 0, "logo")
+	p.expect(t, "/usr/local/sbin/restic-main dump latest /srv/upload", 0, "logo")
 
 	// Each machine gets an old snapshot. The second of them locks the repository until the job has had to wait.
 	other := strings.TrimSpace(r.server.expect(t, "cat /etc/machine-id", 0))
-	p.expect(t, `systemd-id128 new >id; mount --bind id /etc/machine-id
+	p.expect(t, `PATH=/usr/local/sbin:$PATH; systemd-id128 new >id; mount --bind id /etc/machine-id
 await() { timeout 120 sh -c "until $1; do sleep 0.2; done"; }
 restic-main backup --time '2001-01-01 00:00:00' --tag "main,$(cat id)" /etc/hosts
 { await 'grep -qs "already locked" /var/lib/backup-main/errors'; touch waited; echo data; } |
   restic-main backup --time '2002-01-01 00:00:00' --tag main,`+other+` --stdin &
 await 'ssh ana@server.example.org ls /mnt/backup/restic/locks | grep -q .'
 systemctl start job-backup-main; wait $!; test -e waited`, 0)
-	p.expect(t, "restic-main snapshots", 0, "!2001-01-01", "2002-01-01", "4 snapshots")
+	p.expect(t, "/usr/local/sbin/restic-main snapshots", 0, "!2001-01-01", "2002-01-01", "4 snapshots")
 }
