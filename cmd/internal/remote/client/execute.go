@@ -17,6 +17,7 @@ import (
 var executeScript string
 
 // maxOutput is how many bytes are kept of the output of settle run, for each host.
+// A single line of this size is an error.
 const maxOutput = 16 << 20
 
 // Executed is how the command of settle run has ended on a host.
