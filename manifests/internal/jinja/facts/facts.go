@@ -74,6 +74,7 @@ func addSystem(t *table, host value.Map) {
 		v, _ := host.At(names[1])
 		t.add(names[0], v)
 	}
+	// The kind follows host.virtualization, so oVirt and KubeVirt are kvm.
 	kind, role := text(host, "virtualization"), "guest"
 	if kind == "" {
 		role = "NA"
