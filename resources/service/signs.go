@@ -44,6 +44,7 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 }
 
 // readSign judges sshd together with its socket: while that listens, logins work although sshd is idle.
+// That also applies with ensure: any. An idle sshd is down when its socket has failed.
 func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
 	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
 	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}

@@ -42,6 +42,7 @@ func (m *Memory) IsEdited(list *model.Access) bool {
 func isSameSet(a, b []string) bool { return len(a) == len(b) && len(join(a, b)) == len(a) }
 
 // IsNew reports whether the former list lacks an admin.
+// With --no-state there is no former list, so each admin is new in each run.
 func (m *Memory) IsNew(admin string) bool {
 	return m.List == nil || !slices.Contains(m.List.Admins, admin)
 }

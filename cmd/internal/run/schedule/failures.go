@@ -22,6 +22,7 @@ func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
 
 // needs reports whether a resource has to succeed before a removal, however long it has failed: it
 // is the successor of the object, or one that takes its place depends on it.
+// A resource of the object's type counts as a successor if it has never succeeded, or fails to apply an edit.
 func (s *Schedule) needs(r *Removal, n int) bool {
 	needed := &s.Manifest.Resources[n]
 	if r.wasDeclaredBy(needed) || slices.Contains(r.Replacements, n) {

@@ -86,6 +86,7 @@ func (r *Record) namesPin(command string, pinned []*step) bool {
 }
 
 // findPinOfNewUnit returns the id of a change that pins a unit which the run has started or enabled, or "".
+// While such a unit is kept, the undo starts no former unit.
 func (c *choice) findPinOfNewUnit() string {
 	for n, it := range c.record.items {
 		isNewUnit := it.Kind == model.ObjectUnit && it.Former.IsAbsent && !it.isRefresh()

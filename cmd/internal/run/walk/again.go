@@ -117,6 +117,7 @@ func (w *Walk) hasStopped(ctx context.Context) bool {
 }
 
 // repeat walks the declared resources and the purges a second time. What has left the manifest is dealt with.
+// The manifest, its values and its templates are not read again, even if the first walk has changed them.
 func (w *Walk) repeat(ctx context.Context) error {
 	done := w.listEnded()
 	for n := range w.declared {
