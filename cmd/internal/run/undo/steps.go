@@ -60,13 +60,21 @@ func (c *choice) listFormerPaths() map[string]model.Description {
 func (c *choice) linkRefreshes(m *model.Manifest, nodes []node) {
 	takesRefresh := c.listRefreshable(nodes)
 	publishers := map[string][]model.Edge{}
+	isPast := map[string]bool{}
 	for n, node := range nodes {
 		r, it := &m.Resources[n], c.record.items[node.item]
 		if it.isRefresh() {
 			r.Upstream = slices.Clone(publishers[it.ID])
 			r.Restarts = it.Restarts
+			isPast[it.ID] = true
 		}
-		r.Subscribers = slices.DeleteFunc(c.listSubscribers(node.item), func(id string) bool { return !takesRefresh[id] })
+		r.Subscribers = slices.DeleteFunc(c.listSubscribers(node.item), func(id string) bool {
+			// A command that only follows a late removal has been repeated by now, and is owed nothing.
+			if isPast[id] && node.phase >= dropNew {
+				return !slices.ContainsFunc(c.owners[node.item], func(s *step) bool { return slices.Contains(s.Subscribers, id) })
+			}
+			return !takesRefresh[id]
+		})
 		for _, id := range r.Subscribers {
 			publishers[id] = append(publishers[id], model.Edge{On: n, Refresh: true, By: model.BySubscribe})
 		}
