@@ -1,0 +1,169 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// web has two projects on one machine, whose certificate authority is pebble. The project guide reaches the machine over ssh.
+type web struct {
+	project
+	guide project
+}
+
+// Each step begins with the machine as the step before has left it.
+func TestWebServer(t *testing.T) {
+	t.Parallel()
+	w := startWeb(t)
+	for _, step := range []struct {
+		name string
+		run  func(*testing.T)
+	}{
+		{"wrong values", w.refuseWrongValues},
+		{"application.md", w.deploy},
+		{"proxy", w.forwardRequests},
+		{"renewal", w.renew},
+		{"DNS", w.awaitDNS},
+		{"authority and aliases", w.changeCertificate},
+		{"taken port", w.takePort},
+		{"certificate by hand", w.takeCertificateOver},
+		{"own certificate without IPv6", w.useOwnCertificate},
+		{"cases", w.runAllCases},
+	} {
+		if !t.Run(step.name, step.run) {
+			return
+		}
+	}
+}
+
+func startWeb(t *testing.T) web {
+	t.Helper()
+	m := boot(t, "pebble curl git openssl openssh-server")
+	m.Download(t, "nginx certbot ufw")
+	w := web{newProject(t, m, "web", "app", "site", "letsencrypt"), newProject(t, m, "guide")}
+	for _, path := range []string{"testdata/shop.py", "../../../testdata/machine/pebble.sh"} {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.save(t, filepath.Base(path), string(text))
+	}
+	w.expect(t, `sh pebble.sh shop.example.org www.example.org old.example.org
+echo 'noproxy = *' >~/.curlrc
+mkdir -p /root/.ssh /srv/blog; echo blog >/srv/blog/index.html
+mount -t tmpfs -o mode=700 none /root/.ssh
+printf 'StrictHostKeyChecking accept-new\nLogLevel error\nKexAlgorithms curve25519-sha256\n' >/root/.ssh/config
+ssh-keygen -qN '' -t ed25519 -f /root/.ssh/id_ed25519; tee key </root/.ssh/id_ed25519.pub >/root/.ssh/authorized_keys
+systemctl start ssh
+git config --system url./srv/git/.insteadOf https://git.example.org/
+git init -q /srv/git/shop.git; cp shop.py /srv/git/shop.git; cd /srv/git/shop.git
+for v in v1 v2 v3; do
+  echo $v >version; git add .; git -c user.name=ana -c user.email=ana@example.org commit -qm $v; git tag $v
+done`, 0)
+	return w
+}
+
+func (w web) refuseWrongValues(t *testing.T) {
+	for _, c := range []struct{ resource, flags, want string }{
+		{`app: [a: {command: a, port: 80}]`, "", "from 1024"},
+		{`app: [a: {command: a, health: /up}]`, "", "health needs port"},
+		{`app: [a: {command: a, cwd: /home/ana/a}]`, "", "cannot see /home"},
+		{`app: [a: {command: a, environment: {a b: c}}]`, "", "name of a variable"},
+		{`site: [a.org: {}]`, "", "either proxy"},
+		{`site: [a.org: {proxy: "http://a; b"}]`, "", "proxy: "},
+		{`site: [a.org: {root: /srv/$a}]`, "", "root: "},
+		{`site: [a.org: {root: /srv, key: /k}]`, "", "together"},
+		{`site: [shop: {root: /srv}]`, "", "a public domain"},
+		{`site: [a.org: {root: /srv}]`, "--fact family=rhel", "RHEL"},
+		{`letsencrypt: [a.org: {aliases: "*.a.org"}]`, "", "aliases: "},
+	} {
+		w.declare(t, c.resource)
+		w.expect(t, "settle validate "+c.flags, 65, c.want)
+	}
+}
+
+func (w web) deploy(t *testing.T) {
+	w.guide.save(t, "hosts.yaml", "user: root\nhosts: [shop.example.org]\n")
+	w.guide.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\nresources: []\n")
+	rental{server: w.project, laptop: w.guide}.typeGuide(t, "application.md", func(string) {})
+	w.expect(t, "ufw show added", 0, "80/tcp", "443/tcp")
+	w.expect(t, `settle help --search "Let's Encrypt"`, 0, "application")
+}
+
+func (w web) forwardRequests(t *testing.T) {
+	w.expect(t, "curl -s -H 'X-Forwarded-For: 192.0.2.1' https://shop.example.org/headers", 0,
+		"Host: shop.example.org", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: https", "!192.0.2.1")
+	w.expect(t, "curl -ski https://www.example.org/", 0, "421", "!shop v1")
+	w.expect(t, `printf 'GET / HTTP/1.1\r\nHost: shop.example.org\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nping\n' |
+openssl s_client -quiet -ignore_unexpected_eof -connect shop.example.org:443`, 0, "101", "PING")
+}
+
+func (w web) renew(t *testing.T) {
+	w.guide.expect(t, `served() { openssl s_client -connect shop.example.org:443 </dev/null 2>/dev/null | openssl x509; }
+systemctl is-active certbot.timer
+certbot -q renew --force-renewal --no-random-sleep-on-renew
+served | cmp - /etc/letsencrypt/archive/shop.example.org/cert2.pem
+sed -i 's/ref: v3/ref: v1/' shop.yaml; settle apply --strict --detailed-exitcode`, 0)
+}
+
+// blog declares a static site with further properties.
+func blog(properties string) string {
+	return "site: [blog.example.org: {root: /srv/blog, " + properties + "}]"
+}
+
+func (w web) awaitDNS(t *testing.T) {
+	w.declare(t, blog(`authority: "https://localhost:14001/dir"`), "site: [plain.example.org: {root: /srv/blog, https: false}]")
+	w.expect(t, "settle apply", 1, "blog.example.org has no address")
+	w.expect(t, "curl -s -H 'Host: plain.example.org' 127.0.0.1", 0, "blog")
+	// Another server answers at this address.
+	w.expect(t, `echo 'server { listen 127.0.0.9:80; return 404; }' >/etc/nginx/conf.d/other.conf; systemctl reload nginx
+echo 127.0.0.9 blog.example.org >>/etc/hosts; settle apply`, 1, "404", "has to lead to port 80")
+	w.expect(t, "cp /var/log/letsencrypt/letsencrypt.log log; settle apply", 1, "404", "less than an hour ago")
+	w.expect(t, "cmp /var/log/letsencrypt/letsencrypt.log log; sed -i s/^127.0.0.9/127.0.0.1/ /etc/hosts; settle apply --strict", 0)
+}
+
+const curlDistrusts = 60
+
+func (w web) changeCertificate(t *testing.T) {
+	w.expect(t, "curl -s https://blog.example.org", curlDistrusts)
+	w.declare(t, blog("aliases: www.example.org"))
+	w.expect(t, "settle apply --strict; curl -fs https://www.example.org", 0)
+	// The alias goes back, and the trusted authority is kept.
+	w.expect(t, "settle undo --yes; curl -fs https://blog.example.org", 0)
+	w.expect(t, "openssl x509 -in /etc/letsencrypt/live/blog.example.org/cert.pem -text", 0, "DNS:blog", "!DNS:www")
+}
+
+func (w web) takePort(t *testing.T) {
+	w.declare(t, blog(`config: "listen 8000;"`))
+	w.expect(t, "settle apply", 1, "nginx has kept its former configuration", "8000 failed", "no check fails now")
+	w.expect(t, "systemctl restart nginx; curl -fs https://blog.example.org", 0)
+}
+
+func (w web) takeCertificateOver(t *testing.T) {
+	w.expect(t, `certbot -q certonly --webroot -w /var/www/html -d old.example.org,www.example.org --deploy-hook 'touch /run/a,b'
+rm /run/a,b`, 0)
+	w.declare(t, "site: [old.example.org: {root: /srv/blog}]")
+	w.expect(t, "settle apply", 1, "would lose www.example.org")
+	w.declare(t, "site: [old.example.org: {root: /srv/blog, aliases: www.example.org}]")
+	w.expect(t, "settle apply --strict; curl -fs https://www.example.org; test -e /run/a,b", 0)
+	w.expect(t, "ls /etc/letsencrypt/renewal/*.conf /etc/nginx/*/*.conf", 0, "!blog")
+}
+
+func (w web) useOwnCertificate(t *testing.T) {
+	w.expect(t, "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6", 0)
+	w.declare(t, blog("certificate: /etc/ssl/certs/own.crt, key: /etc/ssl/private/own.key, subscribe: certificate#own"),
+		"certificate: [own: {names: blog.example.org, key_type: ec}]")
+	w.expect(t, "settle apply --strict; curl -fs --cacert /etc/ssl/certs/own.crt https://blog.example.org", 0)
+	w.expect(t, "cat /etc/nginx/conf.d/site-blog.example.org.conf", 0, "listen 443", "![::]")
+	w.expect(t, "test -f /etc/letsencrypt/renewal/old.example.org.conf", 0) // it was made by hand
+}
+
+func (w web) runAllCases(t *testing.T) {
+	w.runCases(t, "app")
+	w.runCases(t, "site")
+	w.expect(t, "systemctl stop nginx", 0)
+	w.runCases(t, "letsencrypt")
+}
