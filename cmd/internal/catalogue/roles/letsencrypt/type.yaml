@@ -41,7 +41,7 @@ outputs:
   certificate: {value: "/etc/letsencrypt/live/${var.name}/fullchain.pem", require: "letsencrypt#${var.name}", description: the certificate with its chain}
   key: {value: "/etc/letsencrypt/live/${var.name}/privkey.pem", require: "letsencrypt#${var.name}", description: "the private key, which only root can read"}
 resources:
-  - package: [certbot, ufw: {when: var.webroot == "none"}]
+  - package: [certbot: {recommends: false}, ufw: {recommends: false, keep: true, when: var.webroot == "none"}]
   - ufw_rule:
       - http: {port: 80, protocol: tcp, when: var.webroot == "none"}
   - service:

@@ -64,8 +64,9 @@ resources:
           content: "server { listen 80 default_server; return 404; }\n"
           parents: true
           unless: test -e /proc/net/if_inet6 -o -e /etc/nginx/nginx.conf
+          keep: true
           before: package#nginx
-  - package: [nginx, ufw]
+  - package: [nginx: {recommends: false}, ufw: {recommends: false, keep: true}]
   - ufw_rule:
       - http: {port: 80, protocol: tcp}
       - https: {port: 443, protocol: tcp, when: var.https}
