@@ -47,6 +47,7 @@ checks:
     address: 127.0.0.1
     ca: '${var.https ? (var.certificate ?? ("/etc/letsencrypt/live/" + var.name + "/cert.pem")) : nil}'
     status: "${var.health == nil && var.proxy != nil ? [200, 204, 301, 302, 303, 307, 308, 401, 403, 404, 405, 426] : nil}"
+    patience: '${var.proxy == nil ? "0s" : "30s"}' # an application needs time to start
   # After a failed reload the site still answers, but nginx would not survive a restart.
   reloaded:
     provider: shell
