@@ -8,6 +8,7 @@ wanted=(
   libnss-extrausers libpam-systemd locales mariadb-server nftables nginx nginx-light openrc openssh-server openssl php-fpm
   policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
   fail2ban python3-systemd restic unattended-upgrades
+  certbot pebble
 )
 mkdir -p "$1/partial"
 # shellcheck disable=SC2016 # dpkg-query and apt-get expand these

@@ -77,7 +77,8 @@ func (r rental) typeGuide(t *testing.T, name string, before func(command string)
 		}
 		for _, step := range steps.FindAllStringSubmatch(block[2], -1) {
 			before(step[1])
-			out := r.laptop.expect(t, strings.ReplaceAll(step[1], "\n> ", "\n"), 0, "!warning:")
+			code := strings.Count(step[1], "# exit 1")
+			out := r.laptop.expect(t, strings.ReplaceAll(step[1], "\n> ", "\n"), code, "!warning:")
 			t.Logf("$ %s%s", step[1], out)
 			shown := strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(step[2])), "…", ".*")
 			if !regexp.MustCompile(`(?s)\A` + shown + `\s*\z`).MatchString(out) {
