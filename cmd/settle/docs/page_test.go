@@ -182,6 +182,7 @@ var docVolatile = []struct {
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?Z?`), "TIME"},
 	{regexp.MustCompile(`\b(\d+ms|0\.[1-9]s|[1-9]\d*(\.\d+)?s)\b`), "DURATION"}, // settle never prints 0.0s
 	{regexp.MustCompile(`\d{4}/\d\d/\d\d.[\d:]{8}|\b\d+#\d+`), "NGINX"},         // the time and the process in its log
+	{regexp.MustCompile(`slowest resources:\n( +DURATION .*\n)+`), ""},          // any run may be slow on a busy machine
 	{regexp.MustCompile(`\bpid \d+`), "pid N"},
 	{regexp.MustCompile(`  +`), "  "},
 }

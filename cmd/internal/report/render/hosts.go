@@ -71,6 +71,7 @@ func HostsText(runs []HostRun, o Options) []byte {
 	t.hosts = len(runs)
 	t.changes()
 	t.texts(t.listWarnings, false)
+	t.texts(t.listSlowest, false)
 	t.texts(t.listFailures, true)
 	t.texts(t.listUndo, false)
 	t.summaries()

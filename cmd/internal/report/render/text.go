@@ -81,6 +81,7 @@ func (t *textReport) results(r *model.Report) {
 			t.line("%s", note)
 		}
 	}
+	t.slowest(r)
 	t.failures(r)
 	t.undo(r)
 	summary := summaryLine(r)
