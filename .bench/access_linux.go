@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -39,17 +38,14 @@ func accessCases() []benchCase {
 }
 
 func (b *box) bootWithFirewall() error {
-	const install = "DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends --no-upgrade install openssh-server sudo ufw nftables"
 	b.offline = true
 	if err := b.boot(); err != nil {
 		return err
 	}
-	download := install + " --download-only"
-	if err := build(b.machine.Online().Command(context.Background(), "sh", "-c", download+" || { apt-get -qq update && "+download+"; }"), ""); err != nil {
+	if err := b.install("openssh-server sudo ufw nftables"); err != nil {
 		return err
 	}
-	return b.shell(install + `
-		echo "127.0.1.1 $(hostname)" >>/etc/hosts
+	return b.shell(`echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		ip link add wan type veth peer name far; ip address add 203.0.113.1/24 dev wan; ip link set wan up; ip link set far up
 		ufw allow 22/tcp; ufw --force enable; systemctl start systemd-user-sessions ssh
 		echo '%sudo ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admins; ssh-keygen -qN '' -t ed25519 -f /root/key`)

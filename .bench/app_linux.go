@@ -12,7 +12,7 @@ import (
 var appTools = []serverTool{
 	{name: byScript, apply: "sh /share/script.sh"},
 	{name: settled, apply: "/share/settle apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
-	{name: released, apply: "/share/released apply --var repository=/var/lib/origin/shop.git /share/released.yaml"},
+	{name: released, apply: "/share/released apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
 	{name: "ansible", peer: true, apply: "ansible-playbook -c local -i localhost, /share/play.yml"},
 	{name: withMitogen, peer: true, apply: mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml"},
 }
@@ -24,7 +24,7 @@ func appCases() []benchCase {
 	step := func(name, what string, tools []serverTool, prepare func(*server) error) benchCase {
 		return benchCase{name, what, []int{1}, func(l *lab, _ int) (list []program, _ error) {
 			for _, tool := range tools {
-				if tool.peer && !l.hasPeer(tool.name) || tool.name == released && l.quick {
+				if tool.peer && !l.hasPeer(tool.name) {
 					continue
 				}
 				if servers[tool.name] == nil {
@@ -54,11 +54,8 @@ func (s *server) resetApp() error {
 			err = errors.Join(readErr, s.write(filepath.Base(paths[i]), string(text)))
 		}
 	}
-	if err == nil { // the other tools ask no check, and the last release knows none
+	if err == nil { // the other tools ask no check
 		err = s.shell("sed -i '/^checks:/,/^resources:/{/^resources:/!d}' /share/settle.yaml")
-	}
-	if err == nil && s.tool.name == released {
-		err = s.shareRelease()
 	}
 	if err != nil {
 		return err
@@ -66,7 +63,7 @@ func (s *server) resetApp() error {
 	const install = "apt-get -qq --no-install-recommends --no-upgrade install "
 	needs := "curl"
 	if s.tool.peer {
-		needs += " ansible ansible-mitogen sudo acl python3-psycopg2 python3-cryptography python3-setuptools"
+		needs += " " + ansiblePackages + " sudo acl python3-psycopg2 python3-cryptography python3-setuptools"
 	}
 	download := "apt-get -qq update && " + install + "--download-only git python3-venv openssl cron ufw postgresql nginx " + needs
 	if err := build(s.machine.Online().Command(context.Background(), "sh", "-euc", download), ""); err != nil {
@@ -74,14 +71,6 @@ func (s *server) resetApp() error {
 	}
 	// The first service would start sysinit.target, which empties /tmp under a running Mitogen.
 	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
-}
-
-// shareRelease gives the machine the last release, and the manifest in an edition and with the types which that reads.
-func (s *server) shareRelease() error {
-	if _, err := s.addRelease([]program{{name: settled, argv: []string{"settle"}}}); err != nil {
-		return err
-	}
-	return s.shell("sed 's/^edition: 3/edition: 2/; /rhel.yaml/d' /share/settle.yaml >/share/released.yaml")
 }
 
 // convergeApp makes sure that the tool has set up its server, and has done all of the work.

@@ -19,7 +19,7 @@ func machineCases() []benchCase {
 	return slices.Concat(
 		serverCases(),
 		appCases(),
-		[]benchCase{captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
+		[]benchCase{libraryCase(), captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		accessCases(),
 		transactionCases(),
 		sshCases(),
@@ -28,7 +28,7 @@ func machineCases() []benchCase {
 	)
 }
 
-// box is a disposable machine. It has the measured settle as /share/settle.
+// box is a disposable machine. It has the measured settle as /share/settle, and the last release as /share/released.
 type box struct {
 	lab     *lab
 	machine *machine.Machine // nil until it is booted
@@ -52,7 +52,7 @@ func (b *box) boot() (err error) {
 	if b.machine, err = start(); err != nil {
 		return err
 	}
-	for name, from := range map[string]string{"settle": b.lab.settle, "floor": b.lab.floor} {
+	for name, from := range map[string]string{"settle": b.lab.settle, "released": b.lab.last, "floor": b.lab.floor} {
 		text, readErr := os.ReadFile(from)
 		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(b.machine.Share, name), text, 0o755))
 	}
@@ -76,6 +76,16 @@ func (b *box) write(name, text string) error {
 // shell runs a script in the machine, which has to succeed.
 func (b *box) shell(script string) error {
 	return build(b.machine.Command(context.Background(), "sh", "-euc", script), "")
+}
+
+// install installs the packages, separated by blanks, that the machine lacks.
+func (b *box) install(names string) error {
+	install := "DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends --no-upgrade install " + names
+	download := install + " --download-only"
+	if err := build(b.machine.Online().Command(context.Background(), "sh", "-c", download+" || { apt-get -qq update && "+download+"; }"), ""); err != nil {
+		return err
+	}
+	return b.shell(install)
 }
 
 // measure returns the command that measures a program in the machine, and the file of its result.

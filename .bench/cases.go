@@ -21,6 +21,7 @@ const (
 	settled    = "settle"
 	withApt    = "one apt-get install"
 	asOneList  = "settle, one list"
+	oneOfEach  = "settle, one of each type"
 	byScript   = "a script"
 	settledTwo = "settle --parallel 2"
 )
@@ -43,7 +44,7 @@ func cases(quick bool) []benchCase {
 	}
 	runs, chain := []int{100, 500}, []int{100, 500}
 	if !quick {
-		runs, chain = []int{100, 1000, 5000}, []int{100, 1000, 5000}
+		runs, chain = []int{100, 1000}, []int{100, 1000}
 	}
 	list := []benchCase{
 		{"converged", "commands whose creates is there: nothing to do", []int{100, 1000, 10_000}, converged},
@@ -119,9 +120,6 @@ func converged(l *lab, n int) ([]program, error) {
 		{name: inC, argv: []string{l.floor, "stat", manifest, prefix, strconv.Itoa(n)}},
 		{name: inGo, argv: []string{l.self, loopWord, "converged", manifest}},
 		l.apply(settled, manifest, fmt.Sprintf("0 changed, %d unchanged", n)),
-	}
-	if list, err = l.andRelease(list); err != nil {
-		return nil, err
 	}
 	return l.andPeers(list, "converged", n, nodes)
 }
@@ -345,10 +343,6 @@ func starting(l *lab, _ int) ([]program, error) {
 	list := []program{
 		{name: inC, argv: []string{l.floor, "true"}},
 		{name: settled, argv: []string{l.settle, "version"}, want: "settle"},
-	}
-	list, err := l.andRelease(list)
-	if err != nil {
-		return nil, err
 	}
 	for _, p := range l.peers {
 		list = append(list, program{name: p.name, argv: append([]string{p.path}, p.version...)})

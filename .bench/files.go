@@ -28,11 +28,10 @@ func convergedFiles(l *lab, n int) (list []program, err error) {
 		}
 		argv := []string{l.settle, "apply", "--state-dir", dir + "-state", file}
 		if name == released { // with files and a state of its own
-			both, err := l.andRelease([]program{{name: settled, argv: argv}})
-			if len(both) < 2 {
-				return list, err
+			if l.last == "" {
+				break
 			}
-			argv = both[1].argv
+			argv[0] = l.last
 		}
 		list = append(list, program{name: name, argv: argv, want: fmt.Sprintf("0 changed, %d unchanged", n), prepare: l.prime(argv)})
 	}
@@ -61,5 +60,5 @@ func newFiles(l *lab, n int) ([]program, error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return nil, err
 	}
-	return l.andRelease([]program{p})
+	return []program{p}, nil
 }

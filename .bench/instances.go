@@ -50,5 +50,5 @@ func instances(l *lab, n int) ([]program, error) {
 		}
 		list = append(list, program{name: p[0], argv: []string{l.settle, "validate", "--strict", file}})
 	}
-	return l.andRelease(list)
+	return list, nil
 }

@@ -53,7 +53,7 @@ func (l *lab) measureCase(ctx context.Context, c *benchCase) (results, error) {
 		if err != nil {
 			return nil, err
 		}
-		found, err := l.measureSize(ctx, c.name, n, programs)
+		found, err := l.measureSize(ctx, c.name, n, l.andRelease(c.name, programs))
 		if err != nil {
 			return nil, err
 		}
@@ -62,8 +62,25 @@ func (l *lab) measureCase(ctx context.Context, c *benchCase) (results, error) {
 	return all, nil
 }
 
-// headline lists the cases whose figures the README repeats. Every program gets all rounds of them.
+// headline lists the cases whose figures the README repeats.
 var headline = []string{"server-converged", "app-converged"}
+
+// firstRuns lists the cases that boot a machine for each run.
+var firstRuns = []string{"server-first", "app-first"}
+
+// needsTurn reports whether a program runs once more. Most programs stop when they have used their budget.
+func (l *lab) needsTurn(r *result) bool {
+	const headlineTurns = 3 // the fewest that have a median
+	switch {
+	case r.failed != "":
+		return false
+	case slices.Contains(firstRuns, r.name):
+		return r.program == settled || r.program == byScript || len(r.samples) == 0
+	case slices.Contains(headline, r.name) && len(r.samples) < headlineTurns:
+		return true
+	}
+	return r.spent <= l.budget
+}
 
 // measureSize runs all programs in turn, as often as there is time for: at
 // least once.
@@ -80,7 +97,7 @@ func (l *lab) measureSize(ctx context.Context, name string, n int, programs []pr
 	for turn := 0; turn < l.runs && (turn == 0 || time.Now().Before(end)); turn++ {
 		for i := range programs {
 			r := found[i]
-			if r.failed != "" || r.spent > l.budget && !slices.Contains(headline, name) {
+			if !l.needsTurn(r) {
 				continue
 			}
 			l.tell("%s %d: %s, run %d of %d", name, n, r.program, turn+1, l.runs)
@@ -88,7 +105,7 @@ func (l *lab) measureSize(ctx context.Context, name string, n int, programs []pr
 			switch {
 			case ctx.Err() != nil:
 				return nil, context.Cause(ctx)
-			case err != nil && ours(r.program):
+			case err != nil && ours(r.program) && r.program != released:
 				return nil, fmt.Errorf("%s at %d: %w", r.program, n, err)
 			case err != nil:
 				r.failed = err.Error()

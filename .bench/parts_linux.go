@@ -3,8 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -56,24 +54,9 @@ func convergedParts(l *lab, n int, p parts) ([]program, error) {
 		p.floor,
 		{name: settled, argv: []string{"/share/settle", "apply", "/share/settle.yaml"}, want: fmt.Sprintf("0 changed, %d unchanged", n), on: b},
 	}
-	if err == nil {
-		list, err = b.addRelease(list)
-	}
 	if slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
 		argv := strings.Fields("/usr/bin/env ansible-playbook -c local -i localhost, /share/play.yml")
 		list = append(list, program{name: "ansible", argv: argv, want: "changed=0", on: b})
 	}
 	return list, err
-}
-
-// addRelease is lab.andRelease for a program in the machine. The release has a state of its own.
-func (b *box) addRelease(list []program) ([]program, error) {
-	all, err := b.lab.andRelease(list)
-	if err != nil || len(all) == len(list) {
-		return all, err
-	}
-	last := &all[len(all)-1]
-	last.argv = append([]string{"/share/released"}, append(last.argv[1:], "--state-dir", "/root/released")...)
-	text, err := os.ReadFile(b.lab.last)
-	return all, errors.Join(err, os.WriteFile(filepath.Join(b.machine.Share, "released"), text, 0o755))
 }

@@ -42,5 +42,5 @@ func withRoleDefaults(l *lab, n int) ([]program, error) {
 		}
 		list = append(list, program{name: p[0], argv: []string{l.settle, "validate", "--strict", file}})
 	}
-	return l.andRelease(list)
+	return list, nil
 }

@@ -24,6 +24,7 @@ type serverTool struct {
 var serverTools = []serverTool{
 	{byScript, false, "sh /share/script.sh", ""},
 	{settled, false, "/share/settle apply /share/settle.yaml", "/share/settle plan /share/settle.yaml"},
+	{released, false, "/share/released apply /share/settle.yaml", "/share/released plan /share/settle.yaml"},
 	{"puppet", true, "puppet apply /share/site.pp", "puppet apply --noop /share/site.pp"},
 	{"ansible", true, "ansible-playbook -c local -i localhost, /share/play.yml", "ansible-playbook --check --diff -c local -i localhost, /share/play.yml"},
 	{withMitogen, true, mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml", mitogenEnv + "ansible-playbook --check --diff -c local -i localhost, /share/play.yml"},
@@ -73,6 +74,9 @@ func (s *server) reset() error {
 	}
 	for i := range 70 {
 		err = errors.Join(err, s.write(fmt.Sprintf("static/page%d.html", i), strings.Repeat(fmt.Sprintf("<p>page %d</p>\n", i), 100)))
+	}
+	if s.tool.name == withMitogen {
+		err = errors.Join(err, s.install(ansiblePackages))
 	}
 	return errors.Join(err, s.shell(`packages="at cowsay figlet htop logrotate ncdu pv sl tree whois"
 		touch /etc/environment

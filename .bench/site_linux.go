@@ -3,8 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 )
@@ -30,7 +28,7 @@ func (s *site) plain(l *lab, n int) ([]program, error) {
 	return []program{
 		s.program(l, n, settled, "/share/settle"+args, want),
 		s.program(l, n, released, "/share/released"+args, want),
-	}, l.buildRelease()
+	}, nil
 }
 
 func (s *site) facts(l *lab, n int) ([]program, error) {
@@ -73,12 +71,8 @@ func (s *site) boot(n int) error {
 	if err != nil {
 		return err
 	}
-	if b.lab.last != "" {
-		text, readErr := os.ReadFile(b.lab.last)
-		err = errors.Join(readErr, os.WriteFile(filepath.Join(b.machine.Share, "released"), text, 0o755))
-	}
 	const manifest = "edition: 3\nname: %s\nhosts: hosts.txt\n%s%s  - file: [peers: {path: \"${env.HOME}/%[1]s\", jinja: peers.j2}]\n"
-	return errors.Join(err,
+	return errors.Join(
 		b.write("ssh/written/settle.yaml", fmt.Sprintf(manifest, "written", "", sshManifest)),
 		b.write("ssh/written/peers.j2", strings.Repeat("host "+benchKey+"\n", n)),
 		b.write("ssh/shared/settle.yaml", fmt.Sprintf(manifest, "shared", "facts: {key: {file: /etc/ssh/keys, share: true}}\n", sshManifest)),

@@ -31,6 +31,11 @@ func overSSH(l *lab, n int) ([]program, error) {
 				return nil
 			}
 			isPrimed = true
+			if name == withMitogen {
+				if err := b.install(ansiblePackages); err != nil {
+					return err
+				}
+			}
 			return b.shell("cd /share/ssh && " + cmp.Or(first, line))
 		}}
 	}
@@ -39,6 +44,7 @@ func overSSH(l *lab, n int) ([]program, error) {
 		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"),
 	}
 	flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
+	list = append(list, on(released, "", "SETTLE_SSH='ssh -F config' /share/released apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"))
 	if l.hasPeer("ansible") {
 		// Ansible keeps its connections for a minute, as by default, so it logs in before it is
 		// measured. The first run of settle has done the work.

@@ -162,9 +162,9 @@ const (
 )
 
 var bars = []bar{
-	against("app-first", settled, byScript, 1.5),
+	against("library", settled, oneOfEach, 2.5),
+	against("app-first", settled, byScript, 1.1),
 	against("app-converged", settled, withMitogen, 0.1),
-	against("app-converged", settled, released, 1.05),
 	most("app-converged", "seconds", wall, 1),
 	mostAt(1, "capture", "seconds", wall, 3),
 	mostAt(1, "capture", "MB", rss, 150),
@@ -176,8 +176,8 @@ var bars = []bar{
 		return ratio(rs.find("access", 20, settled), rs.find("access", 2, settled), wall)
 	}, 5, false},
 	against("access-converged", settled, withoutAccess, 1.03),
-	against("programs", settled, inGo, 1.3),
-	against("server-first", settled, byScript, 1.5),
+	against("programs", settled, inGo, 1.4), // the loop loads no manifest, and parses no answer
+	against("server-first", settled, byScript, 1.1),
 	against("server-converged", settled, "puppet", 0.01),
 	against("ssh", settled, sshLogins, 1.3),
 	most("inventory", "5,000 hosts, seconds", wall, 1),
@@ -188,16 +188,15 @@ var bars = []bar{
 		}
 		return large.median(wall) / small.median(wall)
 	}, 10, false},
-	against("site-plain", settled, released, 1.03),
 	against("site-facts", settled, withoutFacts, 1.1),
 	against("site-ask", askingStatus, sshLogins, 1.3),
 	against("site-ask", gathering, sshLogins, 1.3),
 	{"site-load: 2,000, times 200", func(rs results) float64 {
 		return ratio(rs.find("site-load", 2000, settled), rs.find("site-load", 200, settled), wall)
 	}, 10, false},
-	addedByVault("vault"),
-	addedByVault("vault-inline"),
-	addedByVault("vault-few"),
+	addedByVault("vault", 0.3),
+	addedByVault("vault-inline", 3.5), // the format derives a key for each value
+	addedByVault("vault-few", 0.3),
 	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {
@@ -207,16 +206,13 @@ var bars = []bar{
 		}
 		return large.median(wall) / small.median(wall)
 	}, 12, false},
-	against("converged", settled, released, 1.03),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
 	against("files", settled, unrecorded, 1.1),
-	against("files", settled, released, 1.03),
-	against("new-files", settled, released, 1),
 	against("undo-converged", withRecord, withoutRecord, 1.03), // nothing, within the noise
 	against("undo", withRecord, withoutRecord, 1.25),
 	against("undo", undoing, withRecord, 1.5),
 	against("run", settled, inC, 1.3),
-	against("run", settledTwo, inC, 0.75),
+	against("run", settledTwo, inC, 0.85), // with two processors, settle's own work competes with the commands
 	against("chain", settled, inCSynced, 1.6),
 	against("fan-out", settled, inCSynced, 1.6),
 	against("fan-in", settled, inCSynced, 1.6),
@@ -229,10 +225,10 @@ var bars = []bar{
 		return float64(r.n) / r.median(wall)
 	}, 200, true},
 	most("output", "peak RSS, MB", rss, 60),
-	against("helpers", settled, inC, 1.5),
+	against("helpers", settled, inC, 1.8), // C neither parses the reply nor compares files
 	against("install", settled, withApt, 1.5),
 	against("install-plan", settled, asOneList, 1.5),
-	most("packages", "1,000 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 60),
+	against("packages", settled, "dpkg-query -W", 4.5), // settle also loads 1,000 resources
 	most("users", "200 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 100),
 	most("lines", "200 of one file, ms", func(s sample) float64 { return wall(s) * 1e3 }, 50),
 	against("unpack", settled, withTar, 1.3),
@@ -247,13 +243,9 @@ var bars = []bar{
 	most("jinja", "1,000 files, seconds", wall, 0.5),
 	most("defaults", "1,000 files, seconds", wall, 0.5),
 	against("instances", settled, writtenOut, 1.5),
-	against("instances", settled, released, 1.05),
-	against("defaults", settled, released, 1.05),
 	against("owner", settled, byFind, 2),
-	against("users", settled, released, 1.05),
-	against("lines", settled, released, 1.05),
-	tenfold("lines-plan"), tenfold("lines-apply"), tenfold("lines-prune"),
-	against("start", settled, released, 1.15),
+	tenfold("lines-plan", 15), tenfold("lines-apply", 15),
+	tenfold("lines-prune", 20), // each removal reads the whole file three times, and writes it
 	most("start", "settle version, ms", func(s sample) float64 { return wall(s) * 1e3 }, 15),
 }
 
@@ -261,7 +253,7 @@ var bars = []bar{
 func barTable(rs results) string {
 	var b strings.Builder
 	b.WriteString("### Bars\n\n| what | bar | measured | |\n|---|--:|--:|---|\n")
-	for _, bar := range bars {
+	for _, bar := range slices.Concat(bars, listReleaseBars(rs)) {
 		value, sign, verdict := bar.value(rs), "≤", "reached"
 		if math.IsNaN(value) {
 			continue

@@ -82,12 +82,12 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 	}
 }
 
-func addedByVault(name string) bar {
+func addedByVault(name string, limit float64) bar {
 	return bar{name + ": seconds of CPU more than in clear text", func(rs results) float64 {
 		encrypted, plain := rs.find(name, 200, settled), rs.find(name, 200, inClear)
 		if encrypted == nil || plain == nil {
 			return math.NaN()
 		}
 		return encrypted.median(cpu) - plain.median(cpu)
-	}, 0.3, false}
+	}, limit, false}
 }
