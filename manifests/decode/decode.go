@@ -80,7 +80,10 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 		switch v := item.Type; item.Kind {
 		case outline.Start:
 			current = f.defaults[v.Name]
-			d.out.Resources = slices.Grow(d.out.Resources, item.Count)
+			if d.hold == nil { // lowering adds the resources later
+				d.out.Resources = slices.Grow(d.out.Resources, item.Count)
+				d.out.IDs = slices.Grow(d.out.IDs, item.Count)
+			}
 		case outline.Defaults:
 			current = d.readDefaults(f, v, item.Properties).over(f.defaults[v.Name])
 		case outline.Resource:

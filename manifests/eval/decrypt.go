@@ -91,7 +91,7 @@ func (e *Env) noteVault(f Frame, t *template) {
 // IsVault reports whether a file that a resource names is encrypted with ansible-vault.
 func (e *Env) IsVault(f Frame, path model.Value) bool {
 	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
-	return e.files.Peek != nil && outside.IsVault(e.files.Peek(abs))
+	return e.files.Peek != nil && e.jinja.FindPlain(abs) == nil && outside.IsVault(e.files.Peek(abs))
 }
 
 // DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.

@@ -21,6 +21,10 @@ func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []
 	values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: path.Line, Column: path.Column}}
 	res := values.resource(path, secrets)
 	res.With = with
+	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
+	if file := e.jinja.FindPlain(abs); file != nil {
+		values.found.Uses = slices.Grow(values.found.Uses, file.CountNames())
+	}
 	out := e.jinja.Render(res)
 	values.take(out)
 	if out.IsOfVault {
@@ -122,10 +126,13 @@ func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
 }
 
 func (j *jinjaValues) put(name string, v any) bool {
-	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
-	text, ok := j.env.use(j.frame, j.at, part, v, &j.found) // a withheld text may pass into the list of a loop that is off
-	if ok && !j.env.reads.isOn {                            // see Inputs.ListsEncrypted
-		j.env.valueHash.Add(part.Text, text)
+	use := model.ValueUse{
+		Expression: "${var." + name + "}", Pos: j.frame.File.Pos(j.at),
+		From: j.env.originOf(j.frame, &value.Expr{Root: "var", Path: []string{name}}),
+	}
+	text, ok := j.env.use(use, v, &j.found) // a withheld text may pass into the list of a loop that is off
+	if ok && !j.env.reads.isOn {            // see Inputs.ListsEncrypted
+		j.env.valueHash.Add(use.Expression, text)
 	}
 	return ok
 }

@@ -180,7 +180,7 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 // put notes that a value goes into a node: for the hash, for reports, and against
 // the budget. It returns false after reporting that the budget is exhausted, or that the value is withheld.
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
-	text, ok := e.use(f, n, p, v, found)
+	text, ok := e.use(model.ValueUse{Expression: p.Text, From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)}, v, found)
 	if text == outside.Withheld {
 		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), p.Text+wasNotSent, ""))
 		return false
@@ -192,17 +192,18 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 }
 
 // use is put without the hash.
-func (e *Env) use(f Frame, n *yaml.Node, p value.Part, v any, found *Found) (text string, ok bool) {
+func (e *Env) use(use model.ValueUse, v any, found *Found) (text string, ok bool) {
 	text, isText := value.Text(v)
 	if !isText {
 		e.sink.Budget.Spend(budget.Steps, 10*value.Weigh(v))
 		text = value.JSON(v)
 	}
 	const copies = 3 // it is hashed, joined to its text, and checked
-	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, copies*len(text)) {
+	if !e.sink.Spend(use.Pos, budget.TextBytes, copies*len(text)) {
 		return "", false
 	}
-	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)})
+	use.Value = value.Show(v)
+	found.Uses = append(found.Uses, use)
 	return text, true
 }
 

@@ -180,7 +180,7 @@ func (w *walk) start(ctx context.Context) {
 			w.stopped.Store(true)
 			return
 		}
-		n := heap.Pop(&w.ready).(int)
+		n := w.ready.Take()
 		if w.nodes[n].isOutside {
 			w.passOver(n)
 			continue

@@ -4,13 +4,14 @@ import "github.com/settle-cm/settle/model"
 
 // endRecords returns the records of how a resource ended.
 func endRecords(run string, r *model.Resource, o *model.Result) []model.Record {
+	if !o.Settles && !o.Acted {
+		return nil
+	}
 	record := model.Record{Kind: model.RecordEnded, Run: run, ID: r.ID(), Alias: r.AliasID()}
 	switch {
 	case o.Settles:
 		record.Kind = model.RecordSettled
 		return []model.Record{record}
-	case !o.Acted:
-		return nil
 	case o.Status == model.Changed && o.Refreshes != model.No:
 		record.End = model.EndChanged
 	case o.Status == model.Stable, o.Status == model.Changed: // a quiet change owes nothing either

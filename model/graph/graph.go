@@ -22,7 +22,7 @@ func Order(upstream [][]int) ([]int, bool) {
 	}
 	order := make([]int, 0, len(upstream))
 	for len(next) > 0 {
-		n := heap.Pop(&next).(int)
+		n := next.Take()
 		order = append(order, n)
 		for _, d := range downstream[n] {
 			if waits[d]--; waits[d] == 0 {
@@ -73,4 +73,21 @@ func (h *MinHeap) Pop() any {
 	x := (*h)[last]
 	*h = (*h)[:last]
 	return x
+}
+
+// Take removes the lowest number and returns it. It is heap.Pop without an allocation or a call for each comparison.
+func (h *MinHeap) Take() int {
+	all, last := *h, len(*h)-1
+	lowest, at := all[0], 0
+	for child := 1; child < last; child = 2*at + 1 {
+		if child+1 < last && all[child+1] < all[child] {
+			child++
+		}
+		if all[last] <= all[child] {
+			break
+		}
+		all[at], at = all[child], child
+	}
+	all[at], *h = all[last], all[:last]
+	return lowest
 }

@@ -65,8 +65,21 @@ func isMount(dir int, name string) bool {
 	return err == nil && st.Attributes&unix.STATX_ATTR_MOUNT_ROOT != 0
 }
 
+// isUnmountedFile reports whether an entry is known to be neither a directory nor a mount, as Linux tells since 5.8.
+func (p *parent) isUnmountedFile(base string) bool {
+	var st unix.Statx_t
+	err := unix.Statx(p.fd, base, unix.AT_SYMLINK_NOFOLLOW|unix.AT_NO_AUTOMOUNT|unix.AT_STATX_DONT_SYNC, unix.STATX_TYPE, &st)
+	if err != nil || st.Attributes_mask&unix.STATX_ATTR_MOUNT_ROOT == 0 {
+		return false
+	}
+	return st.Mode&unix.S_IFMT != unix.S_IFDIR && st.Attributes&unix.STATX_ATTR_MOUNT_ROOT == 0
+}
+
 // lookUpMount is mountPoint by the table of mounts. Known is false without /proc.
 func (p *parent) lookUpMount(base string) (at string, known bool) {
+	if p.isUnmountedFile(base) {
+		return "", true
+	}
 	dir, err := os.Readlink("/proc/self/fd/" + strconv.Itoa(p.fd))
 	if err != nil {
 		return "", false

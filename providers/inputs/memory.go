@@ -57,6 +57,13 @@ func (m *Memory) remember(id string, l list) {
 	m.lists[id], m.changed = text, true
 }
 
+// HasChanged reports whether the memory has changed since it was loaded.
+func (m *Memory) HasChanged() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.changed
+}
+
 // Encode returns the memory as text. It returns nil when nothing has changed since it
 // was loaded. Commands whose id is not among ids are dropped.
 func (m *Memory) Encode(ids map[string]bool) []byte {

@@ -63,7 +63,8 @@ func decode(path string, text []byte) (records []model.Record, good int, err err
 		return nil, 0, newHeaderError(path, first)
 	}
 	good = len(header)
-	records = make([]model.Record, 0, strings.Count(rest, "\n"))
+	const spare = 16 // for the records of a converged run, which would else copy all others
+	records = make([]model.Record, 0, strings.Count(rest, "\n")+spare)
 	for number := 2; ; number++ {
 		line, next, ok := strings.Cut(rest, "\n")
 		if !ok {
@@ -166,11 +167,11 @@ func parseRecord(text string) (record model.Record, err error) {
 	if parseFast(text, &record) {
 		return record, nil
 	}
-	record = model.Record{}
-	if err = json.Unmarshal([]byte(text), &record); err != nil {
+	var other model.Record // Unmarshal moves it to the heap
+	if err = json.Unmarshal([]byte(text), &other); err != nil {
 		err = fmt.Errorf("it is not a record: %w", err)
 	}
-	return record, err
+	return other, err
 }
 
 // endPosition identifies the end of a journal: its length and the checksum of the

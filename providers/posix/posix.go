@@ -70,6 +70,9 @@ var builtins = map[string]string{
 }
 
 func split(line string) ([]string, error) {
+	if !strings.ContainsAny(line, `'"\`) { // the library allocates a buffer for each line
+		return strings.FieldsFunc(line, func(r rune) bool { return r == ' ' || r == '\t' || r == '\n' }), nil
+	}
 	argv, err := shellquote.Split(line)
 	switch {
 	case errors.Is(err, shellquote.UnterminatedSingleQuoteError):

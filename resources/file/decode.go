@@ -162,7 +162,7 @@ func (f *file) refuseForeignProperties(b *model.Body) {
 		return // CCM accepts them, and they have no effect
 	}
 	for _, property := range propertiesOf[disk.Regular] {
-		if isOwn(b, property) && !slices.Contains(propertiesOf[f.kind], property) {
+		if f.kind != disk.Regular && isOwn(b, property) && !slices.Contains(propertiesOf[f.kind], property) {
 			b.Refuse(property, property+" means nothing with ensure: "+b.Text("ensure"), "")
 		}
 	}
@@ -203,13 +203,17 @@ func (f *file) refuseConflicts(b *model.Body) {
 		{f.kind == disk.Directory && isOwn(b, "source") && !f.recurse, "source", "a directory is copied only as a whole", "set recurse: true"},
 		{f.inPlace && isOwn(b, "validate"), "validate", "validate checks a new file, and write: in_place makes none", "drop one of them"},
 		{f.recurse && isOwn(b, "validate"), "validate", "validate is for one file, and recurse for many", ""},
-		{f.entersState(), "", f.path + " is in the state directory of settle", "choose another place"},
-		{f.kind != disk.Directory && f.force && disk.IsWithin(f.w.StateDir, f.path), "force", "force would remove the state directory of settle in " + f.path, "name a path beside it"},
 	} {
 		if c.found {
 			b.Refuse(c.property, c.message, c.suggestion)
 			return
 		}
+	}
+	switch { // apart from the table, which would build these messages for every file
+	case f.entersState():
+		b.Refuse("", f.path+" is in the state directory of settle", "choose another place")
+	case f.kind != disk.Directory && f.force && disk.IsWithin(f.w.StateDir, f.path):
+		b.Refuse("force", "force would remove the state directory of settle in "+f.path, "name a path beside it")
 	}
 }
 

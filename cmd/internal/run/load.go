@@ -227,9 +227,7 @@ func (o *LoadOptions) read(src manifests.Source) manifests.Result {
 		}
 		return manifests.Result{Manifest: m, Problems: problems}
 	}
-	if len(src.Bytes) > largeManifest && os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(100) // memory counts from here on
-	}
+	defer tuneCollector(len(src.Bytes))()
 	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}

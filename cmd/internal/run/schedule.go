@@ -2,6 +2,7 @@ package run
 
 import (
 	"os"
+	"slices"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
@@ -28,8 +29,9 @@ func (r *run) describe() schedule.Input {
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
 		opts.Last = l.locateState().ReadStanding()
+		opts.Found = prune.ListFound(opts.Last)
 	}
-	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, append(prune.ListFound(opts.Last), opts.Creations...))
+	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, slices.Concat(opts.Found, opts.Creations))
 	if guest := l.options.Guest; guest != nil {
 		opts.Origin = guest.Origin()
 		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }

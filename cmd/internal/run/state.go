@@ -256,14 +256,10 @@ func (m *memory) replay() model.Memory {
 
 // saveInputs saves which input files the commands of the manifest have read.
 func (m *memory) saveInputs(l *Loaded) error {
-	if m.locked == nil {
+	if m.locked == nil || !l.read.HasChanged() {
 		return nil
 	}
-	text := l.read.Encode(l.Whole.ListIDs())
-	if text == nil {
-		return nil
-	}
-	return m.locked.SaveInputs(text)
+	return m.locked.SaveInputs(l.read.Encode(l.Whole.ListIDs()))
 }
 
 // close saves the report of an apply and releases the lock. A report that cannot be

@@ -37,12 +37,12 @@ type answer struct{ former, native py.Value }
 type answers map[string]answer
 
 // record runs the first rendering, and returns nil if the second would do the same.
-func record(c Context, render func(Context)) *comparison {
+func (f *File) record(c Context, render func(Context)) *comparison {
 	if c.Rules == nil || !c.Rules.Compares {
 		render(c)
 		return nil
 	}
-	m := &comparison{Context: c}
+	m := &comparison{Context: c, names: make(answers, f.names)}
 	outer := c.Rules.MayDiffer
 	c.Rules.MayDiffer = false
 	c.Lookup, c.Open = m.lookup, m.open
@@ -140,7 +140,7 @@ func (m *comparison) open(name string) (*File, error) {
 
 // RenderBoth is Render with the comparison that the rules may ask for. The difference is nil for none.
 func (f *File) RenderBoth(c Context) (text string, d *Difference, failure *Error) {
-	m := record(c, func(c Context) { text, failure = f.Render(c) })
+	m := f.record(c, func(c Context) { text, failure = f.Render(c) })
 	if m == nil {
 		return text, nil, failure
 	}
@@ -156,7 +156,7 @@ func (f *File) RenderBoth(c Context) (text string, d *Difference, failure *Error
 
 // EvaluateBoth is Evaluate with the comparison that the rules may ask for. native is the value of 2.19, nil for the same.
 func (f *File) EvaluateBoth(c Context) (v, native py.Value, failure *Error) {
-	m := record(c, func(c Context) { v, failure = f.Evaluate(c) })
+	m := f.record(c, func(c Context) { v, failure = f.Evaluate(c) })
 	if m == nil {
 		return v, nil, failure
 	}

@@ -22,7 +22,11 @@ type File struct {
 	path, text string
 	lastBreaks int // newlines at the end of the file
 	units      map[unitKey]*unit
+	names      int // see CountNames
 }
+
+// CountNames returns how many names the last rendering has asked for. The next one reserves room for as many.
+func (f *File) CountNames() int { return f.names }
 
 // unitKey says how a file is parsed: an included one has the settings of the first.
 type unitKey struct {
@@ -89,7 +93,7 @@ func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) 
 	if c.Rules == nil {
 		c.Rules = &py.Rules{}
 	}
-	r := &run{Context: c, place: place{file: f}, out: &stream{}, values: map[string]py.Value{}, modules: map[*unit]py.Value{}}
+	r := &run{Context: c, place: place{file: f}, out: &stream{}, values: make(map[string]py.Value, f.names), modules: map[*unit]py.Value{}}
 	var u *unit
 	defer func() {
 		switch p := recover().(type) {
@@ -110,6 +114,7 @@ func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) 
 	r.isValue = isValue
 	u = f.parse(r.settings, true, &r.place)
 	u.run(&scope{run: r, seesValues: true})
+	f.names = len(r.values)
 	finish(r)
 	return nil
 }

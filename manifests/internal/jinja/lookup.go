@@ -27,7 +27,7 @@ func (f *File) LookUp(c Context, asData bool) (v, native py.Value, failure *Erro
 	if asData || c.Rules.IsNative {
 		return f.EvaluateBoth(c)
 	}
-	m := record(c, func(c Context) {
+	m := f.record(c, func(c Context) {
 		var text string
 		text, failure = f.Render(c)
 		v = &py.Tagged{Str: py.Str(text), Tag: py.Kept}

@@ -220,6 +220,9 @@ func Unread(s entry.Subject, path model.Value, err error, exists func(path strin
 	return s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), suggestion)
 }
 
+// FindPlain returns the template at an absolute path if it has been read and is not encrypted, and else nil.
+func (s *Set) FindPlain(abs string) *jinja.File { return s.files[abs] }
+
 // read returns the template at a path. A file is read once.
 func (r *rendering) read(path string) (*jinja.File, error) {
 	abs, show := Locate(r.File, r.Dir, path)

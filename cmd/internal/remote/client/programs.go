@@ -2,11 +2,15 @@ package client
 
 import (
 	"archive/tar"
+	"bytes"
 	"cmp"
 	"compress/gzip"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -55,24 +59,37 @@ func parsePlatform(system, machine string) (platform, error) {
 
 type program struct {
 	digest     string
-	data       []byte
-	compressed func() []byte
+	data       func() ([]byte, error)
+	compressed func() ([]byte, error)
 }
 
-func newProgram(data []byte) *program {
-	return &program{wire.Digest(data), data, sync.OnceValue(func() []byte { return site.Compress(data) })}
+// newProgram hashes a program in pieces. Most hosts have it already, so it gets into memory only to be sent.
+func newProgram(from io.ReaderAt) (*program, error) {
+	hash := sha256.New()
+	size, err := io.Copy(hash, io.NewSectionReader(from, 0, math.MaxInt64))
+	p := &program{digest: hex.EncodeToString(hash.Sum(nil))}
+	p.data = sync.OnceValues(func() ([]byte, error) {
+		data := make([]byte, size)
+		_, err := from.ReadAt(data, 0)
+		return data, err
+	})
+	p.compressed = sync.OnceValues(func() ([]byte, error) {
+		data, err := p.data()
+		return site.Compress(data), err
+	})
+	return p, err
 }
 
 func readOwn() (*program, error) {
-	var data []byte
+	var file *os.File // it is kept open, because an upgrade may replace the program during a run
 	path, err := os.Executable()
 	if err == nil {
-		data, err = os.ReadFile(path)
+		file, err = os.Open(path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read this program: %w", err)
 	}
-	return newProgram(data), nil
+	return newProgram(file)
 }
 
 // archive returns the name that .packaging/build gives the archive of a platform.
@@ -88,7 +105,7 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 			if err != nil {
 				return nil, fmt.Errorf("read %s.tar.gz in %s (%s): %w", p.archive(of), p.dist, DistVariable, model.WithoutPath(err))
 			}
-			return newProgram(data), nil
+			return newProgram(bytes.NewReader(data))
 		})
 	}
 	read := p.others[of]
@@ -179,9 +196,13 @@ func (s *starter) offer(read func() (*program, error)) {
 	if s.order("kept " + p.digest); s.isOver() {
 		return
 	}
-	data := p.data
+	load := p.data
 	if s.hasGzip {
-		data = p.compressed()
+		load = p.compressed
+	}
+	var data []byte
+	if data, s.err = load(); s.err != nil {
+		return
 	}
 	s.order(fmt.Sprintf("take %s %d", p.digest, len(data)))
 	s.exchange(data)

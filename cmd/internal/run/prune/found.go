@@ -21,11 +21,11 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 	if !p.namesFound() {
 		return nil
 	}
-	for _, c := range p.readFound() {
+	for _, c := range p.Options.Found {
 		if p.isDeclared(c) || p.isOffWithKeep(c.ID) || p.isReported(c) {
 			continue
 		}
-		l := &Leftover{Creation: c}
+		l := &Leftover{Creation: new(*c)}
 		l.Stay = cmp.Or(p.findNeed(l), Stay{Why: NotCreated})
 		l.Spec = p.makeRemoval(l)
 		list = append(list, l)
@@ -80,9 +80,7 @@ func (p *Records) isReported(c *model.Creation) bool {
 	})
 }
 
-func (p *Records) readFound() []*model.Creation { return ListFound(p.Options.Last) }
-
-// ListFound returns the objects that Options.Last lists as found in place. Options.Types needs their types too.
+// ListFound returns Options.Found for a text of Options.Last. Options.Types needs their types too.
 func ListFound(last []byte) (list []*model.Creation) {
 	_, entries, _ := bytes.Cut(last, []byte{'\n'})
 	for entry := range bytes.SplitSeq(entries, []byte{0}) {
@@ -101,7 +99,7 @@ func ListFound(last []byte) (list []*model.Creation) {
 // and after it has left, until a run could name it.
 func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	isTraced := map[model.CreationKey]bool{}
-	add := func(c *model.Creation) {
+	add := func(c model.Creation) {
 		if r := p.declared()[c.ID]; r != nil {
 			c.Subscribers = r.Subscribers
 		}
@@ -126,14 +124,14 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 			isTraced[c.Key()] = true
 			if wasInPlace(t) {
 				c.Proofs = []string{t.Proof}
-				add(&c)
+				add(c)
 			}
 		}
 	}
-	for _, c := range p.readFound() {
+	for _, c := range p.Options.Found {
 		isSettled := isTraced[c.Key()] || p.prunable()[c.Key()]
 		if !isSettled && (!p.namesFound() || p.isDeclared(c)) {
-			add(c)
+			add(*c)
 		}
 	}
 	return text

@@ -86,7 +86,9 @@ func partial(o *prune.Options) {
 
 func from(origin string) change { return func(o *prune.Options) { o.Origin = sum(origin) } }
 
-func after(history string) change { return func(o *prune.Options) { o.Last = []byte(history) } }
+func after(history string) change {
+	return func(o *prune.Options) { o.Last, o.Found = []byte(history), prune.ListFound([]byte(history)) }
+}
 
 func rival(file string) change { return func(o *prune.Options) { o.SameName = file } }
 

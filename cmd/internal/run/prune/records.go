@@ -12,8 +12,9 @@ type Options struct {
 	Types     []model.Type      // those that have decoded the manifest
 	Invalid   map[string]string // the problem of each type that is missing from Types because of it
 	Creations []*model.Creation
-	Last      []byte // the result of EncodeHistory after the last apply
-	Now       int64  // the start of the run, in Unix nanoseconds
+	Last      []byte            // the result of EncodeHistory after the last apply
+	Found     []*model.Creation // the objects that Last lists as found in place
+	Now       int64             // the start of the run, in Unix nanoseconds
 
 	Facts map[string]string // the keyed sums of the declared facts that were read, by the name of their setting
 

@@ -49,12 +49,12 @@ func (w *Walk) putOff(ctx context.Context, t *engine.Task, o *model.Result, hasW
 	if !isDue || r.isReplaced() {
 		return false
 	}
-	w.opts.Supervisor.NoteRemoval(ctx, r.object(), o)
-	d := &dueRemoval{walk: w, removal: r, ask: t.Ask, result: o}
-	if d.apply(ctx, limitRules) {
-		return true
-	}
-	return d.apply(ctx, d.chooseRules(ctx))
+	result := *o // a copy, so that only the results of due removals move to the heap
+	w.opts.Supervisor.NoteRemoval(ctx, r.object(), &result)
+	d := &dueRemoval{walk: w, removal: r, ask: t.Ask, result: &result}
+	waits := d.apply(ctx, limitRules) || d.apply(ctx, d.chooseRules(ctx))
+	*o = result
+	return waits
 }
 
 // isReplaced reports whether the transaction of a declared package has taken the package of a removal
