@@ -75,8 +75,11 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 				"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/" + kind + "-state",
 				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
 			}
-			upload := sync.OnceValue(exec.CommandContext(context.Background(), argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) // the hosts share the program
-			list = append(list, program{name: side[0], want: "host" + hosts, argv: argv, prepare: upload})
+			list = append(list, program{name: side[0], want: "host" + hosts, argv: argv})
+		}
+		list = l.andRelease(kind, list)
+		for i, p := range list { // the hosts share the program, so one of them gets it beforehand
+			list[i].prepare = sync.OnceValue(exec.CommandContext(context.Background(), p.argv[0], append(slices.Clone(p.argv[1:]), "--limit", "host1")...).Run)
 		}
 		return list, nil
 	}
