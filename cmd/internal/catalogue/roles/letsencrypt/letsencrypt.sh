@@ -1,5 +1,6 @@
 #!/bin/sh
 # Compares certbot's certificate with the declared one, and requests it. certbot.timer renews it.
+# shellcheck disable=SC2154 # settle sets the properties
 set -euf
 name=$SETTLE_PROP_name aliases=${SETTLE_PROP_aliases-} webroot=$SETTLE_PROP_webroot
 domains=$(printf '%s\n' "$name" "$aliases" | grep . | sort -u)
