@@ -79,13 +79,35 @@ func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes 
 		}
 		own := Dir{dir: s.dir}
 		own.Commit, _ = own.git(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // without a commit, Has says maybe
-		if own.Commit == s.recorded || own.Has(ctx, s.recorded) != model.No {
+		if own.Commit == s.recorded || !own.lacks(ctx, s.recorded) {
 			continue
 		}
-		notes = append(notes, model.Problem{Pos: model.Pos{File: manifest}, Note: true, IsAlert: true, Advice: model.Advice{
+		notes = append(notes, model.Problem{Pos: model.Pos{File: manifest}, Note: true, IsAlert: s.mayDiffer(ctx, read), Advice: model.Advice{
 			Message:    fmt.Sprintf("the submodule %s is at %.7s and lacks the commit %.7s that the project records, so an apply may revert newer work", s.name, own.Commit, s.recorded),
 			Suggestion: "run git submodule update",
 		}})
 	}
 	return notes
+}
+
+// lacks reports whether the checkout is known not to descend from a commit.
+func (c *Dir) lacks(ctx context.Context, commit string) bool {
+	if isShallow, _ := c.git(ctx, "rev-parse", "--is-shallow-repository"); isShallow == "true" { // the commit may be in the history that was cut off
+		_, err := c.git(ctx, "merge-base", "--is-ancestor", "HEAD", commit)
+		return err == nil
+	}
+	return c.Has(ctx, commit) == model.No
+}
+
+// mayDiffer reports whether git submodule update may change the folder of a file that was read.
+// It compares folders, because a role reads some of its files only during the apply.
+func (s submodule) mayDiffer(ctx context.Context, read []string) bool {
+	args := []string{"--literal-pathspecs", "diff-tree", "-r", "--quiet", "HEAD", s.recorded, "--"}
+	for _, path := range read {
+		if path = resolve(path); s.overlaps(path) {
+			args = append(args, filepath.Dir(path))
+		}
+	}
+	_, err := (&Dir{dir: s.dir}).git(ctx, args...) // it also fails without the commit, and for a folder above the submodule
+	return err != nil
 }
