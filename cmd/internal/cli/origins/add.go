@@ -146,7 +146,11 @@ func (p *Project) decideAdd(ctx context.Context, from *source, name, usedBy stri
 	case c.now.state == Own:
 		err = c.refuseTaken(c.dir + " exists already, and is the project's own: rename or delete that folder")
 	case !c.former.hasSourceOf(from.origin):
-		err = c.refuseTaken(c.dir + " exists already, and is from " + c.former.String() + ": rename or delete that folder")
+		advice := "rename or delete that folder"
+		if c.former.Source != Catalogue && from.origin.Source != Catalogue { // one admin may use ssh, and another https
+			advice = "if that is the same repository, write its URL in the same way; otherwise " + advice
+		}
+		err = c.refuseTaken(c.dir + " exists already, and is from " + c.former.String() + ": " + advice)
 	case c.isSourceUnchanged():
 		c.outcome = current
 	default:

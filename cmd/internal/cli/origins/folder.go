@@ -114,7 +114,10 @@ func (f folder) resolve(name string) (string, error) {
 	return at, nil
 }
 
-// check refuses a folder that would reach beyond its place in the project.
+// lfsPointer begins the text that git has in place of a file of Git LFS.
+const lfsPointer = "version https://git-lfs.github.com/spec/v1\n"
+
+// check refuses a folder that would reach beyond its place in the project, or whose copy would be incomplete.
 func (f folder) check() error {
 	for _, name := range f.listPaths() {
 		if !fs.ValidPath(name) || slices.Contains(strings.Split(strings.ToLower(name), "/"), ".git") {
@@ -122,6 +125,9 @@ func (f folder) check() error {
 		}
 		if _, err := f.resolve(name); err != nil {
 			return fmt.Errorf("the link %q %w: put the file itself there", name, err)
+		}
+		if bytes.HasPrefix(f[name].data, []byte(lfsPointer)) {
+			return fmt.Errorf("%q is stored in Git LFS: commit the file itself, or let the type download it", name)
 		}
 	}
 	return nil

@@ -83,6 +83,8 @@ func (c *Change) describe() string {
 		return fmt.Sprintf("updated %s: %s → %s", c.dir, c.former.describeVersion(), origin.describeVersion())
 	case c.outcome == recorded:
 		return fmt.Sprintf("%s is unchanged, and is now recorded as from %s", c.dir, origin)
+	case c.outcome == kept && c.now.state == Own:
+		return fmt.Sprintf("kept %s, which is the project's own: %s uses it in place of the %s of %s", c.dir, c.usedBy, c.name, origin)
 	case c.outcome == kept && c.former.Ref != origin.Ref:
 		return fmt.Sprintf("kept %s, but %s comes with another version of it: settle type update %s --ref %s", c.dir, c.usedBy, c.name, origin.Ref)
 	case c.outcome == kept:

@@ -75,6 +75,10 @@ func (u *update) chooseNames() ([]string, error) {
 	p, names := u.project, slices.Compact(slices.Sorted(slices.Values(u.options.Names)))
 	if len(names) == 0 {
 		names = p.ListCopied()
+		fromGit := slices.DeleteFunc(p.ListCopied(), func(name string) bool { return p.origins[name].Source == Catalogue })
+		if u.options.Ref != "" && len(fromGit) > 0 { // the catalogue has no refs
+			names = fromGit
+		}
 	}
 	for _, name := range names {
 		switch origin, isCopied := p.origins[name]; {
@@ -125,6 +129,8 @@ func (u *update) decide(ctx context.Context, name string) (Change, error) {
 	switch {
 	case isLater(c.former.Version, u.project.version) && !c.isSourceUnchanged():
 		err = exit.Refuse(exit.Stale, "%s is from settle %s, and this is the older %s: upgrade settle; or to go back, delete the folder and add it again", c.dir, c.former.Version, u.project.version)
+	case from.paths[name] == "":
+		err = exit.Refuse(exit.Usage, "%s has no type %q, so nothing was updated: to keep %s as your own, delete its line in %s", from.origin, name, c.dir, u.project.locate(fileName))
 	case err != nil:
 	case c.now.state == Missing:
 		c.outcome, err = added, cmp.Or(u.project.checkShared(&c), c.checkIgnored())
@@ -146,6 +152,10 @@ func (u *update) decideUsed(ctx context.Context, user Change, name string) (Chan
 		return Change{}, err
 	}
 	c, err := u.project.decideAdd(ctx, from, name, user.name)
+	if c.now.state == Own && !c.isInPlace() { // a refusal would stop every later update of the role
+		c.outcome = kept
+		return c, nil
+	}
 	if err != nil || c.former.Ref != user.former.Ref {
 		return c, err
 	}
