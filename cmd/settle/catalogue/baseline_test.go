@@ -17,8 +17,8 @@ func (r rental) secure(t *testing.T) {
 }
 
 func (r rental) moveSshd(t *testing.T) {
-	t.Log(r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' settle.yaml
-settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply`, 0))
+	r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' settle.yaml
+settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply --detailed-exitcode`, 0)
 	r.server.expect(t, "ufw status", 0, "\n2222/tcp", "!\n22/tcp")
 }
 
