@@ -64,7 +64,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	} else if err := r.loadAgain(ctx); err != nil {
 		l.facts.Abandon(l.Whole, err)
 	}
-	unfollowed := r.state.followFacts(l, true)
+	unfollowed := r.state.Append(r.state.followFacts(l, true), false)
 	unsaved := r.saveClaims()
 	r.err = errors.Join(unfollowed, unsaved)
 }
@@ -89,7 +89,8 @@ func (r *run) loadAgain(ctx context.Context) error {
 }
 
 // followFacts brings the state up to date with the names that resources have with the facts so far.
-func (m *memory) followFacts(l *Loaded, hasWalked bool) error {
+// It returns the records for the journal.
+func (m *memory) followFacts(l *Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		return nil
@@ -99,5 +100,5 @@ func (m *memory) followFacts(l *Loaded, hasWalked bool) error {
 		now := m.locked.Memory()
 		owed, m.Creations = now.Owed, now.Creations
 	}
-	return m.Append(append(l.facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.facts.DropLastStates(l.Whole, &m.Memory)...), false)
+	return append(l.facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.facts.DropLastStates(l.Whole, &m.Memory)...)
 }

@@ -141,6 +141,9 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if refused := r.state.takeState(r.l, r.together, r.Adopt || r.visit.isSameProject); refused != nil {
 		return refused
 	}
+	if err := r.state.Append(r.state.followed, false); err != nil {
+		return state.Refuse(err)
+	}
 	if err := r.saveClaims(); err != nil {
 		return state.Refuse(err)
 	}

@@ -26,7 +26,8 @@ type memory struct {
 	isBusy bool // a plan has found an apply that is running
 	asked  int  // refreshes that --refresh added to Owed
 
-	lastChange string // as in model.SavedPlan
+	lastChange string         // as in model.SavedPlan
+	followed   []model.Record // of followFacts; a run that is refused must not write them
 }
 
 // locateState returns the store that openState has found, for reading.
@@ -149,9 +150,7 @@ func warnOfLoss(l *Loaded, show Progress, message, suggestion string) {
 // handleMissingState applies on_missing_state when there is no state, and warns of
 // owed refreshes whose resource is gone.
 func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.Refusal {
-	if err := m.followFacts(l, false); err != nil {
-		return state.Refuse(err)
-	}
+	m.followed = m.followFacts(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
 		if len(l.facts.Unread) > 0 { // a resource that waits for a fact may get this name
 			break
