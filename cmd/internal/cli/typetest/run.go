@@ -90,7 +90,7 @@ func (s *Suite) runCase(ctx context.Context, c *Case, report func(check string, 
 	p.Shell = func(script string) (string, int, error) { return shell(exports + script) }
 	if c.Packages != "" {
 		p.Write("packages.yaml", "resources:\n- package:\n  - "+strings.Join(strings.Fields(c.Packages), ": {}\n  - ")+": {}\n")
-		p.Script("the installation of its packages", "settle apply --no-state packages.yaml")
+		p.Script("the installation of its packages", "unset SETTLE_AS; settle apply --no-state packages.yaml")
 	}
 	p.RunChecks(func(check string, err error) {
 		if err != nil && !errors.As(err, new(Skipped)) {
