@@ -40,8 +40,8 @@ func Install(arrived, digest string) error {
 	if err := errors.Join(os.Rename(arrived, path), os.WriteFile(path+".ok", nil, 0o600)); err != nil {
 		return fmt.Errorf("keep the program: %w", err)
 	}
-	_ = os.Remove("settle")        // the link is only for people
-	_ = os.Symlink(path, "settle") // who log in to look at the state
+	_ = os.Remove("settle")        // no run over ssh needs the link:
+	_ = os.Symlink(path, "settle") // it is for people who log in, and for the role pull
 	removeOldPrograms(digest)
 	return nil
 }

@@ -42,7 +42,7 @@ check:
 before: [compose]
 checks:
   engine: {command: docker version, timeout: 30s}
-  ports: nft list table inet docker_ports
+  ports: {command: "nft list table inet docker_ports || { echo the filter of docker-ports is not loaded >&2; exit 1; }", provider: shell}
 resources:
   # The filter comes before the engine, so that no port is open in between.
   - package:

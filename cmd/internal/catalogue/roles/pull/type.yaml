@@ -33,7 +33,7 @@ vars:
   program:
     default: /var/lib/settle-ssh/settle
     pattern: '^/.+$'
-    description: the settle program. The default is the copy that each run over ssh brings. With the package, write /usr/bin/settle
+    description: the settle program. The default is the copy that was last uploaded by a run over ssh. If the host has the package instead, write /usr/bin/settle
   arguments: {type: list, default: [], description: "more words for settle apply, such as [--hosts, production.yaml] or [--identity, /root/age.key]"}
   ensure: {enum: [present], description: "to remove the timer, delete it from the manifest and prune"}
 check:

@@ -81,8 +81,9 @@ resources:
           content: |
             [Interface]
             Address = ${var.addresses[inventory.name]}/24
-            PostUp = wg addconf %i /etc/wireguard/mesh/%i.peers
+            # The key comes first, because a new peer gets a handshake at once.
             PostUp = wg set %i private-key /etc/wireguard/mesh.key
+            PostUp = wg addconf %i /etc/wireguard/mesh/%i.peers
       - peers:
           path: /etc/wireguard/mesh/${var.name}.peers
           mode: "0600"
