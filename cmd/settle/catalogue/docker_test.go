@@ -1,0 +1,65 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+func (p pair) testDocker(t *testing.T) {
+	d := newProject(t, p.Machine, "docker", "docker")
+	d.expect(t, `echo '{"storage-driver": "vfs"}' >/etc/docker/daemon.json; systemctl reset-failed; systemctl restart docker
+mkdir /root/image; cp /bin/busybox /root/image; echo hello >/root/image/index.html; tar -C /root/image -c . | docker import - box
+docker run -d --init --name old -p 8080:80 -p 8081:80 box /busybox httpd -f; systemctl reset-failed`, 0)
+	const started = "docker inspect -f '{{.State.Running}} {{.State.StartedAt}}' old"
+	before := d.expect(t, started, 0, "true")
+	direct := strings.TrimSpace(d.Shell(t, "docker inspect -f '{{.NetworkSettings.IPAddress}}' old"))
+	p.db1.Shell(t, "ip route add "+direct+" via 192.0.2.1")
+	p.expectOpen(t, "192.0.2.1:8080", "192.0.2.1:8081", direct)
+
+	const role = "docker: [main: {compose: false, public_ports: [8080, 9080], trusted_interfaces: wg0, settings: {storage-driver: vfs}}]"
+	if compose, err := exec.LookPath("docker-compose"); err == nil {
+		d.Shell(t, "ln -sf '"+compose+"' /usr/local/sbin")
+		d.declare(t, `compose: [new: {services: {web: {image: box, init: true, command: /busybox httpd -f, ports: ["9080:80", "9081:80"]}}}]`, role)
+	} else { // Compose makes such a network
+		d.Shell(t, "docker network create new; docker run -d --init --network new -p 9080:80 -p 9081:80 box /busybox httpd -f")
+		d.declare(t, role)
+	}
+	d.converge(t)
+	d.expect(t, started, 0, before)
+	p.expectOpen(t, "192.0.2.1:8080", "192.0.2.1:9080", "10.8.0.1:8081", "10.8.0.1:9081")
+	p.expectDropped(t, "192.0.2.1:8081", "192.0.2.1:9081", direct)
+	d.expect(t, "busybox wget -qO- 127.0.0.1:9081; timeout 60 docker exec old /busybox wget -qO- 10.8.0.2:5432", 0, "hello", "database")
+
+	d.expect(t, "sed -i 's/8080, 9080/8081, 9080/' settle.yaml; settle apply", 0, "!restarted")
+	p.expectOpen(t, "192.0.2.1:8081")
+	d.expect(t, "settle undo --yes", 0)
+	p.expectDropped(t, "192.0.2.1:8081")
+
+	d.declare(t)
+	d.expect(t, "settle apply --prune; "+started, 0, before)
+	p.expectOpen(t, "192.0.2.1:8081")
+	d.expect(t, "docker rm -f $(docker ps -aq); systemctl reset-failed", 0)
+	d.runCases(t, "docker")
+}
+
+// expectOpen requests a page from db1 at each address.
+func (p pair) expectOpen(t *testing.T, addresses ...string) {
+	t.Helper()
+	for _, address := range addresses {
+		p.db1.Shell(t, "timeout 60 busybox wget -qO- "+address+" | grep hello")
+	}
+}
+
+// expectDropped sends a request from db1 to each address, and waits until the filter has counted a dropped packet.
+func (p pair) expectDropped(t *testing.T, addresses ...string) {
+	t.Helper()
+	for _, address := range addresses {
+		rules := p.Write(t, "rules", p.Shell(t, "nft list table inet docker_ports"))
+		p.db1.Shell(t, "systemd-run --unit request busybox wget -qO- "+address)
+		p.Shell(t, "timeout 60 sh -c 'while nft list table inet docker_ports | cmp -s - "+rules+"; do :; done'")
+		p.db1.Shell(t, "systemctl is-active request; systemctl stop request")
+	}
+}

@@ -1,0 +1,44 @@
+//go:build linux
+
+package catalogue_test
+
+import "testing"
+
+func (p pair) testPull(t *testing.T) {
+	const (
+		commit = "git commit -qam edit\n"
+		push   = "git push -q origin HEAD:deployed\n"
+		status = "settle status --limit db1"
+	)
+	// pull returns the output of one run. The unit is gone at the end of a run that prunes it.
+	pull := func(name string) string {
+		return `ssh ana@192.0.2.2 sudo sh <<'END'
+journalctl --sync; journalctl -u 'job-*' --cursor-file /run/cursor >/dev/null; systemctl start job-settle-pull-` + name + ` || echo the unit has failed
+journalctl --sync; journalctl -o cat -u 'job-*' --cursor-file /run/cursor
+END
+`
+	}
+	p.expect(t, pull("shop"), 0, "\n0 changed", "!failed", "!warning")
+
+	p.db1.Shell(t, "mv /etc/shop.env /root; echo broken >/var/lib/settle-pull/shop/settle.yaml")
+	p.expect(t, pull("shop"), 0, "\n1 changed")
+	p.db1.Shell(t, "cmp /etc/shop.env /root/shop.env")
+
+	p.expect(t, "settle pause --limit db1 --reason test\n"+pull("shop")+"settle resume --limit db1", 0, "!failed")
+
+	// A pull does not take back an apply over ssh.
+	p.expect(t, "echo '  - file: [/etc/pushed]' >>settle.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "an apply was rejected")
+	p.expect(t, push+pull("shop")+status, 0, "\n0 changed", "!rejected", "!failed")
+
+	// A pull changes its own timer and script, and then replaces its own units.
+	p.expect(t, `sed -i 's/00:00/01:00\n          arguments: [--parallel, 2]/' settle.yaml;`+commit+push+pull("shop"), 0, "\n3 changed", "!failed")
+	p.expect(t, "sed -i 's/- shop:/- site:/' settle.yaml\n"+commit+push+pull("shop")+status, 0, "  ok  ", "!failed", "!silent")
+	p.db1.Shell(t, "test ! -e /etc/settle-pull/shop.key; systemctl is-active job-settle-pull-site.timer")
+
+	// The first fetch of the new timer fails, so no run names that timer.
+	p.expect(t, "git push -q origin :deployed\n"+pull("site")+status+" -q", 0,
+		"couldn't find remote ref", "the last run of job-settle-pull-site.service has failed")
+
+	p.expect(t, "sed -i '/- pull:/,/host_key/d' settle.yaml\n"+commit+push+pull("site")+status, 0, "  ok  ", "!failed")
+	p.db1.Shell(t, `test ! -e /etc/settle-pull; ! find /etc/systemd/system | grep settle-pull`)
+}

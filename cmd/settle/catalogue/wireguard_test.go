@@ -1,0 +1,30 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func (p pair) testWireguard(t *testing.T) {
+	p.db1.Shell(t, "mkdir /srv/www; echo database >/srv/www/index.html; busybox httpd -p 5432 -h /srv/www >/dev/null 2>&1")
+	const query = "timeout 60 busybox wget -qO- 10.8.0.2:5432\n"
+	p.expect(t, query, 0, "database")
+	for _, key := range []string{p.Shell(t, "cat /etc/wireguard/mesh.key"), p.db1.Shell(t, "cat /etc/wireguard/mesh.key")} {
+		p.expect(t, "grep -rlF '"+strings.TrimSpace(key)+"' . /var/lib/settle /etc/wireguard/mesh", 1)
+	}
+
+	// A host joins whose name sorts first. Only its facts exist.
+	const show = "ip -o address show wg0; wg show wg0 public-key; wg show wg0 allowed-ips"
+	before := p.Shell(t, show)
+	p.expect(t, `echo '  app1: {address: 192.0.2.3}' >>hosts.yaml
+printf '  app1:\n    wireguard#wg0/public_key: "%s"\n' "$(wg genkey | wg pubkey)" >>hosts.facts.yaml
+sed -i 's/db1: 10.8.0.2}/db1: 10.8.0.2, app1: 10.8.0.3}\n          endpoints: {app1: "2001:db8::3"}/' settle.yaml
+settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "[2001:db8::3]:51820", "database")
+	p.expect(t, "git checkout -q .; settle apply --limit web1; "+query, 0, "reloaded")
+	if after := p.Shell(t, show); after != before {
+		t.Errorf("after a host has joined and left:\n%s\nbefore:\n%s", after, before)
+	}
+	p.expect(t, "systemctl restart wireguard-wg0; "+query, 0, "database")
+}
