@@ -9,6 +9,7 @@ wanted=(
   policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
   fail2ban python3-systemd restic unattended-upgrades
   certbot pebble
+  apparmor wireguard-go wireguard-tools
 )
 mkdir -p "$1/partial"
 # shellcheck disable=SC2016 # dpkg-query and apt-get expand these
