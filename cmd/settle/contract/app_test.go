@@ -40,7 +40,7 @@ func TestTheApplicationExample(t *testing.T) {
 	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
 	p.ApplyAsPlanned([]string{typetest.AnyID}, nil)
 	p.CheckConverged()
-	// get_many answers for all other types.
+	// Only git and pip are asked singly.
 	p.script(`strace -f --seccomp-bpf -e execve -s 200 -o calls env ` + p.Command + ` plan
 		test "$(sed -n 's,.*/\([a-z]*\)\.sh". "get"].*,\1,p' calls | xargs)" = 'git pip'`)
 	p.checkCapture("git#/srv/shop", "pip#/srv/shop-venv", "postgres_role#shop", "postgres_database#shop", "ufw_rule#443/tcp", "ufw#firewall")

@@ -227,7 +227,7 @@ func Everyone() model.Object { return model.UserObject("") }
 const UnknownID = ","
 
 // IsProof reports whether one of the proofs of a leftover is for this id. A proof is the id,
-// or empty when the run was killed before it knew the id; a comma and more may follow.
+// and a comma and more may follow. It lacks the id, as UnknownID does, when the run was killed before it knew the id.
 func IsProof(proofs []string, id uint32) bool {
 	for _, proof := range proofs {
 		if text, _, _ := strings.Cut(proof, ","); text == FormatID(id) {

@@ -22,11 +22,13 @@ import (
 const (
 	saysResource = "@resource" // begins the answer for the resource with this number
 
-	manyResources = 100         // in one call; the kernel limits the size of a variable
-	manyTimeout   = time.Minute // get follows with its own
+	manyResources = 100         // in one call. Where SETTLE_EACH is still too large for the kernel, the call fails
+	manyTimeout   = time.Minute // for all calls of a batch; get follows with its own
 
 	manyVariable = "SETTLE_GET_MANY" // off or compare
 )
+
+var errNumbering = errors.New("begin each answer with the line @resource=NUMBER, and print each number of the call at most once")
 
 // batchable is the Spec of a resource that may share a call.
 type batchable struct {
@@ -53,10 +55,15 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSec
 		}
 	}
 	ask := model.Ask{IsSecondLook: isSecondLook}
+	ctx, cancel := context.WithTimeout(ctx, manyTimeout)
+	defer cancel()
 	for _, all := range byUser {
 		for some := range slices.Chunk(all, manyResources) {
 			given := some[0].listGiven(ask)
-			texts, _ := getMany(ctx, some, ask) // get reports what is wrong
+			texts, err := getMany(ctx, some, ask)
+			if errors.Is(err, errNumbering) { // get reports any other failure
+				b.resource.misnumbers.Store(true)
+			}
 			for i, text := range texts {
 				answers[places[some[i]]] = model.BatchAnswer{Text: text, Given: given}
 			}
@@ -112,13 +119,13 @@ func splitAnswers(output []byte, count int) ([][]byte, error) {
 		case begins:
 			n, _ = strconv.Atoi(string(bytes.TrimSpace(number)))
 			if n < 1 || n > count || answers[n-1] != nil {
-				return nil, fmt.Errorf("%s: print %s at most once for each number from 1 to %d", verbGetMany, saysResource, count)
+				return nil, errNumbering
 			}
 			answers[n-1] = []byte{}
 		case n > 0:
 			answers[n-1] = append(answers[n-1], line...)
 		case len(bytes.TrimSpace(line)) > 0:
-			return nil, fmt.Errorf("%s: begin each answer with the line %s=NUMBER", verbGetMany, saysResource)
+			return nil, errNumbering
 		}
 	}
 	return answers, nil
@@ -155,11 +162,15 @@ func (r *resource) isAsDeclared(have state) bool {
 	return err == nil && c.Action == model.NoAction && len(have[saysUnknown]) == 0
 }
 
-// compareVerbs returns the answer of get, and fails if settle would have used another one of get_many.
+// compareVerbs returns the answer of get. It fails if settle would have used another answer of get_many, or
+// if get_many fails for an object that is as declared.
 func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte) (state, error) {
 	have, err := r.get(ctx, ask)
-	if err != nil && r.accept(text) == nil {
+	if err != nil {
 		return nil, err
+	}
+	if r.misnumbers.Load() {
+		return nil, r.fault(verbGetMany, errNumbering)
 	}
 	if text == nil && r.tellAhead(ask) == nil { // it was in no call, or that has failed: the error of a call for it alone can be shown
 		texts, err := getMany(ctx, []*resource{r}, ask)
@@ -168,14 +179,26 @@ func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte)
 		}
 		text = slices.Concat(texts...)
 	}
-	used := r.accept(text)
-	if used == nil {
-		return have, nil
-	}
-	if names := listDifferences(have, used); len(names) > 0 {
-		return nil, r.fault(verbGetMany, errors.New("its answer differs from that of get in "+strings.Join(names, ", ")))
+	if err := r.compareAnswers(have, text); err != nil {
+		return nil, r.fault(verbGetMany, err)
 	}
 	return have, nil
+}
+
+// compareAnswers compares the answer of get with the text of get_many.
+func (r *resource) compareAnswers(have state, text []byte) error {
+	matters := r.isAsDeclared(have) || r.accept(text) != nil
+	if len(text) == 0 || !matters {
+		return nil
+	}
+	other, err := parseState(text, r.listProperties())
+	if err != nil || len(other[saysRefuse]) > 0 { // a refusal leaves the resource to get
+		return err
+	}
+	if names := listDifferences(have, other); len(names) > 0 {
+		return errors.New("its answer differs from that of get in " + strings.Join(names, ", "))
+	}
+	return nil
 }
 
 // listDifferences returns the names that two states have other values for. A metric may change at any time.

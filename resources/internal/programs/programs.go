@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -59,6 +60,8 @@ type kind struct {
 	decoded  map[string]*resource // by id: the declared resources of a type that lists
 	keyed    map[string]*resource // by id: the declared resources of a type with ssh keys
 	ahead    ahead
+
+	misnumbers atomic.Bool // a call of get_many has ended with errNumbering
 
 	naming sync.Once
 	folder string // see folderName

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -14,6 +15,9 @@ import (
 
 // maxBatches bounds the calls to one type in a round. Without it, a change of every second resource would take quadratic time.
 const maxBatches = 3
+
+// maxBatchAge is how long answers are valid. A guard may wait for another program to change the machine, as for cloud-init.
+const maxBatchAge = 5 * time.Second
 
 // batches has the calls of a round: of the walk, or of the second look.
 type batches struct {
@@ -36,8 +40,18 @@ type batchedType struct {
 type batch struct {
 	nodes   []int
 	answers []model.BatchAnswer // set when done is closed
+	ended   time.Time           // likewise
 	done    chan struct{}
 	cancel  context.CancelFunc
+}
+
+func (c *batch) isOld() bool {
+	select {
+	case <-c.done:
+		return time.Since(c.ended) > maxBatchAge
+	default:
+		return false
+	}
 }
 
 // beginBatches starts a round for the declared nodes that will be checked.
@@ -61,7 +75,7 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 		t.nodes, t.specs = append(t.nodes, n), append(t.specs, spec)
 		count++
 	}
-	if count < 2 {
+	if count < 2 { // there is nothing to share, and nothing to do side by side
 		return
 	}
 	for _, t := range b.types {
@@ -78,7 +92,9 @@ func (t *batchedType) call(ctx context.Context, isSecondLook bool) {
 	t.calls++
 	go func() {
 		defer close(c.done)
+		defer cancel()
 		c.answers = specs[0].ReadBatch(ctx, specs, isSecondLook)
+		c.ended = time.Now()
 	}()
 }
 
@@ -97,6 +113,9 @@ func (b *batches) take(ctx context.Context, typ string, n int) func() model.Batc
 	at, isUnchecked := slices.BinarySearch(t.nodes, n)
 	if !isUnchecked {
 		return nil
+	}
+	if t.current != nil && t.current.isOld() {
+		t.current = nil
 	}
 	if t.current == nil && t.isWorthAnotherCall() {
 		t.call(ctx, b.isSecondLook)
@@ -149,6 +168,6 @@ func (b *batches) expire() {
 		t.current, t.isQuiet = nil, false
 	}
 	for _, c := range ending {
-		<-c.done
+		<-c.done // a call never takes the lock
 	}
 }

@@ -83,16 +83,17 @@ get() {
 # each NUMBER hands a job to render.awk if its user, and the owner and mode of its file, are right.
 each() {
   find_file
-  case $SETTLE_PROP_ensure:$private in present:*"$file "*) ;; *) return 0 ;; esac
+  case $SETTLE_PROP_ensure:$private in present:*"/settle-$name/"*) ;; *) return 0 ;; esac
   case $users in *" $SETTLE_PROP_user "*) ;; *) [ -z "$(check_user)" ] || return 0 ;; esac
   users="$users$SETTLE_PROP_user " jobs="$jobs $1"
   export "JOB$1_file=$file" "JOB$1_schedule=$SETTLE_PROP_schedule" "JOB$1_user=$SETTLE_PROP_user" \
     "JOB$1_command=$SETTLE_PROP_command" "JOB$1_environment=${SETTLE_PROP_environment-}"
 }
 
+# get_many does not call get, so a new test belongs into both.
 get_many() {
   has_cron && [ -d /etc/cron.d ] || return 0
-  private=$(find /etc/cron.d/ -maxdepth 1 -type f -uid 0 -perm 600 -printf '%p ') users=' root ' jobs=''
+  private=$(find /etc/cron.d/ -maxdepth 1 -type f -uid 0 -perm 600 -printf /%f/) users=' root ' jobs=''
   eval "$SETTLE_EACH"
   [ -z "$jobs" ] || render -v many="$jobs"
 }

@@ -62,6 +62,7 @@ change() {
 each() {
   [ "$SETTLE_PROP_name" != postgres ] || return 0 # get may refuse it
   encode_password
+  [ $((${#PGOPTIONS} + ${#encoded})) -lt 9000 ] || return 0 # the server takes 10,000 bytes
   [ -z "$has_password" ] || PGOPTIONS="$PGOPTIONS -c settle.password$1=$encoded"
   export "PASSWORD$1=$password"
   enqueue "$1" groups="${SETTLE_PROP_member_of-}" strangers= has_password="${has_password:-false}" setting="settle.password$1" \
@@ -73,7 +74,7 @@ get_roles() {
   prefers_perl=false
   case $SETTLE_EACH in *SETTLE_PROP_password=*) ! perl -e 'exit !grep -e "$_/Digest/SHA.pm", @INC' 2>/dev/null || prefers_perl=true ;; esac
   ask_many
-  if $prefers_perl; then printf '%s\n' "$answers" | perl verifier.pl judge; else printf '%s\n' "$answers"; fi
+  if $prefers_perl; then printf '%s\n' "$answers" | perl verifier.pl judge; else printf '%s\n' "$answers" | sed 's/^undecided=.*/@refuse=/'; fi
 }
 
 encode_password

@@ -34,8 +34,10 @@ sub verifier {
 if ($ARGV[0] eq 'judge') {
     while (my $line = <STDIN>) {
         $password = $ENV{"PASSWORD$1"} if $line =~ /^\@resource=(\d+)$/;
-        my ($stored) = $line =~ /^undecided=(.*)/;
-        print $stored =~ $scram && verifier($1, decode_base64($2)) eq $stored ? "\@same=password\n" : $line;
+        if (my ($stored) = $line =~ /^undecided=(.*)/) {    # after a refusal, get decides
+            $line = $stored =~ $scram && verifier($1, decode_base64($2)) eq $stored ? "\@same=password\n" : "\@refuse=\n";
+        }
+        print $line;
     }
 } elsif ($password =~ $scram || $password =~ /^md5[0-9a-f]{32}\z/) {
     print $password;

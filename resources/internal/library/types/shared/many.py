@@ -24,6 +24,6 @@ for number, resource in enumerate(map(json.loads, sys.stdin), 1):
     try:
         exec(main, {"__name__": "__main__"})
     except SystemExit:
-        print("@refuse=")
+        print("@refuse=")  # settle then calls get
     for name in variables:
         del os.environ[name]

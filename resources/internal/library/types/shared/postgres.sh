@@ -42,6 +42,7 @@ enqueue() {
 }
 
 # ask_many sets answers to the output of one session for the resources that the function each enqueues.
+# Only get.sql runs, so each has to leave out a resource for which the function get tests more.
 # shellcheck disable=SC2034 # the caller prints them
 ask_many() {
   script='' arguments='' answers=''
