@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// isTerminal reports whether a person reads the output, and not a file or a pipe.
+// isTerminal reports whether a person reads the output, and not a file or a pipe. Only then do tables get a header.
 func isTerminal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	if !ok {

@@ -234,6 +234,7 @@ func (r *resource) isRespelled(have state) bool {
 
 // getUnshared asks get about a leftover. If declared resources have some of its @object too, it asks
 // again and tells the program to spare them. These resources then take over what settle has created.
+// The exception is a resource that needed no set, has further parts, and prints no @found.
 func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Leftover) (have state, passed []model.Trace, err error) {
 	r.spared = slices.Clone(r.foreign)
 	have, err = r.get(ctx, ask)

@@ -59,7 +59,7 @@ func HostReports(runs []HostRun, format string) []model.Report {
 
 // HostsText returns the reports of hosts for people: each distinct change once, under the hosts
 // that have it; then warnings and failures in the same way; then a line for each host, and with
-// JoinsConverged one for the converged hosts together.
+// JoinsConverged one for the converged hosts together, which names up to five of them.
 func HostsText(runs []HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
