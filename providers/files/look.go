@@ -70,6 +70,9 @@ func ReadRights(path string) (disk.State, error) {
 
 // Open opens the regular file at a path for reading.
 func Open(path string) (io.ReadCloser, error) {
+	if fd, ok := openPlainFile(path); ok {
+		return os.NewFile(uintptr(fd), path), nil
+	}
 	p, base, err := openParent(path)
 	if err != nil {
 		return nil, err

@@ -5,6 +5,9 @@ import "golang.org/x/sys/unix"
 // openDirectory opens a directory to work in it.
 const openDirectory = unix.O_RDONLY | unix.O_DIRECTORY
 
+// openPlainFile needs a system call that this system lacks.
+func openPlainFile(string) (fd int, ok bool) { return -1, false }
+
 // openWithoutLinks needs a system call that this system lacks.
 func openWithoutLinks(string) (int, error) { return -1, unix.ENOSYS }
 

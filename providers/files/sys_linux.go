@@ -15,6 +15,22 @@ import (
 // openDirectory also opens a directory that can be entered but not listed.
 const openDirectory = unix.O_PATH | unix.O_DIRECTORY
 
+// openPlainFile opens a regular file that has one name and no link on its way. No rule then needs its directory.
+func openPlainFile(path string) (fd int, ok bool) {
+	fd, err := unix.Openat2(unix.AT_FDCWD, filepath.Clean(path), &unix.OpenHow{
+		Flags: unix.O_RDONLY | unix.O_LARGEFILE | unix.O_NONBLOCK | unix.O_CLOEXEC, Resolve: unix.RESOLVE_NO_SYMLINKS,
+	})
+	if err != nil {
+		return -1, false
+	}
+	var st unix.Stat_t
+	if unix.Fstat(fd, &st) != nil || st.Mode&unix.S_IFMT != unix.S_IFREG || st.Nlink != 1 {
+		_ = unix.Close(fd) // nothing was written
+		return -1, false
+	}
+	return fd, true
+}
+
 // openWithoutLinks opens a directory in one call. It fails when a link is on the way.
 func openWithoutLinks(dir string) (int, error) {
 	return unix.Openat2(unix.AT_FDCWD, dir, &unix.OpenHow{
