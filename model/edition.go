@@ -5,7 +5,7 @@ package model
 //
 //	if model.ExpiresLeavers.In(manifest.Edition) {
 //
-// The rules follow the tables under "Editions" in the reference. The library's types are programs, which
+// The rules follow the tables of the page editions.md. The library's types are programs, which
 // read their edition from SETTLE_EDITION.
 type EditionRule int
 
@@ -92,7 +92,7 @@ const (
 	RefusesOlderCheckouts EditionRule = 3
 	// JoinsCheckouts counts two checkouts of one manifest as one project, such as an operator's and a timer's.
 	JoinsCheckouts EditionRule = 3
-	// GuardsHostIdentity prunes nothing on a host under another name, and warns of two names for one login.
+	// GuardsHostIdentity prunes nothing on a host under another name, and refuses two names for one login.
 	GuardsHostIdentity EditionRule = 3
 	// WarnsOfUnknownGroups warns of a group that the manifest names and the inventory lacks.
 	WarnsOfUnknownGroups EditionRule = 3

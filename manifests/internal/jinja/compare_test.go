@@ -36,7 +36,7 @@ func TestEveryDifferenceIsReported(t *testing.T) {
 
 func TestAnOrdinaryTemplateIsRenderedOnce(t *testing.T) {
 	f := NewFile("t.j2", "{% for k, v in limits.items() %}{{ k }}={{ v + 1 }}{% endfor %}{{ nothing }}{{ ports }}{{ config | to_json }}{{ missing | default(yes) | bool }}")
-	replay := record(newContext(read(t, "testdata/values.json"), &py.Rules{Compares: true}), func(c Context) {
+	replay := f.record(newContext(read(t, "testdata/values.json"), &py.Rules{Compares: true}), func(c Context) {
 		if _, failure := f.Render(c); failure != nil {
 			t.Error(failure.Message)
 		}
