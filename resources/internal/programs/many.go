@@ -41,6 +41,14 @@ func (r *resource) sharesCalls() bool {
 	return r.GetsMany && !r.sensitive && r.timeout == 0
 }
 
+// makeSpec returns the Spec of a declared resource.
+func (r *resource) makeSpec() model.Spec {
+	if r.sharesCalls() {
+		return batchable{r.drive(r.compare), r}
+	}
+	return r.drive(r.compare)
+}
+
 // ReadBatch calls get_many once for each user.
 func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSecondLook bool) []model.BatchAnswer {
 	answers := make([]model.BatchAnswer, len(batch))

@@ -163,10 +163,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	if k.Undo && k.Refresh && !r.Absent {
 		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
 	}
-	if r.sharesCalls() {
-		return batchable{r.drive(r.compare), r}
-	}
-	return r.drive(r.compare)
+	return r.makeSpec()
 }
 
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) *kit.Driver {
