@@ -76,6 +76,17 @@ func areGuarded(ways [][]*use) bool {
 	return !slices.ContainsFunc(ways, isOpen)
 }
 
+// markGuardedService gives an empty guard to a service that only its instances guard.
+// With on_refresh: check, a service that knows of no guard would drop each refresh.
+func (r *resource) markGuardedService() {
+	if r.Type != "service" || r.Get("onlyif") != nil || r.Get("unless") != nil {
+		return
+	}
+	if v := r.Get("on_refresh"); v != nil && v.Text == "check" && areGuarded(r.ways) {
+		r.Set("unless", model.Value{Pos: r.Pos, Shape: model.List})
+	}
+}
+
 // guardAll returns the Spec of a resource with the guards of its instances.
 func guardAll(r *model.Resource, ways [][]*use) model.Spec {
 	if r.Spec == nil || r.Type == model.FactType || !areGuarded(ways) {

@@ -184,6 +184,7 @@ func (l *lowering) add() {
 		if r.inherit(); l.KeepBodies {
 			r.copyGuards()
 		}
+		r.markGuardedService()
 		if r.in != nil && r.in.program == r {
 			l.prepareProgram(r.in)
 		}

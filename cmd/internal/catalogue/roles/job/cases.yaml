@@ -20,6 +20,7 @@
     systemctl start job-report
     diff expected "/srv/100% job/out"
     test "$(stat -c %a /etc/default/job-report)" = 600
+  drift: echo "# edited" >>/etc/systemd/system/job-report.timer
   undone: "! systemctl is-active job-report.timer"
   then:
     - resources: |
