@@ -1,9 +1,8 @@
-- name: an account becomes an admin, and sshd refuses passwords despite cloud-init
+- name: a new account is an admin, and sshd refuses passwords despite cloud-init
   edition: 3
   offline: true
   packages: openssh-server sudo iproute2 ufw unattended-upgrades python3-systemd fail2ban
   setup: |
-    useradd -m cleo
     echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf
   resources: |
     - baseline:
@@ -19,4 +18,4 @@
     ufw status | grep '^22/tcp .*ALLOW'
     fail2ban-client get sshd ignoreip | grep -F 192.0.2.0/24
     apt-config dump | grep 'Automatic-Reboot-Time "04:30"'
-  undone: "! runuser -u cleo -- sudo -n true"
+  undone: "! grep -rs cleo /etc/passwd /etc/sudoers.d"
