@@ -56,7 +56,7 @@ echo 'noproxy = *' >~/.curlrc
 mkdir -p /root/.ssh /srv/blog; echo blog >/srv/blog/index.html
 mount -t tmpfs -o mode=700 none /root/.ssh
 printf 'StrictHostKeyChecking accept-new\nLogLevel error\nKexAlgorithms curve25519-sha256\n' >/root/.ssh/config
-ssh-keygen -qN '' -t ed25519 -f /root/.ssh/id_ed25519; tee key </root/.ssh/id_ed25519.pub >/root/.ssh/authorized_keys
+ssh-keygen -qN '' -t ed25519 -f /root/.ssh/id_ed25519; cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
 systemctl start ssh
 git config --system url./srv/git/.insteadOf https://git.example.org/
 git init -q /srv/git/shop.git; cp shop.py /srv/git/shop.git; cd /srv/git/shop.git
@@ -130,7 +130,11 @@ const curlDistrusts = 60
 func (w web) changeCertificate(t *testing.T) {
 	w.expect(t, "curl -s https://blog.example.org", curlDistrusts)
 	w.declare(t, blog("aliases: www.example.org"))
-	w.expect(t, "settle apply --strict; curl -fs https://www.example.org", 0)
+	// certbot is locked until the role waits for it.
+	w.expect(t, `timeout 120 python3 -uc 'import fcntl, os
+lock = open("/etc/letsencrypt/.certbot.lock", "w"); fcntl.lockf(lock, fcntl.LOCK_EX); print()
+os.system("until pgrep -xf sleep.3 >waited; do sleep 0.2; done")' | { read -r locked; settle apply --strict; }
+test -s waited; curl -fs https://www.example.org`, 0)
 	// The alias goes back, and the trusted authority is kept.
 	w.expect(t, "settle undo --yes; curl -fs https://blog.example.org", 0)
 	w.expect(t, "openssl x509 -in /etc/letsencrypt/live/blog.example.org/cert.pem -text", 0, "DNS:blog", "!DNS:www")

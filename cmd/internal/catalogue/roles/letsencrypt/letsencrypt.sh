@@ -91,10 +91,17 @@ request_certificate() {
 print(configobj.ConfigObj(sys.argv[1]).get("renewalparams", {}).get("renew_hook", ""))' "$renewal")
   [ -z "$former_hook" ] || set -- "$@" --deploy-hook "$former_hook"
 
-  if ! output=$(certbot certonly --non-interactive --agree-tos --force-renewal "$@" 2>&1); then
+  waits=0
+  until output=$(certbot certonly --non-interactive --agree-tos --force-renewal "$@" 2>&1); do
+    # certbot does not wait for its timer or for another request, and has not asked the authority then.
+    case $output in *'Another instance of Certbot'*)
+      [ $((waits += 1)) -le 30 ] || fail "another certbot is still running: apply again when it has ended"
+      sleep 3 && continue
+      ;;
+    esac
     printf '%s\n' "$request" "$output" | tee "$failure" | sed 1d >&2
     fail "certbot got no certificate; each domain has to lead to port 80 of this machine, with all of its addresses"
-  fi
+  done
   rm -f "$failure"
   touch "$managed"
 }
