@@ -8,7 +8,7 @@
   resources: |
     - backup:
         - case:
-            repository: "@DIR@/it's 100%/repository"
+            repository: "@DIR@/link/repository"
             password: a'b "c" $d correct-horse
             paths: ["@DIR@/link"]
             exclude: ["*.sql"]
