@@ -5,7 +5,12 @@ package catalogue_test
 import "testing"
 
 func (r rental) secure(t *testing.T) {
-	r.typeGuide(t, "new-server.md", func(string) {})
+	r.typeGuide(t, "new-server.md", func(command string) {
+		if command == "mkdir keys\n" { // the example of the role brings no key of its own
+			r.laptop.expect(t, `{ echo resources:; grep -A3 -e '- baseline:' types/baseline/type.yaml; } >settle.yaml
+settle validate`, 65, `no file "keys/ana.pub"`)
+		}
+	})
 	r.laptop.expect(t, "ssh root@server.example.org true", 255, "Permission denied (publickey)")
 	r.server.expect(t, "ufw status verbose", 0, "deny (incoming)", "22/tcp", "25/tcp")
 	r.server.expect(t, "test -d /home/ben; cat /etc/sudoers.d/baseline; getent passwd ben || true", 0, "ana", "!ben")

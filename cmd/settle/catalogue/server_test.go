@@ -50,7 +50,7 @@ func rentServer(t *testing.T) rental {
 echo 203.0.113.1 server.example.org >>/etc/hosts
 mkdir -p /root/.ssh; mount -t tmpfs -o mode=700 none /root/.ssh; cd /root/.ssh
 printf 'StrictHostKeyChecking accept-new\nLogLevel error\nBatchMode yes\nKexAlgorithms curve25519-sha256\n' >config
-ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub`, 0)
+ssh-keygen -qN '' -t ed25519 -f ~/ben; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub`, 0)
 	r.server.save(t, "key", key)
 	r.server.expect(t, `ip address add 203.0.113.1/24 dev eth0; ip link set eth0 up
 install -D -m 600 key /root/.ssh/authorized_keys
@@ -58,7 +58,7 @@ echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; sy
 	return r
 }
 
-// typeGuide saves the files of a page on the laptop, with the laptop's key for ana, and types the page's commands.
+// typeGuide saves the files of a page on the laptop, and types the page's commands.
 // It calls before with each command.
 func (r rental) typeGuide(t *testing.T, name string, before func(command string)) {
 	t.Helper()
@@ -66,11 +66,9 @@ func (r rental) typeGuide(t *testing.T, name string, before func(command string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	key := r.server.expect(t, "cat key", 0)
-	text := regexp.MustCompile(`ssh-ed25519 \S+ ana@laptop\n`).ReplaceAllLiteralString(string(page), key)
 	blocks := regexp.MustCompile("(?:<!-- file: (\\S+) -->\n(?:<!--.*\n)?)?```\\w+\n((?s).*?)```")
 	steps := regexp.MustCompile(`\$ (.*\n(?:> .*\n)*)((?:[^$].*\n)*)`)
-	for _, block := range blocks.FindAllStringSubmatch(text, -1) {
+	for _, block := range blocks.FindAllStringSubmatch(string(page), -1) {
 		if block[1] != "" {
 			r.laptop.save(t, block[1], block[2])
 			continue

@@ -10,8 +10,8 @@ description: |
 example: |
   - baseline:
       - main:
-          admins:   # put your own name and public key here
-            ana: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana@laptop
+          admins:   # write your own name, and copy your public key into the project
+            ana: ${jinja.lookup("file", "keys/ana.pub")}
 identity: []
 vars:
   admins:
@@ -33,7 +33,7 @@ vars:
     type: list
     default: []
     pattern: '^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?$'
-    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either
+    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either. The list replaces ignoreip of jail.local
   reboot_at:
     type: string
     pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$'
@@ -61,6 +61,7 @@ resources:
       - iproute2: {keep: true, undo: false} # for the test of access
       - ufw: {keep: true, undo: false}
       - unattended-upgrades: {}
+      - dbus: {when: var.reboot_at != nil, keep: true, undo: false} # shutdown needs it for a later time
       - python3-systemd: {} # fail2ban reads the journal with it
       - fail2ban: {}
 
