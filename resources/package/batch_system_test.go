@@ -26,6 +26,7 @@ func (h *host) counts(want, program string, work func()) {
 
 // Packages share a transaction if they agree in removals, recommends, conffiles, environment, update, lock_timeout, repositories and provider. The
 // first resource shows the dependencies of all, and one process sets their marks.
+// Removals form their own transactions. A resource with a guard, timeout, sensitive, source, a group, a suite or a hold acts alone.
 func (h *host) testBatch() {
 	h.Shell(h.t, reset+"apt-get -q update; rm -f /root/app /root/mta /root/dpkg")
 	resources := []string{"app: {}", "dpkg: {}", "mta: {hold: true}", "tool: {ensure: 1.0-1}" + subscribers}

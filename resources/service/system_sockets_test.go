@@ -4,6 +4,7 @@ package service_test
 
 import "strings"
 
+// settle warns when a socket could start a service that is declared as stopped.
 func (h *host) testSockets() {
 	// The service requires its socket, so systemd lists that as a trigger also while it is stopped.
 	h.sh(`cd /etc/systemd/system

@@ -10,6 +10,7 @@ import "testing"
 // packages go to packages.yaml, which is installed first. The flag --own skips a renamed resource.
 // A file that differs only from its template in /usr/share is unsure. Files in a git server's home get no note. The lists of needed, unpurged and
 // differing files change no exit code.
+// After its resource is deleted, a file that settle only added a line to, or an account that it found, is listed, but written only when named.
 func TestCaptureAged(t *testing.T) {
 	t.Parallel()
 	m := startCaptured(t, "openssh-server", "sudo")

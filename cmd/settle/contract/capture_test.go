@@ -77,6 +77,8 @@ const describeServer = `find /etc/relay /opt/job/run -type f ! -name '*.bak' -ex
 // hand edit of a declared line is not taken back. Of an edited file, only a secret line becomes a variable. Certificates, public keys and the lines
 // of a package's original (for NAME.local, of NAME.conf) are no secret, and the list shows no content.
 // A directory that a found file only names is declared empty. A removal in a directory such as conf.d is unsure.
+// Jobs, apt sources and sysctl settings become files, because their types would add a second file.
+// The first plan might turn the password mark ! into *, and update a stale /etc/timezone.
 func TestCapture(t *testing.T) {
 	t.Parallel()
 	m, twin := startCaptured(t), startCaptured(t)
