@@ -31,6 +31,7 @@ sed -i /pam_systemd/d /etc/pam.d/common-session # an admin who has just logged i
 systemctl start systemd-user-sessions ssh
 `
 
+// settle access stores nothing. With login: true, its echo runs through sudo if sudo allows everything without a password.
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	m := machine.StartOffline(t)

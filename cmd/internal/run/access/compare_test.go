@@ -34,6 +34,8 @@ func rows(tested *model.Access, results string) (all model.AccessRows) {
 	return all
 }
 
+// If the best row was unknown, a run is a lock-out only when all rows say no afterwards. A run with --only or tags
+// does not fail for a new admin; the next whole run tests that admin.
 func TestWhatFollowsFromTwoTests(t *testing.T) {
 	for _, c := range []struct{ situation, former, list, before, now, want string }{
 		{"nothing is lost", "ana ben", "ana ben", "root root", "root root", "keeps ana ben, trusts"},

@@ -147,6 +147,7 @@ func TestWhoHasLostAccess(t *testing.T) {
 // An undo tries no other remaining admin when its choice is open but cannot log in or become root, when only a
 // command has closed that account, or when a partial undo has caused the lock-out. Its last choice is the first open
 // account in /etc/passwd that waits for pruning, unless all former admins have left the manifest.
+// Its first choice is the open account from which the run has taken the least.
 func TestWhomAnUndoTriesNext(t *testing.T) {
 	for _, c := range []struct{ name, after, leavers, tried, want string }{
 		{name: "the chosen account has stayed closed", after: "ann closed; ben locked; eve closed", tried: "ann", want: "eve"},

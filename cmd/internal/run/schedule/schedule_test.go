@@ -139,6 +139,7 @@ var questions = []struct {
 	{name: "a plan has one pass", before: "ann", now: "unpack late", flags: schedule.Input{IsPlan: true, PruneNow: true}, want: "exec#unpack; file#late; user#ann"},
 }
 
+// An old failure delays a removal if its resource declared the object, or if it skips the change of a file, line or block.
 func TestSchedule(t *testing.T) {
 	for _, q := range questions {
 		t.Run(q.name, func(t *testing.T) {

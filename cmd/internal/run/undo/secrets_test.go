@@ -28,6 +28,7 @@ func listHidden(result undo.Result) string {
 	return strings.Join(ids, " ")
 }
 
+// Beside hidden steps, a later undo also hides the step of a link, and of a file that another program has changed.
 func TestWhatALaterUndoHides(t *testing.T) {
 	for _, c := range []struct {
 		name    string

@@ -72,6 +72,7 @@ func TestTheNewestRecordStaysOnAFullDisk(t *testing.T) {
 	expect(t, "after another change", m.listNumbers(), "4")
 }
 
+// After settle forget --undo, a killed undo is not continued, but a hold is kept.
 func TestARecordAfterDropComesAfterTheHold(t *testing.T) {
 	m := newMachine(t)
 	m.apply(conf)
@@ -87,6 +88,7 @@ func TestARecordAfterDropComesAfterTheHold(t *testing.T) {
 
 // A run links a file into its record, and is killed before it removes the file.
 // A record has a large removed file as a hard link. An undo links the file back as it was at its removal.
+// On Linux, a removed file above 64 KiB is linked into its record, which takes no space on the same file system.
 func TestAFileThatWasNotRemovedLeavesItsRecord(t *testing.T) {
 	for name, isChangedLater := range map[string]bool{"the record is closed": false, "a later step writes into it": true} {
 		t.Run(name, func(t *testing.T) {

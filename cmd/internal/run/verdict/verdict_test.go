@@ -195,6 +195,8 @@ var judgements = []struct {
 	{"a real login takes the place of that sign", scene{sign: "+-", signID: model.CheckSudo, hasLogin: true}, ""},
 }
 
+// A check gets no patience once a service that it covers has failed for good. A real login replaces the checks of
+// sudo and of the last admin, once sshd has loaded its new configuration.
 func TestWhatIsWorse(t *testing.T) {
 	for _, c := range judgements {
 		t.Run(c.name, func(t *testing.T) {

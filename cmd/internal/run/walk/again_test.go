@@ -75,6 +75,8 @@ func TestTheSecondWalk(t *testing.T) {
 	}})
 }
 
+// A command without a guard runs again only for a new refresh, with unchanged: true, or when the guard of its
+// instance passes again.
 func TestWhichCommandsRunInBothWalks(t *testing.T) {
 	old := []departed{oldFile}
 	conf := declared{id: "file#conf", path: "/etc/app.conf", isDue: true}
