@@ -27,6 +27,7 @@ docker run -d --init --name old -p 8080:80 -p 8081:80 box /busybox httpd -f; sys
 		d.Shell(t, "docker network create new; docker run -d --init --network new -p 9080:80 -p 9081:80 box /busybox httpd -f")
 		d.declare(t, role)
 	}
+	d.expectRefusalOfDockerCE(t)
 	d.converge(t)
 	d.expect(t, started, 0, before)
 	p.expectOpen(t, "192.0.2.1:8080", "192.0.2.1:9080", "10.8.0.1:8081", "10.8.0.1:9081")
@@ -43,6 +44,15 @@ docker run -d --init --name old -p 8080:80 -p 8081:80 box /busybox httpd -f; sys
 	p.expectOpen(t, "192.0.2.1:8081")
 	d.expect(t, "docker rm -f $(docker ps -aq); systemctl reset-failed", 0)
 	d.runCases(t, "docker")
+}
+
+// expectRefusalOfDockerCE applies while an empty package has the name of Docker's own engine.
+func (p project) expectRefusalOfDockerCE(t *testing.T) {
+	t.Helper()
+	p.Shell(t, `cd /root; install -dm 755 ce/DEBIAN
+printf 'Package: docker-ce\nVersion: 1\nArchitecture: all\n' >ce/DEBIAN/control; dpkg-deb -b ce; dpkg -i --force-conflicts ce.deb`)
+	p.expect(t, "settle apply", 1, "this host has docker-ce", "\n0 changed")
+	p.Shell(t, "dpkg -P docker-ce")
 }
 
 // expectOpen requests a page from db1 at each address.

@@ -10,7 +10,7 @@ description: |
   The role writes all of /etc/docker/daemon.json, so copy what you have there to settings. Containers keep running while
   the engine restarts. Pruning keeps images and volumes, and stops no container that you have started by hand.
 
-  The role runs on Debian 12 and 13, with Debian's engine. It does not support the RHEL family.
+  The role runs on Debian 12 and 13, with Debian's engine. It does not support the RHEL family, or a host with docker-ce.
 example: |
   - docker:
       - main: {public_ports: [80, 443]}
@@ -44,6 +44,14 @@ checks:
   engine: {command: docker version, timeout: 30s}
   ports: {command: "nft list table inet docker_ports || { echo the filter of docker-ports is not loaded >&2; exit 1; }", provider: shell}
 resources:
+  # docker.io conflicts with docker-ce. apt would say so only after the ports and settings of that engine have changed.
+  - exec:
+      - refuse-docker-ce:
+          provider: shell
+          command: echo "this host has docker-ce, but the role installs Debian's docker.io; remove docker-ce, or leave the role out" >&2; exit 1
+          onlyif: dpkg-query -s docker-ce 2>/dev/null | grep -q '^Status:.* installed'
+          undo: skip
+          before: [package#nftables, file#unit, file#settings, repository#docker]
   # The filter comes before the engine, so that no port is open in between.
   - package:
       - nftables: {}
@@ -66,6 +74,7 @@ resources:
           for_each: ${var.public_ports}
           port: ${split(string(each.value), "/")[0]}
           protocol: '${string(each.value) endsWith "/udp" ? "udp" : "tcp"}'
+          require: exec#refuse-docker-ce
 
   - file:
       - settings: {path: /etc/docker/daemon.json, jinja: daemon.json.j2, mode: "0600", parents: true, backup: true}
