@@ -125,6 +125,6 @@ func (p pair) testRefusals(t *testing.T) {
 		{"pull: [site: {url: /srv/git, ref: main}]", "--fact family=rhel", "only Debian"},
 	} {
 		bad.declare(t, c.resource)
-		bad.expect(t, "echo 'hosts: hosts.yaml' >>settle.yaml; settle validate "+c.flags, 65, c.message)
+		bad.expect(t, "echo 'hosts: hosts.yaml' >>settle.yaml; settle validate "+c.flags, 65, c.message, "!for a default")
 	}
 }

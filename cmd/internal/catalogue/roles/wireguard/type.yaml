@@ -33,7 +33,7 @@ check:
   - that: inventory.name in (inventory.groups[var.group] ?? [])
     message: "this host is not in the group; correct its name, or add when: '\"GROUP\" in inventory.group_names'"
   - that: 'all(inventory.groups[var.group] ?? [], # in var.addresses)'
-    message: a host of the group has no address; add it to addresses
+    message: a host of the group has no address; give each host one, under the name that "settle plan --list-hosts" shows
   - that: 'all(values(var.addresses), string(#) matches "^((25[0-5]|(2[0-4]|1[0-9]|[1-9]?)[0-9])[.]){3}(25[0-4]|(2[0-4]|1[0-9]|[1-9])[0-9]|[1-9])$")'
     message: write each address like 10.8.0.1, with a last number from 1 to 254
   - that: 'len(uniq(map(values(var.addresses), regexReplace(string(#), "[^.]*$", "")))) <= 1'
@@ -51,7 +51,7 @@ facts:
     require: exec#key
     share: true
 outputs:
-  address: {value: "${var.addresses[inventory.name]}", require: service#tunnels, description: the address of this host}
+  address: {value: "${var.addresses[inventory.name]:-}", require: service#tunnels, description: the address of this host}
   addresses: {value: "${var.addresses}", require: service#tunnels, description: the address of each host}
 checks:
   interface: [wg, show, "${var.name}", listen-port] # it asks no other host, whose outage says nothing about this run
@@ -80,7 +80,7 @@ resources:
           mode: "0600"
           content: |
             [Interface]
-            Address = ${var.addresses[inventory.name]}/24
+            Address = ${var.addresses[inventory.name]:-}/24
             # The key comes first, because a new peer gets a handshake at once.
             PostUp = wg set %i private-key /etc/wireguard/mesh.key
             PostUp = wg addconf %i /etc/wireguard/mesh/%i.peers
