@@ -134,7 +134,7 @@ var typing = []struct{ keys, want string }{
 	{"apply - --only exec#pl", "apply | - | --only | exec#pl"},
 	{"apply --only exec#no", "apply | --only | exec#no"},
 	{"--color nev", "--color | never"},
-	{"help valid", "help | apply"},
+	{"help valid", "help | validate"},
 	{"helper te", "helper | test"},
 	{"apply --no-st", "apply | --no-state"},
 	{"apply -- my", "apply | -- | my site.yml"},
