@@ -8,10 +8,15 @@ import (
 )
 
 func (r rental) backUpAndRestore(t *testing.T) {
+	t.Helper()
 	const sql = "cd /; runuser -u postgres -- psql -At shop -c "
 	r.server.expect(t, `pg_ctlcluster "$(ls /etc/postgresql)" main restart; runuser -u postgres -- createdb shop
 echo logo >/srv/upload; `+sql+`"CREATE TABLE orders AS SELECT 'three pears' AS item"`, 0)
 	r.typeGuide(t, "backups.md", func(command string) {
+		if strings.Contains(command, "systemctl start") {
+			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "/mnt/backup/restic is on the root file system")
+			r.server.expect(t, "mkdir /mnt/backup; mount -t tmpfs none /mnt/backup", 0)
+		}
 		if strings.Contains(command, "restore latest") {
 			r.server.expect(t, "rm /srv/upload; "+sql+"'DELETE FROM orders'", 0)
 		}
@@ -21,14 +26,16 @@ echo logo >/srv/upload; `+sql+`"CREATE TABLE orders AS SELECT 'three pears' AS i
 }
 
 func (r rental) failDump(t *testing.T) {
+	t.Helper()
 	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "the dump postgres-shop.dump has failed")
 	r.server.expect(t, "/usr/local/sbin/restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
-	r.server.expect(t, "mv /mnt/backup /mnt/away; systemctl start job-backup-main", 1)
-	r.server.expect(t, "test ! -e /mnt/backup; mv /mnt/away /mnt/backup", 0)
+	r.server.expect(t, "mv /mnt/backup/restic /mnt/backup/away; systemctl start job-backup-main", 1)
+	r.server.expect(t, "test ! -e /mnt/backup/restic; mv /mnt/backup/away /mnt/backup/restic", 0)
 }
 
 // The laptop serves as a second server with the same host name, and reaches the repository with sftp.
 func (r rental) shareRepository(t *testing.T) {
+	t.Helper()
 	r.server.expect(t, "chown -R ana /mnt/backup", 0)
 	p := newProject(t, r.laptop.Machine, "second", "job", "backup")
 	p.save(t, "settle.yaml", `edition: 3

@@ -5,6 +5,7 @@ package catalogue_test
 import "testing"
 
 func (r rental) secure(t *testing.T) {
+	t.Helper()
 	r.typeGuide(t, "new-server.md", func(command string) {
 		if command == "mkdir keys\n" { // the example of the role brings no key of its own
 			r.laptop.expect(t, `{ echo resources:; grep -A3 -e '- baseline:' types/baseline/type.yaml; } >settle.yaml
@@ -22,6 +23,7 @@ settle validate`, 65, `no file "keys/ana.pub"`)
 }
 
 func (r rental) moveSshd(t *testing.T) {
+	t.Helper()
 	r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' settle.yaml
 settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply --detailed-exitcode`, 0)
 	r.server.expect(t, "ufw status", 0, "\n2222/tcp", "!\n22/tcp")
@@ -29,6 +31,7 @@ settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply --
 
 // fail2ban reads the journal in order, so the ban of the last address shows that it has seen the earlier logins.
 func (r rental) banStranger(t *testing.T) {
+	t.Helper()
 	r.laptop.expect(t, `ip address add 203.0.113.12/24 dev eth0
 fail() { for try in 1 2 3 4 5; do ssh -p 2222 -b "203.0.113.$1" "$2@server.example.org" true || true; done; }
 fail 10 anna; fail 11 root; fail 12 anna`, 0)
@@ -36,4 +39,10 @@ fail 10 anna; fail 11 root; fail 12 anna`, 0)
 fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
 	r.laptop.expect(t, "ssh -p 2222 -b 203.0.113.12 ana@server.example.org true", 255, "Connection refused")
 	r.laptop.expect(t, "ssh -p 2222 ana@server.example.org sudo true", 0)
+}
+
+func (r rental) planWithoutBaseline(t *testing.T) {
+	t.Helper()
+	r.laptop.expect(t, `sed -i '/- baseline:/,/ssh_port/c\  - user: [ana: {ssh_keys: ["${var.admins.ana}"]}]' settle.yaml
+settle plan`, 0, "package#fail2ban", "package#unattended-upgrades", "!user#ana")
 }

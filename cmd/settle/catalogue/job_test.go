@@ -5,6 +5,7 @@ package catalogue_test
 import "testing"
 
 func (r rental) runJobs(t *testing.T) {
+	t.Helper()
 	p := r.server
 	p.runCases(t, "job")
 

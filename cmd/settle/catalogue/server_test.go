@@ -28,7 +28,8 @@ func TestRentedServer(t *testing.T) {
 		{"shared repository", r.shareRepository},
 		{"another port", r.moveSshd},
 		{"fail2ban", r.banStranger},
-		{"cases", func(t *testing.T) { r.server.runCases(t, "backup"); r.server.runCases(t, "baseline") }},
+		{"without baseline", r.planWithoutBaseline},
+		{"cases", r.runAllCases},
 	} {
 		if !t.Run(step.name, step.run) {
 			return
@@ -87,6 +88,7 @@ func (r rental) typeGuide(t *testing.T, name string, before func(command string)
 }
 
 func (r rental) refuseWrongValues(t *testing.T) {
+	t.Helper()
 	const admin = "admins: {ana: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX}"
 	const store = "repository: /r, password: long-enough"
 	for _, c := range []struct{ resource, flags, want string }{
@@ -111,4 +113,10 @@ func (r rental) refuseWrongValues(t *testing.T) {
 		r.server.declare(t, c.resource)
 		r.server.expect(t, "settle validate "+c.flags, 65, c.want)
 	}
+}
+
+func (r rental) runAllCases(t *testing.T) {
+	t.Helper()
+	r.server.runCases(t, "backup")
+	r.server.runCases(t, "baseline")
 }

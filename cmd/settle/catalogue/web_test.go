@@ -31,6 +31,7 @@ func TestWebServer(t *testing.T) {
 		{"taken port", w.takePort},
 		{"certificate by hand", w.takeCertificateOver},
 		{"own certificate without IPv6", w.useOwnCertificate},
+		{"renamed application", w.renameApp},
 		{"cases", w.runAllCases},
 	} {
 		if !t.Run(step.name, step.run) {
@@ -43,7 +44,7 @@ func startWeb(t *testing.T) web {
 	t.Helper()
 	m := boot(t, "pebble curl git openssl openssh-server")
 	m.Download(t, "nginx certbot ufw")
-	w := web{newProject(t, m, "web", "app", "site", "letsencrypt"), newProject(t, m, "guide")}
+	w := web{newProject(t, m, "web", "app", "site", "letsencrypt", "backup", "job"), newProject(t, m, "guide")}
 	for _, path := range []string{"testdata/shop.py", "../../../testdata/machine/pebble.sh"} {
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -67,6 +68,7 @@ done`, 0)
 }
 
 func (w web) refuseWrongValues(t *testing.T) {
+	t.Helper()
 	for _, c := range []struct{ resource, flags, want string }{
 		{`app: [a: {command: a, port: 80}]`, "", "from 1024"},
 		{`app: [a: {command: a, health: /up}]`, "", "health needs port"},
@@ -86,6 +88,7 @@ func (w web) refuseWrongValues(t *testing.T) {
 }
 
 func (w web) deploy(t *testing.T) {
+	t.Helper()
 	w.guide.save(t, "hosts.yaml", "user: root\nhosts: [shop.example.org]\n")
 	w.guide.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\nresources: []\n")
 	rental{server: w.project, laptop: w.guide}.typeGuide(t, "application.md", func(string) {})
@@ -94,6 +97,7 @@ func (w web) deploy(t *testing.T) {
 }
 
 func (w web) forwardRequests(t *testing.T) {
+	t.Helper()
 	w.expect(t, "curl -s -H 'X-Forwarded-For: 192.0.2.1' https://shop.example.org/headers", 0,
 		"Host: shop.example.org", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: https", "!192.0.2.1")
 	w.expect(t, "curl -ski https://www.example.org/", 0, "421", "!shop v1")
@@ -102,6 +106,7 @@ openssl s_client -quiet -ignore_unexpected_eof -connect shop.example.org:443`, 0
 }
 
 func (w web) renew(t *testing.T) {
+	t.Helper()
 	w.guide.expect(t, `served() { openssl s_client -connect shop.example.org:443 </dev/null 2>/dev/null | openssl x509; }
 systemctl is-active certbot.timer
 certbot -q renew --force-renewal --no-random-sleep-on-renew
@@ -115,6 +120,7 @@ func blog(properties string) string {
 }
 
 func (w web) awaitDNS(t *testing.T) {
+	t.Helper()
 	w.declare(t, blog(`authority: "https://localhost:14001/dir"`), "site: [plain.example.org: {root: /srv/blog, https: false}]")
 	w.expect(t, "settle apply", 1, "blog.example.org has no address")
 	w.expect(t, "curl -s -H 'Host: plain.example.org' 127.0.0.1", 0, "blog")
@@ -122,12 +128,15 @@ func (w web) awaitDNS(t *testing.T) {
 	w.expect(t, `echo 'server { listen 127.0.0.9:80; return 404; }' >/etc/nginx/conf.d/other.conf; systemctl reload nginx
 echo 127.0.0.9 blog.example.org >>/etc/hosts; settle apply`, 1, "404", "has to lead to port 80")
 	w.expect(t, "cp /var/log/letsencrypt/letsencrypt.log log; settle apply", 1, "404", "less than an hour ago")
+	// pebble caches /etc/hosts for five seconds, so it might still ask the former address.
+	w.expect(t, "rm /etc/nginx/conf.d/other.conf; systemctl reload nginx", 0)
 	w.expect(t, "cmp /var/log/letsencrypt/letsencrypt.log log; sed -i s/^127.0.0.9/127.0.0.1/ /etc/hosts; settle apply --strict", 0)
 }
 
 const curlDistrusts = 60
 
 func (w web) changeCertificate(t *testing.T) {
+	t.Helper()
 	w.expect(t, "curl -s https://blog.example.org", curlDistrusts)
 	w.declare(t, blog("aliases: www.example.org"))
 	// certbot is locked until the role waits for it.
@@ -141,12 +150,14 @@ test -s waited; curl -fs https://www.example.org`, 0)
 }
 
 func (w web) takePort(t *testing.T) {
+	t.Helper()
 	w.declare(t, blog(`config: "listen 8000;"`))
 	w.expect(t, "settle apply", 1, "nginx has kept its former configuration", "8000 failed", "no check fails now")
 	w.expect(t, "systemctl restart nginx; curl -fs https://blog.example.org", 0)
 }
 
 func (w web) takeCertificateOver(t *testing.T) {
+	t.Helper()
 	w.expect(t, `certbot -q certonly --webroot -w /var/www/html -d old.example.org,www.example.org --deploy-hook 'touch /run/a,b'
 rm /run/a,b`, 0)
 	w.declare(t, "site: [old.example.org: {root: /srv/blog}]")
@@ -157,6 +168,7 @@ rm /run/a,b`, 0)
 }
 
 func (w web) useOwnCertificate(t *testing.T) {
+	t.Helper()
 	w.expect(t, "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6", 0)
 	w.declare(t, blog("certificate: /etc/ssl/certs/own.crt, key: /etc/ssl/private/own.key, subscribe: certificate#own"),
 		"certificate: [own: {names: blog.example.org, key_type: ec}]")
@@ -165,7 +177,28 @@ func (w web) useOwnCertificate(t *testing.T) {
 	w.expect(t, "test -f /etc/letsencrypt/renewal/old.example.org.conf", 0) // it was made by hand
 }
 
+func (w web) renameApp(t *testing.T) {
+	t.Helper()
+	w.declare(t, "app: [notes: {command: sleep infinity}]")
+	w.expect(t, "settle apply; runuser -u notes touch /var/lib/app-notes/data", 0)
+	w.declare(t, "app: [notes: {command: sleep infinity, user: daemon}]")
+	w.expect(t, "settle apply; stat -c '%n %U %a' /var/lib/app-notes /var/lib/app-notes/data", 0, "notes daemon 750", "data daemon")
+	w.declare(t, "app: [memos: {command: sleep infinity}]")
+	t.Log(w.expect(t, "settle plan", 0, "/var/lib/app-notes"))
+	t.Log(w.expect(t, "settle apply", 0, "/var/lib/app-notes"))
+	// The guide moves the data before the apply.
+	w.declare(t, "app: [diary: {command: sleep infinity}]")
+	w.expect(t, "mv -T /var/lib/app-notes /var/lib/app-diary; settle apply; stat -c '%n %U' /var/lib/app-diary/data", 0, "data diary")
+
+	w.save(t, "app.yaml", "edition: 3\nresources: [app: [diary: {command: a}]]\n")
+	w.save(t, "backup.yaml", `edition: 3
+resources: [backup: [main: {repository: /r, password: long-enough, paths: ["${output.app.diary.data}"]}]]`)
+	w.save(t, "both.yaml", "edition: 3\ninclude: [file: app.yaml, file: backup.yaml]\n")
+	w.expect(t, "settle validate both.yaml", 0)
+}
+
 func (w web) runAllCases(t *testing.T) {
+	t.Helper()
 	w.runCases(t, "app")
 	w.runCases(t, "site")
 	w.expect(t, "systemctl stop nginx", 0)

@@ -3,8 +3,11 @@ description: |
   a program as a hardened systemd service, with its user, its environment and a check
 
   The unit is app-NAME.service. The program can write only to /var/lib/app-NAME, which is its HOME, to a /tmp of its own,
-  and to the paths under writable. Undo and pruning keep /var/lib/app-NAME. Name the resources that bring the code
-  in restart_on: a new version then restarts the program, and is undone if the program no longer answers.
+  and to the paths under writable. Name the resources that bring the code in restart_on:
+  a new version then restarts the program, and is undone if the program no longer answers.
+
+  Undo and pruning keep the data in /var/lib/app-NAME. A renamed application starts with an empty directory,
+  unless you move the data first: see "settle help application".
 
   The role runs on Debian 12 and 13. It needs only systemd, but it has not been tested on the RHEL family.
 example: |
@@ -60,12 +63,15 @@ resources:
   - user:
       - app-account: {user: "${var.user}", system: true}
   - file:
+      # Declared so that pruning names the data that is left. It has no owner here, because systemd hands
+      # the files to a changed user only while the directory itself belongs to another account.
+      - app-data: {path: "/var/lib/app-${var.name}", ensure: directory, undo: false}
       - app-environment: {path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
       - app-unit: {path: "/etc/systemd/system/app-${var.name}.service", jinja: service.j2, mode: "0644"}
   - service:
       - program:
           unit: app-${var.name}
           enable: true
-          require: user#app-account
+          require: [user#app-account, file#app-data]
           subscribe: [file#app-environment, file#app-unit]
           restart_on: ${var.restart_on}

@@ -9,6 +9,7 @@
     - backup:
         - case:
             repository: "@DIR@/link/repository"
+            on_root_filesystem: true
             password: a'b "c" $d correct-horse
             paths: ["@DIR@/link"]
             exclude: ["*.sql"]

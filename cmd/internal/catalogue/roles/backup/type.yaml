@@ -19,6 +19,9 @@ vars:
     required: true
     pattern: '^(/|(sftp|rest|s3|b2|azure|gs|swift|rclone):)[^\x00-\x1f]+$'
     description: where restic stores the snapshots, such as s3:https://HOST/BUCKET, sftp:USER@HOST:PATH or an absolute path
+  on_root_filesystem:
+    default: false
+    description: true allows a local repository on the root file system. By default the backup fails there, because a volume is probably not mounted
   password:
     type: string
     required: true

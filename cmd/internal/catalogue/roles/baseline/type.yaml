@@ -5,7 +5,10 @@ description: |
   The firewall, ufw, closes every port but that of sshd and those of each ufw_rule. On a server that is in use,
   declare these rules first. "settle help new-server" is the guide.
 
-  When the role leaves the manifest, the settings of sshd and sudo are kept, and the firewall remains on.
+  If you delete the role from the manifest, pruning removes the admins' accounts, fail2ban and the automatic updates.
+  The apply exits 1 when it tries to remove your own account. To keep the accounts, declare each admin as a user
+  with ssh_keys in the same edit. The settings of sshd and sudo are kept, and the firewall remains on.
+
   The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
   - baseline:
@@ -28,7 +31,10 @@ vars:
     type: list
     default: [any]
     pattern: '^(any|([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?)$'
-    description: the addresses and networks for which the firewall opens the port of sshd
+    description: >-
+      the addresses and networks for which the firewall opens the port of sshd. The note "this would close port …" means that
+      the list lacks the address from which you log in, so settle has kept the former rule, and the port is as open as before.
+      Add that address, and apply again. The note suggests force, which this role does not have
   never_ban:
     type: list
     default: []
