@@ -11,6 +11,9 @@ import "testing"
 // A file that differs only from its template in /usr/share is unsure. Files in a git server's home get no note. The lists of needed, unpurged and
 // differing files change no exit code.
 // After its resource is deleted, a file that settle only added a line to, or an account that it found, is listed, but written only when named.
+// A file from before the log of dpkg that was written just after its package is unsure, unless a script of a package names it.
+// All leftovers of a removed package count as in use if a file in its own directory was written after the removal.
+// In a git server's home, the programs and settings that a unit or another found file names are still captured.
 func TestCaptureAged(t *testing.T) {
 	t.Parallel()
 	m := startCaptured(t, "openssh-server", "sudo")

@@ -61,6 +61,7 @@ func TestADirectoryAndItsPurgeHaveOneResult(t *testing.T) {
 // No other resource runs during an early purge. Its entries come back as copies, so a process that has a file open
 // keeps the former file. An entry that was created again meanwhile is kept with a warning, and the backup has the former entry.
 // The purge is tried only after the directory's new files are written, and if no other failure delays it.
+// With a saved plan, the purge is not tried if the directory contains a file that is to be pruned.
 // A pruned file outside a purged directory always waits for the check.
 func TestAFailedCheckIsAskedAgainAfterThePurge(t *testing.T) {
 	files := []string{stray}
