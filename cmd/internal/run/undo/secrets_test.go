@@ -29,6 +29,7 @@ func listHidden(result undo.Result) string {
 }
 
 // Beside hidden steps, a later undo also hides the step of a link, and of a file that another program has changed.
+// It hides the step of a file whose diff the apply has not shown, too.
 func TestWhatALaterUndoHides(t *testing.T) {
 	for _, c := range []struct {
 		name    string

@@ -197,6 +197,10 @@ var judgements = []struct {
 
 // A check gets no patience once a service that it covers has failed for good. A real login replaces the checks of
 // sudo and of the last admin, once sshd has loaded its new configuration.
+// Until then, the check of the last admin also fails for the caller alone, or for the user of --next-login.
+// A service that has failed for good is not waited for, and a check that covers it still gets its tries.
+// The undo for check:settle/port restarts sshd's socket, unless a closed port is kept. While the refresh of sshd is
+// postponed, only the firewall counts for that check, and settle starts an idle sshd to keep its port open.
 func TestWhatIsWorse(t *testing.T) {
 	for _, c := range judgements {
 		t.Run(c.name, func(t *testing.T) {
