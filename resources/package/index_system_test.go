@@ -48,6 +48,7 @@ func (s *server) count(suffix string) (n int) {
 // An installed present package causes no update. Updates are recorded in files named settle-* below /var/lib/apt or /var/cache/dnf. A package counts
 // as adding a repository if its source names the sources, is a URL that is not downloaded yet, or if its name has -release, -repo, -apt-source or
 // -apt-config. A component or architecture that apt skips is an error only for a declared repository.
+// For another source, the package that updates the index names a missing component in its result.
 func (h *host) testUpdates() {
 	web := h.serve()
 	updates := func(want int, after string) {

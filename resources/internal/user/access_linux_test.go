@@ -47,6 +47,7 @@ func (m box) testAccess(t *testing.T) {
 		{"chown root /etc/sudoers.d/kim", `- file: [{/etc/sudoers.d/kim: {group: users, mode: "0640"}}]`, "!sudo ignores"},
 		{"", `- file: [{/etc/sudoers.d: {ensure: directory, mode: g+w, recurse_mode: true}}]`, "sudo ignores the rules in /etc/sudoers.d/kim"},
 		{"rm /etc/sudoers.d/kim; chmod -R g-w /etc/sudoers.d; useradd -p '" + hashOne + "' bare", `- user: [{bare: {password: "*"}}]`, "bare has no password to change"},
+		// A home that belongs to root gets a warning only when settle creates the account and no file declares the home.
 		{"mkdir /home/volume", withKey("volume", ""), warns},
 		{"mkdir /home/sftp", withKey("sftp", "") + "- file: [{/home/sftp: {ensure: directory, owner: root}}]", silent},
 		{"", withKey("open", "") + `- file: [{/home/open: {ensure: directory, mode: "0777"}}]`, "others may write"},
