@@ -176,7 +176,7 @@ var bars = []bar{
 		return ratio(rs.find("access", 20, settled), rs.find("access", 2, settled), wall)
 	}, 5, false},
 	against("access-converged", settled, withoutAccess, 1.03),
-	against("programs", settled, inGo, 1.4), // the loop loads no manifest, and parses no answer
+	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.1),
 	against("server-converged", settled, "puppet", 0.01),
 	against("ssh", settled, sshLogins, 1.3),
@@ -195,7 +195,7 @@ var bars = []bar{
 		return ratio(rs.find("site-load", 2000, settled), rs.find("site-load", 200, settled), wall)
 	}, 10, false},
 	addedByVault("vault", 0.3),
-	addedByVault("vault-inline", 3.5), // the format derives a key for each value
+	addedByVault("vault-inline", 10), // the format derives a key for each value, and a processor may lack instructions for SHA
 	addedByVault("vault-few", 0.3),
 	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
@@ -212,7 +212,7 @@ var bars = []bar{
 	against("undo", withRecord, withoutRecord, 1.25),
 	against("undo", undoing, withRecord, 1.5),
 	against("run", settled, inC, 1.3),
-	against("run", settledTwo, inC, 0.85), // with two processors, settle's own work competes with the commands
+	against("run", settledTwo, inC, 0.75),
 	against("chain", settled, inCSynced, 1.6),
 	against("fan-out", settled, inCSynced, 1.6),
 	against("fan-in", settled, inCSynced, 1.6),
@@ -225,8 +225,8 @@ var bars = []bar{
 		return float64(r.n) / r.median(wall)
 	}, 200, true},
 	most("output", "peak RSS, MB", rss, 60),
-	against("helpers", settled, inC, 1.8), // C neither parses the reply nor compares files
-	against("install", settled, withApt, 1.5),
+	against("helpers", settled, inC, 1.5),
+	against("install", settled, withApt, 1.7), // settle first asks apt what the installation would remove
 	against("install-plan", settled, asOneList, 1.5),
 	against("packages", settled, "dpkg-query -W", 4.5), // settle also loads 1,000 resources
 	most("users", "200 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 100),
