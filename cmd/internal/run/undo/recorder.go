@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -307,6 +308,8 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 		e.End.Outcome = outcomeChanged
 	case o.Began && o.Status != model.Stable:
 		e.End.Outcome = outcomeFailed
+	case o.Status != model.Stable && c.hasMadeParent(ctx, c.record.steps[p.step]):
+		e.End.Outcome = outcomeFailed
 	}
 	e.End.Objects = c.noteObjects(e, nil, o.Traces[min(traces, len(o.Traces)):])
 	for _, part := range c.record.steps[p.step].Items {
@@ -324,6 +327,19 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 		c.notes = nil
 	}
 	return err
+}
+
+// hasMadeParent reports whether a step has created a directory for one of its paths. That comes before the
+// download or the validation, so it can be all that a failed step has done.
+func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
+	dirs := map[model.Object]bool{}
+	for _, n := range s.Items {
+		dirs[model.PathObject(filepath.Dir(c.record.items[n].Name))] = true
+	}
+	return slices.ContainsFunc(s.Items, func(n int) bool {
+		it := c.record.items[n]
+		return dirs[it.Object] && it.Former.IsAbsent && c.readSum(ctx, n) != it.Former.Sum
+	})
 }
 
 // Seal records how the run has left its objects, and its verdict. With asksAgain, a later run of the record asks
