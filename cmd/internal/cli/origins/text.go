@@ -83,18 +83,26 @@ func (c *Change) describe() string {
 		return fmt.Sprintf("updated %s: %s → %s", c.dir, c.former.describeVersion(), origin.describeVersion())
 	case c.outcome == recorded:
 		return fmt.Sprintf("%s is unchanged, and is now recorded as from %s", c.dir, origin)
-	case c.outcome == kept && c.now.state == Own:
-		return fmt.Sprintf("kept %s, which is the project's own: %s uses it in place of the %s of %s", c.dir, c.usedBy, c.name, origin)
-	case c.outcome == kept && c.former.Ref != origin.Ref:
-		return fmt.Sprintf("kept %s, but %s comes with another version of it: settle type update %s --ref %s", c.dir, c.usedBy, c.name, origin.Ref)
 	case c.outcome == kept:
-		return fmt.Sprintf("kept %s, but %s comes with another version of it: settle type update %s", c.dir, c.usedBy, c.name)
+		return c.describeKept()
 	case c.outcome == skipped:
 		return fmt.Sprintf("%s is missing: run settle type update %s, or delete its line in %s", c.dir, c.name, filepath.Join(filepath.Dir(c.dir), fileName))
 	case c.now.state == Edited:
 		return c.dir + " keeps its edits, and its source has nothing new"
 	}
 	return c.dir + " is up to date"
+}
+
+func (c *Change) describeKept() string {
+	switch origin := c.offer.origin; {
+	case c.now.state == Own:
+		return fmt.Sprintf("kept %s, which is the project's own: %s uses it in place of the %s of %s", c.dir, c.usedBy, c.name, origin)
+	case c.now.state == Edited:
+		return fmt.Sprintf("kept %s with its edits, but %s comes with another version of it: see settle help catalogue#edit-a-role", c.dir, c.usedBy)
+	case c.former.Ref != origin.Ref:
+		return fmt.Sprintf("kept %s, but %s comes with another version of it: settle type update %s --ref %s", c.dir, c.usedBy, c.name, origin.Ref)
+	}
+	return fmt.Sprintf("kept %s, but %s comes with another version of it: settle type update %s", c.dir, c.usedBy, c.name)
 }
 
 func (c *Change) listDetails(shipped []string) (details []string) {

@@ -3,6 +3,7 @@ package origins
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -110,7 +111,7 @@ func (u *update) openSource(ctx context.Context, name string) (*source, error) {
 	if from == nil {
 		var err error
 		if from, err = u.project.openRepository(ctx, key.Source, key.Ref); err != nil {
-			return nil, err
+			return nil, u.adviseOnSource(name, err)
 		}
 		u.sources[key] = from
 	}
@@ -118,6 +119,14 @@ func (u *update) openSource(ctx context.Context, name string) (*source, error) {
 		from.paths[name] = wholeRepository
 	}
 	return from, nil
+}
+
+// adviseOnSource adds the type to the error of a fetch, since an update of all types names none.
+func (u *update) adviseOnSource(name string, err error) error {
+	if refusal, ok := errors.AsType[*exit.Refusal](err); !ok || refusal.Code != exit.Unreadable {
+		return err
+	}
+	return exit.Refuse(exit.Unreadable, "update %s: %w; if its ref or its repository has moved, edit its line in %s", name, err, u.project.locate(fileName))
 }
 
 func (u *update) decide(ctx context.Context, name string) (Change, error) {
@@ -152,7 +161,7 @@ func (u *update) decideUsed(ctx context.Context, user Change, name string) (Chan
 		return Change{}, err
 	}
 	c, err := u.project.decideAdd(ctx, from, name, user.name)
-	if c.now.state == Own && !c.isInPlace() { // a refusal would stop every later update of the role
+	if c.now.state == Own { // a refusal would stop every later update of the role
 		c.outcome = kept
 		return c, nil
 	}
