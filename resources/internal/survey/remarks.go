@@ -18,8 +18,11 @@ func (s *survey) nameNeeded() {
 			continue
 		}
 		for _, name := range f.file.named {
-			if !seen[name] && !f.file.redirectsTo(name) && s.isLeftOut(resolve(name)) {
-				seen[name] = true
+			if seen[name] || f.file.redirectsTo(name) {
+				continue
+			}
+			seen[name] = true
+			if s.isLeftOut(resolve(name)) {
 				s.Needed = append(s.Needed, model.Remark{ID: name, Reason: f.file.path + " names it"})
 			}
 		}
