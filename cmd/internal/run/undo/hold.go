@@ -55,7 +55,7 @@ func (a *attempt) newHold() *Hold {
 	for _, s := range a.record.listSteps() {
 		returned, staying := a.countBack(s)
 		switch {
-		case returned == 0:
+		case returned == 0, s.outcome == outcomeParents:
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
 		default:

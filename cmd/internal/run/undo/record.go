@@ -77,7 +77,8 @@ type outcome string
 
 const (
 	outcomeChanged outcome = "changed"
-	outcomeFailed  outcome = "failed" // after it had begun
+	outcomeFailed  outcome = "failed"  // after it had begun
+	outcomeParents outcome = "parents" // it has failed, and has only made directories for its path
 	outcomeNothing outcome = "nothing"
 )
 

@@ -309,7 +309,7 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 	case o.Began && o.Status != model.Stable:
 		e.End.Outcome = outcomeFailed
 	case o.Status != model.Stable && c.hasMadeParent(ctx, c.record.steps[p.step]):
-		e.End.Outcome = outcomeFailed
+		e.End.Outcome = outcomeParents
 	}
 	e.End.Objects = c.noteObjects(e, nil, o.Traces[min(traces, len(o.Traces)):])
 	for _, part := range c.record.steps[p.step].Items {
@@ -332,13 +332,17 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 // hasMadeParent reports whether a step has created a directory for one of its paths. That comes before the
 // download or the validation, so it can be all that a failed step has done.
 func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
+	if s.Removes || c.record.findLasting(s) != "" { // it would pin other changes, although its own was not made
+		return false
+	}
 	dirs := map[model.Object]bool{}
 	for _, n := range s.Items {
 		dirs[model.PathObject(filepath.Dir(c.record.items[n].Name))] = true
 	}
 	return slices.ContainsFunc(s.Items, func(n int) bool {
 		it := c.record.items[n]
-		return dirs[it.Object] && it.Former.IsAbsent && c.readSum(ctx, n) != it.Former.Sum
+		wasMissing := dirs[it.Object] && it.ID == s.ID && it.Former.IsAbsent
+		return wasMissing && !slices.Contains([]string{"", it.Former.Sum}, c.readSum(ctx, n))
 	})
 }
 
