@@ -70,6 +70,13 @@ resources:
           creates: /etc/wireguard/mesh.key
           undo: skip
           require: package#wireguard-tools
+      # The unit remains active when someone removes the interface. Once it is stopped, the service below starts it again.
+      - lost-interface:
+          command: systemctl stop wireguard-${var.name}
+          onlyif: systemctl -q is-active wireguard-${var.name} && ! wg show ${var.name} listen-port
+          provider: shell
+          undo: skip
+          before: service#tunnels
   - ufw_rule:
       - tunnels: {port: "${var.port}", protocol: udp}
   # These files contain no private key, so no diff or backup does. Their directory keeps them from replacing a wg0.conf of your own.
