@@ -53,13 +53,22 @@ func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	return strings.Join(c.Words[:before], ""), text, nil
 }
 
+// explainNoHosts says why a command has no host. It does not run on those of a broken manifest, whose limit may be unread.
+func explainNoHosts(targets operator.Targets, manifest string) error {
+	targets.AllowBroken()
+	if targets.Resolve(manifest) == nil && targets.IsRemote() {
+		return errors.New(manifest + " has a syntax error, which settle validate shows: correct it, or name the hosts with --ssh or --hosts")
+	}
+	return errors.New("settle run is for other machines: name them with --ssh, --hosts, or hosts in " + manifest)
+}
+
 func (c *runCommand) run(a *app) []exit.Ending {
 	manifest, text, err := c.split(a.args)
 	if err == nil {
 		err = c.Remote.Resolve(manifest)
 	}
 	if err == nil && !c.Remote.IsRemote() {
-		err = errors.New("settle run is for other machines: name them with --ssh, --hosts, or hosts in " + cmp.Or(manifest, source.DefaultManifest))
+		err = explainNoHosts(c.Remote, cmp.Or(manifest, source.DefaultManifest))
 	}
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})

@@ -86,6 +86,9 @@ func (e *Env) followOutput(f Frame, n *yaml.Node, x *value.Expr, found *Found) (
 func (e *Env) describeMissingOutput(f Frame, x *value.Expr, usual string) (message, suggestion string) {
 	key := f.Scope.outputKey(x.Path[0], x.Path[1], x.Path[2])
 	out := e.readOutput(key, model.Pos{}, &Found{})
+	if out.IsUndeclared {
+		usual = "if you have renamed it, use its new name here; otherwise " + usual
+	}
 	if out.Value == nil {
 		return x.Text + ": " + out.Absence, usual
 	}

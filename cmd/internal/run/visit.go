@@ -165,7 +165,7 @@ func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model
 	if v.Commit == "" || v.isDescendant || r.Older {
 		return nil
 	}
-	const advice = "pull it first; --older goes on, for a way back or after a rebase"
+	const advice = "pull it first (it may not be pushed yet); --older goes on, for a way back or after a rebase"
 	applied := fmt.Sprintf("the commit %.12s, which %s applied here at %s", v.Commit, v.By, v.At.Format("2006-01-02 15:04 UTC"))
 	has := hasCommit(v.Commit)
 	switch {

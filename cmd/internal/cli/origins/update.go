@@ -123,7 +123,7 @@ func (u *update) openSource(ctx context.Context, name string) (*source, error) {
 
 // adviseOnSource adds the type to the error of a fetch, since an update of all types names none.
 func (u *update) adviseOnSource(name string, err error) error {
-	if refusal, ok := errors.AsType[*exit.Refusal](err); !ok || refusal.Code != exit.Unreadable {
+	if refusal, ok := errors.AsType[*exit.Refusal](err); !ok || refusal.Code != exit.Unreadable || u.options.Ref != "" {
 		return err
 	}
 	return exit.Refuse(exit.Unreadable, "update %s: %w; if its ref or its repository has moved, edit its line in %s", name, err, u.project.locate(fileName))
