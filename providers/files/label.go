@@ -93,6 +93,7 @@ func (p *parent) chooseLabel(base string, n *disk.NewFile) (c chosenLabel, err e
 
 // judge returns an error of labelling if the entry must not take its place with the label that it has.
 // copyAttributes reports a former label that a file has lost.
+// Before edition 3, a new entry inherits its label if the type of the policy cannot be set.
 func (c chosenLabel) judge(err error) error {
 	if c.isDeclared || c.ByPolicy && c.Former == "" && !errors.Is(err, unix.ENOTSUP) {
 		return err

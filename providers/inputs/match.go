@@ -78,6 +78,7 @@ func listFiles(q Query, expected int) (files []file, unmatched []string, err err
 
 // walk adds the files that a pattern matches. Links to directories are not entered,
 // and hidden files match only where the pattern has the dot.
+// The dot has to begin the first name with a wildcard, or a later name.
 func (q *Query) walk(files []file, pattern string) ([]file, error) {
 	base, rest := doublestar.SplitPattern(pattern)
 	add := func(name string, _ fs.DirEntry) error {

@@ -244,6 +244,7 @@ func (t *treeAttribute) isCheckout(s disk.Stray, uid *uint32) bool {
 
 // describe adds the entries to a decision: their number, and the first few.
 func (t *treeAttribute) describe(d model.Decision, found strays) model.Decision {
+	// A plan names the first five entries, and counts the rest.
 	const listed = 5
 	f, paths := t.dir, found.paths
 	to := strings.TrimSuffix(f.owner+":"+f.group, ":")

@@ -28,6 +28,7 @@ func TestCaptureAged(t *testing.T) {
 	m.expect(`cp -a . /tmp/keyless; cd /tmp/keyless; sed -i /ssh-ed25519/d captured/*.yaml; settle validate`, 65, `user#bob: ssh_keys: no value; write \[\]`)
 
 	// --own makes the same of a project that lacks both keys.
+	// It moves no resource to another file or paragraph.
 	m.expect(`cp -a . /tmp/new; sed -i -E '/^ *own: true$/d; s/own: true(, )?//; /^prune/d' settle.yaml captured/*.yaml
 		settle capture --own; diff -r . /tmp/new; settle apply -q --strict`, 0, "now has prune", "added own: true to .*user#bob")
 	m.expect(`echo '# more' >>/etc/cron.d/report; sed -i /^limit/d /etc/relay/relay.conf

@@ -234,6 +234,7 @@ var choices = []choice{
 	{name: "a service whose files stay is not refreshed", changes: []change{conf, web, motd}, order: undo.Order{Only: []string{"motd"}}, want: "path#motd"},
 }
 
+// An undo removes only what its run has created. It prunes and purges nothing else.
 func TestWhatAnUndoTakesBack(t *testing.T) {
 	for _, c := range slices.Concat(choices, choicesWithAccess) {
 		t.Run(c.name, func(t *testing.T) {
@@ -287,6 +288,7 @@ func TestADescriptionOfAnotherVersionStays(t *testing.T) {
 	expect(t, "the undo", tell(result), "path#conf stays: this settle does not know its description")
 }
 
+// A file that something else has changed between two runs of one record is backed up too.
 func TestAReverserLearnsWhatItHasToBackUp(t *testing.T) {
 	m := newMachine(t)
 	run := m.act(m.nameRun(0), conf, motd, schema)

@@ -336,6 +336,7 @@ func TestTheHoldOfSomeResourcesIsOnlyForThose(t *testing.T) {
 	expect(t, "it holds for the whole manifest", m.readHold().HoldsFor(model.Selection{}), false)
 }
 
+// A run that cannot end the hold of a lock-out says nothing about it when no held change is due.
 func TestTheHoldOfALockOutFollowsItsObjects(t *testing.T) {
 	m := newMachine(t)
 	m.apply(change{id: "path#pam", from: "old", to: "new", isGate: true}, motd)

@@ -104,6 +104,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	case ctx.Err() != nil:
 		return false
 	case err == nil && !d.Act:
+		// A note that get first prints at the second look is shown too.
 		added := slices.DeleteFunc(d.Notes, func(note string) bool { return slices.Contains(o.Notes, note) })
 		o.Notes = append(o.Notes, added...)
 		return len(added) > 0
