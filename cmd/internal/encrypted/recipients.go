@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"filippo.io/age"
@@ -32,8 +33,8 @@ type Recipients struct {
 	place string // as findListAbove returns it; "" for a list beside the file
 }
 
-// Count returns the number of keys.
-func (r Recipients) Count() int { return len(r.list) }
+// Count returns the number of different keys. If a repeated line counted, deleting it would look like a revocation.
+func (r Recipients) Count() int { return len(slices.Compact(slices.Sorted(slices.Values(r.keys)))) }
 
 // ReadRecipients returns the keys for a file: those in FILE.recipients, or else in .recipients beside it, or else in the
 // next one above it that serves the file.

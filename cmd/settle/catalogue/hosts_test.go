@@ -45,7 +45,8 @@ echo '192.0.2.1 git.example.org' >>/etc/hosts
 useradd -mp '*' ana; echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana
 mkdir /home/ana/.ssh; echo '%s' >/home/ana/.ssh/authorized_keys
 echo 'KexAlgorithms curve25519-sha256' >/etc/ssh/ssh_config.d/fast.conf
-systemctl start systemd-user-sessions ssh`, i+1, key))
+rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -A # both may have the key of the image
+systemctl restart systemd-user-sessions ssh`, i+1, key))
 	}
 	p.db1.Shell(t, "cp -r /home/ana/.ssh /root; rm /usr/bin/settle; ufw allow 22/tcp; ufw --force enable")
 	p.save(t, "settle.yaml", `edition: 3
