@@ -53,13 +53,16 @@ systemctl restart systemd-user-sessions ssh`, i+1, key))
 name: shop
 hosts: hosts.yaml
 prune: true
+include: [shop.yaml]
 resources:
-  - file: [/etc/shop.env: {content: shop}]
+  - file: [/etc/shop.env: {content: "${var.password}", mode: "0600"}]
 `)
+	p.save(t, "shop.yaml", "vars: {password: {secret: true, required: true}}\nvars_from: secrets.yaml.age\nresources: []\n")
 	p.expect(t, `useradd -mp '*' git; runuser -u git -- git -C /home/git init -q --bare shop.git
 printf 'Match User git\nAuthorizedKeysCommand /bin/sh -c "cat /root/*.pub /root/.ssh/*.pub"\nAuthorizedKeysCommandUser root\n' >>/etc/ssh/sshd_config
 systemctl restart ssh; ssh-keyscan -t ed25519 192.0.2.1 192.0.2.2 git.example.org >/root/.ssh/known_hosts
 git init -q; git config user.name ana; git config user.email ana@example.org; git remote add origin git@git.example.org:shop.git
+cp /root/.ssh/id_ed25519.pub .recipients; settle secret set secrets.yaml.age password --generate
 echo '{user: ana, sudo: true, hosts: [192.0.2.1]}' >hosts.yaml; settle apply`, 0)
 	return p
 }
