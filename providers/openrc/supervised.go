@@ -18,6 +18,7 @@ const unsupervised = "unsupervised"
 
 // readSupervised completes a started unit from the files of supervise-daemon. The status tells only
 // whether the supervisor runs, not whether its program does.
+// A service whose program has ended does not count as running.
 func readSupervised(u *units.Unit) {
 	child, _ := readValue(u.ID, "child_pid")
 	if child == 0 {

@@ -25,6 +25,7 @@ func Queries(opts Options) func(b *model.Body) func(context.Context) model.Readi
 // decodeQuery decodes the command of a fact or a check.
 func (w *world) decodeQuery(b *model.Body) *command {
 	c := &command{
+		// The default limit is long, because some commands of checks wait on purpose.
 		w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
 		user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret") || b.Bool("sensitive"),
 	}

@@ -45,6 +45,7 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	if err != nil {
 		return effect, err
 	}
+	// Marking a package as manually installed counts as a change, but refreshes no subscriber.
 	effect.Quiet, effect.Unchanged = !effect.Began && a.marked, !effect.Began && !a.marked
 	if err := a.verify(after); err != nil {
 		return effect, err

@@ -28,6 +28,7 @@ func Type(opts Options) model.Type {
 }
 
 // About describes the resource without looking at the machine.
+// The journal records the start and the end of every provision that acts, even one without subscribers.
 func (s *server) About() model.About {
 	return model.About{
 		Command: s.text, Cwd: s.base.Dir, Creates: s.creates, MayChange: true, Journaled: true, KeepsState: true,

@@ -128,6 +128,7 @@ resources:
   - service: [elder: {refresh: reload, steady: 0, subscribe: file#typo}]
 `, 1, "bad-setting", "service#elder passes again")
 
+	// A service has failed for good once systemd has marked it as failed, and no socket or timer can start it again.
 	// No one starts a failed unit again, so only the check of something else has patience.
 	out, code := h.manifest("apply", `edition: 3
 name: elder-fails

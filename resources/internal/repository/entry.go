@@ -52,6 +52,7 @@ func (e entry) findAptProperty() string {
 func isDirectory(suite string) bool { return strings.HasSuffix(suite, "/") }
 
 // formatDeb822 returns the entry as sources.list(5) describes it. keyring may be "".
+// The field Signed-By names the keyring, so that apt trusts its keys for this source alone.
 func (e entry) formatDeb822(keyring string) string {
 	if len(e.components) == 0 && !slices.ContainsFunc(e.suites, isDirectory) {
 		e.components = []string{"main"}

@@ -53,6 +53,7 @@ var undoCases = []undoCase{
 		after: "grep b@test ~bea/.ssh/authorized_keys; SUDO_USER=bea /share/settle undo --yes --force" + inUndo + "; grep a@test ~bea/.ssh/authorized_keys",
 	},
 	{
+		// An undo judges sshd's former AllowGroups and DenyGroups with the groups that it gives back to the caller.
 		name: "the caller's group in AllowGroups", prefix: "SUDO_USER=bea", shows: []string{"!could lose access"},
 		before: "echo AllowGroups band >/etc/ssh/sshd_config.d/band.conf", after: "id -nG bea | grep band; grep band /etc/ssh/sshd_config.d/band.conf; rm /etc/ssh/sshd_config.d/band.conf",
 		manifest: band + "- user: [{bea: {groups: [staff], only_groups: true}}]\n- file: [{/etc/ssh/sshd_config.d/band.conf: {content: AllowGroups staff}}]",

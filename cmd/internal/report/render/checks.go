@@ -134,6 +134,7 @@ func (f *checkFamilies) add(r *model.Report, labels []Label) {
 	}
 	with := func(name, value string) []Label { return append(slices.Clip(labels), Label{name, value}) }
 	number := map[bool]float64{true: 1}
+	// After an undo or held changes, a run without checks has settle_checks 0 for each status.
 	for _, s := range checkStatuses {
 		f.checks = append(f.checks, Sample{Labels: with("status", string(s)), Value: float64(countChecks(r, s))})
 	}

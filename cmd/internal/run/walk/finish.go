@@ -211,6 +211,7 @@ func isWithin(name string, set map[string]bool) bool {
 }
 
 // noteCommands says which commands have left the manifest. Pruning cannot undo them.
+// Only one apply names each command.
 func (w *Walk) noteCommands() {
 	if !w.records.Options.Prune || w.records.Options.Veto.IsSet() {
 		return

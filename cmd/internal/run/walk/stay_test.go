@@ -214,6 +214,7 @@ func TestARemovalWaits(t *testing.T) {
 		declared: []declared{failing}, departed: []departed{oldFile}, failFast: true,
 		acts: "exec#backup fails", says: []string{"file#old not_reached", "left /srv/old: waits for exec#backup"},
 	}, {
+		// The old daemon can be a running service, or a package that has a service.
 		name:     "the configuration test of the new daemon fails in its onlyif",
 		declared: []declared{stopped}, departed: []departed{oldDaemon},
 		says: []string{"its removal waits, because service#nginx is stopped by its onlyif"},
