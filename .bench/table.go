@@ -226,7 +226,7 @@ var bars = []bar{
 	}, 200, true},
 	most("output", "peak RSS, MB", rss, 60),
 	against("helpers", settled, inC, 1.5),
-	against("install", settled, withApt, 1.7), // settle first asks apt what the installation would remove
+	against("install", settled, withApt, 1.5), // settle first asks apt what the installation would remove
 	against("install-plan", settled, asOneList, 1.5),
 	against("packages", settled, "dpkg-query -W", 4.5), // settle also loads 1,000 resources
 	most("users", "200 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 100),
