@@ -57,6 +57,8 @@ func TestACorrectionEndsAHoldOfARelease(t *testing.T) {
 func TestAKilledRunOfAReleaseGetsItsVerdict(t *testing.T) {
 	eachReleaseWithUndo(t, func(s site) {
 		s.wantOutput("cat unjudged/app.conf", "listen 443\n")
+		// A killed run waits only one day for its verdict, and the recording is older.
+		s.run(0, `sed -Ei 's/("run":")[0-9T]+Z/\1'"$(date -u +%Y%m%dT%H%M%SZ)/" state/unjudged/undo/*.open/log`)
 		s.run(1, "settle apply unjudged/settle.yaml --var port=443")
 		s.wantOutput("cat unjudged/app.conf", "listen 8080\n")
 	})
