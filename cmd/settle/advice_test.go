@@ -18,6 +18,8 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"zzzzzz", `unknown command zzzzzz`},
 		{"helper run.yaml --helper x", `unexpected argument run.yaml`},
 		{"graph a.yaml run", `unexpected argument run`},
+		{"type list https://ana:token@example.org/roles", `unexpected argument https://***@example.org/roles`},
+		{"list -o https://token@example.org", `--output must be one of "text","json" but got "https://***@example.org"`},
 		{"apply --dry-run", `unknown flag --dry-run; did you mean "settle plan"?`},
 		{"apply --dry-run=true", `unknown flag --dry-run; did you mean "settle plan"?`},
 		{"apply -n", `unknown flag -n; did you mean "settle plan"?`},

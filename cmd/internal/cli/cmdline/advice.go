@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // CommandReplacements maps commands of other tools to settle's.
@@ -65,7 +66,7 @@ func Explain(err error, extensions, fileFormats []string) error {
 	if !errors.As(err, &wrong) || wrong.Context == nil {
 		return err
 	}
-	said := wrong.Error()
+	said := secret.HideCredentials(wrong.Error())
 	node := cmp.Or(wrong.Context.Selected(), wrong.Context.Model.Node)
 	var advice model.Advice
 	if m := unknownMessage().FindStringSubmatch(said); m != nil {
@@ -85,9 +86,10 @@ func Explain(err error, extensions, fileFormats []string) error {
 	} else if m := formatMessage().FindStringSubmatch(said); m != nil && slices.Contains(fileFormats, m[1]) && FindFlag(node, "--report") != nil {
 		advice = model.Advice{Message: "--output: " + m[1] + " is written only to a file", Suggestion: "use --report " + m[1] + "=FILE"}
 	}
-	if advice.Message == "" {
+	if advice.Message == "" && said == wrong.Error() {
 		return err
 	}
+	advice.Message = cmp.Or(advice.Message, said)
 	return &Mistake{advice, err}
 }
 
