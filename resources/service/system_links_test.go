@@ -54,13 +54,13 @@ cp /usr/lib/systemd/system/unlisted.service /opt/elsewhere.service; systemctl -q
 
 // testKilledBeforeReload has a systemctl that kills settle in place of a reload.
 func (h *host) testKilledBeforeReload() {
-	h.sh(`printf '[Service]\nExecStart=/bin/sleep 1000\n' >/etc/systemd/system/owed.service; systemctl start owed
+	h.sh(`printf '[Service]\nExecStart=/bin/sleep 1000\nNice=2\n' >/etc/systemd/system/owed.service; systemctl start owed
 mv /bin/systemctl /bin/systemctl.real; printf '#!/bin/sh\nkill -9 $PPID\n' >/bin/systemctl; chmod +x /bin/systemctl`)
 	const text = `- file: [/etc/systemd/system/owed.service: {content: "[Service]\nExecStart=/bin/sleep 1000\nNice=4\n"}]`
 	h.manifest("apply", text)
-	h.sh("mv /bin/systemctl.real /bin/systemctl; grep -q Nice /etc/systemd/system/owed.service")
+	h.sh("mv /bin/systemctl.real /bin/systemctl; grep -q Nice=4 /etc/systemd/system/owed.service")
 	for _, step := range []struct{ command, says, nice string }{
-		{"plan --strict", "apply runs systemctl daemon-reload", "0"}, {"apply", "systemd has now loaded", "4"},
+		{"plan --strict", "apply runs systemctl daemon-reload", "2"}, {"apply", "systemd has now loaded", "4"},
 	} {
 		if out, code := h.manifest(step.command, text); code != 0 || !strings.Contains(out, step.says) {
 			h.t.Errorf("%s exits %d:\n%s", step.command, code, out)
