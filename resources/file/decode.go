@@ -54,7 +54,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.chooseContent(b)
 	f.refuseConflicts(b)
 	f.decodeDecrypt(b)
-	f.clearUnused(b)
+	f.clearUnused()
 	b.Occupied = f.occupiedPath()
 	f.claim(b)
 	if w.Declares != nil && !b.Off && (f.kind == disk.Directory || f.hasOnlyAttributes()) {
@@ -198,8 +198,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},
 		{f.recurse && f.download != nil, "source", "recurse copies a directory, and a URL is one file", "download an archive of it with the type archive"},
 		{f.inPlace && f.download != nil, "source", "write: in_place would write the file before the download is verified", "download it to another path, and copy it from there"},
-		// As a problem of source, the loader drops it while the source waits for a fact.
-		{isOwn(b, "recurse") && f.recurse && f.source == "", "source", "recurse copies a directory, and none is given", "set source, or write recurse_owner or recurse_mode for everything below it"},
+		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source, or write recurse_owner or recurse_mode for everything below it"},
 		{f.recurse && disk.IsWithin(f.path, f.source), "source", "the copy would be part of what it copies", ""},
 		{f.kind == disk.Directory && isOwn(b, "source") && !f.recurse, "source", "a directory is copied only as a whole", "set recurse: true"},
 		{f.inPlace && isOwn(b, "validate"), "validate", "validate checks a new file, and write: in_place makes none", "drop one of them"},
@@ -226,13 +225,12 @@ func (f *file) entersState() bool {
 
 // clearUnused clears the properties that have no meaning for the kind. They came
 // from defaults: others were refused.
-func (f *file) clearUnused(b *model.Body) {
+func (f *file) clearUnused() {
 	allowed := propertiesOf[f.kind]
-	f.recurse = f.recurse && slices.Contains(allowed, "recurse")
-	if f.recurse && (f.source != "" || isOwn(b, "recurse")) { // the source may wait for a fact
+	f.recurse = f.recurse && f.source != "" && slices.Contains(allowed, "recurse")
+	if f.recurse {
 		f.kind = disk.Directory
 	}
-	f.recurse = f.recurse && f.source != ""
 	if f.kind != disk.Regular {
 		f.content, f.download, f.validator.Words = nil, nil, nil
 	}

@@ -58,7 +58,7 @@ func TestDecodeReportsEveryProblem(t *testing.T) {
 		`{ensure: absent, content: x}`:              {`content: content means nothing with ensure: absent`},
 		`{ensure: directory, validate: x%}`:         {`validate: validate means nothing with ensure: directory`},
 		`{ensure: directory, source: x}`:            {`source: a directory is copied only as a whole; set recurse: true`},
-		`{recurse: true}`:                           {`source: recurse copies a directory, and none is given; set source, or write recurse_owner or recurse_mode for everything below it`},
+		`{recurse: true}`:                           {`recurse: recurse copies a directory, and none is given; set source, or write recurse_owner or recurse_mode for everything below it`},
 		`{source: /, recurse: true}`:                {`source: the copy would be part of what it copies`},
 		`{source: x, recurse: true, validate: x %}`: {`validate: validate is for one file, and recurse for many`},
 		`{validate: "true"}`:                        {`validate: nothing in it names the new file; write % where the file's path belongs`},
