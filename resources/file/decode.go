@@ -183,7 +183,7 @@ func (f *file) chooseContent(b *model.Body) {
 	case len(own) == 1 && own[0] == "source":
 		f.content = nil
 	case len(own) == 1:
-		f.source, f.download, f.recurse = "", nil, isOwn(b, "recurse")
+		f.source, f.download, f.recurse = "", nil, f.recurse && isOwn(b, "recurse")
 	}
 }
 
@@ -198,7 +198,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},
 		{f.recurse && f.download != nil, "source", "recurse copies a directory, and a URL is one file", "download an archive of it with the type archive"},
 		{f.inPlace && f.download != nil, "source", "write: in_place would write the file before the download is verified", "download it to another path, and copy it from there"},
-		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source, or write recurse_owner or recurse_mode for everything below it"},
+		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source to a path without a fact of your own, or write recurse_owner or recurse_mode for everything below it"},
 		{f.recurse && disk.IsWithin(f.path, f.source), "source", "the copy would be part of what it copies", ""},
 		{f.kind == disk.Directory && isOwn(b, "source") && !f.recurse, "source", "a directory is copied only as a whole", "set recurse: true"},
 		{f.inPlace && isOwn(b, "validate"), "validate", "validate checks a new file, and write: in_place makes none", "drop one of them"},
