@@ -58,8 +58,8 @@ func (m *Mistake) Error() string { return m.Advice.String() }
 // Unwrap returns the error of kong.
 func (m *Mistake) Unwrap() error { return m.cause }
 
-// Explain returns an error of kong as a Mistake, or err itself when its message
-// needs no other words. extensions are those of manifests, such as .yaml.
+// Explain returns an error of kong as a Mistake, without the credentials of URLs,
+// and any other error as it is. extensions are those of manifests, such as .yaml.
 // fileFormats are the formats that --report takes.
 func Explain(err error, extensions, fileFormats []string) error {
 	var wrong *kong.ParseError
@@ -85,9 +85,6 @@ func Explain(err error, extensions, fileFormats []string) error {
 		advice = explainMissingArgument(node, m[1])
 	} else if m := formatMessage().FindStringSubmatch(said); m != nil && slices.Contains(fileFormats, m[1]) && FindFlag(node, "--report") != nil {
 		advice = model.Advice{Message: "--output: " + m[1] + " is written only to a file", Suggestion: "use --report " + m[1] + "=FILE"}
-	}
-	if advice.Message == "" && said == wrong.Error() {
-		return err
 	}
 	advice.Message = cmp.Or(advice.Message, said)
 	return &Mistake{advice, err}
