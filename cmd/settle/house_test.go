@@ -32,12 +32,13 @@ var rooms = map[string][]string{
 	"cmd/internal/signals":    {"providers"},
 	"cmd/internal/bounded":    {},
 	"cmd/internal/catalogue":  {},
+	"cmd/internal/git":        {"model"},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/git"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/run", "cmd/internal/report"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/run", "cmd/internal/report"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
 	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 

@@ -4,60 +4,29 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
 )
 
-// repository runs the user's git. Files are read from git's objects and never checked out, so no
+// repository reads files from git's objects and never checks them out, so no
 // hook or filter runs, and everyone gets the same bytes.
-type repository struct {
-	dir    string // where git runs
-	gitDir string // "" for the repository that dir lies in
-}
-
-// hookVariable matches the variables with which git points its hooks to the user's repository.
-var hookVariable = model.Pattern(`^GIT_(DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|COMMON_DIR)=`)
-
-func (r repository) run(ctx context.Context, input string, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "git", args...)
-	cmd.Dir, cmd.Stdin = r.dir, strings.NewReader(input)
-	cmd.WaitDelay = time.Second // a shared ssh connection keeps the pipes open
-	cmd.Env = slices.DeleteFunc(cmd.Environ(), hookVariable().MatchString)
-	if r.gitDir != "" {
-		cmd.Env = append(cmd.Env, "GIT_DIR="+r.gitDir)
-	}
-	out, err := cmd.Output()
-	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
-		paragraph, _, _ := strings.Cut(strings.TrimSpace(string(failed.Stderr)), "\n\n")
-		return nil, errors.New(cmp.Or(strings.NewReplacer("fatal: ", "", "\r", "", "\n", "; ").Replace(paragraph), err.Error()))
-	}
-	switch {
-	case errors.Is(err, exec.ErrNotFound):
-		return nil, errors.New("git is not installed")
-	case errors.Is(err, exec.ErrWaitDelay):
-		return out, nil
-	}
-	return out, err
-}
+type repository struct{ git.Repository }
 
 var commitForm = model.Pattern(`^[0-9a-fA-F]{4,40}$`)
 
 // fetch fills a new repository, and returns the commit of a ref. Unlike a clone, it stores no URL.
 func (r repository) fetch(ctx context.Context, url, ref string) (string, error) {
-	if _, err := r.run(ctx, "", "init", "--quiet", "--bare", "--template="); err != nil {
+	if _, err := r.Run(ctx, "init", "--quiet", "--bare", "--template="); err != nil {
 		return "", err
 	}
 	fetch := func(args ...string) error {
-		_, err := r.run(ctx, "", append([]string{"-c", "gc.auto=0", "-c", "maintenance.auto=false", "fetch", "--quiet", "--no-tags"}, args...)...)
+		_, err := r.Run(ctx, append([]string{"-c", "gc.auto=0", "-c", "maintenance.auto=false", "fetch", "--quiet", "--no-tags"}, args...)...)
 		return err
 	}
 	fetched := "FETCH_HEAD"
@@ -72,7 +41,7 @@ func (r repository) fetch(ctx context.Context, url, ref string) (string, error) 
 	if err != nil {
 		return "", err
 	}
-	commit, err := r.run(ctx, "", "rev-parse", "--verify", "--quiet", fetched+"^{commit}")
+	commit, err := r.Run(ctx, "rev-parse", "--verify", "--quiet", fetched+"^{commit}")
 	if err != nil {
 		return "", fmt.Errorf("the repository has no tag, branch or commit %q", ref)
 	}
@@ -87,7 +56,7 @@ type blob struct {
 
 // listBlobs returns the files of a commit below the directory in which git runs.
 func (r repository) listBlobs(ctx context.Context, commit string) (blobs []blob, err error) {
-	out, err := r.run(ctx, "", "ls-tree", "-r", "-z", "--long", commit)
+	out, err := r.Run(ctx, "ls-tree", "-r", "-z", "--long", commit)
 	for line := range strings.SplitSeq(string(out), "\x00") {
 		head, name, _ := strings.Cut(line, "\t")
 		if words := strings.Fields(head); len(words) == 4 {
@@ -114,7 +83,7 @@ func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error)
 	if size > largestFolder {
 		return nil, fmt.Errorf("the folder is larger than %d MiB: let the type download its large files", largestFolder>>20)
 	}
-	out, err := r.run(ctx, ids.String(), "cat-file", "--batch")
+	out, err := r.RunWithInput(ctx, ids.String(), "cat-file", "--batch")
 	if err != nil {
 		return nil, err
 	}
@@ -132,7 +101,7 @@ func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error)
 
 // readCommitted returns a directory of the project as the last commit has it, and no files outside of git.
 func readCommitted(ctx context.Context, dir string) folder {
-	r := repository{dir: dir}
+	r := repository{git.OfProject(dir)}
 	blobs, _ := r.listBlobs(ctx, "HEAD")
 	files, _ := r.readBlobs(ctx, blobs)
 	return files
@@ -140,6 +109,6 @@ func readCommitted(ctx context.Context, dir string) folder {
 
 // listIgnored returns the files below a directory of the project that git would not add, and none outside of git.
 func listIgnored(ctx context.Context, dir string) []string {
-	out, _ := repository{dir: dir}.run(ctx, "", "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+	out, _ := git.OfProject(dir).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/catalogue"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 )
@@ -62,7 +63,7 @@ func (p *Project) openRepository(ctx context.Context, url, ref string) (*source,
 		return nil, exit.Refuse(exit.Unwritten, "fetch %s: %w", public, err)
 	}
 	p.temporary = append(p.temporary, temp)
-	r := repository{dir: p.dir, gitDir: temp}
+	r := repository{git.Bare(p.dir, temp)}
 	commit, err := r.fetch(ctx, url, ref)
 	if err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "fetch %s of %s: %s", ref, public, hideCredentials(err.Error(), url))

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
@@ -225,7 +225,7 @@ func (c *scanner) leadsOut(below string) bool {
 // askGit returns a function that reports whether git does not ignore an entry of a directory.
 // Without git or a checkout, the .gitignore of the directory decides.
 func askGit(ctx context.Context, root *os.Root) func(name string, isDir bool) bool {
-	out, err := exec.CommandContext(ctx, "git", "-C", root.Name(), "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory").Output()
+	out, err := git.OfProject(root.Name()).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 	ignored := map[string]bool{}
 	for name := range strings.SplitSeq(string(out), "\x00") {
 		ignored[strings.TrimSuffix(name, "/")] = true

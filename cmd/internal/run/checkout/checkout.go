@@ -5,35 +5,35 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"os/user"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
 )
 
 // Dir is the directory of the manifest, as git sees it.
 type Dir struct {
 	model.Checkout
-	dir string
+	repository git.Repository
 }
 
 // Read finds the commit of a directory.
 func Read(ctx context.Context, dir string) Dir {
-	c := Dir{dir: dir}
+	c := open(dir)
 	host, _ := os.Hostname() // the user's name tells enough
 	if me, err := user.Current(); err == nil {
 		c.By = me.Username
 	}
 	c.By += "@" + host
 	// A project that only lies below a repository, as in a home with dot files, has no commit.
-	if tracked, _ := c.git(ctx, "ls-tree", "--name-only", "HEAD"); tracked == "" {
+	if tracked, _ := c.ask(ctx, "ls-tree", "--name-only", "HEAD"); tracked == "" {
 		c.Doubt = "it is not in git, or git is not installed"
 		return c
 	}
-	text, _ := c.git(ctx, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix") // without an answer it has no commit
+	text, _ := c.ask(ctx, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix") // without an answer it has no commit
 	lines := append(strings.Split(text, "\n"), "", "")
 	c.Commit, c.Prefix = lines[0], lines[2]
 	if lines[1] == "true" {
@@ -42,8 +42,10 @@ func Read(ctx context.Context, dir string) Dir {
 	return c
 }
 
-func (c *Dir) git(ctx context.Context, args ...string) (string, error) {
-	out, err := exec.CommandContext(ctx, "git", append([]string{"-C", c.dir}, args...)...).Output()
+func open(dir string) Dir { return Dir{repository: git.OfProject(dir)} }
+
+func (c *Dir) ask(ctx context.Context, args ...string) (string, error) {
+	out, err := c.repository.Run(ctx, args...)
 	return strings.TrimSpace(string(out)), err
 }
 
@@ -54,11 +56,11 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	if c.Commit == "" || !commitName().MatchString(commit) {
 		return model.Maybe
 	}
-	_, err := c.git(ctx, "merge-base", "--is-ancestor", commit, c.Commit)
+	_, err := c.ask(ctx, "merge-base", "--is-ancestor", commit, c.Commit)
 	switch {
 	case err == nil:
 		return model.Yes
-	case c.Doubt != "" || !errors.As(err, new(*exec.ExitError)):
+	case c.Doubt != "" || !errors.As(err, new(*git.Failure)):
 		return model.Maybe
 	}
 	return model.No
@@ -66,11 +68,11 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 
 // FindCommitTime returns when a file was committed as it is, or zero.
 func FindCommitTime(ctx context.Context, file string) (at time.Time) {
-	c, name := Dir{dir: filepath.Dir(file)}, "./"+filepath.Base(file)
-	committed, err := c.git(ctx, "rev-parse", "HEAD:"+name)
-	present, _ := c.git(ctx, "hash-object", name) // after an error the two differ
+	c, name := open(filepath.Dir(file)), "./"+filepath.Base(file)
+	committed, err := c.ask(ctx, "rev-parse", "HEAD:"+name)
+	present, _ := c.ask(ctx, "hash-object", name) // after an error the two differ
 	if err == nil && committed == present {
-		text, _ := c.git(ctx, "log", "-1", "--format=%cI", "--", name)
+		text, _ := c.ask(ctx, "log", "-1", "--format=%cI", "--", name)
 		at, _ = time.Parse(time.RFC3339, text) // zero after either error
 	}
 	return at
@@ -78,6 +80,6 @@ func FindCommitTime(ctx context.Context, file string) (at time.Time) {
 
 // ListIgnored returns those of some files in a directory that git would not add.
 func ListIgnored(ctx context.Context, dir string, names []string) []string {
-	out, _ := (&Dir{dir: dir}).git(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
-	return strings.FieldsFunc(out, func(r rune) bool { return r == '\n' })
+	out, _ := git.OfProject(dir).Run(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
+	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })
 }

@@ -3,23 +3,12 @@ package checkout
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
+
+	"github.com/settle-cm/settle/cmd/internal/git"
 )
 
 // MayBeInGit reports whether a directory lies in a work tree. It starts no program.
-func MayBeInGit(dir string) bool { return findTop(dir) != "" }
-
-// findTop returns the top of the work tree around a directory, or "".
-func findTop(dir string) string {
-	dir, err := filepath.EvalSymlinks(dir)
-	for last := ""; err == nil && dir != last; last, dir = dir, filepath.Dir(dir) {
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil {
-			return dir
-		}
-	}
-	return ""
-}
+func MayBeInGit(dir string) bool { return git.FindTop(dir) != "" }
 
 // CountBehind returns how many commits of the checkout follow a commit that a host has named. It returns
 // false if the checkout does not descend from that commit.
@@ -31,7 +20,7 @@ func (c *Dir) CountBehind(ctx context.Context, commit string) (behind int, desce
 		return 0, false
 	}
 	var ahead int
-	counts, _ := c.git(ctx, "rev-list", "--count", "--left-right", commit+"..."+c.Commit) // empty for an unknown commit
+	counts, _ := c.ask(ctx, "rev-list", "--count", "--left-right", commit+"..."+c.Commit) // empty for an unknown commit
 	if _, err := fmt.Sscan(counts, &ahead, &behind); err != nil || ahead > 0 {
 		return 0, false
 	}

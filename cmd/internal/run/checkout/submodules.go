@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -21,16 +22,16 @@ type submodule struct {
 // listSubmodules returns the submodules of the repository around a directory that lie above or below
 // one of some paths. It starts git only if the repository has submodules.
 func listSubmodules(ctx context.Context, dir string, paths []string) (found []submodule) {
-	top := findTop(resolve(dir))
+	top := git.FindTop(dir)
 	if _, err := os.Stat(filepath.Join(top, ".gitmodules")); top == "" || err != nil {
 		return nil
 	}
 	resolved := make([]string, len(paths))
 	for i, path := range paths {
-		resolved[i] = resolve(path)
+		resolved[i] = git.Resolve(path)
 	}
-	index, _ := (&Dir{dir: top}).git(ctx, "ls-files", "--stage", "-z") // without git nothing is known
-	for line := range strings.SplitSeq(index, "\x00") {
+	index, _ := git.OfProject(top).Run(ctx, "ls-files", "--stage", "-z") // without git nothing is known
+	for line := range strings.SplitSeq(string(index), "\x00") {
 		rest, isSubmodule := strings.CutPrefix(line, "160000 ")
 		commit, name, isMerged := strings.Cut(rest, " 0\t")
 		if !isSubmodule || !isMerged {
@@ -41,18 +42,6 @@ func listSubmodules(ctx context.Context, dir string, paths []string) (found []su
 		}
 	}
 	return found
-}
-
-// resolve returns an absolute path without links. The end of the path may be missing.
-func resolve(path string) string {
-	path, _ = filepath.Abs(path) // without a working directory no submodule matches
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		return target
-	}
-	if path == "" || path == filepath.Dir(path) {
-		return path
-	}
-	return filepath.Join(resolve(filepath.Dir(path)), filepath.Base(path))
 }
 
 func (s submodule) overlaps(path string) bool {
@@ -74,11 +63,11 @@ func ListEmptySubmodules(ctx context.Context, dir string, needed []string) (name
 // that the project records. A plain git pull leaves a submodule like that.
 func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes model.Problems) {
 	for _, s := range listSubmodules(ctx, filepath.Dir(manifest), read) {
-		if findTop(s.dir) != s.dir { // git would answer for the project
+		if git.FindTop(s.dir) != s.dir { // git would answer for the project
 			continue
 		}
-		own := Dir{dir: s.dir}
-		own.Commit, _ = own.git(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // without a commit, Has says maybe
+		own := Dir{repository: git.In(s.dir)}
+		own.Commit, _ = own.ask(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // without a commit, Has says maybe
 		if own.Commit == s.recorded || !own.lacks(ctx, s.recorded) {
 			continue
 		}
@@ -92,8 +81,8 @@ func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes 
 
 // lacks reports whether the checkout is known not to descend from a commit.
 func (c *Dir) lacks(ctx context.Context, commit string) bool {
-	if isShallow, _ := c.git(ctx, "rev-parse", "--is-shallow-repository"); isShallow == "true" { // the commit may be in the history that was cut off
-		_, err := c.git(ctx, "merge-base", "--is-ancestor", "HEAD", commit)
+	if isShallow, _ := c.ask(ctx, "rev-parse", "--is-shallow-repository"); isShallow == "true" { // the commit may be in the history that was cut off
+		_, err := c.ask(ctx, "merge-base", "--is-ancestor", "HEAD", commit)
 		return err == nil
 	}
 	return c.Has(ctx, commit) == model.No
@@ -104,10 +93,10 @@ func (c *Dir) lacks(ctx context.Context, commit string) bool {
 func (s submodule) mayDiffer(ctx context.Context, read []string) bool {
 	args := []string{"--literal-pathspecs", "diff-tree", "-r", "--quiet", "HEAD", s.recorded, "--"}
 	for _, path := range read {
-		if path = resolve(path); s.overlaps(path) {
+		if path = git.Resolve(path); s.overlaps(path) {
 			args = append(args, filepath.Dir(path))
 		}
 	}
-	_, err := (&Dir{dir: s.dir}).git(ctx, args...) // it also fails without the commit, and for a folder above the submodule
+	_, err := git.In(s.dir).Run(ctx, args...) // it also fails without the commit, and for a folder above the submodule
 	return err != nil
 }

@@ -1,0 +1,105 @@
+// Package git runs the user's git. It is the only place in settle's Go code that does so.
+//
+// git points its hooks to their repository with GIT_DIR and other variables, and settle may be started
+// by a hook. With GIT_DIR alone, git takes any directory for the top of the work tree, and so misses the
+// .gitignore files above it. A [Repository] says which of these variables git gets.
+package git
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Repository is a repository, together with the directory in which git runs.
+type Repository struct {
+	dir      string
+	location []string // the variables that lead git to the repository; without them it searches upwards from dir
+}
+
+// In returns the repository that a directory lies in, whatever the environment says.
+func In(dir string) Repository { return Repository{dir: dir} }
+
+// Bare returns the repository in gitDir. Relative paths in git's arguments start at dir.
+func Bare(dir, gitDir string) Repository {
+	return Repository{dir: dir, location: []string{"GIT_DIR=" + gitDir}}
+}
+
+// OfProject returns the repository of a directory of the project. The environment names that repository
+// if the directory lies in GIT_WORK_TREE, as in the hook of a bare repository, or if it lies in no work tree.
+func OfProject(dir string) Repository {
+	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isLocation(pair) })
+	switch {
+	case len(inherited) == 0:
+	case isInNamedWorkTree(dir):
+		return Repository{dir: dir, location: makeAbsolute(inherited)}
+	case FindTop(dir) == "":
+		return Repository{dir: dir, location: inherited}
+	}
+	return In(dir)
+}
+
+var locationVariable = model.Pattern(`^GIT_(DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|COMMON_DIR)=`)
+
+func isLocation(pair string) bool {
+	return strings.HasPrefix(pair, "GIT_") && locationVariable().MatchString(pair)
+}
+
+func isInNamedWorkTree(dir string) bool {
+	workTree := os.Getenv("GIT_WORK_TREE")
+	if workTree == "" {
+		return false
+	}
+	below, err := filepath.Rel(Resolve(workTree), Resolve(dir))
+	return err == nil && filepath.IsLocal(below)
+}
+
+// makeAbsolute keeps paths valid in another directory. A hook of a bare repository gets GIT_DIR=. from git.
+func makeAbsolute(pairs []string) (absolute []string) {
+	for _, pair := range pairs {
+		name, path, _ := strings.Cut(pair, "=")
+		absolute = append(absolute, name+"="+Resolve(path))
+	}
+	return absolute
+}
+
+// Run returns the output of git. If git has started and failed, the error is a [*Failure].
+func (r Repository) Run(ctx context.Context, args ...string) ([]byte, error) {
+	return r.RunWithInput(ctx, "", args...)
+}
+
+// RunWithInput is Run with a text on git's standard input.
+func (r Repository) RunWithInput(ctx context.Context, input string, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", r.dir}, args...)...)
+	cmd.Env = append(slices.DeleteFunc(os.Environ(), isLocation), r.location...)
+	cmd.Stdin = strings.NewReader(input)
+	cmd.WaitDelay = time.Second // a shared ssh connection keeps the pipes open
+	out, err := cmd.Output()
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
+		return out, &Failure{failed}
+	}
+	switch {
+	case errors.Is(err, exec.ErrNotFound):
+		return nil, errors.New("git is not installed")
+	case errors.Is(err, exec.ErrWaitDelay):
+		return out, nil
+	}
+	return out, err
+}
+
+// Failure is an exit code of git other than 0.
+type Failure struct{ exit *exec.ExitError }
+
+// Error returns the first paragraph of git's message, in one line.
+func (f *Failure) Error() string {
+	paragraph, _, _ := strings.Cut(strings.TrimSpace(string(f.exit.Stderr)), "\n\n")
+	return cmp.Or(strings.NewReplacer("fatal: ", "", "\r", "", "\n", "; ").Replace(paragraph), f.exit.Error())
+}
