@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/agent"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // writeStatus prints the status of this machine for a person.
@@ -98,5 +99,5 @@ func quote(word string) string {
 	if !slices.ContainsFunc([]byte(word), func(c byte) bool { return strings.IndexByte(" \t\n'\"\\$`*?[]{}()<>|&;#~!", c) >= 0 }) {
 		return word
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return posix.Quote(word)
 }

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 type runCommand struct {
@@ -48,7 +48,7 @@ func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	case len(words) == 1:
 		text = words[0]
 	default:
-		text = client.QuoteWords(words)
+		text = posix.Join(words)
 	}
 	return strings.Join(c.Words[:before], ""), text, nil
 }

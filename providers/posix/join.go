@@ -19,11 +19,14 @@ func Join(argv []string) string {
 		// FOO=1 in front would be an assignment, and if in front a keyword
 		first := i == 0 && (strings.Contains(w, "=") || slices.Contains(reserved, w))
 		if first || !isPlain(w) {
-			quoted[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
+			quoted[i] = Quote(w)
 		}
 	}
 	return strings.Join(quoted, " ")
 }
+
+// Quote returns a text in single quotes, so that a shell reads it as one word and expands nothing.
+func Quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 // isPlain reports whether every shell reads a word as itself.
 func isPlain(word string) bool {

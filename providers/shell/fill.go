@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/shelltext"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // maxPlaceholders bounds the values of one text: each is judged by everything
@@ -202,7 +203,7 @@ func (p place) quote(value string) string {
 	case p.quotes == '"':
 		return inDouble.Replace(value)
 	}
-	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
+	return posix.Quote(value)
 }
 
 // inDouble escapes the characters that have a meaning in double quotes.

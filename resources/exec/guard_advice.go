@@ -3,9 +3,9 @@ package exec
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 // adviseShell explains the error of a guard such as command -v, which reads as if the program that
@@ -17,7 +17,7 @@ func adviseShell(guards []model.GuardResult, err error) error {
 	}
 	guard := guards[len(guards)-1]
 	if name := caused.Cause().Object.Name; name == "command" || name == "type" || name == "hash" {
-		return fmt.Errorf("%s: %s is part of the shell, and no program: write sh -c '%s'", guard.Property, name, strings.ReplaceAll(guard.Command, "'", `'\''`))
+		return fmt.Errorf("%s: %s is part of the shell, and no program: write sh -c %s", guard.Property, name, posix.Quote(guard.Command))
 	}
 	return err
 }

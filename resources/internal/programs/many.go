@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -111,7 +112,7 @@ func formatEach(resources []*resource) string {
 		var names, pairs []string
 		for _, variable := range r.listVariables() {
 			name, v, _ := strings.Cut(variable, "=")
-			names, pairs = append(names, name), append(pairs, name+"='"+strings.ReplaceAll(v, "'", `'\''`)+"'")
+			names, pairs = append(names, name), append(pairs, name+"="+posix.Quote(v))
 		}
 		fmt.Fprintf(&text, "export %s\neach %d\nunset %s\n", strings.Join(pairs, " "), i+1, strings.Join(names, " "))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
@@ -118,7 +119,7 @@ func (p *Place) Run(script string) (out string, code int) {
 	}
 	enter := "cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'; "
 	if p.As != "" {
-		enter += "export SETTLE_AS='" + strings.ReplaceAll(p.As, "'", `'\''`) + "'; "
+		enter += "export SETTLE_AS=" + posix.Quote(p.As) + "; "
 	}
 	out, code, err := p.Shell(p.expand(enter + script))
 	if err != nil {

@@ -12,11 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kballard/go-shellquote"
-
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/posix"
 )
 
 //go:embed start.sh
@@ -194,14 +193,14 @@ func (d *Dialer) script(login hosts.Login) string {
 	switch {
 	case !d.UsesSudo(login):
 	case d.PasswordFor(login) != nil:
-		sudo = shellquote.Join("sudo", "-H", "-S", "-p", "\n"+wire.Mark+"password\n", "--")
+		sudo = "sudo -H -S -p " + posix.Quote("\n"+wire.Mark+"password\n") + " --"
 	default:
 		sudo = "sudo -H -n --"
 	}
 	if sudo != "" {
 		sudo = `[ "$(id -u)" = 0 ] || set -- ` + sudo + ` "$@"; `
 	}
-	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + QuoteWords(append([]string{strings.Join(lines, "")}, d.executes...)) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
+	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + posix.Join(append([]string{strings.Join(lines, "")}, d.executes...)) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
 }
 
 // awaitSystem answers sudo, and returns the words with which the script describes the host.

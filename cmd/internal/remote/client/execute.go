@@ -7,7 +7,6 @@ import (
 	_ "embed" // execute.sh
 	"io"
 	"strconv"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -25,16 +24,6 @@ type Executed struct {
 	Exit      *int   `json:"exit"`   // nil when the connection broke
 	Output    string `json:"output"` // standard output and standard error
 	Truncated bool   `json:"output_truncated"`
-}
-
-// QuoteWords returns the shell text for a program with its arguments. It quotes every word:
-// shellquote leaves #x, a=b and if bare, which sh reads as a comment, an assignment and a keyword.
-func QuoteWords(words []string) string {
-	quoted := make([]string, len(words))
-	for i, word := range words {
-		quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-	}
-	return strings.Join(quoted, " ")
 }
 
 // Shell is a login that waits to run one command, without settle.
