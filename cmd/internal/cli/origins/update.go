@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/semver"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -177,14 +178,17 @@ func (u *update) decideUsed(ctx context.Context, user Change, name string) (Chan
 
 // isLater compares the three numbers of two versions. A version without them is not comparable.
 func isLater(a, b string) bool {
-	var numbers [2][3]int
-	for i, version := range []string{a, b} {
-		n := &numbers[i]
-		if _, err := fmt.Sscanf(strings.TrimPrefix(version, "v"), "%d.%d.%d", &n[0], &n[1], &n[2]); err != nil {
-			return false
-		}
+	a, b = toSemver(a), toSemver(b)
+	return a != "" && b != "" && semver.Compare(a, b) > 0
+}
+
+// toSemver returns v1.2.3 for 1.2.3-rc1, and "" for a text that is no such version.
+func toSemver(version string) string {
+	numbers, _, _ := strings.Cut(strings.TrimPrefix(version, "v"), "-")
+	if strings.Count(numbers, ".") < 2 {
+		return ""
 	}
-	return slices.Compare(numbers[0][:], numbers[1][:]) > 0
+	return semver.Canonical("v" + numbers)
 }
 
 func (c *Change) checkLink() error {

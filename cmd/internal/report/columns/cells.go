@@ -2,30 +2,23 @@
 package columns
 
 import (
-	"slices"
 	"strings"
+	"unicode"
+
+	"github.com/mattn/go-runewidth"
 )
 
-// wideRanges are the characters that take two columns of a terminal: East Asian
-// scripts and pictures.
-var wideRanges = [][2]rune{
-	{0x1100, 0x115f},
-	{0x2e80, 0xa4cf},
-	{0xac00, 0xd7a3},
-	{0xf900, 0xfaff},
-	{0xfe30, 0xfe6f},
-	{0xff00, 0xff60},
-	{0x1f300, 0x1faff},
-	{0x20000, 0x3ffff},
-}
+// widths does not depend on the locale, so a report looks the same on every machine.
+var widths runewidth.Condition
 
 // Cells returns the number of columns that a text takes in a monospaced font.
 func Cells(text string) int {
 	n := 0
 	for _, r := range text {
-		n++
-		if r >= wideRanges[0][0] && slices.ContainsFunc(wideRanges, func(w [2]rune) bool { return w[0] <= r && r <= w[1] }) {
-			n++
+		if r <= unicode.MaxLatin1 {
+			n++ // also a tab, which runewidth does not count
+		} else {
+			n += widths.RuneWidth(r)
 		}
 	}
 	return n
