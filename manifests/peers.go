@@ -9,7 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -48,8 +48,8 @@ func ReadBuiltInFact(in Inputs, name string) (any, error) {
 	if err := own.Gather(); err != nil {
 		return nil, err
 	}
-	if facts.MayHave(name) {
-		return (&facts.Machine{Host: own.All, Ask: in.AnsibleFact}).Export(name), nil
+	if ansiblefacts.MayHave(name) {
+		return (&ansiblefacts.Machine{Host: own.All, Ask: in.AnsibleFact}).Export(name), nil
 	}
 	path := strings.SplitN(name, ".", 2)
 	if v, steps := value.At(own.All, path); steps == len(path) {

@@ -8,19 +8,18 @@ import (
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/program"
 )
 
 // origin is the program and the configuration with which an agent was started.
 type origin struct {
-	program *program.Program
+	program *runningProgram
 	config  *config.Config
 	texts   string // of fleet.yaml and its NATS context
 	context *bus.Context
 }
 
 func newOrigin(c *config.Config) (*origin, error) {
-	running, err := program.Open()
+	running, err := openRunningProgram()
 	o := &origin{program: running, config: c}
 	o.texts = o.readTexts()
 	if c.NATS != "" {

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -30,7 +30,7 @@ func (a *app) findSelf(c command) *operator.Targets {
 
 // supplySelf gives a manifest the groups and values of the host that this machine is.
 func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *run.LoadOptions, in *manifests.Inputs) *exit.Refusal {
-	refused := a.self.SupplySelf(ctx, cargo.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault, Loader: newLoader()}, in)
+	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault, Loader: newLoader()}, in)
 	if refused == nil || o.Named { // the state can be read while the inventory is broken
 		return nil
 	}
@@ -54,7 +54,7 @@ func refuseWithoutSelf(src manifests.Source) *exit.Refusal {
 	if !hasHosts {
 		return nil
 	}
-	if problems := cargo.CheckWithoutHosts(src.Path, head); problems != nil {
+	if problems := payload.CheckWithoutHosts(src.Path, head); problems != nil {
 		return exit.Refuse(exit.Invalid, "%w", problems).See("hosts-together")
 	}
 	return nil

@@ -18,7 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -104,7 +104,7 @@ func (c *captureCommand) run(a *app) []exit.Ending {
 	if a.guest != nil {
 		return c.list(a, ask)
 	}
-	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
+	p := &capture.Project{Manifest: cmp.Or(c.Manifest, argfiles.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
 	p.Own = c.Own || c.All && p.IsNew() // a scratch project of one file must not prune what the real one owns
 	refused := c.open(a, p)
 	if refused != nil {
@@ -219,9 +219,9 @@ func (c *captureCommand) askHosts(a *app, ask model.SurveyAsk, adjust func(*oper
 	return a.runRelayed(c.hostFlags, relayed{
 		mode: "capture", manifest: c.Manifest, noManifest: c.Manifest == "", words: c.Words, format: c.Output, values: c.valueFlags,
 	}, func(remote *operator.Command) {
-		remote.Cargo.Args = slices.DeleteFunc(remote.Cargo.Args, func(arg string) bool { return strings.HasPrefix(arg, "--manifest=") })
+		remote.Payload.Args = slices.DeleteFunc(remote.Payload.Args, func(arg string) bool { return strings.HasPrefix(arg, "--manifest=") })
 		for _, pattern := range ask.Ignore {
-			remote.Cargo.Args = append(remote.Cargo.Args, "--ignore="+pattern)
+			remote.Payload.Args = append(remote.Payload.Args, "--ignore="+pattern)
 		}
 		adjust(remote)
 	})

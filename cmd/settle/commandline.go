@@ -12,7 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 // errHelpRequested ends parsing when the command line asks for help.
@@ -32,7 +32,7 @@ func parseArgs(args []string, help io.Writer) (*grammar, *kong.Context, error) {
 		return g, ctx, nil
 	}
 	ctx, err := parseInto(g, args, help) // help and suggestions need every command
-	return g, ctx, cmdline.Explain(err, source.Extensions, listFileFormats())
+	return g, ctx, cmdline.Explain(err, argfiles.Extensions, listFileFormats())
 }
 
 // listFileFormats returns the formats that --report takes.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 // scripts are the completion scripts. They ask this program for the values at the
@@ -43,7 +43,7 @@ Examples:
 type completeCommand []string
 
 func (c completeCommand) run(a *app) []exit.Ending {
-	completer := complete.Completer{Root: a.commands(), Sources: completionSources(a), Extensions: source.Extensions}
+	completer := complete.Completer{Root: a.commands(), Sources: completionSources(a), Extensions: argfiles.Extensions}
 	a.print(completer.Reply(c))
 	return nil
 }

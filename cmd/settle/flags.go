@@ -9,7 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -191,7 +191,7 @@ func (f *selectFlags) selection() model.Selection {
 
 func defaultToSettleYAML(paths []string) []string {
 	if len(paths) == 0 {
-		return []string{source.DefaultManifest}
+		return []string{argfiles.DefaultManifest}
 	}
 	return paths
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 type gatherCommand struct {
@@ -54,7 +54,7 @@ func (c *gatherCommand) findHosts() error {
 	case c.Remote.Self() != "" || c.Remote.Local:
 		return errors.New("settle gather asks the hosts over ssh: leave out --local and --as, and unset " + operator.AsVariable)
 	case c.Remote.Hosts == nil || c.Manifest == "-":
-		return errors.New("settle gather needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml in " + cmp.Or(c.Manifest, source.DefaultManifest) + ", or give --hosts")
+		return errors.New("settle gather needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml in " + cmp.Or(c.Manifest, argfiles.DefaultManifest) + ", or give --hosts")
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 // A part of the grammar has to mean what the whole means, or nothing.
@@ -23,7 +23,7 @@ func TestAPartOfTheGrammarMeansTheSame(t *testing.T) {
 		g, ctx, err := parseArgs(args, &said)
 		whole := &grammar{}
 		want, wantErr := parseInto(whole, args, &wants)
-		wantErr = cmdline.Explain(wantErr, source.Extensions, listFileFormats())
+		wantErr = cmdline.Explain(wantErr, argfiles.Extensions, listFileFormats())
 		switch {
 		case (err == nil) != (wantErr == nil) || err != nil && err.Error() != wantErr.Error():
 			t.Errorf("%q: %v, want %v", line, err, wantErr)

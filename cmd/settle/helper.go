@@ -6,12 +6,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/trial"
+	"github.com/settle-cm/settle/cmd/internal/cli/helpertest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/provision"
@@ -94,8 +94,8 @@ func findProvision(m *model.Manifest, only string) (*model.Resource, *exit.Refus
 }
 
 // helper returns the helper that the flags name.
-func (f *trialFlags) helper(run string) (*trial.Helper, *exit.Refusal) {
-	h, err := trial.New(f.Helper, time.Duration(f.Timeout), f.Upgrades, run)
+func (f *trialFlags) helper(run string) (*helpertest.Helper, *exit.Refusal) {
+	h, err := helpertest.New(f.Helper, time.Duration(f.Timeout), f.Upgrades, run)
 	if err != nil {
 		return nil, exit.Refuse(exit.Usage, "--helper: %w", err)
 	}
@@ -107,9 +107,9 @@ func (c *helperRunCommand) run(a *app) []exit.Ending {
 	if refused != nil {
 		return a.printRefusal(refused)
 	}
-	data, err := source.ReadFile(context.Background(), c.Input, a.in)
+	data, err := argfiles.ReadFile(context.Background(), c.Input, a.in)
 	if err != nil {
-		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Input, source.ExplainError(err, ": settle helper input makes one")))
+		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Input, argfiles.ExplainError(err, ": settle helper input makes one")))
 	}
 	data = bytes.TrimSuffix(data, []byte("\n")) // editors add one, and the contract has none
 	in, err := contract.ParseInput(data)
@@ -127,7 +127,7 @@ func (c *helperRunCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: err}}}
 	}
 	if !a.Quiet || t.Action == contract.Refuse { // only this text has the reason of a refusal
-		a.print(trial.Text(t))
+		a.print(helpertest.Text(t))
 	}
 	switch t.Action {
 	case contract.Refuse:
@@ -152,9 +152,9 @@ func (c *helperTestCommand) run(a *app) []exit.Ending {
 	if refused != nil {
 		return a.printRefusal(refused)
 	}
-	cases := trial.Samples()
+	cases := helpertest.Samples()
 	if c.Dir != "" {
-		own, err := trial.ReadCases(c.Dir)
+		own, err := helpertest.ReadCases(c.Dir)
 		if err != nil {
 			return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Dir, err))
 		}
@@ -166,7 +166,7 @@ func (c *helperTestCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{{Cause: context.Cause(ctx)}}
 	}
 	if !a.Quiet || r.Summary.Count[model.Failed] > 0 {
-		a.print(trial.Table(&r))
+		a.print(helpertest.Table(&r))
 	}
 	e := exit.Ending{Report: &r}
 	e.Finish()

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -105,7 +105,7 @@ func (*showCommand) Help() string {
 }
 
 func (c *showCommand) run(a *app) []exit.Ending {
-	if c.Manifest == "" && slices.Contains(source.Extensions, filepath.Ext(c.Run)) { // the only argument is a manifest
+	if c.Manifest == "" && slices.Contains(argfiles.Extensions, filepath.Ext(c.Run)) { // the only argument is a manifest
 		c.Run, c.Manifest = "last", c.Run
 	}
 	if endings := a.relay(c.hostFlags, relayed{mode: "show", manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {

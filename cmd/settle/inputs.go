@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/providers/facts"
 )
@@ -29,7 +29,7 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 			if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 				continue // a pipe was read to its end
 			}
-			if src, _, err := source.ReadManifest(ctx, path, a.in); err == nil {
+			if src, _, err := argfiles.ReadManifest(ctx, path, a.in); err == nil {
 				for _, name := range manifests.Variables(src) {
 					names[name] = true
 				}
@@ -73,9 +73,9 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Val
 }
 
 func (a *app) valueFile(ctx context.Context, in *run.Values, flag, path string) manifests.ValueFile {
-	text, err := source.ReadFile(ctx, path, a.in)
+	text, err := argfiles.ReadFile(ctx, path, a.in)
 	if err != nil && in.Refused == nil {
-		in.Refused = exit.Refuse(exit.Unreadable, "%s %s: %w", flag, path, source.ExplainError(err, ": name a file that is there"))
+		in.Refused = exit.Refuse(exit.Unreadable, "%s %s: %w", flag, path, argfiles.ExplainError(err, ": name a file that is there"))
 	}
 	if path != "-" {
 		in.Files = append(in.Files, path)

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -36,7 +36,7 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 		o.Guest = a.guest
 	}
 	l := run.Load(ctx, path, o)
-	if (preview.Cargo != nil || preview.Warnings != nil) && o.Mode == "validate" && l.Files != nil {
+	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == "validate" && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}
 	return l
@@ -58,9 +58,9 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 	case isRun:
 		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
 	default:
-		p, refused = operator.OpenPreview(ctx, head, cargo.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
+		p, refused = operator.OpenPreview(ctx, head, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
 	}
-	if p.Cargo != nil && refused == nil {
+	if p.Payload != nil && refused == nil {
 		p.Supply(in)
 	}
 	return p, refused

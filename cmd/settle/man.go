@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
-	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
@@ -19,12 +18,12 @@ func (*manCommand) Help() string {
 }
 
 func (c *manCommand) run(a *app) []exit.Ending {
-	a.print([]byte(manpage.Render(a.commands(), manTexts(release.Read(version)))))
+	a.print([]byte(manpage.Render(a.commands(), manTexts(readBuildInfo(version)))))
 	return nil
 }
 
 // manTexts returns the texts of the manual page that are not in the grammar.
-func manTexts(b release.Build) manpage.Texts {
+func manTexts(b buildInfo) manpage.Texts {
 	date, _, _ := strings.Cut(b.Date, "T")
 	return manpage.Texts{
 		Version: "settle " + b.Version, Date: date, Purpose: purpose, Description: about,

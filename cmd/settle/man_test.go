@@ -7,18 +7,17 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
-	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/model"
 )
 
-func manualOf(b release.Build) string {
+func manualOf(b buildInfo) string {
 	return manpage.Render(commandModel(), manTexts(b))
 }
 
 // The manual page is a reference: every command, flag, argument and exit code
 // stands in it, and what the help says of it.
 func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
-	text := manualOf(release.Build{})
+	text := manualOf(buildInfo{})
 	has := func(want string) {
 		t.Helper()
 		if !strings.Contains(text, want) {
@@ -46,7 +45,7 @@ func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
 
 // The page is that of the commit, whenever and wherever it is made.
 func TestTheManualIsReproducible(t *testing.T) {
-	b := release.Build{Version: "1.2.3", Date: "2026-01-02T03:04:05Z", Go: "go1.26"}
+	b := buildInfo{Version: "1.2.3", Date: "2026-01-02T03:04:05Z", Go: "go1.26"}
 	text := manualOf(b)
 	if want := `.TH SETTLE 1 "2026-01-02" "settle 1.2.3" "User Commands"` + "\n"; !strings.HasPrefix(text, want) {
 		t.Errorf("begins with %.80q", text)
@@ -58,7 +57,7 @@ func TestTheManualIsReproducible(t *testing.T) {
 
 // What formats manual pages has nothing to say of this one.
 func TestTheManualIsSound(t *testing.T) {
-	text := manualOf(release.Build{Version: version, Date: "2026-01-02T03:04:05Z"})
+	text := manualOf(buildInfo{Version: version, Date: "2026-01-02T03:04:05Z"})
 	for _, command := range []string{"mandoc -T lint", "groff -man -ww -T utf8", "man -l -"} {
 		t.Run(command, func(t *testing.T) {
 			words := strings.Fields(command)

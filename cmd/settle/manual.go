@@ -6,7 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -67,7 +67,7 @@ var environmentVariables = []manpage.Entry{
 
 // knownFiles are the files and directories that settle knows by name.
 var knownFiles = []manpage.Entry{
-	{Name: source.DefaultManifest, Meaning: "the default manifest, in the working directory"},
+	{Name: argfiles.DefaultManifest, Meaning: "the default manifest, in the working directory"},
 	{Name: starter.SchemaFile, Meaning: "the schema for editors, created by settle init"},
 	{Name: "/var/lib/settle", Meaning: "the state directory of root, with one directory per manifest"},
 	{Name: "~/.local/state/settle", Meaning: "the state directory of every other user"},

@@ -2,12 +2,12 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/tally"
+	"github.com/settle-cm/settle/cmd/internal/run"
 )
 
 // listFamilies returns the metrics that dashboards of Choria Provisioner use. It is
 // empty when no manifest has a provision.
-func listFamilies(tallies []*tally.Tally) []render.Family {
+func listFamilies(tallies []*run.Tally) []render.Family {
 	const name = "choria_provisioner_"
 	families := []render.Family{
 		{Name: name + "helper_time", Type: "summary", Help: "How long helpers ran, in seconds."},

@@ -5,7 +5,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/tally"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -35,7 +34,7 @@ func published(l *run.Loaded) publish.Run {
 func (a *app) closeReports(show *publish.Publisher, all []*run.Loaded, endings []exit.Ending) bool {
 	var families []render.Family
 	if show.Wants("metrics") {
-		var tallies []*tally.Tally
+		var tallies []*run.Tally
 		for _, l := range all {
 			tallies = append(tallies, l.FinishTally())
 		}

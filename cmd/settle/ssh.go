@@ -11,9 +11,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -24,7 +24,7 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 	c := a.newRemote(ctx, j.Mode, defaultToSettleYAML(paths)[0], f, j.values)
 	c.Confirm, c.Publish = confirm, a.publishOptions(j.Mode, j.report)
 	c.PlanFile, c.Plan, c.Refused = cmp.Or(j.Out, j.PlanFile), j.hostsPlan, cmp.Or(j.unreadPlan, c.Refused)
-	c.Cargo.Strict, c.Cargo.CheckSelection = j.Strict, j.CheckSelection
+	c.Payload.Strict, c.Payload.CheckSelection = j.Strict, j.CheckSelection
 	return []exit.Ending{c.Run(ctx)}
 }
 
@@ -33,7 +33,7 @@ func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flag
 	in.Elsewhere = nil // the file of hosts is no manifest, but may be standard input too
 	return &operator.Command{
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
-		Cargo: cargo.Options{
+		Payload: payload.Options{
 			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
 			Private: append(values.files(), in.Files...), Loader: newLoader(),
 		},
@@ -72,12 +72,12 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 func (a *app) runRelayed(f hostFlags, r relayed, adjust func(*operator.Command)) exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
-	c := a.newRemote(ctx, r.mode, cmp.Or(r.manifest, source.DefaultManifest), &operator.Flags{Targets: f.Remote}, r.values)
+	c := a.newRemote(ctx, r.mode, cmp.Or(r.manifest, argfiles.DefaultManifest), &operator.Flags{Targets: f.Remote}, r.values)
 	c.Publish = a.publishOptions(r.mode, reportFlags{CI: "none"})
-	c.Format, c.NoManifest, c.Cargo.Words = cmp.Or(r.format, "text"), r.noManifest, r.words
+	c.Format, c.NoManifest, c.Payload.Words = cmp.Or(r.format, "text"), r.noManifest, r.words
 	for flag, isGiven := range map[string]bool{"--output=" + r.format: r.format != "", "--verbose": a.Verbose, "--quiet": a.Quiet} {
 		if isGiven {
-			c.Cargo.Args = append(c.Cargo.Args, flag)
+			c.Payload.Args = append(c.Payload.Args, flag)
 		}
 	}
 	adjust(c)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -53,7 +53,7 @@ func (a *app) listRelease(path string, lists []string) error {
 	}
 	in := a.inputs(ctx, valueFlags{}, path)
 	in.AllowMissingKey()
-	listing, err := cargo.ListRelease(ctx, cargo.Options{Path: path, Inputs: in.Inputs, Vault: in.Vault, Loader: newLoader()}, variants)
+	listing, err := payload.ListRelease(ctx, payload.Options{Path: path, Inputs: in.Inputs, Vault: in.Vault, Loader: newLoader()}, variants)
 	if err != nil {
 		listing.Error = err.Error()
 	}

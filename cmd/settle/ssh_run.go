@@ -11,7 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/providers/posix"
 )
 
@@ -68,20 +68,20 @@ func (c *runCommand) run(a *app) []exit.Ending {
 		err = c.Remote.Resolve(manifest)
 	}
 	if err == nil && !c.Remote.IsRemote() {
-		err = explainNoHosts(c.Remote, cmp.Or(manifest, source.DefaultManifest))
+		err = explainNoHosts(c.Remote, cmp.Or(manifest, argfiles.DefaultManifest))
 	}
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
 	if manifest != "" { // a mistyped name must not drop the limit of the manifest
 		if _, err := os.Stat(manifest); err != nil {
-			return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", manifest, source.ExplainError(err, ": name a manifest, and write the command after --")))
+			return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", manifest, argfiles.ExplainError(err, ": name a manifest, and write the command after --")))
 		}
 	}
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	flags := &operator.Flags{Targets: c.Remote, Rollout: operator.Rollout{Pace: c.Pace}}
-	remote := a.newRemote(ctx, "run", cmp.Or(manifest, source.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
+	remote := a.newRemote(ctx, "run", cmp.Or(manifest, argfiles.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
 	remote.Publish = a.publishOptions("run", reportFlags{CI: "none"})
 	remote.Format, remote.NoManifest, remote.Shell = c.Output, true, text
 	return []exit.Ending{remote.Run(ctx)}

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -42,7 +42,7 @@ Exits 1 when a host has failed, is held, is out of service or has never been app
 }
 
 func (c *statusCommand) run(a *app) []exit.Ending {
-	path := cmp.Or(c.Manifest, source.DefaultManifest)
+	path := cmp.Or(c.Manifest, argfiles.DefaultManifest)
 	c.Remote.AllowBroken()
 	if err := c.Remote.Resolve(path); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
@@ -80,7 +80,7 @@ func (c *statusCommand) askHosts(a *app, path string) (site status.Site, end exi
 	r := relayed{mode: "status", manifest: path, values: c.valueFlags, format: c.Output, noManifest: !needsManifest}
 	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
 		remote.Collect = site.Receive
-		remote.Cargo.Args = append(remote.Cargo.Args, "--name="+name)
+		remote.Payload.Args = append(remote.Payload.Args, "--name="+name)
 	})
 	return site, end
 }
@@ -92,7 +92,7 @@ func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Endin
 		l = a.loadAlone(path, run.LoadOptions{Mode: "status", Named: true}, c.valueFlags)
 		identity = l.FindIdentity()
 	}
-	hasBrokenHosts := !c.Remote.Local && len(bytes.TrimSpace(source.KeepKeys(l.Source.Bytes, "hosts"))) > 0
+	hasBrokenHosts := !c.Remote.Local && len(bytes.TrimSpace(argfiles.KeepKeys(l.Source.Bytes, "hosts"))) > 0
 	if identity != "" && !hasBrokenHosts {
 		l.Manifest, l.Refused = &model.Manifest{Identity: identity}, nil
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -94,7 +94,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	if a.guest != nil || c.Name != "" {
 		return nil
 	}
-	mode, path := "apply", cmp.Or(c.Manifest, source.DefaultManifest)
+	mode, path := "apply", cmp.Or(c.Manifest, argfiles.DefaultManifest)
 	if c.DryRun {
 		mode = "plan"
 	}
@@ -108,7 +108,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{vaultFlags: c.vaultFlags})
-	remote.Confirm, remote.Cargo.IsLenient, remote.UndoesLast = !c.Yes && !c.DryRun, true, c.Run == ""
+	remote.Confirm, remote.Payload.IsLenient, remote.UndoesLast = !c.Yes && !c.DryRun, true, c.Run == ""
 	remote.Publish = a.publishOptions(mode, reportFlags{Output: c.Output, CI: "none"})
 	remote.Blank = func() model.Report { return newReport(mode, path) }
 	return []exit.Ending{remote.Run(ctx)}

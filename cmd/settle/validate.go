@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -44,7 +44,7 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))
 	for i, path := range paths {
-		found[i], wrong[i] = source.ListManifests(path)
+		found[i], wrong[i] = argfiles.ListManifests(path)
 	}
 	o.Elsewhere = a.declaredByOthers(ctx, slices.Concat(found...))
 	var all []*run.Loaded

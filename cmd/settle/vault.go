@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 // vaultFlags give the passwords of ansible-vault.
@@ -30,7 +30,7 @@ func (a *app) openVault(ctx context.Context, f vaultFlags, paths []string) (*vau
 	o.Ask = func(question string) (string, error) { return a.err.AskPassword(ctx, a.in, question) }
 	o.Defaults = func() vault.Defaults {
 		paths := defaultToSettleYAML(paths)
-		return operator.FindVaultPasswords(cmp.Or(paths[0], source.DefaultManifest), paths[1:])
+		return operator.FindVaultPasswords(cmp.Or(paths[0], argfiles.DefaultManifest), paths[1:])
 	}
 	passwords, err := vault.New(ctx, o)
 	if err != nil {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
@@ -21,7 +20,7 @@ func (*versionCommand) Help() string {
 }
 
 func (c *versionCommand) run(a *app) []exit.Ending {
-	b := release.Read(version)
+	b := readBuildInfo(version)
 	if c.JSON {
 		a.print(render.Document(b))
 		return nil

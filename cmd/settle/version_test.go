@@ -7,8 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/settle-cm/settle/cmd/internal/cli/release"
 )
 
 // A build in a checkout says what commit it is of, without being told.
@@ -53,7 +51,7 @@ func TestABuildSaysWhatItIsOf(t *testing.T) {
 	commit := strings.TrimSpace(do("git", "rev-parse", "HEAD"))
 	program := filepath.Join(t.TempDir(), "settle")
 	do("go", "build", "-ldflags", "-s -X main.version=9.8.7", "-o", program, "./cmd/settle")
-	var b release.Build
+	var b buildInfo
 	if err := json.Unmarshal([]byte(do(program, "version", "--json")), &b); err != nil {
 		t.Fatal(err)
 	}

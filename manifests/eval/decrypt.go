@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/manifests/internal/secretparts"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -51,7 +51,7 @@ func (e *Env) hideLines(text string) {
 
 // hideLongLines has all lines of a text redacted that are long enough for that.
 func (e *Env) hideLongLines(text string) {
-	for _, line := range derived.ListLines(text) {
+	for _, line := range secretparts.ListLines(text) {
 		e.addSecret(line)
 	}
 }

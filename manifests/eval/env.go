@@ -13,12 +13,11 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
-	"github.com/settle-cm/settle/manifests/internal/derived"
-	"github.com/settle-cm/settle/manifests/internal/glob"
-	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/manifests/internal/project"
+	"github.com/settle-cm/settle/manifests/internal/secretparts"
 	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/internal/valuenodes"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -39,7 +38,7 @@ type Env struct {
 	outputs *outputs.Rounds // nil until the types are read
 	roles
 	edition   int // of the manifest
-	valueHash inserted.Hash
+	valueHash valuenodes.Hash
 	settings  settingsFound
 	caches
 	secrets entry.Secrets
@@ -48,7 +47,7 @@ type Env struct {
 
 	reads     reads
 	displaced displaced
-	hidden    derived.Known
+	hidden    secretparts.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
 	files     project.Files
@@ -74,7 +73,7 @@ type caches struct {
 	programs   condition.Cache     // that instances and includes share
 	sorting    map[string]bool     // the code that calls sort or uniq
 	searched   map[searched]bool
-	matched    *glob.Matcher            // nil before the first call of files
+	matched    *globMatcher             // nil before the first call of files
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
 
@@ -265,10 +264,10 @@ func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
 }
 
 // hide redacts the texts and numbers of a value.
-func (e *Env) hide(v any) { derived.Hide(v, e.addSecret) }
+func (e *Env) hide(v any) { secretparts.Hide(v, e.addSecret) }
 
 // hideDefault redacts the default of a secret before its expressions are evaluated.
-func (e *Env) hideDefault(v any) { derived.HideDefault(v, e.addSecret) }
+func (e *Env) hideDefault(v any) { secretparts.HideDefault(v, e.addSecret) }
 
 // isUnknown is asked before a fact or the environment is read. It reports whether they are those
 // of another machine. From then on, loading goes as it does without an encrypted file.

@@ -7,7 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/inserted"
+	"github.com/settle-cm/settle/manifests/internal/valuenodes"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
@@ -119,14 +119,14 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 	at := func(int) *yaml.Node { return n }
 	e.warnDoubleBraces(f, n.Value, at)
 	e.noteCode(f, n.Value, at)
-	if !inserted.IsCommand(kind) { // a shell may read it
+	if !valuenodes.IsCommand(kind) { // a shell may read it
 		e.warnShortForm(f, n.Value, at)
 	}
 	if isEscaped := isFileText(f) && strings.Contains(n.Value, "$${"); !isEscaped && !e.hasExpression(f, n.Value) {
 		return n, true
 	}
 	parts, valid := e.parseParts(f, n)
-	if !inserted.IsCommand(kind) && !g.allowRaw {
+	if !valuenodes.IsCommand(kind) && !g.allowRaw {
 		valid = e.refuseRaw(f, n, parts) && valid
 	}
 	values, ok := e.lookupParts(f, n, parts, &g.found) // also with a mistake in the text: there may be more
@@ -144,7 +144,7 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 			return nil, false
 		case !isText || kind == model.AnyValue:
 			return g.maker().Add(n, values[0], kind, fill), true
-		case !inserted.IsCommand(kind) && !g.allowRaw: // one value is all of the text
+		case !valuenodes.IsCommand(kind) && !g.allowRaw: // one value is all of the text
 			fill.Number = e.isNumber(f, parts[0].Expr, values[0])
 			return g.maker().Add(n, keepSwitch(values[0], text), kind, fill), true
 		}
@@ -212,4 +212,4 @@ type expansion struct {
 	allowRaw bool // raw expressions are allowed: the text may become a command
 }
 
-func (g *expansion) maker() inserted.Nodes { return inserted.Nodes{Fills: &g.nodes} }
+func (g *expansion) maker() valuenodes.Nodes { return valuenodes.Nodes{Fills: &g.nodes} }

@@ -6,7 +6,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -18,7 +18,7 @@ import (
 type Declared struct {
 	scope   *Scope      // has the defaults that all instances share
 	varying []*variable // the defaults with expressions, which each instance evaluates
-	values  play.Role[*variable]
+	values  rolevars.Role[*variable]
 }
 
 // Variable describes a variable of a type.

@@ -5,7 +5,6 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/internal/glob"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -37,9 +36,9 @@ func (e *Env) matchFiles(f Frame) func(string, bool) ([]string, *model.Advice) {
 	}
 }
 
-func (e *Env) matcher() *glob.Matcher {
+func (e *Env) matcher() *globMatcher {
 	if e.matched == nil {
-		e.matched = &glob.Matcher{List: e.files.List}
+		e.matched = &globMatcher{List: e.files.List}
 	}
 	return e.matched
 }

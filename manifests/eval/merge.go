@@ -6,7 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
@@ -53,7 +53,7 @@ func (e *Env) mergeInPlay(r *role, winner, ofManifest *variable) *variable {
 		return known
 	}
 	merged := &variable{declaration: declaration{name: winner.name, pos: file.Pos(own), file: file}}
-	all := slices.Concat(r.List(play.Default, winner.name), []*variable{ofManifest}, r.List(play.Vars, winner.name), r.List(play.Included, winner.name))
+	all := slices.Concat(r.List(rolevars.Default, winner.name), []*variable{ofManifest}, r.List(rolevars.Vars, winner.name), r.List(rolevars.Included, winner.name))
 	var n *yaml.Node
 	for all[len(all)-1] != winner { // a value from the command line wins over the ranks above its place
 		all = all[:len(all)-1]

@@ -9,7 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -25,13 +25,13 @@ type roles struct {
 	mergesMaps bool // see outside.File
 
 	typesByName     map[string]*Declared // nil before edition 3
-	joined, running []*Declared          // the arguments of play.Join, until startPlay has called it
+	joined, running []*Declared          // the arguments of rolevars.Join, until startPlay has called it
 	included        []includedValue
 }
 
 // role is a type with a file of Ansible.
 type role struct {
-	*play.Role[*variable]
+	*rolevars.Role[*variable]
 	name      string
 	open      []*variable // the properties that take values from outside of the type
 	instances []*Scope
@@ -52,7 +52,7 @@ func (e *Env) SettableNames() []string { return append(slices.Clip(e.vars.names)
 // Use notes the types whose instances a type declares.
 func (d *Declared) Use(others []*Declared) { d.values.Uses = listValues(others) }
 
-func listValues(types []*Declared) (list []*play.Role[*variable]) {
+func listValues(types []*Declared) (list []*rolevars.Role[*variable]) {
 	for _, d := range types {
 		list = append(list, &d.values)
 	}
@@ -64,7 +64,7 @@ func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
 	switch {
 	case len(e.roleList) == 0:
 	case !model.RolesSeePlay.In(e.edition):
-		play.Join(listValues(types), nil)
+		rolevars.Join(listValues(types), nil)
 	default:
 		e.joined, e.typesByName = types, byName
 	}
@@ -75,7 +75,7 @@ func (e *Env) startPlay() {
 	if e.joined == nil {
 		return
 	}
-	play.Join(listValues(e.joined), listValues(e.running))
+	rolevars.Join(listValues(e.joined), listValues(e.running))
 	e.joined = nil
 	for _, r := range e.roleList {
 		e.inherit(r)
@@ -101,7 +101,7 @@ func (e *Env) findPassed(name string) *variable {
 
 // findInPlay returns the variable whose value a role sees under a name in edition 3, nil for none.
 // owner is nil for a variable of the manifest.
-func (e *Env) findInPlay(r *role, name string) (v *variable, owner *play.Role[*variable]) {
+func (e *Env) findInPlay(r *role, name string) (v *variable, owner *rolevars.Role[*variable]) {
 	ofManifest := e.findPassed(name)
 	if v = e.vars.byName[name]; v != nil && v.within == nil && (v.fallback != nil || v.isNull) {
 		ofManifest = v
@@ -109,7 +109,7 @@ func (e *Env) findInPlay(r *role, name string) (v *variable, owner *play.Role[*v
 	v, owner, rank := r.Find(name)
 	if ofManifest != nil {
 		ofManifest.isRead = true
-		if rank == play.Default || ofManifest.isSetting && !ofManifest.isOfInventory {
+		if rank == rolevars.Default || ofManifest.isSetting && !ofManifest.isOfInventory {
 			v, owner = ofManifest, nil
 		}
 	}
@@ -194,7 +194,7 @@ func (e *Env) noteValue(r *role, name string, seen *variable) {
 				"move a default to group_vars/all.yml, and a value that has to win to vars_from: {file: vars/main.yml, ansible: true}")
 		}
 	case owner == nil || owner == r.Role:
-	case rank == play.Included:
+	case rank == rolevars.Included:
 		e.included = append(e.included, includedValue{r, owner, v})
 	default:
 		e.noteReplaced(r, v)

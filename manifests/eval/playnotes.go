@@ -7,7 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -73,10 +73,10 @@ func (e *Env) noteWithheld(r *role, name string, seen *variable) {
 	}
 }
 
-// includedValue is a value of the rank play.Included that a role has read from another role.
+// includedValue is a value of the rank rolevars.Included that a role has read from another role.
 type includedValue struct {
 	reader *role
-	owner  *play.Role[*variable]
+	owner  *rolevars.Role[*variable]
 	*variable
 }
 

@@ -6,7 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -22,7 +22,7 @@ func (e *Env) declareRoles(files []Source, main *parse.File) {
 		parsed, _ := e.declareRoleFile(s, main, named)
 		for key := range parsed.Pairs() {
 			if v := e.vars.byName[key.Value]; v.role != nil && v.role.file == parsed.File {
-				v.role.isOverInventory = play.RankOf(named.Text) > play.Default
+				v.role.isOverInventory = rolevars.RankOf(named.Text) > rolevars.Default
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/internal/expressions"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/internal/varsfrom"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -62,7 +62,7 @@ func (e *Env) peekFile(path string) (data []byte, err error) {
 }
 
 // export gives a role the values of a file, as it and other roles see them.
-func (d *Declared) export(rank play.Rank, f outside.Parsed, isSecret bool) {
+func (d *Declared) export(rank rolevars.Rank, f outside.Parsed, isSecret bool) {
 	for key, n := range f.Pairs() {
 		v := &variable{declaration: declaration{name: key.Value, pos: f.Pos(key), file: f.File, secret: isSecret}}
 		v.setRoleDefault(f.File, nil, n)

@@ -14,10 +14,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
-	"github.com/settle-cm/settle/cmd/internal/run/facts"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
-	"github.com/settle-cm/settle/cmd/internal/run/tally"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -33,18 +32,18 @@ type Loaded struct {
 	Manifest *model.Manifest // the selected resources; nil when the manifest was refused
 	Whole    *model.Manifest
 	Source   manifests.Source
-	types    []model.Type  // that have decoded it
-	Files    *source.Files // reads the manifest and its includes
+	types    []model.Type    // that have decoded it
+	Files    *argfiles.Files // reads the manifest and its includes
 	Refused  *exit.Refusal
 	Secrets  []string           // the values of the manifest's secrets
-	tally    *tally.Tally       // of its helpers; nil before it is counted
+	tally    *Tally             // of its helpers; nil before it is counted
 	Redactor *secret.Redactor   // of the secrets; nil without secrets
 	read     *inputfiles.Memory // the input files of its commands
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
 	options  LoadOptions
-	facts    facts.Facts
+	facts    declaredfacts.Facts
 	peers    manifests.Peers
 	shared   map[string]manifests.SharedFact
 	lookedAt string        // the position of the journal at the look-ahead
@@ -65,7 +64,7 @@ type LoadOptions struct {
 	Named       bool                     // load only its name: it may have problems, and missing includes
 	MayBeBroken bool                     // with Named: the line with the name is enough
 	readings    map[string]model.Reading // of declared facts, from an earlier load
-	guards      *facts.Guards            // set by Load
+	guards      *declaredfacts.Guards    // set by Load
 	Values                               // for its expressions
 
 	Gathers []string // the facts that settle gather asks for
@@ -79,7 +78,7 @@ type LoadOptions struct {
 // Guest holds the files that an operator has sent over ssh.
 type Guest interface {
 	exec.Site
-	ReadManifest(ctx context.Context, path string) (manifests.Source, *source.Files, error)
+	ReadManifest(ctx context.Context, path string) (manifests.Source, *argfiles.Files, error)
 	// Origin is a digest of the operator's directory.
 	Origin() string
 	// Visitor returns the name by which the operator knows this host, and the operator's checkout.
@@ -91,7 +90,7 @@ type Guest interface {
 // Load reads and decodes one manifest. The result holds its problems.
 func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	if path == "" {
-		path = source.DefaultManifest
+		path = argfiles.DefaultManifest
 	}
 	if o.Refused != nil {
 		return o.Refuse(path, o.Refused)
@@ -115,7 +114,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
 	o.World.TestsAccess = func() bool { return l.testsAccess != nil && l.testsAccess() }
 	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
-	o.guards = &facts.Guards{}
+	o.guards = &declaredfacts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
 	l.wantShared()
 	l.decodeWithHostname(ctx)
@@ -167,9 +166,9 @@ func (l *Loaded) decode(ctx context.Context) {
 }
 
 // readManifest reads a manifest of this machine, or the one that an operator has sent.
-func (o *LoadOptions) readManifest(ctx context.Context, path string) (manifests.Source, *source.Files, error) {
+func (o *LoadOptions) readManifest(ctx context.Context, path string) (manifests.Source, *argfiles.Files, error) {
 	if o.Guest == nil {
-		return source.ReadManifest(ctx, path, o.Stdin)
+		return argfiles.ReadManifest(ctx, path, o.Stdin)
 	}
 	o.World.Site = o.Guest
 	return o.Guest.ReadManifest(ctx, path)

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/timer"
 	"github.com/settle-cm/settle/model"
@@ -35,7 +35,7 @@ func (j *Request) describeRun(ctx context.Context, l *Loaded) journal.Holder {
 // hasHosts reports whether the manifest, which may be broken, or the command names a file of hosts.
 func (l *Loaded) hasHosts() bool {
 	text := l.Source.Bytes
-	return l.inventory().IsListed || bytes.Contains(text, []byte("hosts")) && len(bytes.TrimSpace(source.KeepKeys(text, "hosts"))) > 0
+	return l.inventory().IsListed || bytes.Contains(text, []byte("hosts")) && len(bytes.TrimSpace(argfiles.KeepKeys(text, "hosts"))) > 0
 }
 
 // readCheckout asks git about the directory of the manifest, once.
@@ -65,7 +65,7 @@ func (l *Loaded) FindIdentity() string {
 	case l.Report.Name != "":
 		return l.Report.Name
 	}
-	if name, hasKey := source.ReadPlainName(l.Source.Bytes); hasKey {
+	if name, hasKey := argfiles.ReadPlainName(l.Source.Bytes); hasKey {
 		return name
 	}
 	return l.Source.Identity
@@ -75,7 +75,7 @@ func (l *Loaded) FindIdentity() string {
 func (l *Loaded) recoverSource(ctx context.Context) {
 	info, err := os.Stat(l.Report.Manifest)
 	if l.Source.Bytes == nil && err == nil && info.Mode().IsRegular() {
-		l.Source, _, _ = source.ReadManifest(ctx, l.Report.Manifest, strings.NewReader("")) // without it, the run is not stored
+		l.Source, _, _ = argfiles.ReadManifest(ctx, l.Report.Manifest, strings.NewReader("")) // without it, the run is not stored
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 )
@@ -95,12 +95,12 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if known.locked != nil {
 		known.locked.MarkPlanned()
 	}
-	source.MarkEdited(j.planned, l.Manifest, sum)
+	argfiles.MarkEdited(j.planned, l.Manifest, sum)
 	if len(j.saved.Sources) == 0 {
 		return nil
 	}
-	copied := source.ListCopied(l.Manifest, l.Redactor.Redact)
-	now := source.SumCopied(copied, sum)
+	copied := argfiles.ListCopied(l.Manifest, l.Redactor.Redact)
+	now := argfiles.SumCopied(copied, sum)
 	for _, c := range copied {
 		if was := j.saved.Sources[c.Name]; was != "" && was != now[c.Name] {
 			return j.refuseStale(c.ID + ": it would make another change than the plan showed: its source " + c.Name + " changed")
@@ -139,7 +139,7 @@ func (r *run) sumSources() {
 		return
 	}
 	if sum := r.sum(true); sum != nil { // savePlan reports a failure
-		r.sources = source.SumCopied(source.ListCopied(r.l.Manifest, r.l.Redactor.Redact), sum)
+		r.sources = argfiles.SumCopied(argfiles.ListCopied(r.l.Manifest, r.l.Redactor.Redact), sum)
 	}
 }
 
@@ -159,7 +159,7 @@ func (r *run) savePlan() error {
 	saved.Prune, saved.LastChange, saved.Undo, saved.Again = j.Prune, known.lastChange, j.Undo, j.Again
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
 	saved.Facts, j.PlannedTerms = l.facts.Sum(sum), j.sumTerms(sum)
-	source.SumHeld(saved.Decisions, l.Manifest, sum)
+	argfiles.SumHeld(saved.Decisions, l.Manifest, sum)
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources
 	if j.made = &saved; j.Out == "" {

@@ -1,13 +1,82 @@
 package run
 
 import (
+	"encoding/json"
 	"errors"
+	"fmt"
+	"maps"
+	"os"
 	"path/filepath"
+	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/tally"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/replace"
+	"github.com/settle-cm/settle/resources/provision"
 )
+
+// Tally holds the counters of the helpers of one manifest.
+type Tally struct {
+	Manifest string
+	file     string   // keeps the counters between runs; "" keeps none
+	Sites    []string // of its provisions; none: there is nothing to tell
+	Counts   map[string]provision.Counts
+	Paused   map[string]bool
+}
+
+// readTally reads the counters of earlier runs from a file. An unreadable file counts from zero
+// again, which readers of counters expect. m is nil for a manifest that was refused.
+func readTally(path string, m *model.Manifest, file string) *Tally {
+	t := &Tally{Manifest: path, file: file, Counts: map[string]provision.Counts{}, Paused: map[string]bool{}}
+	if m == nil {
+		return t
+	}
+	if t.Sites = listSites(m); len(t.Sites) == 0 || file == "" {
+		return t
+	}
+	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &t.Counts) != nil || t.Counts == nil {
+		t.Counts = map[string]provision.Counts{}
+	}
+	return t
+}
+
+// listSites lists the sites of a manifest's provisions.
+func listSites(m *model.Manifest) []string {
+	sites := map[string]bool{}
+	for i := range m.Resources {
+		if site, ok := provision.Site(m.Resources[i].Spec); ok {
+			sites[site] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(sites))
+}
+
+// Add adds a run to the counters, and saves them. The state must be locked.
+func (t *Tally) Add(m *model.Manifest, results []model.Result) error {
+	if len(t.Sites) == 0 {
+		return nil
+	}
+	before := maps.Clone(t.Counts)
+	t.Paused = provision.Count(t.Counts, m, results)
+	if t.file == "" || maps.Equal(before, t.Counts) {
+		return nil
+	}
+	text, err := json.Marshal(t.Counts)
+	if err == nil {
+		err = replace.File(t.file, text, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("keep the counts of helpers: %w", err)
+	}
+	return nil
+}
+
+// Pause marks every site as paused, for a manifest that was not run because it is paused.
+func (t *Tally) Pause() {
+	for _, site := range t.Sites {
+		t.Paused[site] = true
+	}
+}
 
 // count adds a run to the counters of the manifest's helpers.
 func (l *Loaded) count(results []model.Result) error {
@@ -16,7 +85,7 @@ func (l *Loaded) count(results []model.Result) error {
 }
 
 // FinishTally returns the counters for a report, also for a run that was refused.
-func (l *Loaded) FinishTally() *tally.Tally {
+func (l *Loaded) FinishTally() *Tally {
 	if l.tally == nil {
 		l.tally = l.readTally()
 		if l.Refused != nil && errors.As(l.Refused, new(*journal.Pause)) {
@@ -27,10 +96,10 @@ func (l *Loaded) FinishTally() *tally.Tally {
 }
 
 // readTally reads the counters of earlier runs, which are kept beside the journal.
-func (l *Loaded) readTally() *tally.Tally {
+func (l *Loaded) readTally() *Tally {
 	file := ""
 	if l.Manifest != nil && l.Report.State.Dir != "" {
 		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: l.Manifest.Identity}.Path(), "helpers.json")
 	}
-	return tally.Read(l.Report.Manifest, l.Manifest, file)
+	return readTally(l.Report.Manifest, l.Manifest, file)
 }

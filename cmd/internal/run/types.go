@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/catalogue"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -60,14 +60,14 @@ func ShippedTypes() []model.Type {
 // it leaves out. For "" it takes the default manifest, and without that the working directory.
 func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, error) {
 	if path == "" {
-		if info, err := os.Stat(source.DefaultManifest); err == nil && info.Mode().IsRegular() {
-			if types, problems, err := ReadTypes(ctx, source.DefaultManifest); err == nil {
+		if info, err := os.Stat(argfiles.DefaultManifest); err == nil && info.Mode().IsRegular() {
+			if types, problems, err := ReadTypes(ctx, argfiles.DefaultManifest); err == nil {
 				return types, problems, nil
 			}
 		}
 		path = "-"
 	}
-	src, _, err := source.ReadManifest(ctx, path, strings.NewReader(""))
+	src, _, err := argfiles.ReadManifest(ctx, path, strings.NewReader(""))
 	if err != nil {
 		return nil, nil, err
 	}

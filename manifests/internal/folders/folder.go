@@ -10,7 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
-	"github.com/settle-cm/settle/manifests/internal/inserted"
+	"github.com/settle-cm/settle/manifests/internal/valuenodes"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -45,7 +45,7 @@ type Folder struct {
 	Program  *program.Type      // nil without a program
 	Decoding program.Instance   // the instance that Runner decodes next
 
-	files inserted.Hash // of a shipped type
+	files valuenodes.Hash // of a shipped type
 }
 
 // Check is a condition that every instance has to meet.

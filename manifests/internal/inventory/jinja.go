@@ -11,7 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/internal/jinja"
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
@@ -37,7 +37,7 @@ func IsUserOrPort(name string) bool {
 }
 
 // isFact reports whether a variable that the inventory does not set would be a fact to Ansible.
-func isFact(name string) bool { return facts.MayHave(name) && !Defines(name) }
+func isFact(name string) bool { return ansiblefacts.MayHave(name) && !Defines(name) }
 
 // Jinja gives templates the names for which Defines is true.
 type Jinja struct {
@@ -97,8 +97,8 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 		return j.Rules.Offer(convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) }), readNative(found))
 	case Defines(name) && !slices.Contains(dirNames, name):
 		return nil
-	case !facts.MayHave(name):
-		return facts.OfRun(name)
+	case !ansiblefacts.MayHave(name):
+		return ansiblefacts.OfRun(name)
 	case j.Facts != nil:
 		return j.Facts.OfAnsible(host, name)
 	}

@@ -6,7 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -50,12 +50,12 @@ func (r *rendering) lookupOfAnsible(name string) py.Value {
 		return v
 	case name == "ansible_managed":
 		return r.findManaged()
-	case facts.MayHave(name):
+	case ansiblefacts.MayHave(name):
 		return r.fact(name)
 	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
 		return nil
 	}
-	return facts.OfRun(name)
+	return ansiblefacts.OfRun(name)
 }
 
 // take finds the value of a name, which may be missing, unknown or deferred, and converts it.

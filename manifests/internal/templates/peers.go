@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/internal/inventory"
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/model"
 )
@@ -44,7 +44,7 @@ func (h hostFacts) OfAnsible(host, name string) py.Value {
 	case name == "ansible_facts":
 		return &py.Object{What: "the set of facts of " + host, IsMap: true, Get: func(name string) py.Value { return h.OfAnsible(host, "ansible_"+name) }}
 	}
-	return h.read(host, name, func(v any) py.Value { return facts.Import(name, v) })
+	return h.read(host, name, func(v any) py.Value { return ansiblefacts.Import(name, v) })
 }
 
 // read returns nil for a missing value. The output of the template is then of no use, whatever it makes of that.

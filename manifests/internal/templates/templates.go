@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/internal/jinja"
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -28,7 +28,7 @@ import (
 
 // Set holds what the templates of one manifest share. It is ready for use once it has Rules.
 type Set struct {
-	Machine facts.Machine
+	Machine ansiblefacts.Machine
 	Words   Words
 	files   map[string]*jinja.File // by absolute path
 	opened  map[string]*jinja.File // see parseFound

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/ansiblefacts"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -53,7 +53,7 @@ func (r *rendering) namesVariable(text string) bool {
 
 // isVariable reports whether a name is certainly meant as a variable. Ansible's manual gives secrets the prefix vault_.
 func (r *rendering) isVariable(name string) bool {
-	return name == "lookup" || strings.HasPrefix(name, "vault_") || r.with[name] != nil || r.Values.Declares(name) || facts.MayHave(name)
+	return name == "lookup" || strings.HasPrefix(name, "vault_") || r.with[name] != nil || r.Values.Declares(name) || ansiblefacts.MayHave(name)
 }
 
 // checkExpressions reports the first ${var.…} in the text of a Jinja template.

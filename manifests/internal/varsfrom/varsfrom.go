@@ -12,7 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/rolevars"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -36,7 +36,7 @@ type Folder struct {
 type File struct {
 	Path      model.Value // without a text where no file was chosen
 	IsAnsible bool
-	Rank      play.Rank
+	Rank      rolevars.Rank
 	IsImplied bool // it is the vars/main.yml of a role, and no entry names it
 
 	Alternatives []outside.Parsed // the files that some machine may choose
@@ -48,7 +48,7 @@ type File struct {
 func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 	named, ok := outside.ListNamedFiles(f.Reader, n)
 	for _, e := range named {
-		file := File{Path: e.Path, IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
+		file := File{Path: e.Path, IsAnsible: e.IsAnsible, Rank: rolevars.RankOf(e.Path.Text)}
 		switch {
 		case !e.IsChoice() && !hasFact(e.Path.Text, e.IsAnsible):
 		case !model.ChoosesValuesByFact.In(f.Edition):
@@ -60,7 +60,7 @@ func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 		files = append(files, file)
 	}
 	for _, e := range named {
-		if main := play.VarsOf(e.Path.Text); e.IsAnsible && main != "" {
+		if main := rolevars.VarsOf(e.Path.Text); e.IsAnsible && main != "" {
 			files = f.addImplied(files, main, e.Path.Pos)
 		}
 	}
@@ -72,7 +72,7 @@ func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 func (f Folder) order(file File) int {
 	switch {
 	case !file.IsAnsible:
-		return int(play.Included) + 1
+		return int(rolevars.Included) + 1
 	case !model.RanksRoleVars.In(f.Edition):
 		return 0
 	}
@@ -118,7 +118,7 @@ func (f Folder) addImplied(files []File, main string, pos model.Pos) []File {
 	}
 	for _, path := range paths {
 		if !slices.ContainsFunc(files, func(named File) bool { return f.abs(named.Path.Text) == f.abs(path) }) {
-			files = append(files, File{Path: model.Value{Pos: pos, Text: path}, IsAnsible: true, Rank: play.Vars, IsImplied: true})
+			files = append(files, File{Path: model.Value{Pos: pos, Text: path}, IsAnsible: true, Rank: rolevars.Vars, IsImplied: true})
 		}
 	}
 	return files
@@ -126,11 +126,11 @@ func (f Folder) addImplied(files []File, main string, pos model.Pos) []File {
 
 // chooseFirst returns the first file of an entry that exists.
 func (f Folder) chooseFirst(e outside.NamedFile) File {
-	file := File{IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
+	file := File{IsAnsible: e.IsAnsible, Rank: rolevars.RankOf(e.Path.Text)}
 	var tried []string
 	for _, path := range append([]model.Value{e.Path}, e.Fallbacks...) {
 		if e.IsAnsible && hasFact(path.Text, true) { // only include_vars chooses by a fact, in any directory
-			file.Rank = play.Included
+			file.Rank = rolevars.Included
 		}
 		for _, other := range f.listMatches(path.Text) {
 			file.Alternatives = append(file.Alternatives, f.Peek(other))

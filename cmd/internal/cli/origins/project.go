@@ -13,7 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	manifestfile "github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -30,7 +30,7 @@ type Project struct {
 // Open reads the project of a manifest, and for "" that of the working directory.
 func Open(ctx context.Context, manifest, version string) (*Project, error) {
 	p := &Project{manifest: manifest, version: version, dir: filepath.Dir(manifest)}
-	src, _, err := manifestfile.ReadManifest(ctx, cmp.Or(manifest, manifestfile.DefaultManifest), strings.NewReader(""))
+	src, _, err := argfiles.ReadManifest(ctx, cmp.Or(manifest, argfiles.DefaultManifest), strings.NewReader(""))
 	if err != nil && manifest != "" {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", manifest, err)
 	}

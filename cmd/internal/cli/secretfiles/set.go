@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/replace"
@@ -94,7 +94,7 @@ func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
 	if in, ok := e.In.(io.Writer); ok && terminal.IsTerminal(in) {
 		return e.askValue(ctx, name)
 	}
-	data, err := source.ReadFile(ctx, "-", e.In)
+	data, err := argfiles.ReadFile(ctx, "-", e.In)
 	text := strings.TrimPrefix(string(data), byteOrderMark)
 	if line := strings.TrimRight(text, "\r\n"); !strings.Contains(line, "\n") {
 		return line, err

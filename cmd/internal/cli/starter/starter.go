@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -78,10 +78,10 @@ func Make(schema []byte, isTaken func(name string) bool) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("find the working directory: %w", err)
 	}
-	if _, err := os.Lstat(source.DefaultManifest); err == nil { // a link that leads nowhere is there too
-		return nil, refuseExisting(source.DefaultManifest, "is there already: settle plan says what it would do")
+	if _, err := os.Lstat(argfiles.DefaultManifest); err == nil { // a link that leads nowhere is there too
+		return nil, refuseExisting(argfiles.DefaultManifest, "is there already: settle plan says what it would do")
 	}
-	made := []string{source.DefaultManifest, SchemaFile}
+	made := []string{argfiles.DefaultManifest, SchemaFile}
 	if err := createFile(SchemaFile, schema); errors.Is(err, fs.ErrExist) {
 		if old, err := os.ReadFile(SchemaFile); err != nil || !bytes.Equal(old, schema) {
 			return nil, refuseExisting(SchemaFile, `exists already and differs: "settle schema > `+SchemaFile+`" replaces it`)
@@ -90,7 +90,7 @@ func Make(schema []byte, isTaken func(name string) bool) ([]string, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	if err := createFile(source.DefaultManifest, fmt.Appendf(nil, firstManifest, freeName(nameFrom(dir), isTaken))); err != nil {
+	if err := createFile(argfiles.DefaultManifest, fmt.Appendf(nil, firstManifest, freeName(nameFrom(dir), isTaken))); err != nil {
 		if len(made) > 1 && !errors.Is(err, fs.ErrExist) { // else another init was quicker, and needs it
 			_ = os.Remove(SchemaFile) // it is ours, and alone it is of no use
 		}

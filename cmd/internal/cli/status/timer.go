@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/timer"
 	"github.com/settle-cm/settle/model"
 )
@@ -62,7 +62,7 @@ func (p *past) findTimerRun() (heard model.RunRecord) {
 // askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.
 func askPackaged(ctx context.Context, identity string) *timer.State {
 	text, err := os.ReadFile(timer.PackagedManifest)
-	if name, _ := source.ReadPlainName(text); err == nil && identity != name && identity != timer.PackagedManifest {
+	if name, _ := argfiles.ReadPlainName(text); err == nil && identity != name && identity != timer.PackagedManifest {
 		return nil
 	}
 	found := timer.Ask(ctx, timer.Packaged)

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -44,7 +44,7 @@ func Open(ctx context.Context, name, manifest string) (*Suite, *exit.Refusal) {
 	}
 	path, data, err := readCasesFile(ctx, name, dirs)
 	if err != nil {
-		return nil, exit.Refuse(exit.Unreadable, "%s: %w", path, source.ExplainError(err, ": settle type new writes an example of such a file"))
+		return nil, exit.Refuse(exit.Unreadable, "%s: %w", path, argfiles.ExplainError(err, ": settle type new writes an example of such a file"))
 	}
 	s := &Suite{}
 	s.cases, problems = ReadCases(path, data)
@@ -85,9 +85,9 @@ func refuseName(name string, folders []string, types []model.Type) *exit.Refusal
 // listTypeDirs returns the directories of types that a manifest has, in the order of the search.
 func listTypeDirs(ctx context.Context, manifest string) (dirs []string) {
 	if manifest == "" {
-		manifest = source.DefaultManifest
+		manifest = argfiles.DefaultManifest
 	}
-	data, _ := source.ReadFile(ctx, manifest, strings.NewReader("")) // a project needs no manifest yet
+	data, _ := argfiles.ReadFile(ctx, manifest, strings.NewReader("")) // a project needs no manifest yet
 	for _, dir := range append([]string{"types"}, site.ReadHead(manifests.Source{Bytes: data}).Types...) {
 		if !filepath.IsAbs(dir) {
 			dir = filepath.Join(filepath.Dir(manifest), dir)
@@ -103,7 +103,7 @@ func readCasesFile(ctx context.Context, name string, dirs []string) (path string
 	for _, dir := range dirs {
 		if _, err := os.Stat(filepath.Join(dir, name, "type.yaml")); err == nil {
 			path = filepath.Join(dir, name, casesFile)
-			data, err = source.ReadFile(ctx, path, nil)
+			data, err = argfiles.ReadFile(ctx, path, nil)
 			return path, data, err
 		}
 	}

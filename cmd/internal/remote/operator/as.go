@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -61,7 +61,7 @@ func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 }
 
 // SupplySelf gives a load on this machine what the host of Self would get over ssh.
-func (t Targets) SupplySelf(ctx context.Context, o cargo.Options, in *manifests.Inputs) *exit.Refusal {
+func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifests.Inputs) *exit.Refusal {
 	if t.vault = o.Vault; t.Hosts == nil {
 		t.Hosts, t.isOfManifest = peekHead(o.Path, nil).Hosts, true
 	}
@@ -78,7 +78,7 @@ func (t Targets) SupplySelf(ctx context.Context, o cargo.Options, in *manifests.
 	}
 	o.Sources, o.Private, o.IsLenient = t.Hosts, slices.Concat(inv.files, inv.Files), true // the load reports the problems
 	o.IsLocal = true
-	load, refused := cargo.Open(ctx, o, inv.Inventory, inv.selected)
+	load, refused := payload.Open(ctx, o, inv.Inventory, inv.selected)
 	if refused != nil {
 		return refused
 	}

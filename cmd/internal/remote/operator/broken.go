@@ -2,7 +2,7 @@ package operator
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -14,7 +14,7 @@ func (t *Targets) peek(path string) manifests.Source {
 	src := peek(path)
 	if t.mayBeBroken && !site.ReadHead(src).HasHosts {
 		head := src
-		head.Bytes = source.KeepKeys(src.Bytes, "edition", "hosts")
+		head.Bytes = argfiles.KeepKeys(src.Bytes, "edition", "hosts")
 		if site.ReadHead(head).HasHosts {
 			return head
 		}
@@ -24,6 +24,6 @@ func (t *Targets) peek(path string) manifests.Source {
 
 // PeekName returns the name of a manifest if that is the same for every host, and else "".
 func PeekName(path string) string {
-	name, _ := source.ReadPlainName(peek(path).Bytes)
+	name, _ := argfiles.ReadPlainName(peek(path).Bytes)
 	return name
 }

@@ -1,8 +1,8 @@
 package operator
 
 import (
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
@@ -10,7 +10,7 @@ import (
 type Collector func(outcome *render.HostRun, out string, redact func(string) string)
 
 // collect hands the output of each host to Collect, which also tells of those that have failed. load may be nil.
-func (c *Command) collect(run *drive.Run, load *cargo.Cargo) {
+func (c *Command) collect(run *rollout.Run, load *payload.Payload) {
 	for n := range run.Outcomes {
 		said := run.Outputs[n]
 		if said.Err != "" {

@@ -8,13 +8,13 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
 // execute runs the command of settle run, and prints what it has printed on the hosts.
-func (c *Command) execute(ctx context.Context, run *drive.Run) exit.Ending {
+func (c *Command) execute(ctx context.Context, run *rollout.Run) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	run.Show = c.newShow(nil)
 	results := run.Execute(ctx, c.batches, c.Shell)
@@ -27,7 +27,7 @@ func (c *Command) execute(ctx context.Context, run *drive.Run) exit.Ending {
 	} else {
 		c.print(describeExecuted(run.Outcomes, results, c.Publish.Quiet))
 	}
-	e := drive.Ending(run.Outcomes)
+	e := rollout.Ending(run.Outcomes)
 	e.Cause = context.Cause(ctx)
 	return e
 }

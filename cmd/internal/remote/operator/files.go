@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -104,11 +104,11 @@ func (in *hostFiles) readSource(ctx context.Context, by, named string, followsCo
 		dir = filepath.Clean(named)
 	}
 	for _, path := range paths {
-		text, err := source.ReadFile(ctx, path, in.stdin)
+		text, err := argfiles.ReadFile(ctx, path, in.stdin)
 		file := hosts.File{Path: path, Data: text}
 		switch {
 		case err != nil:
-			err = source.ExplainError(err, otherwise)
+			err = argfiles.ExplainError(err, otherwise)
 		case !file.IsProgram():
 		case in.runsNothing:
 			err = errNotRun

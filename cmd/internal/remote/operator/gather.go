@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
-	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
+	"github.com/settle-cm/settle/cmd/internal/remote/factsfile"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -34,9 +34,9 @@ type Gather struct {
 // gathering is one settle gather.
 type gathering struct {
 	*Command
-	*gathered.Survey
-	load    *cargo.Cargo
-	base    *drive.Run
+	*factsfile.Survey
+	load    *payload.Payload
+	base    *rollout.Run
 	replies map[string]*reply // the last of each host that was asked, by id
 }
 
@@ -52,7 +52,7 @@ func (r *reply) hasLoaded() bool { return r != nil && r.Offers != nil && r.outco
 func (r *reply) hasAllReads() bool { return r.hasLoaded() && !r.IsIncomplete }
 
 // gather asks the hosts for the facts that they read of each other, and writes the file.
-func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo) exit.Ending {
+func (c *Command) gather(ctx context.Context, base *rollout.Run, load *payload.Payload) exit.Ending {
 	file, report := load.Facts(), c.Blank()
 	switch report.Problems = file.Problems; {
 	case file.Path == "":
@@ -64,7 +64,7 @@ func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo
 	}
 	load.StopForVaults() // a fact may depend on a value in them
 	g := &gathering{Command: c, load: load, base: base, replies: map[string]*reply{}}
-	g.Survey = gathered.NewSurvey(file.Values, c.Gather.inventory.Groups[0].Hosts)
+	g.Survey = factsfile.NewSurvey(file.Values, c.Gather.inventory.Groups[0].Hosts)
 	file.Values = g.Known
 	if refused := g.askInRounds(ctx); refused != nil {
 		return c.refuseAll(exit.Ending{Report: &report, Refused: refused, Cause: context.Cause(ctx)})
@@ -135,11 +135,11 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 	for i := range due {
 		g.names = append(g.names, due[i].Name)
 	}
-	round := &drive.Run{Hosts: due, Dialer: g.base.Dialer, Show: g.newUnheardShow(), Blank: g.base.Blank, Locate: g.base.Locate}
+	round := &rollout.Run{Hosts: due, Dialer: g.base.Dialer, Show: g.newUnheardShow(), Blank: g.base.Blank, Locate: g.base.Locate}
 	g.base.Show = round.Show // a question hides its progress
 	round.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 		if !g.Gather.inventory.isInLimit(h) { // it gets neither files nor values
-			return &wire.Request{Args: g.Cargo.Args[:1], Gathers: names}, client.Partner{}, nil
+			return &wire.Request{Args: g.Payload.Args[:1], Gathers: names}, client.Partner{}, nil
 		}
 		request, partner, err := g.load.Prepare(ctx, h, s)
 		if err == nil {
@@ -148,7 +148,7 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 		return request, partner, err
 	}
 	defer g.passSignals(ctx, round)()
-	round.Start(ctx, drive.Batches{})
+	round.Start(ctx, rollout.Batches{})
 	round.Close()
 	changed := map[manifests.PeerFact]bool{}
 	for n := range due {

@@ -9,9 +9,9 @@ import (
 	"text/tabwriter"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
-	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
+	"github.com/settle-cm/settle/cmd/internal/remote/factsfile"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -22,11 +22,11 @@ import (
 
 // gatherReport is the JSON of settle gather.
 type gatherReport struct {
-	File      string             `json:"file"`
-	IsWritten bool               `json:"written"`
-	Changes   []factChange       `json:"changes"`
-	Failures  []gathered.Failure `json:"failures"`
-	Hosts     []relayed          `json:"hosts"`
+	File      string              `json:"file"`
+	IsWritten bool                `json:"written"`
+	Changes   []factChange        `json:"changes"`
+	Failures  []factsfile.Failure `json:"failures"`
+	Hosts     []relayed           `json:"hosts"`
 }
 
 type factChange struct {
@@ -41,7 +41,7 @@ func (g *gathering) conclude() exit.Ending {
 	values := g.Conclude(isWhole)
 	changes := g.Compare(values)
 	report := gatherReport{File: g.load.Facts().Path, Changes: []factChange{}, Failures: g.ListFailures(values), Hosts: []relayed{}}
-	e := drive.Ending(g.reportHosts(&report))
+	e := rollout.Ending(g.reportHosts(&report))
 	if len(changes) > 0 && !g.Gather.Check {
 		e.Unwritten = g.write(values)
 		report.IsWritten = e.Unwritten == nil
@@ -66,7 +66,7 @@ func (g *gathering) conclude() exit.Ending {
 	return e
 }
 
-func (g *gathering) write(values gathered.Values) error {
+func (g *gathering) write(values factsfile.Values) error {
 	file := g.load.Facts()
 	text, err := file.Encode(values)
 	if err == nil {
@@ -100,7 +100,7 @@ func (g *gathering) reportHosts(report *gatherReport) (outcomes []render.HostRun
 	return outcomes
 }
 
-func describeChanges(changes []gathered.Change) string {
+func describeChanges(changes []factsfile.Change) string {
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	for _, c := range changes {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -14,7 +14,7 @@ import (
 
 // Preview is a manifest with hosts, for a command that loads it on this machine and connects to none.
 type Preview struct {
-	*cargo.Cargo
+	*payload.Payload
 	Files    []string       // that list the hosts or hold their values
 	Problems model.Problems // that one of the hosts would have
 	Warnings model.Problems // about the files of hosts
@@ -22,12 +22,12 @@ type Preview struct {
 
 // Supply gives a load on this machine the values of the first host, and its facts as far as they were gathered.
 func (p Preview) Supply(in *manifests.Inputs) {
-	p.Cargo.Supply(in)
+	p.Payload.Supply(in)
 	in.Inventory().IsPreview = true
 }
 
 // OpenPreview checks a manifest with the values of each of its hosts.
-func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
+func OpenPreview(ctx context.Context, head site.Head, o payload.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
 	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions a run goes on without the values of such a vault
@@ -51,7 +51,7 @@ func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Previe
 	o.Sources, o.Private, o.AllowRelative = t.Hosts, append(append(o.Private, inv.files...), inv.Files...), true
 	p.Files = o.Private
 	o.CheckSelection = func(*model.Manifest) *exit.Refusal { return nil }
-	if p.Cargo, refused = cargo.Open(ctx, o, inv.Inventory, inv.selected); refused != nil {
+	if p.Payload, refused = payload.Open(ctx, o, inv.Inventory, inv.selected); refused != nil {
 		return p, refused
 	}
 	if f := p.Facts(); f.IsOurs && len(f.Problems) > 0 {

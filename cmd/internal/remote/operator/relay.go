@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -26,10 +26,10 @@ type relayed struct {
 }
 
 // relay runs a command that is no plan and no apply, and prints what it has printed on each host. load may be nil.
-func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) exit.Ending {
+func (c *Command) relay(ctx context.Context, run *rollout.Run, load *payload.Payload) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	run.Show = c.newShow(nil)
-	run.Start(ctx, drive.Batches{})
+	run.Start(ctx, rollout.Batches{})
 	run.Close()
 	if c.Collect != nil {
 		c.collect(run, load)
@@ -55,7 +55,7 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 	if c.Format == "json" && c.Receive == nil {
 		c.print(escape.Invisible(render.Document(map[string][]relayed{"hosts": results})))
 	}
-	e := drive.Ending(run.Outcomes)
+	e := rollout.Ending(run.Outcomes)
 	e.Cause = context.Cause(ctx)
 	return e
 }

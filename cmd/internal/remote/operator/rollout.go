@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -35,22 +35,22 @@ type Rollout struct {
 }
 
 // newHooks returns the hooks of the flags, or else of the manifest.
-func (c *Command) newHooks(r site.Rollout) drive.Hooks {
-	choose := func(name, text string, flag *string) drive.Hook {
+func (c *Command) newHooks(r site.Rollout) rollout.Hooks {
+	choose := func(name, text string, flag *string) rollout.Hook {
 		if flag != nil {
-			return drive.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}, IsOmitted: *flag == "" && text != ""}
+			return rollout.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}, IsOmitted: *flag == "" && text != ""}
 		}
-		return drive.Hook{Name: name, Command: text, Pos: r.Places[name]}
+		return rollout.Hook{Name: name, Command: text, Pos: r.Places[name]}
 	}
 	var secrets []string
 	for _, name := range r.Secrets {
 		secrets = append(secrets, os.Getenv(name))
 	}
-	redactor, _ := secret.New(secrets)                 // the run warns of values that are too short
-	dir, _ := filepath.Abs(filepath.Dir(c.Cargo.Path)) // without it the hook does not start
-	return drive.Hooks{
+	redactor, _ := secret.New(secrets)                   // the run warns of values that are too short
+	dir, _ := filepath.Abs(filepath.Dir(c.Payload.Path)) // without it the hook does not start
+	return rollout.Hooks{
 		Before: choose("before", r.Before, c.Flags.Before), After: choose("after", r.After, c.Flags.After),
-		Dir: dir, Redact: redactor.Stream, IsDetailed: slices.Contains(c.Cargo.Args, "--detailed-exitcode"),
+		Dir: dir, Redact: redactor.Stream, IsDetailed: slices.Contains(c.Payload.Args, "--detailed-exitcode"),
 	}
 }
 
@@ -117,7 +117,7 @@ func (inv *inventory) refuseKey(key string, err error) *exit.Refusal {
 }
 
 // arrange sorts the selected hosts into the order of the rollout, and returns their batches.
-func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) {
+func (p *Pace) arrange(inv *inventory) (b rollout.Batches, refused *exit.Refusal) {
 	r, err := p.override(inv.rollout)
 	if err != nil {
 		return b, exit.Refuse(exit.Usage, "%w", err)
@@ -135,12 +135,12 @@ func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) 
 		}
 	}
 	slices.SortStableFunc(inv.selected, func(a, b hosts.Host) int { return stages[a.ID] - stages[b.ID] })
-	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *r.MaxFailures, StopsAtUnreachable: r.Unreachable == "stop"}, nil
+	return rollout.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *r.MaxFailures, StopsAtUnreachable: r.Unreachable == "stop"}, nil
 }
 
 // arrangeHosts returns the hosts of the command in their order, and sets its batches and hooks.
 func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
-	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	inv, refused := c.Flags.readHosts(ctx, c.Payload.Path, c.In)
 	if refused != nil {
 		return inv, refused
 	}
@@ -148,7 +148,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 		c.Gather.inventory = inv
 	}
 	c.Publish.JoinsConverged = model.JoinsConvergedHosts.In(inv.edition)
-	inv.isReversed = c.Cargo.Args[0] == "undo" && c.Flags.Order == nil
+	inv.isReversed = c.Payload.Args[0] == "undo" && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
 	} else { // the rollout is for changes
@@ -157,7 +157,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	c.batches, refused = c.Flags.arrange(&inv)
 	c.pace = c.batches
 	if c.Publish.Mode == "plan" && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
-		c.batches = drive.Batches{}
+		c.batches = rollout.Batches{}
 	}
 	return inv, refused
 }

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/payload"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -35,7 +35,7 @@ type Command struct {
 	NoManifest bool   // the command is about all manifests of a host
 	Shell      string // the text of settle run
 	UndoesLast bool   // the command is an undo that names no run
-	Cargo      cargo.Options
+	Payload    payload.Options
 	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
 	// Receive gets the output of the one host, which is then not printed. It may be nil.
@@ -55,14 +55,14 @@ type Command struct {
 	Blank   func() model.Report // returns a report of which nothing is known yet
 
 	names   []string // of the selected hosts
-	batches drive.Batches
-	hooks   drive.Hooks
-	pace    drive.Batches // of the apply, also in a plan
+	batches rollout.Batches
+	hooks   rollout.Hooks
+	pace    rollout.Batches // of the apply, also in a plan
 }
 
 // Run runs the command. The first signal ends the context.
 func (c *Command) Run(ctx context.Context) exit.Ending {
-	c.Flags.vault, c.Flags.gathers = c.Cargo.Vault, c.Gather != nil && !c.Flags.ListHosts
+	c.Flags.vault, c.Flags.gathers = c.Payload.Vault, c.Gather != nil && !c.Flags.ListHosts
 	if c.Flags.ListHosts {
 		return c.listHosts(ctx)
 	}
@@ -81,7 +81,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	}
 	dialer.Password = c.Flags.password
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
-	run := &drive.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
+	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {
@@ -111,15 +111,15 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 
 // prepareBare returns the request of a command that takes no manifest.
 func (c *Command) prepareBare(context.Context, *hosts.Host, *client.Session) (*wire.Request, client.Partner, error) {
-	return &wire.Request{Args: c.Cargo.Args, Words: c.Cargo.Words}, client.Partner{}, nil
+	return &wire.Request{Args: c.Payload.Args, Words: c.Payload.Words}, client.Partner{}, nil
 }
 
 // prepare does all that needs no connection. The problems of the manifest go into the report.
-func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Host, *cargo.Cargo, *exit.Refusal) {
+func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Host, *payload.Payload, *exit.Refusal) {
 	if runtime.GOOS == "windows" {
 		return nil, nil, exit.Refuse(exit.Usage, "settle %s does not work on Windows, also not over ssh: use WSL", c.Publish.Mode)
 	}
-	if c.Flags.AskSudo && !c.CanAsk && slices.Contains(slices.Concat(c.Cargo.Private, c.Flags.Hosts), "-") {
+	if c.Flags.AskSudo && !c.CanAsk && slices.Contains(slices.Concat(c.Payload.Private, c.Flags.Hosts), "-") {
 		return nil, nil, exit.Refuse(exit.Usage, "--ask-sudo reads the password from standard input, so no file can be -: name the file")
 	}
 	inv, refused := c.arrangeHosts(ctx)
@@ -136,15 +136,15 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused = cmp.Or(c.compareHosts(refused), c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}
-	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Cargo.IsLenient || c.Format != ""
-	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.files, inv.Files)
+	c.Payload.AllowRelative, c.Payload.Sources, c.Payload.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Payload.IsLenient || c.Format != ""
+	c.Payload.Private = slices.Concat(c.Payload.Private, inv.files, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
-		c.Cargo.Private = append(c.Cargo.Private, file.Path)
+		c.Payload.Private = append(c.Payload.Private, file.Path)
 	}
 	if c.PlanFile != "" {
-		c.Cargo.Private = append(c.Cargo.Private, c.PlanFile)
+		c.Payload.Private = append(c.Payload.Private, c.PlanFile)
 	}
-	load, refused := cargo.Open(ctx, c.Cargo, inv.Inventory, inv.selected)
+	load, refused := payload.Open(ctx, c.Payload, inv.Inventory, inv.selected)
 	if refused == nil {
 		report.Problems, refused = c.check(ctx, load)
 	}
@@ -152,17 +152,17 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 }
 
 // check returns the problems of the manifest and of the hosts, and prints their warnings.
-func (c *Command) check(ctx context.Context, load *cargo.Cargo) (model.Problems, *exit.Refusal) {
+func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Problems, *exit.Refusal) {
 	problems, refused := load.Check(ctx)
 	if len(problems) > 0 {
 		_, _ = c.warn(load.WarnOfVaults(), false) // they may hold the missing values
 	}
-	if refused == nil && !c.Cargo.IsLenient {
+	if refused == nil && !c.Payload.IsLenient {
 		problems, refused = c.warn(load.FindDoubles(), true)
 		load.StopForVaults()
 	}
-	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
-		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Cargo.Strict)
+	if refused == nil && (!c.Payload.IsLenient || c.Publish.Mode == "render") {
+		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
 	}
 	return problems, refused
 }
@@ -223,7 +223,7 @@ func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.End
 	return e
 }
 
-func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
+func (c *Command) drive(ctx context.Context, run *rollout.Run) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	var parts []plannedHost
 	if c.PlanFile != "" {
@@ -247,7 +247,7 @@ func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 			break
 		}
 	}
-	e := drive.Ending(run.Outcomes)
+	e := rollout.Ending(run.Outcomes)
 	e.Refused, e.Cause = cmp.Or(stale, e.Refused), context.Cause(ctx)
 	if parts != nil && c.Plan == nil && e.Cause == nil {
 		e.Unwritten = c.savePlan(parts, run.Outcomes)
@@ -257,9 +257,9 @@ func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 
 // planAndAsk shows the plans of all hosts, asks once, and has the hosts apply them. Each host
 // holds its apply to the plan that it has sent.
-func (c *Command) planAndAsk(ctx context.Context, run *drive.Run, batches drive.Batches) {
+func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches rollout.Batches) {
 	run.Show = c.newShow(nil)
-	run.Start(ctx, drive.Batches{})
+	run.Start(ctx, rollout.Batches{})
 	run.Show.PrintText(run.Outcomes)
 	if slices.ContainsFunc(run.Outcomes, func(o render.HostRun) bool { return o.ExitCode == exit.Failed }) {
 		c.Publish.Err.PrintText("nothing is applied to a host whose plan has a failure")
@@ -285,7 +285,7 @@ const lastWait = 5 * time.Second
 
 // passSignals sends the first two signals to the hosts, until the returned function is called.
 // When the terminal is gone, the runs go on as they do without a connection.
-func (c *Command) passSignals(first context.Context, run *drive.Run) (stop func()) {
+func (c *Command) passSignals(first context.Context, run *rollout.Run) (stop func()) {
 	over, stop := context.WithCancel(context.WithoutCancel(first))
 	await := func(ctx context.Context) syscall.Signal {
 		select {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -55,7 +55,7 @@ func subtract(names, others []string) []string {
 
 // listTerms returns what only the operator knows of the run of a host. The file of the ssh key and
 // the options of ssh differ between operators, and the key of the state tells machines apart.
-func (c *Command) listTerms(run *drive.Run, n int) map[string]string {
+func (c *Command) listTerms(run *rollout.Run, n int) map[string]string {
 	h, b := &run.Hosts[n], &c.pace
 	return map[string]string{
 		"login":   fmt.Sprintf("%q %q %q %q %t", h.User, h.Address, h.Port, h.Next, run.Dialer.UsesSudo(h.Login)),
@@ -67,7 +67,7 @@ func (c *Command) listTerms(run *drive.Run, n int) map[string]string {
 }
 
 // attachPlans has each host follow its part of the plan, or else send one. It returns the parts by host.
-func (c *Command) attachPlans(run *drive.Run) []plannedHost {
+func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
 	parts, numbers := make([]plannedHost, len(c.names)), map[string]int{}
 	for n, name := range c.names {
 		parts[n].Host, numbers[name] = name, n
@@ -108,15 +108,15 @@ func (c *Command) savePlan(parts []plannedHost, outcomes []render.HostRun) error
 		return nil
 	}
 	blank := c.Blank()
-	return state.WritePlan(c.PlanFile, &Plan{Schema: planSchema, Version: blank.Version, Created: blank.Started, Manifest: c.Cargo.Path, Flags: c.Flags.save(), Hosts: parts})
+	return state.WritePlan(c.PlanFile, &Plan{Schema: planSchema, Version: blank.Version, Created: blank.Started, Manifest: c.Payload.Path, Flags: c.Flags.save(), Hosts: parts})
 }
 
 // applyPlan has all hosts compare themselves with their plans. If every plan holds, they apply
 // on the same connections. It returns why none of them has begun.
-func (c *Command) applyPlan(ctx context.Context, run *drive.Run) *exit.Refusal {
+func (c *Command) applyPlan(ctx context.Context, run *rollout.Run) *exit.Refusal {
 	show := c.newShow(c.Publish.Files)
 	run.Show = c.newUnheardShow()
-	run.Start(ctx, drive.Batches{})
+	run.Start(ctx, rollout.Batches{})
 	run.Show = show
 	waiting := run.Waiting()
 	if len(waiting) == len(run.Hosts) {

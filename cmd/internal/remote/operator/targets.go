@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -105,7 +105,7 @@ func (t *Targets) Resolve(paths ...string) error {
 		return errors.New("--local excludes --ssh and --hosts: give one of them")
 	}
 	if len(paths) == 0 || paths[0] == "" {
-		paths = []string{source.DefaultManifest}
+		paths = []string{argfiles.DefaultManifest}
 	}
 	for i := 0; i < len(paths) && !t.Local && !t.IsRemote(); i++ {
 		if head, ok := ReadHosts(t.peek(paths[i])); ok {

@@ -8,15 +8,15 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
 )
 
 // keepLastRollout narrows an undo to the hosts that the last rollout has changed. The others would lose an earlier run.
-func (c *Command) keepLastRollout(ctx context.Context, r *drive.Run) *exit.Refusal {
+func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Refusal {
 	if !c.UndoesLast || len(r.Hosts) < 2 {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *drive.Run) *exit.Refus
 	}
 	if len(kept) > 0 && len(left) > 0 {
 		r.Hosts, c.names = kept, names
-		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Cargo.Path}, Note: true, Advice: model.Advice{ // a note refuses nothing
+		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // a note refuses nothing
 			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to take back",
 			Suggestion: "to undo other runs there, give --limit " + strings.Join(left, ","),
 		}}}, false)
@@ -54,8 +54,8 @@ func (c *Command) keepLastRollout(ctx context.Context, r *drive.Run) *exit.Refus
 }
 
 // planUndo asks each host which run it would take back, and publishes nothing.
-func (c *Command) planUndo(ctx context.Context, r *drive.Run) []render.HostRun {
-	probe := &drive.Run{Hosts: r.Hosts, Dialer: r.Dialer, Show: c.newUnheardShow(), Blank: r.Blank, Locate: r.Locate}
+func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []render.HostRun {
+	probe := &rollout.Run{Hosts: r.Hosts, Dialer: r.Dialer, Show: c.newUnheardShow(), Blank: r.Blank, Locate: r.Locate}
 	r.Show = probe.Show // a question hides its progress
 	probe.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 		request, partner, err := r.Prepare(ctx, h, s)
@@ -65,7 +65,7 @@ func (c *Command) planUndo(ctx context.Context, r *drive.Run) []render.HostRun {
 		return request, partner, err
 	}
 	defer c.passSignals(ctx, probe)()
-	probe.Start(ctx, drive.Batches{})
+	probe.Start(ctx, rollout.Batches{})
 	probe.Close()
 	return probe.Outcomes
 }

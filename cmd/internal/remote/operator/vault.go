@@ -55,7 +55,7 @@ func FindManaged(manifest string) outside.Managed {
 
 // noteVaults names the vaults that stay closed, for the commands that do not check the inventory.
 func (c *Command) noteVaults(selected []hosts.Host) {
-	if c.Cargo.IsLenient || c.Format != "" && c.Publish.Mode != "render" {
+	if c.Payload.IsLenient || c.Format != "" && c.Publish.Mode != "render" {
 		_, _ = c.warn(hosts.NoteVaults(selected), false) // notes refuse nothing
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -23,14 +23,14 @@ type sentFiles struct {
 	held  map[string]string // why the operator has kept an entry back
 }
 
-// ReadManifest is source.ReadManifest for the manifest of the operator. The manifest keeps the
+// ReadManifest is argfiles.ReadManifest for the manifest of the operator. The manifest keeps the
 // identity that it has in the site, from wherever it is loaded.
-func (g *Guest) ReadManifest(ctx context.Context, name string) (manifests.Source, *source.Files, error) {
+func (g *Guest) ReadManifest(ctx context.Context, name string) (manifests.Source, *argfiles.Files, error) {
 	return g.readManifest(ctx, g.site.Root, name)
 }
 
-func (g *Guest) readManifest(ctx context.Context, root, name string) (manifests.Source, *source.Files, error) {
-	src, files, err := source.ReadManifest(ctx, name, nil)
+func (g *Guest) readManifest(ctx context.Context, root, name string) (manifests.Source, *argfiles.Files, error) {
+	src, files, err := argfiles.ReadManifest(ctx, name, nil)
 	if err != nil {
 		return src, files, err
 	}

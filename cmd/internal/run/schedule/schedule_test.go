@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/facts"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/manifests"
@@ -174,7 +174,7 @@ func load(t *testing.T, names, fact string, factError bool) (prune.Options, []mo
 	if strings.Contains(names, "late") || fact != "" {
 		text += "facts: {v: {command: 'true', require: exec#unpack}}\n"
 	}
-	src, known := manifests.Source{Path: "settle.yaml", Dir: "/site", Bytes: []byte(text)}, facts.Facts{}
+	src, known := manifests.Source{Path: "settle.yaml", Dir: "/site", Bytes: []byte(text)}, declaredfacts.Facts{}
 	if fact != "" {
 		known.Readings = map[string]model.Reading{"fact#v": {Text: fact}}
 	}
@@ -184,7 +184,7 @@ func load(t *testing.T, names, fact string, factError bool) (prune.Options, []mo
 		t.Fatal(read.Problems)
 	}
 	if factError {
-		new(facts.Facts{Unread: read.Facts}).Abandon(read.Manifest, errors.New("exit 1"))
+		new(declaredfacts.Facts{Unread: read.Facts}).Abandon(read.Manifest, errors.New("exit 1"))
 	}
 	same := func(text string) string { return text }
 	sum := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }

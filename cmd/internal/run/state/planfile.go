@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
@@ -32,7 +32,7 @@ func ReadPlan(path string) ([]byte, *exit.Refusal) {
 		}
 	}
 	if _, ok := errors.AsType[*fs.PathError](err); ok {
-		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, source.ExplainError(err, ": make it with settle plan --out"))
+		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, argfiles.ExplainError(err, ": make it with settle plan --out"))
 	}
 	return text, nil
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/facts"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
@@ -271,7 +271,7 @@ func (s situation) describe(m *machine, creations []*model.Creation) prune.Optio
 func (s situation) makeOptions(m *machine, journal *tape) walk.Options {
 	opts := walk.Options{
 		Memory: journal.replay(), Replay: journal.replay, RunID: "run", BackupDir: m.backupDir,
-		Facts: &facts.Facts{}, Supervisor: s.supervisor, Strict: s.strict, Again: s.again,
+		Facts: &declaredfacts.Facts{}, Supervisor: s.supervisor, Strict: s.strict, Again: s.again,
 	}
 	watch := engine.Watch{Started: func(int) {}, Finished: func(int, *model.Result) {}}
 	walking := engine.Options{Act: engine.Apply, Journal: journal, FailFast: s.failFast, Now: time.Now, Watch: watch}

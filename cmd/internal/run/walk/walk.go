@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/settle-cm/settle/cmd/internal/run/facts"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -23,9 +23,9 @@ type Options struct {
 	HasSavedPlan  bool
 	Planned       map[string]model.SavedDecision // the decisions of that plan
 	BackupDir     string
-	Replay        func() model.Memory // returns the state as it is by now
-	Guards        *facts.Guards       // nil for a manifest without facts
-	Facts         *facts.Facts
+	Replay        func() model.Memory   // returns the state as it is by now
+	Guards        *declaredfacts.Guards // nil for a manifest without facts
+	Facts         *declaredfacts.Facts
 	Supervisor    Supervisor
 	Recorder      *undo.Recorder
 	NeedsReversal bool // as in model.Ask

@@ -1,0 +1,201 @@
+// Package factsfile is the file of facts: the values that the hosts of one inventory read of each
+// other. Only settle gather writes it. Several manifests may have one inventory, so each has a section.
+package factsfile
+
+import (
+	"bytes"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
+)
+
+const header = "# Facts that the hosts read of each other, by manifest and host. settle gather writes this file: review it, and commit it."
+
+// Values are facts as JSON, by host and name.
+type Values map[string]map[string]string
+
+// Get returns "" for a missing value.
+func (v Values) Get(fact manifests.PeerFact) string { return v[fact.Host][fact.Name] }
+
+// Set adds or replaces a value.
+func (v Values) Set(fact manifests.PeerFact, text string) {
+	if v[fact.Host] == nil {
+		v[fact.Host] = map[string]string{}
+	}
+	v[fact.Host][fact.Name] = text
+}
+
+// List returns the facts, sorted by host and name.
+func (v Values) List() (list []manifests.PeerFact) {
+	for _, host := range slices.Sorted(maps.Keys(v)) {
+		for _, name := range slices.Sorted(maps.Keys(v[host])) {
+			list = append(list, manifests.PeerFact{Host: host, Name: name})
+		}
+	}
+	return list
+}
+
+// File is the file of facts, as one manifest sees it. A file that does not exist has no values.
+type File struct {
+	Path     string // "" when no file lists the hosts
+	Values   Values // of the manifest
+	Problems model.Problems
+	IsOurs   bool // settle has written it; a project may have another use for the name
+
+	section  string
+	sections map[string]Values
+}
+
+// Open reads the file of the inventory that some sources make. name is that of the manifest, "" for none.
+func Open(sources []string, manifest, name string) *File {
+	f := &File{Path: Locate(sources), Values: Values{}, section: name, sections: map[string]Values{}}
+	if f.Path == "" {
+		return f
+	}
+	if name == "" {
+		f.section = relate(filepath.Dir(f.Path), manifest)
+	}
+	text, err := os.ReadFile(f.Path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		f.Problems = model.Problems{{Pos: model.Pos{File: f.Path}, Advice: model.AdviceOf(model.WithoutPath(err))}}
+	default:
+		f.IsOurs = hosts.IsGathered(text)
+		f.sections, f.Problems = decode(f.Path, text)
+		maps.Copy(f.Values, f.sections[f.section])
+	}
+	return f
+}
+
+// IsForeign reports whether the file has content that settle has not written.
+func (f *File) IsForeign() bool { return !f.IsOurs && len(f.sections) > 0 }
+
+// Locate returns the path of the file, which lies beside the first source and has all sources in
+// its name. It returns "" without sources, and for a pipe.
+func Locate(sources []string) string {
+	var dir string
+	var names []string
+	for _, source := range followConfig(sources) {
+		info, err := os.Stat(source)
+		if err != nil || !info.IsDir() && !info.Mode().IsRegular() {
+			return ""
+		}
+		if dir == "" {
+			dir = filepath.Join(source, "..")
+		}
+		name := strings.TrimSuffix(relate(dir, source), ".yaml")
+		names = append(names, strings.NewReplacer("../", "", "/", "-").Replace(name))
+	}
+	if names == nil {
+		return ""
+	}
+	return filepath.Join(dir, strings.Join(names, "+")+hosts.FactsEnding)
+}
+
+// followConfig replaces an ansible.cfg by its inventories.
+func followConfig(sources []string) (list []string) {
+	for _, source := range sources {
+		if !ansiblecfg.IsConfig(source) {
+			list = append(list, source)
+			continue
+		}
+		config, _ := ansiblecfg.Read(source) // reading the hosts reports a mistake
+		list = append(list, config.Inventory...)
+	}
+	return list
+}
+
+// relate returns the path of a file from a directory, which is the same from every working directory.
+func relate(dir, file string) string {
+	dir, _ = filepath.Abs(dir) // both were found from the working directory
+	file, _ = filepath.Abs(file)
+	name, _ := filepath.Rel(dir, file)
+	return filepath.ToSlash(name)
+}
+
+// Encode returns the text of the file with other values for the manifest.
+func (f *File) Encode(values Values) ([]byte, error) {
+	sections := maps.Clone(f.sections)
+	sections[f.section] = values
+	var all value.Map
+	for _, section := range slices.Sorted(maps.Keys(sections)) {
+		byHost, err := sections[section].toMap()
+		if err != nil {
+			return nil, err
+		}
+		if len(byHost) > 0 {
+			all = append(all, value.Entry{Key: section, Value: byHost})
+		}
+	}
+	text := bytes.NewBufferString(header + "\n")
+	encoder := yaml.NewEncoder(text)
+	encoder.SetIndent(2)
+	if err := errors.Join(encoder.Encode(toNode(all)), encoder.Close()); err != nil {
+		return nil, err
+	}
+	if _, problems := decode(f.Path, text.Bytes()); len(problems) > 0 { // it exceeds a limit, and would stop every run
+		return nil, errors.New(problems[0].Message)
+	}
+	return text.Bytes(), nil
+}
+
+func (v Values) toMap() (byHost value.Map, err error) {
+	for _, host := range slices.Sorted(maps.Keys(v)) {
+		var facts value.Map
+		for _, name := range slices.Sorted(maps.Keys(v[host])) {
+			parsed, err := parseJSON(v[host][name])
+			if err != nil {
+				return nil, err
+			}
+			facts = append(facts, value.Entry{Key: name, Value: parsed})
+		}
+		byHost = append(byHost, value.Entry{Key: host, Value: facts})
+	}
+	return byHost, nil
+}
+
+func parseJSON(text string) (any, error) { return outside.ParseFact(text, "json", &budget.Budget{}) }
+
+// toNode quotes every string, so that it keeps its type and shows its control characters in a review.
+func toNode(v any) *yaml.Node {
+	n := &yaml.Node{Kind: yaml.ScalarNode}
+	switch v := v.(type) {
+	case value.Map:
+		n.Kind = yaml.MappingNode
+		for _, e := range v {
+			key := toNode(e.Key)
+			if plainKey().MatchString(e.Key) && !value.MayBeTyped(e.Key) {
+				key.Style = 0
+			}
+			n.Content = append(n.Content, key, toNode(e.Value))
+		}
+	case []any:
+		n.Kind = yaml.SequenceNode
+		for _, item := range v {
+			n.Content = append(n.Content, toNode(item))
+		}
+	case int, bool, value.Null:
+		n.Value = value.JSON(v)
+	default:
+		n.Value, _ = value.Text(v)
+		n.Tag, n.Style = "!!str", yaml.DoubleQuotedStyle
+	}
+	return n
+}
+
+var plainKey = model.Pattern(`^[A-Za-z_][\w.#/-]*$`)

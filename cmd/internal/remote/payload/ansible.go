@@ -1,0 +1,162 @@
+package payload
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// listAnsibleLayers returns the layers of Ansible that the selected hosts have, each once.
+func (p *Payload) listAnsibleLayers() (layers []*hosts.Layer) {
+	seen := map[*hosts.Layer]bool{}
+	for i := range p.selected {
+		for _, l := range p.selected[i].Layers {
+			isGiven := slices.ContainsFunc(p.Inputs.VarFiles, func(f manifests.ValueFile) bool { return strings.TrimPrefix(f.Path, "./") == l.Path })
+			if l.IsAnsible && !seen[l] && !isGiven && (model.ReadsInventoryValues.In(p.site.Edition) || !p.isNamedFile(l.Path)) {
+				seen[l], layers = true, append(layers, l)
+			}
+		}
+	}
+	return layers
+}
+
+// WarnOfInventory returns a warning for each variable of an Ansible inventory that would have
+// mattered, and that settle does not read. Most of them are notes, which do not fail --strict.
+func (p *Payload) WarnOfInventory(isSudo bool) model.Problems {
+	warnings, layers := slices.Concat(p.inventory.Notes, p.noteStale()), p.listAnsibleLayers()
+	if p.site.HasHosts && p.Sources == nil {
+		warnings = append(warnings, model.Problem{Pos: model.Pos{File: p.Path}, Advice: model.Advice{
+			Message: "with --ssh, the hosts have none of the groups and values that hosts in the manifest gives them", Suggestion: "select them with --limit",
+		}})
+	}
+	if len(layers) == 0 {
+		return warnings
+	}
+	warnings = append(warnings, p.WarnOfVaults()...)
+	declared, isSaid := manifests.Variables(p.inspector.src), p.findGiven(p.inspector.environ)
+	for _, l := range layers {
+		for _, v := range l.Variables() {
+			if isSaid[v.Name] {
+				continue
+			}
+			if problem := p.warnOfVariable(l, v, declared, isSudo); problem.Message != "" {
+				isSaid[v.Name], warnings = true, append(warnings, problem)
+			}
+		}
+	}
+	return warnings
+}
+
+// WarnOfVaults returns a warning for each vault of the inventory that stays closed.
+func (p *Payload) WarnOfVaults() (warnings model.Problems) {
+	for _, l := range p.listAnsibleLayers() {
+		if l.Locked() != nil && (!model.ReadsInventoryValues.In(p.site.Edition) || !l.IsSpared()) {
+			problem := l.NoteLocked()
+			problem.Note = !model.ReadsInventoryValues.In(p.site.Edition)
+			warnings = append(warnings, problem)
+		}
+	}
+	return warnings
+}
+
+// StopForVaults stops each host on which a default or a lower value might take the place of one in a vault that stays closed.
+func (p *Payload) StopForVaults() {
+	if !model.StopsForClosedVaults.In(p.site.Edition) {
+		return
+	}
+	given := p.findGiven(nil) // the inventory wins over the environment
+	for i := range p.selected {
+		h := &p.selected[i]
+		if h.Stopped != nil {
+			continue
+		}
+		found := p.checked[h.Name]
+		closed, names := h.ListReplaceable(found.VariableNames, p.inspector.findUsed(h, found.mayLookUpMore()), p.inspector.peers.listEncrypted)
+		if names = slices.DeleteFunc(names, func(name string) bool { return given[name] }); len(names) > 0 {
+			h.Stopped = &vault.Locked{Err: fmt.Errorf("%s: it may hold %s, but %s", closed.Path, model.ListPaths(names), model.AdviceOf(closed.Locked()))}
+		}
+	}
+}
+
+var (
+	loginName    = model.Pattern(`^ansible_(ssh_)?(host|user|port|private_key_file)$`)
+	passwordName = model.Pattern(`^ansible_\w*pass`)
+)
+
+// warnOfVariable returns the zero value for a variable that settle reads, or that does not matter.
+func (p *Payload) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []string, isSudo bool) model.Problem {
+	problem := model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}}
+	if l.IsFile {
+		problem.Message = "settle does not read " + v.Name + " from group_vars and host_vars"
+	}
+	switch isDeclared := slices.Contains(declared, v.Name); {
+	case loginName().MatchString(v.Name) && !isDeclared:
+		return model.Problem{}
+	case slices.Contains([]string{"ansible_password", "ansible_ssh_pass", "ansible_ssh_password"}, v.Name):
+		problem.Suggestion = "ssh asks on a terminal, or use a key"
+	case model.ReadsInventoryValues.In(p.site.Edition):
+		return p.noteNearMiss(v, declared)
+	case v.HasSops() && p.isGivenElsewhere(v.Name): // no edition would take this value
+		return model.Problem{}
+	case isDeclared:
+		problem.Note, problem.Suggestion = false, "write edition: 2, or give it with --var"
+	case v.Name == "ansible_become" && v.IsTrue() && !isSudo:
+		problem.Suggestion = "give --sudo, or write edition: 2"
+	case strings.HasPrefix(v.Name, "ansible_ssh_") || v.Name == "ansible_connection":
+		problem.Suggestion = "it connects with ssh, as ~/.ssh/config says"
+	default:
+		return p.noteNearMiss(v, declared)
+	}
+	return problem
+}
+
+// isGivenElsewhere reports whether a variable has a value on every host that is neither a default nor the inventory's.
+func (p *Payload) isGivenElsewhere(name string) bool {
+	for _, found := range p.checked {
+		if found != nil && !slices.Contains(found.GivenNames, name) {
+			return false
+		}
+	}
+	return true
+}
+
+// noteNearMiss notes a variable that stays behind, and is one letter away from one that no host has.
+func (p *Payload) noteNearMiss(v hosts.Variable, declared []string) model.Problem {
+	const shortest = 5
+	if len(v.Name) < shortest || p.inspector.isUsed(v.Name) || slices.Contains(declared, v.Name) {
+		return model.Problem{}
+	}
+	meant, _ := spelling.Closest(v.Name, declared, 2)
+	if meant == "" || slices.ContainsFunc(p.selected, func(h hosts.Host) bool {
+		return slices.Contains(h.Names(), meant) && slices.Contains(h.Names(), v.Name)
+	}) {
+		return model.Problem{}
+	}
+	return model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "no variable is called " + v.Name, Suggestion: entry.DidYouMean(meant)}}
+}
+
+// findGiven returns the variables that have a value from the operator, which would win anyway.
+func (p *Payload) findGiven(environ []string) map[string]bool {
+	given := map[string]bool{}
+	for _, v := range p.Inputs.Vars {
+		given[v.Key] = true
+	}
+	for _, pair := range environ {
+		name, _, _ := strings.Cut(strings.TrimPrefix(pair, "SETTLE_VAR_"), "=")
+		given[name] = true
+	}
+	for _, file := range p.Inputs.VarFiles {
+		variables, _ := hosts.ListVariables(file.Path, file.Bytes) // loading reports a mistake
+		for _, v := range variables {
+			given[v.Name] = true
+		}
+	}
+	return given
+}

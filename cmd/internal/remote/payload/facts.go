@@ -1,0 +1,98 @@
+package payload
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/facts"
+)
+
+// findMentioned returns a function that reports whether a text occurs in the files or the values that a host gets.
+func (f *inspection) findMentioned(r *wire.Request, pack *site.Pack) func(text string) bool {
+	texts := f.listJinja()
+	for _, file := range r.VarFiles {
+		texts = append(texts, file.Bytes)
+	}
+	return func(text string) bool {
+		return pack.Mentions(text) || slices.ContainsFunc(texts, func(file []byte) bool { return bytes.Contains(file, []byte(text)) })
+	}
+}
+
+// listAnsibleFacts returns the facts for Jinja that the files of a host name. Some take long to gather.
+func listAnsibleFacts(isMentioned func(text string) bool) []string {
+	if !isMentioned("ansible_") {
+		return nil
+	}
+	prefix := "ansible_"
+	if isMentioned("ansible_facts") {
+		prefix = ""
+	}
+	return slices.DeleteFunc(facts.ListForAnsible(), func(name string) bool {
+		isNamed := isMentioned(prefix+name) || name == "fqdn" && isMentioned(prefix+"domain")
+		return !isNamed
+	})
+}
+
+// giveFacts gives a load the facts of a host in place of those of this machine.
+func (f *inspection) giveFacts(in *manifests.Inputs, machine *wire.Machine) {
+	in.Host = func() (all map[string]any, err error) {
+		err = yaml.Unmarshal(machine.Facts, &all) // encoding/json would turn integers into floats
+		if err == nil && machine.NewName != "" {
+			all["hostname"], all["fqdn"] = machine.NewName, machine.NewName
+		}
+		f.hostname, _ = all["hostname"].(string)
+		return all, err
+	}
+	in.AnsibleFact = func(name string) any {
+		if name == "fqdn" && machine.NewName != "" {
+			return machine.NewName
+		}
+		fact, isKnown := machine.Ansible[name]
+		f.lacksFact = f.lacksFact || !isKnown && slices.Contains(facts.ListForAnsible(), name)
+		return fact.Answer()
+	}
+}
+
+// mayDiffer reports whether a load has lacked something that the host has, or whether the host loads again under a new name.
+func (f *inspection) mayDiffer() bool {
+	return f.Incomplete || f.NeedsHost || f.lacksFact || f.findNewName() != ""
+}
+
+// findNewName returns the name under which the host loads the manifest again, or "".
+func (f *inspection) findNewName() string {
+	if f.hostname == "" || f.Manifest == nil || !model.UsesNewHostname.In(f.Manifest.Edition) {
+		return ""
+	}
+	r := schedule.FindHostname(f.Manifest)
+	if r == nil || r.Name == f.hostname {
+		return ""
+	}
+	return r.Name
+}
+
+// followRename returns the load under the new name of a host, if that uses the same encrypted values. Otherwise it returns its arguments.
+func (p *Payload) followRename(ctx context.Context, h *hosts.Host, found *inspection, machine *wire.Machine) (*inspection, *wire.Machine) {
+	renamed := *machine
+	renamed.NewName = found.findNewName()
+	if renamed.NewName == "" {
+		return found, machine
+	}
+	next, err := p.inspector.inspect(ctx, h, &renamed, p.keys)
+	isSame := func(a, b outside.Encrypted) bool {
+		return a.Name == b.Name && a.Use == b.Use && bytes.Equal(a.Data, b.Data)
+	}
+	if err != nil || !slices.EqualFunc(found.Encrypted, next.Encrypted, isSame) {
+		return found, machine
+	}
+	return next, &renamed
+}

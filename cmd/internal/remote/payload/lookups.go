@@ -1,0 +1,121 @@
+package payload
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+var (
+	variableLookup = model.Pattern(`\b(lookup|query|q)\s*\(\s*[\\"']+(ansible\.\w+\.)?(vars|template)\b`)
+	jinjaComment   = model.Pattern(`(?s)(^|[^$])\{#.*?#\}`)
+)
+
+// mayLookUpMore reports whether a host may read a variable that a load has not come across. With
+// a further fact, the lookup vars may compute another name, and the lookup template may find another file.
+func (f *inspection) mayLookUpMore() bool {
+	return f.mayDiffer() && slices.ContainsFunc(slices.Concat(f.Texts, f.listJinja(), f.valueTexts), func(text []byte) bool {
+		return bytes.ContainsRune(text, '(') && variableLookup().Match(text) && variableLookup().Match(jinjaComment().ReplaceAll(text, nil))
+	})
+}
+
+// askedName is a variable that the lookup vars asks for on a host, or with isAny each variable of that host.
+type askedName struct {
+	host, name string
+	isAny      bool
+}
+
+// learnAsked notes the names that the lookups of a host ask for, and reports whether some are
+// new. isLast says that no later load on this machine will know more of the host.
+func (i *inspector) learnAsked(h *hosts.Host, found *inspection, isLast bool) (isNew bool) {
+	if !i.selectsVariables() {
+		return false
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	before := len(i.asked)
+	for _, name := range found.AskedNames {
+		i.asked, found.isOwn = entry.Put(i.asked, askedName{host: h.Name, name: name}, true), true
+	}
+	if isLast && found.mayLookUpMore() {
+		i.asked = entry.Put(i.asked, askedName{host: h.Name, isAny: true}, true)
+	}
+	return len(i.asked) > before
+}
+
+func (i *inspector) isAsked(name askedName) bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.asked[name]
+}
+
+// findUsed returns isUsed with the names that the lookups of a host ask for.
+func (i *inspector) findUsed(h *hosts.Host, asksAny bool) func(name string) bool {
+	asksAny = asksAny || i.isAsked(askedName{host: h.Name, isAny: true})
+	return func(name string) bool {
+		isAsked := asksAny || i.isAsked(askedName{host: h.Name, name: name})
+		return i.isUsed(name) || isAsked && !passwordName().MatchString(name)
+	}
+}
+
+// noteAllVariables returns the note for a host whose lookups cannot be foreseen.
+func (p *Payload) noteAllVariables(h *hosts.Host) model.Problems {
+	if !p.inspector.isAsked(askedName{host: h.Name, isAny: true}) {
+		return nil
+	}
+	return model.Problems{{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
+		Message:    "the host gets all of its clear variables of the inventory, because the lookup vars or template may depend on what only the host knows, such as a declared fact",
+		Suggestion: "to keep a variable from it, put that into the file of another group or host",
+	}}}
+}
+
+// keepOffFilesBehind takes the files out of the needs of a host that only resources look up which
+// are off. The host still gets them if the manifest does not have the same resources without them.
+func (i *inspector) keepOffFilesBehind(ctx context.Context, src manifests.Source, found *inspection) {
+	held := map[string]bool{}
+	for _, path := range found.OffFiles {
+		path, _ = site.Local(path) // no file of the host was read
+		if _, fate := i.site.Find(path); fate != site.Sent {
+			held[path] = true
+		}
+	}
+	if len(held) == 0 || i.isLocal {
+		return
+	}
+	read := src.Include
+	src.Include = func(path string) ([]byte, error) {
+		if held[path] {
+			return nil, errors.New("the host does not get this file")
+		}
+		return read(path)
+	}
+	if without, _, err := i.site.Inspect(ctx, i.loader, src); err == nil && haveSameResources(found.Manifest, without.Manifest) {
+		found.Named = without.Named
+	}
+}
+
+// readShared returns a file for a lookup in the value of another host. Any host may ask for such a
+// value, so the file has to be one that all hosts get.
+func readShared(ctx context.Context, s *site.Site, path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, errors.New("is not a regular file")
+	}
+	if _, fate := s.Find(path); fate != site.Sent {
+		return nil, errors.New(fate.Explain())
+	}
+	return argfiles.ReadFile(ctx, path, nil)
+}

@@ -1,0 +1,211 @@
+package payload
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/model"
+)
+
+// NoteEdition returns the notes on what edition 1 sends, and on the inventories that it does not send.
+func (p *Payload) NoteEdition() (notes model.Problems) {
+	note := func(message, suggestion string) {
+		notes = append(notes, model.Problem{Pos: model.Pos{File: p.Path}, Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}})
+	}
+	if names := p.site.SentUntracked(); len(names) > 0 {
+		note("the hosts get files that git ignores: "+listNames(names), "name them in "+bundle.IgnoreFile+", or write edition: 2")
+	}
+	names := slices.DeleteFunc(p.site.Held(site.Values), func(name string) bool { return p.isOwnValues(name) || p.isNamedFile(filepath.Join(p.site.Dir, name)) })
+	if len(names) > 0 && !model.KeepsIgnoredFilesBehind.In(p.site.Edition) {
+		note("the hosts do not get other inventories and their values: "+listNames(names), "name them in "+bundle.IgnoreFile+", with ! in front if the hosts need them")
+	}
+	return notes
+}
+
+// noteStale returns a note for each encrypted file of the selected hosts that other keys open than its list of recipients has.
+func (p *Payload) noteStale() model.Problems {
+	var paths []string
+	for i := range p.selected {
+		for _, l := range p.selected[i].Layers {
+			if l.IsEncrypted() {
+				paths = append(paths, l.Path)
+			}
+		}
+	}
+	return encrypted.NoteStale(paths)
+}
+
+// isOwnValues reports whether an entry is a directory of values that has never been sent.
+func (p *Payload) isOwnValues(name string) bool {
+	dir := filepath.Join(p.site.Dir, path.Dir(name))
+	return strings.HasSuffix(name, "_vars") && (dir == p.site.Dir || slices.ContainsFunc(p.Sources, func(source string) bool {
+		abs, _ := filepath.Abs(source) // without a working directory the note says too much
+		return dir == abs || dir == filepath.Dir(abs)
+	}))
+}
+
+// isNamedFile reports whether the manifest reads a file, or one below a directory.
+func (p *Payload) isNamedFile(file string) bool {
+	file, _ = filepath.Abs(file) // the manifest was found from the working directory
+	for _, found := range p.checked {
+		if slices.ContainsFunc(found.Named, func(named string) bool { return site.IsBelow(named, file) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func listNames(names []string) string {
+	const most = 10
+	if len(names) > most {
+		return strings.Join(names[:most], ", ") + " and " + model.CountNoun(len(names)-most, "other")
+	}
+	return strings.Join(names, ", ")
+}
+
+// noteHeld returns a note for each kind of file that a host does not get, and that a command or a
+// copied directory would have on this machine.
+func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Problems) {
+	missed := map[site.Fate][]string{}
+	by := map[site.Fate]*model.Resource{}
+	readers := p.listReaders(found.Manifest)
+	for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
+		fate := pack.Held[name]
+		at := slices.IndexFunc(readers, func(r reader) bool { return r.misses(name, fate) })
+		if at >= 0 && (fate != site.Key || !p.hasKeyBeside(name, pack)) {
+			missed[fate], by[fate] = append(missed[fate], name), readers[at].Resource
+		}
+	}
+	for _, fate := range slices.Sorted(maps.Keys(missed)) {
+		advice := model.Advice{Message: listNames(missed[fate]) + ": " + fate.Explain(), Suggestion: "name it under inputs if the command needs it, or else in " + bundle.IgnoreFile}
+		if fate.IsNeverSent() {
+			advice.Suggestion = "move it out of the directory that is copied"
+		}
+		notes = append(notes, model.Problem{Pos: by[fate].Pos, ID: by[fate].ID(), Note: true, Advice: advice})
+	}
+	return append(notes, p.findMissedCopies(found, pack)...)
+}
+
+// findMissedCopies returns a problem for each file of a copied directory that stays behind as a password. That may
+// be a wrong guess, and the copy would then lack the file, or purge it. Before edition 3 it is a note.
+func (p *Payload) findMissedCopies(found *inspection, pack *site.Pack) (problems model.Problems) {
+	for _, r := range p.listReaders(found.Manifest) {
+		for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
+			if r.isCopied && pack.Held[name] == site.Key && site.IsBelow(name, r.dir) {
+				isNote := !model.KeepsPasswordFilesBehind.In(p.site.Edition)
+				problems = append(problems, model.Problem{Pos: r.Pos, ID: r.ID(), Note: isNote, Advice: model.Advice{
+					Message:    name + ": the hosts do not get this file, because it may hold the password of a vault",
+					Suggestion: "if it does, name it in " + bundle.IgnoreFile + "; otherwise copy it with a resource of its own too",
+				}})
+			}
+		}
+	}
+	return problems
+}
+
+// reader is a resource that may read any file below a directory.
+type reader struct {
+	*model.Resource
+	dir      string // from the manifest's directory
+	isCopied bool   // else a command runs there
+}
+
+func (r reader) misses(name string, fate site.Fate) bool {
+	if !site.IsBelow(name, r.dir) {
+		return false
+	}
+	if r.isCopied {
+		return fate == site.Private || fate == site.Password
+	}
+	return fate == site.Key || fate == site.Untracked || fate == site.Linked
+}
+
+// listReaders returns one reader for each directory.
+func (p *Payload) listReaders(m *model.Manifest) (readers []reader) {
+	add := func(r *model.Resource, dir string, isCopied bool) {
+		dir, isLocal := site.Local(dir)
+		name, _ := filepath.Rel(p.site.Dir, dir) // both are absolute
+		if isLocal && !slices.ContainsFunc(readers, func(other reader) bool { return other.dir == name && other.isCopied == isCopied }) {
+			readers = append(readers, reader{r, name, isCopied})
+		}
+	}
+	for n := 0; m != nil && n < len(m.Resources); n++ {
+		if r := &m.Resources[n]; r.Off == "" {
+			about := r.Spec.About()
+			add(r, about.Cwd, false)
+			for _, source := range about.Sources {
+				if strings.HasSuffix(source, "/") {
+					add(r, source, true)
+				}
+			}
+		}
+	}
+	return readers
+}
+
+// hasKeyBeside reports whether the host gets another key of the same directory. Then each host has its own.
+func (p *Payload) hasKeyBeside(name string, pack *site.Pack) bool {
+	return slices.ContainsFunc(p.site.Held(site.Key), func(key string) bool {
+		_, isHeld := pack.Held[key]
+		return !isHeld && path.Dir(key) == path.Dir(name)
+	})
+}
+
+// readInventory returns the function for site.Options. Beside the manifest in dir, a list of plain
+// words may be anything, so it counts only under a usual name.
+func readInventory(dir string) func(file string, isLikely bool) ([]string, bool) {
+	return func(file string, isLikely bool) ([]string, bool) {
+		const largest = 4 << 20
+		info, err := os.Stat(file)
+		if err != nil || info.Size() > largest {
+			return nil, false
+		}
+		text, _ := os.ReadFile(file) // packing reports what cannot be read
+		if hosts.IsFactsFile(file) { // it belongs to an inventory
+			return nil, true
+		}
+		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})
+		if err != nil {
+			return nil, false
+		}
+		stem, _, _ := strings.Cut(filepath.Base(file), ".")
+		hasGroups := len(inv.Groups) > 2
+		isUsual := isLikely && (stem == "hosts" || stem == "inventory" || inv.IsAnsible && (hasGroups || filepath.Dir(file) != dir))
+		// The line "export A=b" of a script would be a host with a value, but in no group.
+		mayBeScript := inv.IsAnsible && !hasGroups && filepath.Ext(file) == ""
+		if isUsual || !mayBeScript && slices.ContainsFunc(inv.Hosts, func(h hosts.Host) bool { return len(h.Layers) > 0 }) {
+			return inv.Files, true
+		}
+		return nil, false
+	}
+}
+
+// FindDoubles returns a problem for each selected host that has the login of an earlier one. Before edition 3 it is a note.
+func (p *Payload) FindDoubles() (problems model.Problems) {
+	first := map[string]string{}
+	for i := range p.selected {
+		h := &p.selected[i]
+		login := fmt.Sprintf("%q", append([]string{strings.ToLower(h.Address), h.Port, h.User}, h.Options...)) // an option may name a jump host
+		switch other := first[login]; {
+		case h.Stopped != nil:
+		case other == "":
+			first[login] = h.Name
+		default:
+			isNote := !model.GuardsHostIdentity.In(p.site.Edition)
+			problems = append(problems, model.Problem{Pos: h.Pos, Note: isNote, Advice: model.Advice{
+				Message:    h.Name + " and " + other + " have the same address, port and user, so each would prune the objects of the other",
+				Suggestion: "correct the address, or keep one name and put it into the groups of both",
+			}})
+		}
+	}
+	return problems
+}

@@ -1,0 +1,118 @@
+package payload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+)
+
+var errNoPeers = errors.New("the manifest reads facts of other hosts, which the machines of a fleet do not get: apply it over ssh, or by timers with --as")
+
+// ListRelease returns the files that a release of a fleet needs: those of the manifest with each of
+// some lists of files of values. Edition 1 keeps back only the links that lead out of the directory.
+func ListRelease(ctx context.Context, o Options, variants [][]string) (listing bundle.Listing, err error) {
+	src, _, err := argfiles.ReadManifest(ctx, o.Path, nil)
+	if err != nil {
+		return listing, err
+	}
+	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
+	if CheckWithoutHosts(o.Path, kept.Head) != nil {
+		return listing, errNoPeers
+	}
+	_, kept.Passwords = o.Vault.Files()
+	kept.Suspects = o.Vault.ListSuspects(model.KeepsPasswordFilesBehind.In(kept.Edition))
+	kept.Private = listHostFiles(kept.Head)
+	if model.KeepsIgnoredFilesBehind.In(kept.Edition) {
+		kept.ReadInventory = readInventory(src.Dir)
+	}
+	s, err := site.Open(ctx, src.Dir, kept)
+	if err != nil {
+		return listing, err
+	}
+	if _, fate := s.Find(src.Identity); fate.IsNeverSent() {
+		return listing, errors.New(bundle.IgnoreFile + " names the manifest: remove that pattern")
+	}
+	needs, err := findNeeds(ctx, s, o, variants, &listing)
+	if err != nil {
+		return listing, err
+	}
+	entries, held, err := s.List(ctx, needs)
+	for _, e := range entries {
+		listing.Entries = append(listing.Entries, bundle.Listed(e))
+	}
+	for _, fate := range []site.Fate{site.Linked, site.Key, site.Untracked} {
+		if names := slices.DeleteFunc(s.Held(fate), func(name string) bool { return held[name] != fate }); len(names) > 0 {
+			listing.Warnings = append(listing.Warnings, fmt.Sprintf("%s: %s: name it in %s", listNames(names), fate.Explain(), bundle.IgnoreFile))
+		}
+	}
+	return listing, err
+}
+
+// findNeeds loads the manifest with each list of files. It gives the listing a warning for a template that may miss other hosts.
+func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string, listing *bundle.Listing) (needs site.Needs, err error) {
+	for _, files := range variants {
+		src, _, err := argfiles.ReadManifest(ctx, o.Path, nil)
+		if err != nil {
+			return needs, err
+		}
+		in := o.Inputs
+		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
+		in.MaySkip = encrypted.IsLocked
+		for _, path := range files {
+			text, _ := argfiles.ReadFile(ctx, path, nil) // the check of the release reports it
+			in.VarFiles = append(slices.Clip(in.VarFiles), manifests.ValueFile{Path: path, Bytes: text})
+			abs, _ := filepath.Abs(path) // the manifest was found from the working directory
+			needs.Named = append(needs.Named, abs)
+		}
+		var managed outside.Managed // if a template reads it
+		if find := in.AnsibleManaged; find != nil && s.Ansible != "" {
+			in.AnsibleManaged = func(manifest string) outside.Managed {
+				managed = find(manifest)
+				return managed
+			}
+		}
+		src.Inputs = in
+		found, _, err := s.Inspect(ctx, o.Loader, src)
+		if err != nil {
+			return needs, err
+		}
+		if err := checkManaged(s, managed); err != nil {
+			return needs, err
+		}
+		if at := found.Peers.FirstUse; at != (model.Pos{}) {
+			return needs, fmt.Errorf("%s: %w", at, errNoPeers)
+		}
+		if file := found.Peers.HostVars.File; file != "" {
+			listing.Warnings = []string{file + ": a machine of a fleet finds only itself in groups and hostvars: list the other hosts in a file of values"}
+		}
+		needs = needs.Join(found.Needs)
+		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {
+			break // other values cannot name more
+		}
+	}
+	return needs, nil
+}
+
+// checkManaged refuses an ansible_managed from an ansible.cfg that is not in the release.
+func checkManaged(s *site.Site, managed outside.Managed) error {
+	end := strings.LastIndexByte(managed.Place, ':')
+	if end < 0 {
+		return nil
+	}
+	config, _ := filepath.Abs(managed.Place[:end]) // the manifest was found from the working directory
+	if _, fate := s.Find(config); fate == site.Sent {
+		return nil
+	}
+	return fmt.Errorf("%s: a template reads ansible_managed, but the machines of a fleet do not get this file: set the variable ansible_managed under vars", managed.Place)
+}

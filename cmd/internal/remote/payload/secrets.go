@@ -1,0 +1,312 @@
+package payload
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// share is the clear text that one host may ask for, by the digest of the ciphertext.
+type share struct {
+	files  map[string]openedFile
+	values map[string]wire.Clear // those with !vault
+	spare  []string              // what the host gets although no use of it is known
+	cause  string                // of that
+}
+
+var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host; move a lookup out of a branch that depends on a declared fact")
+
+// answer returns the answer to a host that asks for a digest. One !vault value brings the others, which saves a round trip for each.
+func (s *share) answer(digest string) wire.Clear {
+	if value, ok := s.values[digest]; ok {
+		value.Others = s.values
+		return value
+	}
+	if file, ok := s.files[digest]; ok {
+		return file.clear()
+	}
+	return openedFile{err: errNotShared}.clear()
+}
+
+func (f openedFile) clear() wire.Clear {
+	if errors.As(f.err, new(*vault.Locked)) {
+		return wire.Clear{Error: fmt.Sprint(model.AdviceOf(f.err))}
+	}
+	if f.err != nil {
+		return wire.Clear{Error: f.err.Error()}
+	}
+	return wire.Clear{Text: f.text}
+}
+
+// decrypt is Inputs.Decrypt for a load that has only the share.
+func (s *share) decrypt(data []byte) ([]byte, error) {
+	answer := s.answer(wire.Digest(data))
+	if answer.Error != "" {
+		return nil, errors.New(answer.Error)
+	}
+	return answer.Text, nil
+}
+
+// newShare returns the files that a load has opened, with only the variables that have a filter.
+// The entries of maps whose keys are foreign have the text outside.Withheld.
+func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Encrypted) hosts.Filter, isForeign func(key string) bool) *share {
+	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]hosts.Filter{}
+	isDecided := map[string]bool{} // the digests of all but files of values
+	var last []byte
+	var digest string
+	for _, v := range found.Encrypted {
+		if !bytes.Equal(v.Data, last) {
+			last, digest = v.Data, wire.Digest(v.Data)
+		}
+		if _, isKnown := isDecided[digest]; !isKnown {
+			isDecided[digest] = v.IsInline || v.Name == outside.WholeFile
+		}
+		gets := filterOf(v)
+		if gets == nil {
+			continue
+		}
+		if v.IsInline {
+			s.addValue(digest, v, keys, gets, isForeign)
+			continue
+		}
+		if file := found.opened[digest]; v.Name == outside.WholeFile {
+			if gets(string(bytes.TrimSpace(file.text))) {
+				s.files[digest], isDecided[digest] = file, true
+			}
+			continue
+		}
+		if names[digest] == nil {
+			names[digest] = map[string]hosts.Filter{}
+		}
+		names[digest][v.Name] = gets
+	}
+	for digest, file := range found.opened {
+		if isDecided[digest] {
+			continue
+		}
+		if file.err == nil {
+			file.text, file.err = hosts.Withhold(file.text, names[digest], isForeign)
+		}
+		s.files[digest] = file
+	}
+	return s
+}
+
+// addValue adds a !vault value, or outside.Withheld in its place.
+func (s *share) addValue(digest string, v outside.Encrypted, keys *encrypted.Keys, gets hosts.Filter, isForeign func(key string) bool) {
+	text, err := keys.Decrypt(v.Data)
+	_, isKnown := s.values[digest] // an alias may have it under another key
+	if !slices.ContainsFunc(v.Keys, isForeign) && gets(string(text)) {
+		s.values[digest] = openedFile{text: text, err: err}.clear()
+	} else if !isKnown {
+		s.values[digest] = wire.Clear{Text: []byte(outside.Withheld)}
+	}
+}
+
+// findShare decides which encrypted values a host gets: those that the resources read which are on there.
+// If the host may load the manifest in another way than this machine has, it gets those that its files name.
+func (p *Payload) findShare(ctx context.Context, h *hosts.Host, machine *wire.Machine, found *inspection, pack *site.Pack) *share {
+	found, machine = p.followRename(ctx, h, found, machine)
+	load := func(s *share) *model.Manifest {
+		again, err := p.inspector.inspectOnce(ctx, h, machine, s.decrypt)
+		if err != nil {
+			return nil
+		}
+		return again.Manifest
+	}
+	if found.mayDiffer() {
+		hasOff := found.findNewName() == "" && slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.IsOff })
+		if s := p.findNamedShare(h, found, pack, hasOff); !hasOff || haveSameResources(found.Manifest, load(s)) {
+			return s
+		}
+		return p.findNamedShare(h, found, pack, false)
+	}
+	found.sharing.Do(func() { found.whole = p.findWhole(found, load) })
+	whole, isForeign := found.whole, func(key string) bool { return p.inventory.IsForeign(h, key) }
+	if found.Manifest == nil || !slices.ContainsFunc(whole.mapKeys, isForeign) {
+		return whole.share
+	}
+	// The entries of other hosts stay here if the manifest is the same without them.
+	narrow := newShare(found, p.keys, whole.filterOf, isForeign)
+	with, without := load(whole.share), load(narrow)
+	if haveSameResources(with, without) && with.Hash == without.Hash {
+		narrow.spare, narrow.cause = whole.spare, whole.cause
+		return narrow
+	}
+	return whole.share
+}
+
+// wholeShare is a share whose maps have all their entries. Hosts with equal values have it in common.
+type wholeShare struct {
+	*share
+	whileOff hosts.Filter // for the values that only resources read which are off; nil for none of them
+	mapKeys  []string
+}
+
+func everything(string) bool { return true }
+
+func (w *wholeShare) filterOf(v outside.Encrypted) hosts.Filter {
+	switch v.Use {
+	case outside.Read:
+		return everything
+	case outside.ReadWhileOff:
+		return w.whileOff
+	default:
+		return nil
+	}
+}
+
+// findWhole returns the smallest share with which the host has the same resources. Those of a loop that is off still
+// count for references, selections and pruning, so the host may need the texts that their names are made of.
+func (p *Payload) findWhole(found *inspection, load func(*share) *model.Manifest) *wholeShare {
+	w := &wholeShare{}
+	noteKey := func(key string) (isForeign bool) {
+		w.mapKeys = append(w.mapKeys, key)
+		return false
+	}
+	w.share = newShare(found, p.keys, w.filterOf, noteKey)
+	if found.Manifest == nil || !slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
+		return w
+	}
+	names := listResources(found.Manifest)
+	isInName := func(text string) bool { return strings.Contains(names, text) }
+	for _, wider := range []hosts.Filter{isInName, everything} {
+		m := load(w.share)
+		if m != nil && listResources(m) == names {
+			return w
+		}
+		w.whileOff = wider
+		w.share = newShare(found, p.keys, w.filterOf, noteKey)
+	}
+	for _, v := range found.Encrypted {
+		if v.Use == outside.ReadWhileOff {
+			w.spare, w.cause = append(w.spare, cmp.Or(v.Path, v.Name)), "its resources that are off need some of them to load"
+		}
+	}
+	return w
+}
+
+// findNamedShare returns the share of a host whose reads cannot be foreseen.
+func (p *Payload) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack, skipsOff bool) *share {
+	var spare []string
+	isNamed := p.findNamed(h, found, pack)
+	filterOf := func(v outside.Encrypted) hosts.Filter {
+		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(cmp.Or(v.Path, v.Name))
+		if !isSent || skipsOff && v.IsOff {
+			return nil
+		}
+		if v.Use != outside.Read {
+			spare = append(spare, cmp.Or(v.Path, v.Name))
+		}
+		return everything
+	}
+	s := newShare(found, p.keys, filterOf, func(key string) (isForeign bool) {
+		if p.inventory.IsForeign(h, key) {
+			spare = append(spare, "the entries of other hosts")
+		}
+		return false
+	})
+	s.spare, s.cause = spare, "the manifest depends on what only the host knows, such as a declared fact"
+	return s
+}
+
+// haveSameResources is false if a manifest is nil.
+func haveSameResources(a, b *model.Manifest) bool {
+	return a != nil && b != nil && listResources(a) == listResources(b)
+}
+
+// listResources returns a line for each resource, with its id and whether it is on.
+func listResources(m *model.Manifest) string {
+	var lines strings.Builder
+	for i := range m.Resources {
+		fmt.Fprintln(&lines, m.Resources[i].ID(), m.Resources[i].Off == "")
+	}
+	return lines.String()
+}
+
+// findNamed returns a function that reports whether a host may come across the name of a variable.
+func (p *Payload) findNamed(h *hosts.Host, found *inspection, pack *site.Pack) func(name string) bool {
+	texts := found.listJinja()
+	for _, file := range p.inspector.varFiles(h) {
+		texts = append(texts, file.Bytes)
+	}
+	return func(name string) bool {
+		return found.NeedsHost || pack.HasWord(name) || slices.ContainsFunc(texts, func(text []byte) bool { return site.HasWord(text, name) })
+	}
+}
+
+var jinjaCode = model.Pattern(`(?s)\{\{.*?\}\}|\{%.*?%\}`)
+
+// listJinja returns the Jinja in the files that a load has decrypted. It may name further variables.
+func (f *inspection) listJinja() (code [][]byte) {
+	for _, file := range f.opened {
+		if bytes.ContainsRune(file.text, '{') {
+			code = append(code, jinjaCode().FindAll(file.text, -1)...)
+		}
+	}
+	return code
+}
+
+// offerSecrets returns the functions that answer a host which cannot decrypt something, and that return the notes on that.
+func (p *Payload) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack) (func(digest string) wire.Clear, func() model.Problems) {
+	var notes model.Problems
+	find := sync.OnceValues(func() (*share, error) {
+		found, err := p.checked[h.Name], error(nil)
+		if found.needsMachine() {
+			found, err = inspect()
+		}
+		if err != nil {
+			return nil, err
+		}
+		defer p.Terminal()() // loads take turns, and a password may be asked for
+		s := p.findShare(ctx, h, machine, found, pack)
+		if len(s.spare) > 0 && model.NotesSpareSecrets.In(p.site.Edition) {
+			notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
+				Message:    "the host gets secrets that it may not use, because " + s.cause + ": " + model.ListPaths(slices.Compact(slices.Sorted(slices.Values(s.spare)))),
+				Suggestion: "to keep a secret from it, put that into the file of another group or host",
+			}})
+		}
+		return s, nil
+	})
+	answer := func(digest string) wire.Clear {
+		s, err := find()
+		if err != nil {
+			return wire.Clear{Error: err.Error()}
+		}
+		return s.answer(digest)
+	}
+	return answer, func() model.Problems { return notes }
+}
+
+// needsMachine reports whether a load without the facts of a host, and without a passphrase, has left something open.
+func (f *inspection) needsMachine() bool {
+	for _, file := range f.opened {
+		if file.err != nil {
+			return true
+		}
+	}
+	return f.mayDiffer()
+}
+
+// mayAsk reports whether a host gets something that is encrypted.
+func mayAsk(r *wire.Request, pack *site.Pack) bool {
+	return pack.HasEncrypted() || slices.ContainsFunc(r.VarFiles, func(f manifests.ValueFile) bool {
+		return f.IsSecret() || bytes.Contains(f.Bytes, []byte(parse.VaultTag))
+	})
+}

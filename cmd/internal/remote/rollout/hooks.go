@@ -1,0 +1,180 @@
+package rollout
+
+import (
+	"context"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// Hook is shell text that runs on the operator's machine for one host. It may be empty.
+type Hook struct {
+	Name, Command string
+	Pos           model.Pos
+	IsOmitted     bool // the manifest has one, and an empty flag leaves it out
+}
+
+// Hooks run before the first change of a host, and when that host has ended well.
+type Hooks struct {
+	Before, After Hook
+	Dir           string // absolute
+	Redact        model.Redactor
+	IsDetailed    bool // --detailed-exitcode
+}
+
+// drain is what the hooks know of one host. It outlasts a reboot.
+type drain struct {
+	earlier *wire.Drained          // an earlier run has left the host drained
+	isBegun bool                   // the host has announced its first change
+	stays   bool                   // after was held back
+	ran     []model.ResourceReport // before, unless it is empty
+}
+
+// attachHooks has a host ask before its first change.
+func (r *Run) attachHooks(ctx context.Context, n int, request *wire.Request, partner *client.Partner) {
+	d := &r.drains[n]
+	request.HasHooks = r.Hooks.Before.Command+r.Hooks.After.Command != ""
+	partner.Drained = func(earlier wire.Drained) {
+		if !d.isBegun {
+			d.earlier = &earlier
+		}
+	}
+	partner.WillChange = func() bool {
+		if !d.isBegun {
+			d.isBegun, d.ran = true, r.runHook(ctx, n, r.Hooks.Before)
+		}
+		return haveSucceeded(d.ran) && ctx.Err() == nil
+	}
+}
+
+func haveSucceeded(hooks []model.ResourceReport) bool {
+	return !slices.ContainsFunc(hooks, func(o model.ResourceReport) bool { return o.Status != model.Changed })
+}
+
+func (h Hook) describe(status model.Status, reason string) []model.ResourceReport {
+	if h.Command == "" {
+		return nil
+	}
+	return []model.ResourceReport{{
+		Declaration: model.Declaration{ID: render.HookType + "#" + h.Name, Type: render.HookType, Name: h.Name, Pos: h.Pos},
+		Status:      status, Reason: reason, Command: strings.TrimSpace(h.Command),
+	}}
+}
+
+const hookPlace = "on the admin's machine"
+
+// runHook returns the entry of a hook for the report, or none for an empty hook. The name of
+// the host is only in the environment, so it is never read as shell text.
+func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport {
+	ran := h.describe(model.Changed, hookPlace)
+	if ran == nil {
+		return nil
+	}
+	o, began := &ran[0], time.Now()
+	r.Show.Event(n, render.Event{Type: render.EventResourceStarted, ID: o.ID})
+	env := slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_HOST=") })
+	end, err := proc.Run(ctx, model.Command{
+		Argv: []string{"/bin/sh", "-c", h.Command}, Dir: r.Hooks.Dir, Env: append(env, "SETTLE_HOST="+r.Hosts[n].ID), Grace: 10 * time.Second, Redact: r.Hooks.Redact,
+	})
+	o.Output, o.Truncated, o.Signal, o.Attempts, o.DurationMS = end.Output, end.Truncated, end.Signal, 1, time.Since(began).Milliseconds()
+	if end.Began && end.Signal == "" {
+		o.Exit = &end.Code
+	}
+	switch {
+	case err != nil && ctx.Err() != nil:
+		o.Status, o.Reason = model.Interrupted, err.Error()
+	case err != nil:
+		o.Status, o.Reason = model.Failed, err.Error()
+	case end.Signal != "" || end.Code != 0:
+		o.Status, o.Reason = model.Failed, end.String()
+	}
+	r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: o})
+	return ran
+}
+
+// concludeHooks runs after for a host that has ended well, and adds the hooks to its outcome.
+func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
+	d := &r.drains[n]
+	if o.Mode == "plan" && !d.isBegun {
+		r.planHooks(n, o)
+		return
+	}
+	var after []model.ResourceReport
+	switch s := r.session(n); {
+	case !d.isBegun && d.earlier == nil:
+		return
+	case !exit.IsSuccess(o.ExitCode):
+		r.skipAfter(d, o, "the host has not ended well")
+	case s == nil || s.reboot.Boot != "":
+		r.skipAfter(d, o, "the reboot is still to come")
+	case d.earlier != nil && !d.earlier.IsWhole:
+		r.skipAfter(d, o, "an earlier run has not ended well, and this one does not check all resources")
+	case r.Hooks.After.IsOmitted: // it stays owed
+	default:
+		after = r.runHook(context.WithoutCancel(ctx), n, r.Hooks.After) // Ctrl-C must not leave a sound host drained
+		if !haveSucceeded(after) {
+			o.ExitCode = exit.Failed
+		} else {
+			s.Release()
+		}
+	}
+	r.addHooks(o, d.ran, after)
+}
+
+func (r *Run) skipAfter(d *drain, o *render.HostRun, why string) {
+	d.stays = true
+	if h := r.Hooks.After; h.Command != "" {
+		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: render.HookType + "#" + h.Name, Advice: model.Advice{
+			Message: "it has not run, because " + why, Suggestion: "the next apply of all resources that ends well runs it",
+		}})
+	}
+}
+
+// planHooks adds the hooks that an apply would run to a plan.
+func (r *Run) planHooks(n int, o *render.HostRun) {
+	var before, after []model.ResourceReport
+	for i := range o.Resources {
+		status := o.Resources[i].Status
+		if status == model.WouldRefresh {
+			status = model.WouldRun
+		}
+		if o.Resources[i].Action != model.ActionCheck && (status == model.WouldRun || status == model.MayRun && before == nil) {
+			before, after = r.Hooks.Before.describe(status, hookPlace), r.Hooks.After.describe(status, hookPlace)
+		}
+	}
+	switch earlier := r.drains[n].earlier; {
+	case !exit.IsSuccess(o.ExitCode) || o.Held != nil: // the apply cannot end well
+		after = nil
+	case earlier == nil:
+	case earlier.IsWhole:
+		after = r.Hooks.After.describe(model.WouldRun, hookPlace+"; owed by an earlier run")
+	default:
+		after = nil
+	}
+	for _, hook := range slices.Concat(before, after) {
+		r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: &hook})
+	}
+	r.addHooks(o, before, after)
+}
+
+func (r *Run) addHooks(o *render.HostRun, before, after []model.ResourceReport) {
+	if len(before)+len(after) == 0 {
+		return
+	}
+	o.Resources = slices.Concat(before, o.Resources, after)
+	o.Times = slices.Concat(make([]model.Times, len(before)), o.Times, make([]model.Times, len(after)))
+	owedTo := o.Summary.OwedTo
+	o.Summary = model.Summarize(o.Mode == "plan", o.Resources, o.Summary.Owed)
+	o.Summary.OwedTo = owedTo
+	if r.Hooks.IsDetailed && o.ExitCode == exit.OK {
+		o.ExitCode = exit.Pending
+	}
+}

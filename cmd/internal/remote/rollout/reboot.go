@@ -1,0 +1,139 @@
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/model"
+)
+
+// rebootPace is the pause between two tries to reach a host that reboots.
+const rebootPace = time.Second
+
+// downTime is how long a host of edition 1 may take to go down after its run has ended. Its
+// command may only have scheduled the reboot, and such a run has always been a success.
+const downTime = 90 * time.Second
+
+// errNoReboot says that the host is up, and has not booted again.
+var errNoReboot = errors.New("the host has not rebooted")
+
+// outlast finishes the run of a host after each of its reboots. The result has what all parts have changed.
+func (r *Run) outlast(ctx context.Context, n int, result client.Result, err error) (client.Result, error) {
+	var earlier *run.Earlier
+	var began time.Time
+	for s := r.session(n); r.RebootTimeout > 0 && ctx.Err() == nil && s != nil && s.reboot.Boot != ""; s = r.session(n) {
+		if earlier == nil {
+			began = s.began
+		}
+		earlier = describePart(s, result.Report, earlier)
+		r.close(n)
+		if s.watch != nil { // the run may have moved the login
+			r.Hosts[n].Login = s.watch.asOwner(s.watch.confirmed)
+		}
+		r.Show.Log(n, "waiting for the reboot of "+s.reboot.ID)
+		mayStayUp := !s.reboot.IsHeld && err == nil
+		next, failure := r.awaitBoot(ctx, n, s.reboot.Boot, mayStayUp)
+		switch {
+		case errors.Is(failure, errNoReboot) && mayStayUp:
+			result.Report.Warnings = append(result.Report.Warnings, model.Problem{ID: s.reboot.ID, Note: true, Advice: model.Advice{Message: "the host has not rebooted yet"}})
+		case ctx.Err() != nil:
+		case failure != nil:
+			return client.Result{}, &client.Error{Stage: client.Unusable, Message: fmt.Sprintf("the host is not back %s after the reboot of %s (--reboot-timeout): %v", r.RebootTimeout, s.reboot.ID, failure)}
+		default:
+			earlier.Took = time.Since(began)
+			result, err = r.resume(ctx, n, next, s.planned, earlier)
+			if err == nil && result.Report.Continues == "" { // the host has refused the rest
+				earlier.AddTo(&result.Report)
+			}
+		}
+	}
+	if earlier != nil {
+		result.Report.DurationMS = time.Since(began).Milliseconds()
+	}
+	return result, err
+}
+
+// describePart returns what an apply has changed up to the end of a session, with the resource that reboots. earlier may be nil.
+func describePart(s *session, part model.Report, earlier *run.Earlier) *run.Earlier {
+	if len(part.Resources) == 0 { // the connection broke before the report
+		part.Resources = s.finished
+	}
+	part.Resources = slices.Clone(part.Resources)
+	if earlier != nil && part.Continues == "" {
+		earlier.AddTo(&part)
+	}
+	changed := slices.DeleteFunc(part.Resources, func(o model.ResourceReport) bool { return o.Status != model.Changed })
+	if !slices.ContainsFunc(changed, func(o model.ResourceReport) bool { return o.ID == s.reboot.ID }) {
+		var own model.ResourceReport
+		own.ID, own.Status, own.Reason = s.reboot.ID, model.Changed, "it has rebooted the host"
+		changed = append(changed, own)
+	}
+	for i := range changed {
+		if changed[i].Quiet { // the wire does not carry that
+			changed[i].Output = ""
+		}
+	}
+	return &run.Earlier{Run: cmp.Or(part.Run, s.runID, "unknown"), Changed: changed}
+}
+
+// awaitBoot connects to a host as soon as it has another boot id.
+func (r *Run) awaitBoot(ctx context.Context, n int, boot string, mayStayUp bool) (*client.Session, error) {
+	limited, cancel := context.WithTimeout(ctx, r.RebootTimeout)
+	defer cancel()
+	for began, last := time.Now(), errNoReboot; ; {
+		select {
+		case <-limited.Done():
+			return nil, last
+		case <-time.After(rebootPace):
+		}
+		s, err := r.Dialer.Connect(limited, r.Hosts[n].Login)
+		if err == nil {
+			var machine wire.Machine
+			if machine, err = s.Describe(); err == nil && machine.Boot != boot {
+				return s, nil
+			}
+			s.Close()
+		}
+		switch {
+		case err == nil && mayStayUp && time.Since(began) > downTime:
+			return nil, errNoReboot
+		case err == nil:
+			last = errNoReboot
+		case limited.Err() == nil:
+			last = err
+		}
+	}
+}
+
+// resume runs the rest of an apply. With --confirm it applies only resources of the plan that was confirmed.
+func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, earlier *run.Earlier) (client.Result, error) {
+	result, err := r.run(ctx, n, opened, earlier)
+	if err != nil || !result.Asks {
+		return result, err
+	}
+	s := r.session(n)
+	for _, id := range listPending(&result.Report) {
+		if !slices.Contains(planned, id) {
+			return client.Result{}, &client.Error{Stage: client.Unusable, Message: "after the reboot " + id + " would change, which the plan did not show: apply again"}
+		}
+	}
+	s.planned = planned
+	result, err = s.Confirm(s.partner)
+	return r.rejoin(ctx, n, result, err)
+}
+
+func listPending(plan *model.Report) (ids []string) {
+	for i := range plan.Resources {
+		if o := &plan.Resources[i]; o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun {
+			ids = append(ids, o.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,91 @@
+package argfiles
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+)
+
+// Copied is a file or a tree that a resource copies.
+type Copied struct {
+	ID   string // of the resource
+	Name string // for a saved plan, which may be applied in another checkout
+	path string // ends with a slash for a tree
+	sum  string // of the clear text of an encrypted file
+}
+
+// ListCopied returns the sources of the resources of a manifest.
+func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		about := r.Spec.About()
+		for _, path := range slices.AppendSeq(slices.Clip(about.Sources), maps.Keys(about.Decrypted)) {
+			name := filepath.Clean(path)
+			if short, err := filepath.Rel(m.Dir, path); err == nil && filepath.IsLocal(short) {
+				name = short
+			}
+			if r.Off == "" {
+				list = append(list, Copied{r.ID(), redact(name), path, about.Decrypted[path]})
+			}
+		}
+	}
+	return list
+}
+
+// SumCopied returns the keyed sums of sources by their names. One that cannot be read has no sum:
+// the run may create it.
+func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
+	sums := model.PlannedFiles{}
+	for _, c := range list {
+		h := sha256.New()
+		if c.sum != "" {
+			sums[c.Name] = sum(c.sum)
+		} else if sums[c.Name] == "" && hashSource(h, c.path) == nil {
+			sums[c.Name] = sum(hex.EncodeToString(h.Sum(nil)))
+		}
+	}
+	return sums
+}
+
+// hashSource writes a file to a hash, or the tree at a path that ends with a slash.
+func hashSource(h io.Writer, root string) error {
+	if !strings.HasSuffix(root, "/") {
+		return hashFile(h, root)
+	}
+	return filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		target, _ := os.Readlink(path) // "" for other entries
+		_, _ = fmt.Fprintf(h, "%q %v %q\n", strings.TrimPrefix(path, root), d.Type(), target)
+		if !d.Type().IsRegular() {
+			return nil
+		}
+		return hashFile(h, path)
+	})
+}
+
+func hashFile(h io.Writer, path string) error {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() { // opening a pipe would block
+		return fs.ErrInvalid
+	}
+	file, err := files.OpenSource(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	_, _ = fmt.Fprintln(h, info.Size())
+	_, err = io.Copy(h, file)
+	return err
+}

@@ -1,0 +1,101 @@
+package argfiles
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// SumHeld binds the decisions that may run to what their files hold now. A plan cannot bind
+// their diffs, because an earlier resource of the run may change these files.
+func SumHeld(decisions []model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
+	mayRun, sums := map[string]*model.SavedDecision{}, pathSums{}
+	for i := range decisions {
+		if d := &decisions[i]; d.Status == model.MayRun {
+			mayRun[d.ID] = d
+		}
+	}
+	for i := range m.Resources {
+		if d := mayRun[m.Resources[i].ID()]; d != nil {
+			d.Held = sums.of(&m.Resources[i], sum)
+		}
+	}
+}
+
+// MarkEdited marks the decisions whose files no longer hold what SumHeld has found. It has to
+// be called before any resource acts.
+func MarkEdited(decisions map[string]model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
+	sums := pathSums{}
+	for i := range m.Resources {
+		if d := decisions[m.Resources[i].ID()]; d.Held != "" {
+			now := sums.of(&m.Resources[i], sum)
+			d.Edited = now != "" && now != d.Held
+			decisions[d.ID] = d
+		}
+	}
+}
+
+// pathSums keeps the sum of each path, because many resources may edit one file.
+type pathSums map[string]string
+
+// of returns the keyed sum of the files whose content a resource decides, "" without such files.
+func (s pathSums) of(r *model.Resource, sum model.KeyedSum) string {
+	var all strings.Builder
+	_, waits := r.Spec.(*model.Waiting) // it claims no content before that is known
+	summed := ""
+	for i := range r.Objects {
+		c := &r.Objects[i]
+		if c.Kind != model.ObjectPath || !c.IsExclusive() || r.Removal {
+			continue
+		}
+		if (waits || model.Overlap(c.Part, model.PartContent)) && c.Name != summed {
+			summed = c.Name
+			all.WriteString(s.ofFile(c.Name))
+			if r.Footprint.Leaf && r.Footprint.Replaces {
+				addEntries(&all, c.Name)
+			}
+		}
+		for _, tree := range r.Spec.About().Sources {
+			if strings.HasSuffix(tree, "/") {
+				s.addCopies(&all, tree, c.Name)
+			}
+		}
+	}
+	if all.Len() == 0 {
+		return ""
+	}
+	return sum(all.String())
+}
+
+// addCopies adds the files below a directory that a copy of a tree would replace.
+func (s pathSums) addCopies(all *strings.Builder, tree, dir string) {
+	_ = filepath.WalkDir(tree, func(path string, d fs.DirEntry, err error) error { // the run may create the tree
+		if err == nil && d.Type().IsRegular() {
+			all.WriteString(s.ofFile(filepath.Join(dir, strings.TrimPrefix(path, tree))))
+		}
+		return err
+	})
+}
+
+// addEntries adds the names below a directory that a resource would remove with all of them.
+func addEntries(all *strings.Builder, dir string) {
+	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err == nil && path != dir {
+			all.WriteString(path + "\x00")
+		}
+		return nil // what cannot be read has no name to add
+	})
+}
+
+func (s pathSums) ofFile(path string) string {
+	if s[path] == "" {
+		h := sha256.New()
+		_ = hashFile(h, path) // a path without a regular file has the sum of no bytes
+		s[path] = hex.EncodeToString(h.Sum(nil))
+	}
+	return s[path]
+}

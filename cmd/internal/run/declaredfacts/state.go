@@ -1,0 +1,86 @@
+package declaredfacts
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// listSuccessors returns the resources that may stand in the place of one whose name has waited for a fact.
+func listSuccessors(m *model.Manifest, waiting string) (list []*model.Resource) {
+	ref, _ := model.ParseRef(waiting)
+	if !value.MayHaveExpression(ref.Name) {
+		return nil
+	}
+	matches := value.NewMatcher(ref.Name)
+	for i := range m.Resources {
+		if r := &m.Resources[i]; r.Type == ref.Type && matches(r.Name) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// MoveRefreshes hands the refreshes that are owed to a name with an expression over to the resources that it
+// has become. It also settles those that this run owes to a waiting resource which has turned out not to be there.
+// owed is what the journal owes now. It returns the records, and brings the memory of the run up to date.
+func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memory *model.Memory, run string) (records []model.Record) {
+	if !slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return f.Waited[o.ID] || value.MayHaveExpression(o.ID) }) {
+		return nil
+	}
+	byID := make(map[string]*model.Resource, len(m.Resources))
+	for i := range m.Resources {
+		byID[m.Resources[i].ID()] = &m.Resources[i]
+	}
+	var inherited []model.Record
+	settled, stays := map[string]bool{}, map[string]bool{}
+	for _, o := range owed {
+		successors := oweSuccessors(m, byID, o)
+		r := byID[o.ID]
+		isGone := f.Waited[o.ID] && o.Since == run && (r == nil || r.Off != "")
+		if len(successors) == 0 && !isGone {
+			stays[o.ID] = true
+			continue
+		}
+		settled[o.ID], records = true, append(records, successors...)
+		if slices.Contains(memory.Owed, o) { // the others are of this run, and follow the edges
+			inherited = append(inherited, successors...)
+		}
+	}
+	for _, o := range owed {
+		if settled[o.ID] && !stays[o.ID] {
+			records = append(records, model.Record{Kind: model.RecordSettled, Run: run, ID: o.ID})
+		}
+	}
+	memory.Owed = slices.DeleteFunc(slices.Clone(memory.Owed), func(o model.OwedRefresh) bool { return settled[o.ID] && !stays[o.ID] })
+	memory.Owe(inherited)
+	return records
+}
+
+// oweSuccessors returns the records that owe a refresh to the resources which its subscriber has become.
+func oweSuccessors(m *model.Manifest, byID map[string]*model.Resource, o model.OwedRefresh) (records []model.Record) {
+	if byID[o.ID] != nil {
+		return nil
+	}
+	publisher := byID[o.By]
+	for _, r := range listSuccessors(m, o.ID) {
+		if r.Off != "" {
+			continue
+		}
+		if o.By == model.ByHand || publisher == nil && r.Subscribes() || publisher != nil && slices.Contains(publisher.Subscribers, r.ID()) {
+			records = append(records, model.Record{Kind: model.RecordOwed, Run: o.Since, ID: r.ID(), By: o.By})
+		}
+	}
+	return records
+}
+
+// DropLastStates returns the records that drop the last states of resources that have left. It keeps the
+// list of generated files, and all last states while the names of some resources may be unknown.
+func (f *Facts) DropLastStates(m *model.Manifest, memory *model.Memory) []model.Record {
+	if len(f.Unread) > 0 {
+		return nil
+	}
+	return slices.DeleteFunc(memory.DropLastStates(m), func(r model.Record) bool { return strings.HasPrefix(r.ID, model.FactType+"#") })
+}

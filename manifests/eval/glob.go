@@ -1,0 +1,82 @@
+package eval
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// globMatcher matches the patterns of one manifest.
+type globMatcher struct {
+	List    func(dir string) ([]string, error) // returns the files below a directory; may be nil
+	Matched []string                           // the absolute paths of all results
+
+	listed map[string][]string // by directory
+}
+
+// Match returns the files that a pattern matches, sorted, and relative to dir as the pattern is. A loop over no files
+// would prune all that it has made, so that is a mistake unless mayBeEmpty is set. A missing directory always is one.
+func (m *globMatcher) Match(dir, pattern string, mayBeEmpty bool) (paths []string, mistake *model.Advice) {
+	switch {
+	case m.List == nil:
+		return nil, &model.Advice{Message: "files is not possible here"}
+	case path.IsAbs(pattern) || strings.HasPrefix(pattern, "~"):
+		return nil, &model.Advice{Message: parse.Quote(pattern) + " is not relative to this file", Suggestion: "files lists the files of the project; list those of the machine with a fact"}
+	case pattern == "" || !doublestar.ValidatePattern(pattern):
+		return nil, &model.Advice{Message: parse.Quote(pattern) + " is no valid pattern", Suggestion: `write one such as "sites/*.conf"`}
+	}
+	base, rest := doublestar.SplitPattern(path.Clean(pattern))
+	names, err := m.list(filepath.Join(dir, base))
+	if err != nil {
+		return nil, &model.Advice{Message: fmt.Sprintf("read the directory %s: %v", parse.Quote(base), model.WithoutPath(err)), Suggestion: "a pattern is relative to the file that has it"}
+	}
+	for _, name := range names {
+		if name = filepath.ToSlash(name); doublestar.MatchUnvalidated(rest, name) && (!isHidden(name) || isHidden(rest)) {
+			paths, m.Matched = append(paths, path.Join(base, name)), append(m.Matched, filepath.Join(dir, base, name))
+		}
+	}
+	if len(paths) == 0 && !mayBeEmpty {
+		return nil, &model.Advice{Message: "no file matches " + parse.Quote(pattern), Suggestion: "to allow that, write files(PATTERN, [])"}
+	}
+	slices.Sort(paths)
+	return paths, nil
+}
+
+func isHidden(name string) bool { return strings.Contains("/"+name, "/.") }
+
+func (m *globMatcher) list(dir string) ([]string, error) {
+	if names, isKnown := m.listed[dir]; isKnown {
+		return names, nil
+	}
+	names, err := m.List(dir)
+	if err != nil {
+		return nil, err
+	}
+	m.listed = entry.Put(m.listed, dir, names)
+	return names, nil
+}
+
+// MatchIn returns the absolute paths of the entries directly in a directory that a function accepts, sorted.
+func (m *globMatcher) MatchIn(dir string, matches func(name string) bool) (paths []string, err error) {
+	if m.List == nil {
+		return nil, errors.New("listing files is not possible here")
+	}
+	names, err := m.list(dir)
+	for _, name := range names {
+		if name == filepath.Base(name) && matches(name) {
+			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	slices.Sort(paths)
+	m.Matched = append(m.Matched, paths...)
+	return paths, err
+}

@@ -1,0 +1,54 @@
+package secretparts
+
+import (
+	"errors"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
+)
+
+// Run evaluates code, and makes secrets of the results that come from one.
+func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets) (any, error) {
+	result, err := c.ValueOf(c.Inputs())
+	if err != nil {
+		return nil, k.HideCause(c, err, secrets)
+	}
+	masked, hasSecret := k.maskInputs(c, secrets)
+	if !hasSecret {
+		return result, nil
+	}
+	other, _ := c.ValueOf(masked) // without one, all of the result is secret
+	for _, text := range Secrets(result, other, code, masked) {
+		parts := []string{text}
+		if lines := ListLines(text); c.CallsJinja() && len(lines) > 0 { // it may be all of a file
+			parts = lines
+		}
+		for _, part := range parts {
+			secrets.Add(part)
+		}
+	}
+	return result, nil
+}
+
+// maskInputs returns the inputs of code with other values in place of the secrets, and whether there are any.
+func (k *Known) maskInputs(c *condition.Condition, secrets *entry.Secrets) (map[string]any, bool) {
+	return k.Mask(c.Inputs(), k.List(secrets.Values()))
+}
+
+// HideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.
+func (k *Known) HideCause(c *condition.Condition, err error, secrets *entry.Secrets) error {
+	wrong, ok := errors.AsType[*condition.Error](err)
+	if !ok || wrong.Message == "" { // without a message, the cause was reported elsewhere
+		return err
+	}
+	masked, hasSecret := k.maskInputs(c, secrets)
+	if !hasSecret || wrong.NoValue || !wrong.OfValues {
+		return err
+	}
+	_, otherErr := c.ValueOf(masked)
+	if other, ok := errors.AsType[*condition.Error](otherErr); ok && other.Advice == wrong.Advice {
+		return err
+	}
+	return &condition.Error{Line: wrong.Line, Column: wrong.Column, OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
+}

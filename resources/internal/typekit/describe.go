@@ -1,0 +1,133 @@
+package typekit
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+)
+
+// maxInState is the size in bytes of the largest content that a description holds itself.
+const maxInState = 64 << 10
+
+// rights are the owner, group and mode of an entry. The names tell later whether the ids have changed hands.
+type rights struct {
+	Mode  uint32 `json:"mode"`
+	UID   uint32 `json:"uid,omitempty"`
+	GID   uint32 `json:"gid,omitempty"`
+	Owner string `json:"owner,omitempty"` // "" for the id 0
+	Group string `json:"group,omitempty"`
+	Label string `json:"label,omitempty"` // of SELinux, where that is on
+}
+
+func readRights(s disk.State) rights {
+	r := rights{Mode: s.Mode, UID: s.UID, GID: s.GID, Label: s.Label}
+	if s.UID != 0 {
+		r.Owner = accounts.UserName(s.UID)
+	}
+	if s.GID != 0 {
+		r.Group = accounts.GroupName(s.GID)
+	}
+	return r
+}
+
+// entry is the first line of the State of a path. A small content follows it.
+type entry struct {
+	rights
+	Kind       disk.Kind         `json:"kind"`
+	Target     []byte            `json:"target,omitempty"` // it need not be UTF-8
+	Digest     string            `json:"digest,omitempty"`
+	Copy       string            `json:"copy,omitempty"`     // the name of the file that holds a large content
+	IsOriginal bool              `json:"original,omitempty"` // Copy is the removed file itself
+	Attributes map[string][]byte `json:"attributes"`
+	Above      []rights          `json:"above,omitempty"` // its directories, the nearest first: a package may take them along
+}
+
+// PathReverser returns the reverser for PathSubject.
+func (e *Env) PathReverser() model.Reverser {
+	return model.Reverser{Describe: e.describePath, Return: e.returnPath}
+}
+
+// lookAt returns the entry of a subject. What a new link on the way leads to is another entry.
+func (e *Env) lookAt(s model.Subject) (disk.State, error) {
+	have, err := e.Disk.Look(s.Name)
+	if have.Path != "" {
+		return disk.State{Path: have.Path}, err
+	}
+	return have, err
+}
+
+func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d model.Description, err error) {
+	have, err := e.lookAt(s)
+	if err != nil || have.Kind == disk.Missing {
+		return model.Description{IsAbsent: err == nil, Sum: disk.Missing.String()}, err
+	}
+	was := entry{Kind: have.Kind, Target: []byte(have.Target)}
+	var content bytes.Buffer
+	switch {
+	case s.Part == model.PartAttributes:
+	case have.Kind == disk.Special:
+		d.Lasting = "it was a device, a pipe or a socket"
+	case have.Kind != disk.Regular:
+	case have.Size > maxKeptBytes:
+		d.Lasting = fmt.Sprintf("it was larger than %d MiB", maxKeptBytes>>20)
+	default:
+		d.Lasting, err = e.keepContent(s, have.Size, dir, &was, &content)
+	}
+	if d.Lasting != "" { // it never returns, so its version may stand for its content
+		was.Digest = fmt.Sprint(have.Inode, have.Changed)
+	}
+	d.Sum = fmt.Sprintf("%d %o %d %d %s%x", have.Kind, have.Mode, have.UID, have.GID, was.Digest, was.Target)
+	if have.Label != "" {
+		d.Sum += " " + disk.TypeOf(have.Label)
+	}
+	d.Grants = e.readGrants(s, have)
+	if dir == "" || err != nil {
+		return d, err
+	}
+	was.rights, was.Attributes = readRights(have), e.Disk.Attributes(s.Name)
+	for at := filepath.Dir(s.Name); at != filepath.Dir(at); at = filepath.Dir(at) {
+		above, err := files.ReadRights(at)
+		if err != nil {
+			return d, err
+		}
+		was.Above = append(was.Above, readRights(above))
+	}
+	line, err := json.Marshal(was)
+	d.State = append(append(line, '\n'), content.Bytes()...)
+	return d, err
+}
+
+// keepContent notes the digest of a file. With a dir, it puts the content into small, or into a file there.
+func (e *Env) keepContent(s model.Subject, size int64, dir string, was *entry, small io.Writer) (lasting string, err error) {
+	from, err := e.Disk.Open(s.Name)
+	if err != nil {
+		return "settle could not read it", nil // one may remove a file without the right to read it
+	}
+	defer from.Close()
+	if dir == "" {
+		small = io.Discard
+	}
+	if dir == "" || size <= maxInState {
+		was.Digest, err = Digest(io.TeeReader(from, small))
+		return "", err
+	}
+	return "", keepLarge(s, from, dir, was)
+}
+
+func syncDirectory(path string) error {
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	return dir.Sync()
+}

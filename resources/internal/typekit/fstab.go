@@ -1,0 +1,47 @@
+package typekit
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// BootMount is an entry of /etc/fstab without which a boot fails.
+type BootMount struct{ Source, Point string }
+
+// Object returns the object of the type mount that stands for the entry.
+func (m BootMount) Object() model.Object { return model.Object{Kind: "mount", Name: m.Point} }
+
+// Danger says what follows when the source is removed.
+func (m BootMount) Danger() string {
+	return fmt.Sprintf("/etc/fstab mounts %s at %s, so the next boot stops in emergency mode unless that entry goes too", m.Source, m.Point)
+}
+
+// ListMountsFrom returns the entries whose source is a directory or lies in it. It leaves out those that a plan removes earlier.
+func (e *Env) ListMountsFrom(ahead *model.Foresight, dir string) (mounts []BootMount) {
+	const source, point, fstype, options = 0, 1, 2, 3
+	table, err := e.ReadFile(ahead, "/etc/fstab")
+	if err != nil { // a removal does not depend on the table
+		return nil
+	}
+	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\134`, `\`).Replace
+	isOptional := func(option string) bool { return option == "nofail" || option == "noauto" }
+	for line := range strings.Lines(table.Text) {
+		fields := strings.Fields(line)
+		if len(fields) <= options || !path.IsAbs(fields[source]) || fields[fstype] == "swap" || slices.ContainsFunc(strings.Split(fields[options], ","), isOptional) {
+			continue
+		}
+		m := BootMount{path.Clean(unescape(fields[source])), path.Clean(unescape(fields[point]))}
+		if !disk.IsWithin(m.Source, dir) {
+			continue
+		}
+		if outcome, _ := ahead.Of(m.Object()); !outcome.Absent {
+			mounts = append(mounts, m)
+		}
+	}
+	return mounts
+}

@@ -1,0 +1,102 @@
+package typekit
+
+import (
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+)
+
+// readGrants returns the rules of a file of sudo or sshd, and nil for another file.
+func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant) {
+	program, split := model.FindGrantor(s.Name), splitSudoRule
+	if program == "" || have.Kind != disk.Regular || have.Size > maxInState || s.Part != model.Whole {
+		return nil
+	}
+	if program == "sshd" {
+		split = splitSSHRule
+	}
+	file, err := e.Disk.Open(s.Name)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	text, _ := io.ReadAll(file) // its digest reports the error
+	for line := range strings.Lines(strings.ReplaceAll(string(text), "\\\n", " ")) {
+		words := strings.Fields(line)
+		if len(words) == 0 || strings.HasPrefix(words[0], "#") && !isMatch(`^#(include|\d)`, words[0]) {
+			continue
+		}
+		names, rest := split(words)
+		denies := program == "sshd" && strings.EqualFold(words[0], "DenyUsers")
+		for _, name := range names {
+			for _, user := range listGranted(name) { // another owner or mode may end every rule of the file
+				grants = append(grants, model.Grant{Program: program, User: user, Denies: denies, Rule: fmt.Sprintf("%s %s %o %d %d", name, rest, have.Mode, have.UID, have.GID)})
+			}
+		}
+	}
+	return grants
+}
+
+// splitSudoRule returns whom a line of sudoers names, and the rest of it. A setting has the name "".
+func splitSudoRule(words []string) (names []string, rest string) {
+	line := strings.NewReplacer(" , ", ",", ", ", ",", " ,", ",").Replace(strings.Join(words, " "))
+	first, rest, _ := strings.Cut(strings.TrimPrefix(line, "Defaults:"), " ")
+	if isMatch(`^(Defaults|(Cmnd|Cmd|Host|Runas)_Alias)`, first) {
+		return []string{""}, line
+	}
+	return strings.Split(first, ","), rest
+}
+
+// splitSSHRule is splitSudoRule for sshd. AllowUsers is a setting too: without it, everyone may log in.
+func splitSSHRule(words []string) (names []string, rest string) {
+	switch users := slices.Sorted(slices.Values(words[1:])); {
+	case users == nil:
+	case strings.EqualFold(words[0], "AllowUsers"):
+		return append([]string{""}, users...), words[0]
+	case strings.EqualFold(words[0], "DenyUsers"):
+		return users, words[0]
+	}
+	return []string{""}, strings.Join(words, " ")
+}
+
+// listGranted returns the values of Grant.User for a name in a rule.
+func listGranted(name string) []string {
+	if group, ok := strings.CutPrefix(name, "%"); ok {
+		return append([]string{""}, accounts.ListMembers(group)...)
+	}
+	if user, _, _ := strings.Cut(name, "@"); name == "" || isMatch(`^[a-z_][\w.-]*$`, user) {
+		return []string{user}
+	}
+	return []string{model.Anyone}
+}
+
+func isMatch(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
+
+// warnOfGrants names the users whom an automatic undo admits again, together with the rest of a file.
+func (r *pathReturn) warnOfGrants(have disk.State) []string {
+	if !r.IsAutomatic || have.Kind != disk.Regular {
+		return nil
+	}
+	var users []string
+	now := r.env.readGrants(r.Subject, have)
+	for _, g := range slices.Concat(r.Former.Grants, now) {
+		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // a member may have left the group
+		other := now
+		if g.Denies {
+			other = r.Former.Grants
+		}
+		if isNamed && !slices.Contains(users, g.User) && !slices.ContainsFunc(other, func(o model.Grant) bool { return o.User == g.User && o.Denies == g.Denies }) {
+			users = append(users, g.User)
+		}
+	}
+	if users == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s admits %s again", r.Name, strings.Join(users, ", "))}
+}

@@ -1,0 +1,268 @@
+package typekit
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// secretMark ends the proof of a file that holds a secret. A later run may not know the value.
+const secretMark = " secret"
+
+// ProveFile returns the proof of a regular file for RemovePath. digest is the SHA-256 of its
+// content in hex.
+func (e *Env) ProveFile(path, digest string, hasSecret bool) string {
+	proof := e.Sum("file", path, digest)
+	if proof != "" && hasSecret {
+		proof += secretMark
+	}
+	return proof
+}
+
+// ProveLink returns the proof of a link for RemovePath.
+func (e *Env) ProveLink(path, target string) string { return e.Sum("link", path, target) }
+
+type digestBuffer [32 << 10]byte
+
+// digestBuffers spares a record three new buffers for each small file.
+var digestBuffers = sync.Pool{New: func() any { return new(digestBuffer) }}
+
+// Digest returns the SHA-256 of a content in hex.
+func Digest(r io.Reader) (string, error) {
+	h := sha256.New()
+	buffer, _ := digestBuffers.Get().(*digestBuffer)
+	defer digestBuffers.Put(buffer)
+	_, err := io.CopyBuffer(h, struct{ io.Reader }{r}, buffer[:]) // the WriteTo of a file would make its own buffer
+	return hex.EncodeToString(h.Sum(nil)), err
+}
+
+// RemovePath is model.Type.Remove for a file, a link or an empty directory. Its proofs are those of
+// ProveFile and ProveLink, and model.ProofOfDirectory.
+func (e *Env) RemovePath(l model.Leftover) model.Spec { return &removal{e, l} }
+
+type removal struct {
+	env *Env
+	model.Leftover
+}
+
+// finding is the state of the path, and what follows from it.
+type finding struct {
+	disk.State
+	keep      string
+	text      string // of a file that is small enough for a diff
+	hasSecret bool
+}
+
+func (*removal) About() model.About { return model.About{Independent: true} }
+
+// Check compares the path with its proofs.
+func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
+	v, err := r.judge(ask.Ahead)
+	if err != nil || v.keep != "" || v.Kind == disk.Missing && v.Remains == "" {
+		return model.Decision{Keep: v.keep}, err
+	}
+	d := model.Decision{Act: true, Action: model.ActionRemove, Leaves: []model.Outcome{{Object: r.Object, Absent: true}}}
+	if ask.NeedsReversal {
+		s := PathSubject(r.Name)
+		s.HasSecret, d.Reversal = v.hasSecret, &model.Reversal{}
+		r.env.AddLoss(d.Reversal, s, disk.State{Size: v.Size}) // a directory is empty by then
+		MarkRemoved(d.Reversal)
+	}
+	d.LacksBackup = v.hasSecret && !r.Backup
+	if v.Remains != "" {
+		d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(filepath.Join(filepath.Dir(r.Name), filepath.Base(v.Remains))), Absent: true})
+	}
+	if v.Kind == disk.Regular {
+		d.Diff = r.env.DiffRemoval(File{Path: r.Name, Exists: true, Text: v.text}, v.hasSecret)
+	}
+	if err := r.env.Disk.Obstacle(r.Name); err != nil {
+		d.Obstacles = []error{err}
+	}
+	return d, nil
+}
+
+// Run compares the path again, and removes it.
+func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err error) {
+	v, err := r.judge(nil)
+	if err != nil || v.keep != "" {
+		return model.Effect{Unchanged: true, Reason: "kept: " + v.keep}, err
+	}
+	if v.Remains != "" {
+		err = r.env.Disk.Sweep(r.Name)
+	}
+	was := r.remember(&v)
+	effect.Undo = func(context.Context) error { return r.putBack(was) }
+	if err == nil && v.Kind != disk.Missing {
+		var isMoved bool
+		isMoved, err = r.backUp(&v, &effect)
+		if isMoved {
+			return effect, err
+		}
+	}
+	if err == nil && !r.isAsJudged(&v) {
+		err = fmt.Errorf("remove %s: %w", r.Name, disk.ErrChangedMeanwhile)
+	}
+	if err == nil && v.Kind != disk.Missing {
+		effect.Began, err = r.unlink(v.Kind == disk.Directory)
+	}
+	return effect, err
+}
+
+func (r *removal) isAsJudged(v *finding) bool {
+	now, _ := r.env.Disk.Look(r.Name)
+	return now.Inode == v.Inode && now.Changed == v.Changed
+}
+
+// remember returns the entry that is about to go. A small content stays in memory, so that a secret needs no
+// backup. A large file comes from the backup.
+func (r *removal) remember(v *finding) disk.Former {
+	was := r.env.Disk.Remember(r.Name, v.State)
+	was.Content = func(w io.Writer) error {
+		if int64(len(v.text)) == v.Size {
+			_, err := io.WriteString(w, v.text)
+			return err
+		}
+		saved, err := r.env.Disk.Open(filepath.Join(r.env.BackupDir, r.Name))
+		if err != nil {
+			return err
+		}
+		defer saved.Close()
+		_, err = io.Copy(w, saved)
+		return err
+	}
+	return was
+}
+
+// putBack creates the removed entry again, unless its path is taken.
+func (r *removal) putBack(was disk.Former) error {
+	now, err := r.env.Disk.Look(r.Name)
+	switch {
+	case err != nil || was.Kind == disk.Missing:
+		return err
+	case now.Kind != disk.Missing:
+		return errors.New("something else has its path")
+	}
+	_, _, err = r.env.Disk.PutBack(r.Name, was, now) // it is back also without an attribute that only root may set
+	return err
+}
+
+func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
+	outcome, _ := ahead.Of(r.Object)
+	if v.State, err = r.env.Disk.Look(r.Name); err != nil || outcome.Absent {
+		return finding{}, err
+	}
+	switch {
+	case v.Kind == disk.Missing:
+	case r.env.Disk.CheckOutsideState(r.Name, r.env.StateDir, true) != nil:
+		v.keep = "it is a part of the state of settle"
+	case v.LinkOwner != 0 && v.LinkOwner != v.UID:
+		v.keep = fmt.Sprintf("a link of user %d is on the way", v.LinkOwner)
+	case len(r.Proofs) == 0:
+		v.keep = "settle has no digest of it"
+	case v.Kind == disk.Regular:
+		err = r.judgeFile(&v, outcome.Content)
+	case v.Kind == disk.Directory && slices.Contains(r.Proofs, model.ProofOfDirectory):
+		v.keep, err = r.findEntries(ahead)
+	case v.Kind != disk.Link || !slices.Contains(r.Proofs, r.env.ProveLink(r.Name, v.Target)):
+		v.keep = wasChanged
+	}
+	if v.keep == wasChanged && r.Own { // settle may never have written it
+		v.keep = "it differs from what its resource declared"
+	}
+	return v, err
+}
+
+const wasChanged = "it was changed since settle wrote it"
+
+// judgeFile compares the content of a file, or the content that earlier removals will leave.
+func (r *removal) judgeFile(v *finding, foreseen func() (string, error)) (err error) {
+	var digest string
+	if foreseen != nil {
+		v.text, err = foreseen()
+		digest = fmt.Sprintf("%x", sha256.Sum256([]byte(v.text)))
+	} else {
+		digest, v.text, err = r.read()
+	}
+	v.hasSecret = slices.Contains(r.Proofs, r.env.ProveFile(r.Name, digest, true))
+	if !v.hasSecret && !slices.Contains(r.Proofs, r.env.ProveFile(r.Name, digest, false)) {
+		v.keep = wasChanged
+	}
+	v.hasSecret = v.hasSecret || r.env.Redact.Redact(v.text) != v.text
+	return err
+}
+
+// read returns the digest of the file, and as much of its content as decides its diff.
+func (r *removal) read() (digest, text string, err error) {
+	file, err := r.env.Disk.Open(r.Name)
+	if err != nil {
+		return "", "", err
+	}
+	defer file.Close()
+	head, err := io.ReadAll(io.LimitReader(file, maxCompared+1))
+	if err == nil {
+		digest, err = Digest(io.MultiReader(bytes.NewReader(head), file))
+	}
+	return digest, string(head), err
+}
+
+// findEntries returns why a directory is not empty after the earlier removals, or is in use although it is. Otherwise it returns "".
+func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
+	if strings.TrimPrefix(r.Name, "/var") == "/run/sshd" {
+		return "sshd takes no login without it", nil
+	}
+	if obstacle := r.env.Disk.Obstacle(r.Name); errors.Is(obstacle, disk.ErrMountPoint) {
+		return "it is a mount point, or has one in it", nil
+	}
+	entries, err := os.ReadDir(r.Name)
+	var others []string
+	for _, entry := range entries {
+		if outcome, _ := ahead.Of(model.PathObject(filepath.Join(r.Name, entry.Name()))); !outcome.Absent {
+			others = append(others, entry.Name())
+		}
+	}
+	if len(others) > 0 {
+		keep = "it has other entries: " + model.ListPaths(others)
+	}
+	if os.IsPermission(err) {
+		err = model.NotPermitted(err)
+	}
+	return keep, err
+}
+
+// backUp keeps the entry in the backup, unless it has a secret. isMoved says that this has removed it too.
+func (r *removal) backUp(v *finding, effect *model.Effect) (isMoved bool, err error) {
+	if v.hasSecret && !r.Backup {
+		return false, nil
+	}
+	if r.isAsJudged(v) {
+		isMoved, err = r.env.MoveToBackup(r.Name, effect)
+	}
+	if isMoved || err != nil {
+		return isMoved, err
+	}
+	return false, r.env.BackUp(r.Name, effect)
+}
+
+// unlink removes the entry, and reports whether it has. A directory has to be empty.
+func (r *removal) unlink(isDirectory bool) (bool, error) {
+	if !isDirectory {
+		return r.env.Disk.Remove(r.Name, false)
+	}
+	err := os.Remove(r.Name)
+	if os.IsPermission(err) {
+		return false, model.NotPermitted(err)
+	}
+	return err == nil, err
+}

@@ -1,0 +1,30 @@
+package typekit
+
+import (
+	"path/filepath"
+	"sync"
+)
+
+// TreeOwner is the owner and the group that a resource gives to everything below a directory.
+type TreeOwner struct{ Owner, Group string }
+
+// TreeOwners holds the directories with recurse_owner. A resource that fills such a directory runs
+// after it, and has to give its entries that owner itself. A nil value holds none.
+type TreeOwners struct{ byDirectory sync.Map }
+
+// Declare records the owner of everything below a directory.
+func (t *TreeOwners) Declare(dir string, owner TreeOwner) {
+	if t != nil {
+		t.byDirectory.Store(dir, owner)
+	}
+}
+
+// Find returns the owner of the innermost such directory at or above a path.
+func (t *TreeOwners) Find(path string) TreeOwner {
+	for ; t != nil && path != filepath.Dir(path); path = filepath.Dir(path) {
+		if owner, ok := t.byDirectory.Load(path); ok {
+			return owner.(TreeOwner)
+		}
+	}
+	return TreeOwner{}
+}

@@ -1,0 +1,161 @@
+package typekit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// ErrNoBackup is the error of a backup in a run without state.
+var ErrNoBackup = errors.New("backup: there is no state directory to keep the old file in")
+
+// Writer replaces the content of files in one step. A file keeps its extended attributes, and the
+// owner and mode that are not set here.
+type Writer struct {
+	*Env
+	Validator      Validator
+	Backup         bool
+	Mode, UID, GID *uint32
+	Parents        bool // create missing directories
+	InPlace        bool // write into a file that exists, as disk.NewFile.InPlace does
+	MayBeInPlace   bool // the type has the property write, so an error may advise it
+	Labelling      disk.Labelling
+}
+
+// DecodeWriter returns the writer for the properties validate, backup, sensitive and timeout.
+func (e *Env) DecodeWriter(b *model.Body) Writer {
+	return Writer{Env: e, Validator: e.DecodeValidator(b), Backup: b.Bool("backup"), Labelling: ChooseLabelling(b.Base)}
+}
+
+// ChooseLabelling returns how the new entries of a resource get their SELinux labels.
+func ChooseLabelling(base model.Base) disk.Labelling {
+	return disk.Labelling{ByPolicy: model.LabelsByPolicy.In(base.Edition)}
+}
+
+// Obstacles returns the reasons why a change of a file would fail now, for Decision.Obstacles.
+func (w Writer) Obstacles(ahead *model.Foresight, f File) (list []error) {
+	err := w.Disk.Obstacle(f.place())
+	if parent, _ := ahead.Of(model.PathObject(filepath.Dir(f.Path))); errors.Is(err, fs.ErrNotExist) && (w.Parents || parent.Directory) {
+		err = nil
+	}
+	if n := w.newFile(f); n.InPlace && w.Disk.IsWritable(f.place()) {
+		err = nil
+	} else if err == nil {
+		err = w.Disk.MayGive(n.UID, n.GID)
+	}
+	for _, err := range []error{w.adviseInPlace(f, err), w.Disk.CheckOutsideState(f.place(), w.StateDir, false), w.Validator.Find()} {
+		if err != nil {
+			list = append(list, err)
+		}
+	}
+	if w.Backup && w.BackupDir == "" {
+		list = append(list, ErrNoBackup)
+	}
+	return list
+}
+
+// Edit replaces the content of a file by the result of edit, unless that is the same. When
+// another program changes the file meanwhile, Edit starts again from the new content.
+func (w Writer) Edit(ctx context.Context, path string, effect *model.Effect, edit func(File) (string, error)) error {
+	const attempts = 3
+	for attempt := 1; ; attempt++ {
+		f, err := w.ReadFile(nil, path)
+		if err != nil {
+			return err
+		}
+		text, err := edit(f)
+		if err == nil && text == f.Text && f.State.Remains != "" {
+			err = w.Disk.Sweep(f.place())
+			effect.Began = effect.Began || err == nil
+		}
+		if err != nil || text == f.Text {
+			effect.Unchanged = err == nil && !effect.Began
+			return err
+		}
+		err = w.Write(ctx, f, text, effect)
+		if attempt == attempts || !errors.Is(err, disk.ErrChangedMeanwhile) && !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+}
+
+// Write replaces the content of a file, or creates it. It fails when the file has changed since
+// it was read.
+func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Effect) error {
+	if err := w.prepare(f, effect); err != nil {
+		return err
+	}
+	n := w.newFile(f)
+	n.Content = func(to io.Writer) error {
+		_, err := io.WriteString(to, text)
+		return err
+	}
+	lastText.Store(&text)
+	n.Ready = w.Validator.Ready(ctx, effect)
+	done, lost, err := w.Disk.Put(f.place(), n)
+	effect.Began = effect.Began || done
+	for _, attribute := range lost {
+		effect.Warnings = append(effect.Warnings, fmt.Sprintf("%s lost an attribute: %s", f.Path, attribute))
+	}
+	if done && f.State.Names > 1 && !n.InPlace {
+		effect.Warnings = append(effect.Warnings, f.Path+" has other names (hard links): they keep what they have")
+	}
+	return w.adviseInPlace(f, err)
+}
+
+// adviseInPlace adds to the error of a replacement that write: in_place would succeed.
+func (w Writer) adviseInPlace(f File, err error) error {
+	canHelp := errors.Is(err, model.ErrNotPermitted) || errors.Is(err, disk.ErrMountPoint)
+	if !canHelp || !w.MayBeInPlace || w.InPlace || f.State.Kind != disk.Regular || !w.Disk.IsWritable(f.place()) {
+		return err
+	}
+	return fmt.Errorf("%w; write: in_place changes the content of the file itself", err)
+}
+
+// prepare removes the remains of a killed run beside the file, and makes the backup.
+func (w Writer) prepare(f File, effect *model.Effect) error {
+	if err := w.Disk.CheckOutsideState(f.place(), w.StateDir, false); err != nil {
+		return err
+	}
+	if f.State.Remains != "" {
+		if err := w.Disk.Sweep(f.place()); err != nil {
+			return err
+		}
+	}
+	if !w.Backup || f.State.Kind == disk.Missing {
+		return nil
+	}
+	return w.BackUp(f.place(), effect)
+}
+
+// BackUp copies the entry at a path to the backup of this run, and says so in the output.
+func (e *Env) BackUp(path string, effect *model.Effect) error {
+	if e.BackupDir == "" {
+		return ErrNoBackup
+	}
+	if err := e.Disk.Backup(path, e.BackupDir); err != nil {
+		return err
+	}
+	effect.Output += "kept as " + filepath.Join(e.BackupDir, path) + "\n"
+	return nil
+}
+
+func (w Writer) newFile(f File) disk.NewFile {
+	n := disk.NewFile{Kind: disk.Regular, Mode: w.Mode, UID: w.UID, GID: w.GID, Parents: w.Parents, Was: &f.State, Labelling: w.Labelling}
+	switch {
+	case f.State.Kind == disk.Regular && w.InPlace:
+		n.InPlace = true
+	case f.State.Kind == disk.Regular:
+		n.Mode, n.UID, n.GID = cmp.Or(w.Mode, &f.State.Mode), cmp.Or(w.UID, &f.State.UID), cmp.Or(w.GID, &f.State.GID)
+	case w.Validator.sensitive:
+		n.Mode = cmp.Or(w.Mode, new(uint32(0o600)))
+	}
+	return n
+}
