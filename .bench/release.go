@@ -13,10 +13,10 @@ import (
 const released = "settle, last release"
 
 // unreleased lists the cases that need a command or a key which the last release lacks.
-var unreleased = []string{"access", "access-converged", "site-facts", "site-ask", "site-load"}
+var unreleased []string
 
 // releaseLimits has the targets against the last release that differ from noSlower.
-var releaseLimits = map[string]float64{"library": 0.2, "app-converged": 0.55, "converged": 0.95, "files": 0.95, "instances": 0.95}
+var releaseLimits map[string]float64
 
 // noSlower is the same time, within the noise.
 const noSlower = 1.03

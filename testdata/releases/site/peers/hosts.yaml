@@ -1,0 +1,1 @@
+groups: {web: [web3, web4]}
