@@ -21,9 +21,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with: {go-version: "${{ matrix.go }}", check-latest: true}
-      - run: .ci/run
-      - name: packages # the part of .ci/run that only root can do
-        run: sudo env "PATH=$PATH" .packaging/test
+      - run: sudo env "PATH=$PATH" CI=true .ci/run # only root can boot the disposable machines
       - name: settle applies its own example, and says so here
         run: go run ./cmd/settle apply --ci github manifests/examples/hello.yaml
   system: # each part ruins its machine

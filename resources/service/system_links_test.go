@@ -52,7 +52,8 @@ cp /usr/lib/systemd/system/unlisted.service /opt/elsewhere.service; systemctl -q
 	}
 }
 
-// testKilledBeforeReload has a systemctl that kills settle in place of a reload.
+// testKilledBeforeReload has a systemctl that kills settle in place of a reload. Both versions of the unit set Nice:
+// without it, a unit has the nice value of systemd, which inherits that of the test.
 func (h *host) testKilledBeforeReload() {
 	h.sh(`printf '[Service]\nExecStart=/bin/sleep 1000\nNice=2\n' >/etc/systemd/system/owed.service; systemctl start owed
 mv /bin/systemctl /bin/systemctl.real; printf '#!/bin/sh\nkill -9 $PPID\n' >/bin/systemctl; chmod +x /bin/systemctl`)

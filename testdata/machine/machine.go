@@ -56,18 +56,19 @@ type Machine struct {
 	net    string // the flag of unshare and nsenter for a network of its own, or ""
 }
 
-// Require skips the test unless system tests are turned on and can run here.
+// Require skips the test unless system tests are turned on. It fails the test if they are on and cannot
+// run here, because a run that has booted no machine must not look like one that has passed.
 func Require(t testing.TB) {
 	t.Helper()
 	switch {
 	case !isOn:
 		t.Skipf("boots a machine: set %s=1", Variable)
 	case os.Geteuid() != 0:
-		t.Skip("boots a machine: needs root")
+		t.Fatalf("boots a machine: %s=1 needs root: use sudo, or unset it", Variable)
 	}
 	for _, program := range []string{"unshare", "nsenter", "setpriv", "/lib/systemd/systemd"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("boots a machine: %s is not installed (packages util-linux, systemd)", program)
+			t.Fatalf("boots a machine: %s is not installed: install util-linux and systemd, or unset %s", program, Variable)
 		}
 	}
 }
