@@ -10,14 +10,13 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // Wherever the budget runs out, the work that is left undone causes no second problem, and
 // no incomplete manifest is accepted.
 func TestBudgetRunsOutAnywhere(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
+	tier.RequireLong(t, "it loads hundreds of megabytes")
 	t.Parallel()
 	const whole = 256 << 20 // TextBytes
 	for _, text := range []string{`

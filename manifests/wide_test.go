@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // wide returns a manifest of n publishers, each with n subscribers. The references
@@ -27,9 +29,7 @@ func wide(n int, writtenOut bool) string {
 }
 
 func TestAMillionEdgesLoad(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
+	tier.RequireLong(t, "it takes seconds")
 	t.Parallel()
 	loadWide(t, wide(1000, false)) // CI runs the benchmark once, which loads the other form
 }

@@ -137,11 +137,7 @@ func (w *world) begin(jetstream, joined string) {
 // before 2.10, such as Debian 12 has: it refuses the setting.
 func syncEachMessage(t *testing.T) string {
 	t.Helper()
-	program, err := natsServer()
-	if err != nil {
-		return "" // newWorld skips the test
-	}
-	version, err := exec.Command(program, "--version").Output()
+	version, err := exec.Command(requireServer(t), "--version").Output()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,14 +12,13 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // Every example of a helper passes `settle helper test`, and provisions the server
 // once: the same reply changes nothing.
 func TestExampleHelpers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
+	tier.RequireLong(t, "it starts three interpreters many times")
 	preferRealPython(t)
 	for name, interpreter := range map[string]string{"helper.sh": "sh", "helper.py": "python3", "helper.rb": "ruby"} {
 		t.Run(name, func(t *testing.T) {

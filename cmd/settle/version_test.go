@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // A build in a checkout says what commit it is of, without being told.
 func TestABuildSaysWhatItIsOf(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the program")
-	}
+	tier.RequireLong(t, "it compiles the program with the flags of a release")
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}

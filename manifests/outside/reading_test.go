@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func TestJSONFactHasTheValueOfTheSameYAML(t *testing.T) {
@@ -27,6 +28,7 @@ func TestJSONFactHasTheValueOfTheSameYAML(t *testing.T) {
 }
 
 func TestLargestJSONFactLoads(t *testing.T) {
+	tier.RequireLong(t, "it parses 16 MiB")
 	t.Parallel()
 	const items = 8<<20 - 1
 	got, err := outside.ParseFact("["+strings.Repeat("0,", items-1)+"0]", "json", new(budget.Budget))

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // namesWith returns names in which var.v has a value, and env.E is set if the value is a string.
@@ -43,6 +44,7 @@ func describeResults(code string, names condition.Names) string {
 }
 
 func TestCacheChangesNoResult(t *testing.T) {
+	tier.RequireLong(t, "it tries every pair of values")
 	t.Parallel()
 	type m = map[string]any
 	values := []any{

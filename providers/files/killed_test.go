@@ -19,6 +19,7 @@ import (
 
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // Remains of a killed run are seen, and swept or overwritten.
@@ -214,7 +215,7 @@ func TestKillAtAnyInstantLeavesAWholeFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")
 	kills, remains := 0, 0
-	for until := time.Now().Add(8 * time.Second); kills < 300 && (remains == 0 || time.Now().Before(until)); kills++ {
+	for until := time.Now().Add(tier.Choose(time.Second, 8*time.Second)); kills < 300 && (remains == 0 || time.Now().Before(until)); kills++ {
 		kill(t, "writer", path, time.Duration(rand.IntN(6000))*time.Microsecond)
 		info, err := os.Stat(path)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/providers/helper"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/testdata/executable"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 var long = flag.Bool("long", false, "fail a thousand times in each way")
@@ -120,9 +121,7 @@ func TestExchangeKeepsEveryByte(t *testing.T) {
 // Many failures of each kind, a thousand with -long, leave neither a zombie nor a goroutine nor a
 // descriptor.
 func TestFailuresLeakNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	tier.RequireLong(t, "it starts hundreds of helpers")
 	const workers = 32
 	fail := func(name string, c model.Command, many int) {
 		var all sync.WaitGroup

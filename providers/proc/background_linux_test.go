@@ -9,13 +9,12 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // TestRunLeavesNoDescriptorsOrProcesses runs many short commands of all kinds.
 func TestRunLeavesNoDescriptorsOrProcesses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	tier.RequireLong(t, "it starts thousands of processes")
 	const workers, each = 8, 250
 	warm := sh("exit 0")
 	if _, err := Run(t.Context(), warm); err != nil {

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/ulikunitz/xz"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // unpackTar unpacks the entries of a tar archive that is made byte by byte, into
@@ -339,7 +341,7 @@ func TestCutTarIsAnErrorUnlessAFileEndsThere(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for length := 1; length < packed.Len(); length++ {
+	for length := tier.Choose(64, 1); length < packed.Len(); length += tier.Choose(64, 1) {
 		_, err := unpackBytes(t, packed.Bytes()[:length], Options{Format: "tar"})
 		if complete := length%1024 == 0 || length >= 2048 && length%512 == 0; (err == nil) != complete {
 			t.Errorf("%d of %d bytes: %v", length, packed.Len(), err)

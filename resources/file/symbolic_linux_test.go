@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // sh runs a script in a directory, and returns its output.
@@ -62,7 +63,7 @@ func TestSymbolicModesAreThoseOfChmod(t *testing.T) {
 	}
 	r, dir := rand.New(rand.NewPCG(1, 2)), t.TempDir()
 	script, yaml := "mkdir ours theirs; chmod g+s ours theirs\n", "- file:\n"
-	for i := 0; i < 400; {
+	for i := 0; i < tier.Choose(50, 400); {
 		symbols, kind := randomSymbols(r), r.IntN(2)
 		line := fmt.Sprintf("    - %s/ours/%d: {ensure: %s, mode: %q}\n", dir, i, []string{"present", "directory"}[kind], symbols)
 		if _, problems := load(dir, "- file:\n"+line); len(problems) > 0 {

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // buildLimit bounds one build: a busy machine takes a minute or two.
@@ -17,12 +19,15 @@ const buildLimit = 8 * time.Minute
 // environ is read at the start: with the HOME that a test has set, go would have no cache.
 var environ = os.Environ()
 
-// Build puts a program of this module, such as "cmd/settle", into a directory. It is built without cgo, as in a release.
-func Build(dir, program string) error { return build(dir, program, "CGO_ENABLED=0") }
+// Build puts a program of this module, such as "cmd/settle", into a directory. The long tier builds it without cgo,
+// as a release is built. The other tiers build it as the tests are built: a second setting would compile most packages again.
+func Build(dir, program string) error {
+	return build(dir, program, tier.Choose(os.Getenv("CGO_ENABLED"), "0"))
+}
 
 // BuildWithRaceDetector is Build for a program with the race detector.
 func BuildWithRaceDetector(dir, program string) error {
-	return build(dir, program, "CGO_ENABLED=1", "-race")
+	return build(dir, program, "1", "-race")
 }
 
 // build lets go run copy the program instead of starting it. Unlike go build, go run keeps a linked
@@ -32,7 +37,7 @@ func build(dir, program, cgo string, flags ...string) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "go", "run", "-buildvcs=false", "-exec", `sh -c 'cp "$0" "$BUILT"'`)
 	cmd.Args = slices.Concat(cmd.Args, flags, []string{"github.com/settle-cm/settle/" + program})
-	cmd.Env = slices.Concat(environ, []string{cgo, "GOGC=400", "BUILT=" + filepath.Join(dir, path.Base(program))})
+	cmd.Env = slices.Concat(environ, []string{"CGO_ENABLED=" + cgo, "GOGC=400", "BUILT=" + filepath.Join(dir, path.Base(program))})
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w\n%s", program, err, out)
 	}

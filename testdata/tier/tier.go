@@ -17,19 +17,21 @@ const Variable = "SETTLE_LONG_TESTS"
 // isLong is read at the start, because some tests clear the variables of settle.
 var isLong = os.Getenv(Variable) == "1"
 
-// Choose returns the size of a random test in the present tier, as the default of its flag.
-func Choose[T int | ~int64](usual, long T) T {
+// Choose returns the value for the present tier, such as the number of cases of a random test.
+func Choose[T any](usual, long T) T {
 	if isLong {
 		return long
 	}
 	return usual
 }
 
-// RequireLong skips a test outside of the long tier, unless -run has selected the tests.
+// RunsLong reports whether long tests run: in the long tier, and when -run has selected the tests.
+func RunsLong() bool { return isLong || flag.Lookup("test.run").Value.String() != "" }
+
+// RequireLong skips a test unless long tests run.
 func RequireLong(tb testing.TB, why string) {
 	tb.Helper()
-	isSelected := flag.Lookup("test.run").Value.String() != ""
-	if !isLong && !isSelected {
+	if !RunsLong() {
 		tb.Skipf("%s: set %s=1", why, Variable)
 	}
 }

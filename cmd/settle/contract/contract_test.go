@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -83,8 +84,14 @@ func TestContract(parent *testing.T) {
 	machines.Wait()
 }
 
+// longCases take many seconds each. Other cases of their types are in the usual tier.
+var longCases = []string{"a certificate through its life", "the size of a key", "a checkout through its life"}
+
 func runCase(t, parent *testing.T, c typetest.Case) {
 	t.Helper()
+	if slices.Contains(longCases, c.Name) {
+		tier.RequireLong(t, "it takes many seconds")
+	}
 	if !c.NeedsMachine() {
 		t.Parallel()
 	}

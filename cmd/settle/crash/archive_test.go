@@ -24,7 +24,7 @@ import (
 
 const archiveFiles = 120 // of each release
 
-var archiveKills = flag.Int("archive-kills", tier.Choose(4, 12),
+var archiveKills = flag.Int("archive-kills", tier.Choose(2, 12),
 	"how often TestKilledArchiveIsFinishedByTheNextRun kills settle")
 
 // releases serves archives by version, slowly enough to be killed in between.

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-var undoStride = flag.Int("undo-stride", tier.Choose(36, 12),
+var undoStride = flag.Int("undo-stride", 12,
 	"the distance between the system calls at which a run or an undo is hit; 1 tries all")
 
 // shopManifest replaces a small and a large file, edits one, renames one with its directory, and reloads.
@@ -142,6 +142,7 @@ var mishaps = map[string]func(s *shop, hit func(arguments string)){
 
 // Whichever write of a run or of an undo is the last, or finds the disk full, nothing is lost.
 func TestUndoSurvives(t *testing.T) {
+	tier.RequireLong(t, "it kills runs and undos at many system calls")
 	if !hasStrace() {
 		t.Skip("needs strace")
 	}

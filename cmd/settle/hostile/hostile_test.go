@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/testdata/executable"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
@@ -243,7 +244,7 @@ func (h *hostileTrial) reported(r *model.Report) {
 
 // What a value holds is data in every position.
 func TestHostileValuesStayData(t *testing.T) {
-	for _, value := range hostileValues {
+	for _, value := range tier.Choose(hostileValues[:4], hostileValues) {
 		t.Run(value, func(t *testing.T) {
 			t.Parallel()
 			h := newHostileTrial(t, value)
@@ -266,6 +267,7 @@ func TestHostileBytesStayData(t *testing.T) {
 
 // A value that is too long for a process fails the resource, and nothing else.
 func TestHugeValuesStayData(t *testing.T) {
+	tier.RequireLong(t, "it takes seconds")
 	t.Parallel()
 	h := newHostileTrial(t, strings.Repeat("'$(touch pwned)\n", 1<<16))
 	r := h.filled()
@@ -297,6 +299,7 @@ var hostileTime = flag.Duration("hostile", 2*time.Second, "how long TestRandomVa
 
 // Nor does any value that is put together of what means something to somebody.
 func TestRandomValuesStayData(t *testing.T) {
+	tier.RequireLong(t, "it searches for seconds")
 	t.Parallel()
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))

@@ -14,12 +14,14 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // An effort that grows with the square of the size takes longer than the limit for each
 // of these texts. The test starts the program, because the race detector makes the
 // parser thirty times slower.
 func TestLargeMalformedTextIsAnsweredSoon(t *testing.T) {
+	tier.RequireLong(t, "it parses texts of 8 MiB")
 	const size = 8 << 20
 	for _, tt := range []struct{ name, start, repeated string }{
 		{"an open quote in one line", `a: "`, "x"},
@@ -80,6 +82,7 @@ func listCostly() []costly {
 }
 
 func TestCostlyManifestsAreRefused(t *testing.T) {
+	tier.RequireLong(t, "each manifest uses up a budget of seconds")
 	for _, tt := range listCostly() {
 		t.Run(tt.name, func(t *testing.T) { refusedOnce(t, tt.text, tt.want) })
 	}
@@ -87,6 +90,7 @@ func TestCostlyManifestsAreRefused(t *testing.T) {
 
 // The budget must not refuse manifests that a large site may have.
 func TestLargeOrdinaryManifestsLoad(t *testing.T) {
+	tier.RequireLong(t, "it loads manifests of megabytes")
 	users := "vars:\n  u:\n" + repeat("    u%[1]d: {on: true, uid: %[1]d, home: /home, shell: sh, group: g}\n", 400) + "resources:\n- exec:\n"
 	hosts := "vars: {h: [" + repeat("web%d.example.net,", 1000) + "]}\nresources:\n- exec:\n"
 	for name, text := range map[string]string{

@@ -20,6 +20,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const top = "../../.." // of the repository, seen from here
@@ -41,6 +42,8 @@ func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 //
 //	waitfor COMMAND [ARG…]        run the command again and again until it succeeds,
 //	                              for at most a minute
+//
+// A script with the line "[!long] skip" runs only in the long tier, or when -run selects it.
 //
 // A script that takes longer than scriptLimit fails: all its processes are killed.
 func TestScripts(t *testing.T) {
@@ -77,6 +80,8 @@ func TestScripts(t *testing.T) {
 		},
 		Condition: func(cond string) (bool, error) {
 			switch cond {
+			case "long":
+				return tier.RunsLong(), nil
 			case "root":
 				return os.Geteuid() == 0, nil
 			case "mount": // root in a container may not

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // typedManifest has names that a shell would rather take for something else.
@@ -161,6 +163,7 @@ var typing = []struct{ keys, want string }{
 
 // Tab makes one right word of what is typed, whatever is in it.
 func TestShellsTakeWhatIsCompleted(t *testing.T) {
+	tier.RequireLong(t, "it types dozens of lines into each shell")
 	for shell := range shells {
 		t.Run(shell, func(t *testing.T) {
 			t.Parallel()

@@ -66,7 +66,7 @@ func (x *terminals) end() {
 	_ = exec.Command("tmux", "-S", x.socket, "kill-server").Run()
 	for _, pid := range strings.Fields(string(out)) {
 		for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-			if _, err := os.Stat("/proc/" + pid); err != nil {
+			if command, _ := os.ReadFile("/proc/" + pid + "/cmdline"); len(command) == 0 { // also a zombie, which init may reap only after seconds
 				break
 			}
 		}

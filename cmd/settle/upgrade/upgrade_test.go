@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const top = "../../.." // of the repository, seen from here
@@ -30,6 +31,7 @@ type site struct {
 }
 
 // eachRelease runs a test on a copy of what each release stored, after the cause of its failures is repaired.
+// The usual tier opens only the last release.
 func eachRelease(t *testing.T, test func(s site)) {
 	t.Helper()
 	t.Parallel()
@@ -42,6 +44,9 @@ func eachRelease(t *testing.T, test func(s site)) {
 	}
 	for _, archive := range archives {
 		release := strings.TrimSuffix(filepath.Base(archive), ".tar.gz")
+		if !tier.RunsLong() && !isLastRelease(t, release) {
+			continue
+		}
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			s := site{t, release, t.TempDir()}
@@ -52,6 +57,16 @@ func eachRelease(t *testing.T, test func(s site)) {
 			test(s)
 		})
 	}
+}
+
+// isLastRelease reports whether .ci/release names a release.
+func isLastRelease(t *testing.T, release string) bool {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(top, ".ci", "release"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Contains(string(text), "\nrelease="+release)
 }
 
 // run runs a command line, which has to end with an exit code, and returns its output.

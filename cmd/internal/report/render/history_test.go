@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func TestOwedListsRefreshesAndUnfinished(t *testing.T) {
@@ -100,9 +101,7 @@ func TestHistoryPageSaysWhyARunHasOnlyItsSummary(t *testing.T) {
 }
 
 func TestKeysOfAHistoryActOnTheVisibleRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a browser")
-	}
+	tier.RequireLong(t, "it starts a browser")
 	c := startChromium(t)
 	defer c.serve(t)()
 	c.open(HistoryPage("web", "site.yaml", []PastRun{{}, {RunRecord: model.RunRecord{Run: "older"}, Report: new(applyReport())}}), ".html")

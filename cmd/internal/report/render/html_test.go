@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 func htmlOf(r model.Report, g Graph) []byte {
@@ -14,9 +15,7 @@ func htmlOf(r model.Report, g Graph) []byte {
 
 // One browser serves all these tests, because starting it takes longer than they do.
 func TestPageInBrowser(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a browser")
-	}
+	tier.RequireLong(t, "it starts a browser")
 	c := startChromium(t)
 	for name, test := range map[string]func(*testing.T, *chromium){
 		"use": useThePage, "contrast": measureContrast, "hostile": showHostileText, "graphs": readGraphs, "files": openGraphFiles,

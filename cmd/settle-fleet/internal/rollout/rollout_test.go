@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 var start = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
@@ -243,10 +244,7 @@ func TestNamedCanariesHaltAtTheirFirstFailure(t *testing.T) {
 // controller that is killed at any step. The same seed gives the same run.
 func TestInvariantsOfRandomRollouts(t *testing.T) {
 	t.Parallel()
-	largest := uint64(3)
-	if testing.Short() {
-		largest = 2
-	}
+	largest := tier.Choose[uint64](2, 3)
 	for seed := range uint64(120) {
 		n := func() int { // small fleets have the odd sizes of waves, so they are more frequent
 			random := rand.New(rand.NewPCG(seed, 8))
