@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // Each problem and warning comes with its line, cut at its column, unless the
@@ -94,6 +95,7 @@ func TestSecretsOfTheEnvironmentAreRedacted(t *testing.T) {
 
 // What nobody would read costs neither time nor memory.
 func TestExcessIsRefusedEarly(t *testing.T) {
+	tier.RequireLong(t, "it loads huge manifests")
 	t.Parallel()
 	var many strings.Builder
 	for n := range 12_000 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // fillingType is a probe that makes words of its commands, as a type must that
@@ -318,6 +319,7 @@ func TestTooMuchText(t *testing.T) {
 }
 
 func TestTooManyValues(t *testing.T) {
+	tier.RequireLong(t, "it loads huge manifests")
 	t.Parallel()
 	many := strings.Repeat("  - ${each.key}: {for_each: \"${var.l}\", text: \"${var.v}\"}\n", 1)
 	src := source("vars: {v: '', l: []}\nresources:\n- probe:\n" + many)

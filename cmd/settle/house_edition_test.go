@@ -3,8 +3,8 @@ package main
 import (
 	"go/ast"
 	"go/parser"
+	"go/printer"
 	"go/token"
-	"go/types"
 	"maps"
 	"os"
 	"path"
@@ -36,7 +36,7 @@ func isEdition(x ast.Expr) bool {
 	case *ast.SelectorExpr:
 		return isEdition(x.Sel)
 	case *ast.CallExpr:
-		if slices.Contains([]string{"min", "max", "int", "cmp.Or"}, types.ExprString(x.Fun)) {
+		if slices.Contains([]string{"min", "max", "int", "cmp.Or"}, formatCode(x.Fun)) {
 			return slices.ContainsFunc(x.Args, isEdition)
 		}
 		return isEdition(x.Fun)
@@ -49,7 +49,7 @@ func isForbidden(operand ast.Expr, allowsNames bool) bool {
 	if literal, ok := ast.Unparen(operand).(*ast.BasicLit); ok {
 		return literal.Kind == token.INT && literal.Value != "0" // 0 says that the key is missing
 	}
-	return !allowsNames && types.ExprString(operand) != "nil"
+	return !allowsNames && formatCode(operand) != "nil"
 }
 
 // findEditionComparisons returns the comparisons of an edition below a node.
@@ -60,11 +60,11 @@ func findEditionComparisons(root ast.Node, allowsNames bool) (found []string) {
 		switch n := n.(type) {
 		case *ast.BinaryExpr:
 			if slices.Contains(operators, n.Op) && (compares(n.X, n.Y) || compares(n.Y, n.X)) {
-				found = append(found, types.ExprString(n))
+				found = append(found, formatCode(n))
 			}
 		case *ast.SwitchStmt:
 			if isEdition(n.Tag) {
-				found = append(found, "switch "+types.ExprString(n.Tag))
+				found = append(found, "switch "+formatCode(n.Tag))
 			}
 		}
 		return true
@@ -118,4 +118,11 @@ func TestComparisonsOfAnEditionAreRecognised(t *testing.T) {
 			t.Errorf("%s: found %q in %s", c.situation, found, c.code)
 		}
 	}
+}
+
+// formatCode does what types.ExprString does, whose package takes seconds to compile.
+func formatCode(n ast.Node) string {
+	var text strings.Builder
+	_ = printer.Fprint(&text, token.NewFileSet(), n) // it can print each node that the parser makes
+	return text.String()
 }

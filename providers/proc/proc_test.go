@@ -4,6 +4,7 @@ package proc
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -31,6 +32,7 @@ func TestMain(m *testing.M) {
 		roles[role]()
 		os.Exit(0)
 	}
+	_ = flag.Set("test.parallel", "6") // most tests wait for a timeout; -parallel still wins
 	os.Exit(m.Run())
 }
 

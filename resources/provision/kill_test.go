@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const (
@@ -31,6 +32,7 @@ func version(n int) string {
 // Killed at any instant, a provision leaves every file as it was or as it is to
 // be, whole, and the configuration no newer than the rest; the next run finishes.
 func TestKilledAtAnyInstant(t *testing.T) {
+	tier.RequireLong(t, "it takes seconds")
 	s := newSite(t)
 	s.write("m.yaml", s.manifest(""))
 	s.answers(version(0))

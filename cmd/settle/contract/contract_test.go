@@ -57,7 +57,7 @@ func TestContract(parent *testing.T) {
 	all := readCases(parent)
 	byMachine := map[string][]func(){}
 	for _, file := range slices.Sorted(maps.Keys(all)) { // cases that share a machine meet in the same order each time
-		for _, c := range all[file] {
+		for _, c := range chooseCases(all[file]) {
 			name := file + "/" + c.Name
 			run := func() { parent.Run(name, func(t *testing.T) { runCase(t, parent, c) }) }
 			if c.NeedsMachine() {
@@ -84,14 +84,30 @@ func TestContract(parent *testing.T) {
 	machines.Wait()
 }
 
-// longCases take many seconds each. Other cases of their types are in the usual tier.
-var longCases = []string{"a certificate through its life", "the size of a key", "a checkout through its life"}
+// slowCases take many seconds each, so another case stands for their type in the usual tier.
+var slowCases = []string{"a certificate through its life", "the size of a key", "a checkout through its life"}
+
+// chooseCases returns the cases of one file that run in the present tier. The usual tier has one
+// that needs no machine, and those that need one: SETTLE_SYSTEM_TESTS decides on them.
+func chooseCases(cases []typetest.Case) []typetest.Case {
+	if tier.RunsLong() {
+		return cases
+	}
+	var chosen []typetest.Case
+	isCovered := false
+	for _, c := range cases {
+		switch {
+		case c.NeedsMachine():
+			chosen = append(chosen, c)
+		case !isCovered && !slices.Contains(slowCases, c.Name):
+			chosen, isCovered = append(chosen, c), true
+		}
+	}
+	return chosen
+}
 
 func runCase(t, parent *testing.T, c typetest.Case) {
 	t.Helper()
-	if slices.Contains(longCases, c.Name) {
-		tier.RequireLong(t, "it takes many seconds")
-	}
 	if !c.NeedsMachine() {
 		t.Parallel()
 	}

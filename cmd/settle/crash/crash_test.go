@@ -22,7 +22,7 @@ func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.MainWithRaceD
 // crashTime is how long the proof looks for a lost refresh. A long one:
 //
 //	go test ./cmd/settle/crash -run TestNothingIsLost -crash 1h -timeout 0
-var crashTime = flag.Duration("crash", tier.Choose(3*time.Second, 10*time.Second), "how long TestNothingIsLost looks for a lost refresh")
+var crashTime = flag.Duration("crash", tier.Choose(2*time.Second, 10*time.Second), "how long TestNothingIsLost looks for a lost refresh")
 
 // firstSeed is that of the first random manifest: to look at one again, or for several
 // proofs at once.

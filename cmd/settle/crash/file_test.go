@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // edited is a directory with a manifest of files, in versions.
@@ -89,6 +90,7 @@ func (e *edited) written(version, n int, deadline time.Time) {
 // Killed at whatever instant, settle takes nothing of what it wrote itself for
 // somebody else's doing; and knows all again after a run that comes to its end.
 func TestAKilledRunBlamesNobody(t *testing.T) {
+	tier.RequireLong(t, "it kills settle until five kills have hit a write")
 	t.Parallel()
 	e := &edited{t, t.TempDir()}
 	if err := os.Mkdir(filepath.Join(e.dir, "src"), 0o755); err != nil {

@@ -5,11 +5,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // The example for time from the network is one manifest of three resources: a plan of
 // it names what Debian has, and what RHEL has.
 func TestChronyExampleIsPlannedForTwoFamilies(t *testing.T) {
+	tier.RequireLong(t, "apt takes seconds")
 	t.Parallel()
 	if _, err := exec.LookPath("apt-get"); err != nil {
 		t.Skip("packages are planned with apt")

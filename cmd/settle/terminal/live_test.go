@@ -24,8 +24,10 @@ resources:
 // The status area is there while something runs, and fits. It never mixes with other
 // output, and leaves nothing behind, also when the terminal becomes narrower.
 func TestStatusAreaOnATerminal(t *testing.T) {
+	t.Parallel()
 	for _, columns := range []int{80, 20} {
 		t.Run(fmt.Sprint(columns), func(t *testing.T) {
+			t.Parallel()
 			dir := t.TempDir()
 			writeFile(t, filepath.Join(dir, "settle.yaml"), watched)
 			x := startTerminal(t, columns, dir)
@@ -54,6 +56,7 @@ func TestStatusAreaOnATerminal(t *testing.T) {
 
 // A download that takes long says how far it is, above the status area.
 func TestLongDownloadShowsItsProgress(t *testing.T) {
+	t.Parallel()
 	seen := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for {
@@ -81,6 +84,7 @@ func TestLongDownloadShowsItsProgress(t *testing.T) {
 }
 
 func TestNoStatusAreaWithoutATerminal(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, command: sleep 0.7}\n")
 	x := startTerminal(t, 80, dir)
@@ -97,6 +101,7 @@ func TestNoStatusAreaWithoutATerminal(t *testing.T) {
 
 // Ctrl-C ends the run and removes the status area.
 func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, provider: shell, command: \"trap 'sleep 0.1; exit 1' INT; while :; do sleep 0.01; done\"}\n")
 	x := startTerminal(t, 80, dir)
@@ -109,6 +114,7 @@ func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
 }
 
 func TestStatusAreaInTheFirstRowStaysOutOfTheHistory(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, command: timeout 120 sh -c 'until test -e go; do sleep 0.02; done'}\n")
 	x := startTerminal(t, 80, dir)

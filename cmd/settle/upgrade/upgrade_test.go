@@ -6,6 +6,7 @@ package upgrade
 import (
 	"encoding/json"
 	"errors"
+	"flag"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -22,7 +23,14 @@ import (
 
 const top = "../../.." // of the repository, seen from here
 
-func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.MainWithFleet) }
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if tier.RunsLong() {
+		settletest.UnlessShort(m, settletest.MainWithFleet)
+	} else {
+		settletest.UnlessShort(m, settletest.Main)
+	}
+}
 
 // site is a directory that a release left behind. Programs see it as /mnt, as the release did.
 type site struct {
@@ -190,6 +198,7 @@ func TestASavedPlanIsAppliedOrRefusedWithItsCause(t *testing.T) {
 }
 
 func TestAMachineOfAFleetGoesOn(t *testing.T) {
+	tier.RequireLong(t, "it needs a build of settle-fleet")
 	eachRelease(t, func(s site) {
 		if !s.has("fleet") {
 			s.Skip("this release has no fleet")
