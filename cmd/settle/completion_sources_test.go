@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // asked returns what settle answers to a script, a line each.
@@ -50,6 +51,7 @@ func TestEveryValueHasASource(t *testing.T) {
 
 // All commands and flags are offered, and what they do.
 func TestAllCommandsAndFlagsAreOffered(t *testing.T) {
+	tier.RequireLong(t, "it builds the grammar twice for each command")
 	k := commandModel()
 	var check func(node *kong.Node)
 	check = func(node *kong.Node) {
@@ -87,6 +89,7 @@ func TestFlagsAreOfferedOnce(t *testing.T) {
 // Completion runs no guard, waits for no input, and leaves no trace, not even a
 // directory for the state.
 func TestCompletionChangesNothing(t *testing.T) {
+	tier.RequireLong(t, "it builds the grammar for each line")
 	dir := t.TempDir()
 	t.Chdir(dir)
 	t.Setenv("SETTLE_STATE_DIR", filepath.Join(dir, "state"))

@@ -19,10 +19,13 @@ const buildLimit = 8 * time.Minute
 // environ is read at the start: with the HOME that a test has set, go would have no cache.
 var environ = os.Environ()
 
-// Build puts a program of this module, such as "cmd/settle", into a directory. The long tier builds it without cgo,
-// as a release is built. The other tiers build it as the tests are built: a second setting would compile most packages again.
+// Build puts a program of this module, such as "cmd/settle", into a directory. For the long tier and for machines it is built
+// without cgo, as in a release. Otherwise it is built as the tests are, because a second setting compiles most packages again.
 func Build(dir, program string) error {
-	return build(dir, program, tier.Choose(os.Getenv("CGO_ENABLED"), "0"))
+	if tier.IsLong() || tier.BootsMachines() {
+		return build(dir, program, "0")
+	}
+	return build(dir, program, os.Getenv("CGO_ENABLED"))
 }
 
 // BuildWithRaceDetector is Build for a program with the race detector.

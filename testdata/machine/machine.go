@@ -24,13 +24,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/testdata/executable"
+	"github.com/settle-cm/settle/testdata/tier"
 )
-
-// Variable is the environment variable that turns system tests on.
-const Variable = "SETTLE_SYSTEM_TESTS"
-
-// isOn is read at the start, because some tests clear the variables of settle.
-var isOn = os.Getenv(Variable) == "1"
 
 // shortIndex is a directory that index.sh has written, or "" for the host's index of apt.
 var shortIndex = os.Getenv("SETTLE_MACHINE_INDEX")
@@ -61,14 +56,14 @@ type Machine struct {
 func Require(t testing.TB) {
 	t.Helper()
 	switch {
-	case !isOn:
-		t.Skipf("boots a machine: set %s=1", Variable)
+	case !tier.BootsMachines():
+		t.Skipf("boots a machine: set %s=1", tier.SystemVariable)
 	case os.Geteuid() != 0:
-		t.Fatalf("boots a machine: %s=1 needs root: use sudo, or unset it", Variable)
+		t.Fatalf("boots a machine: %s=1 needs root: use sudo, or unset it", tier.SystemVariable)
 	}
 	for _, program := range []string{"unshare", "nsenter", "setpriv", "/lib/systemd/systemd"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Fatalf("boots a machine: %s is not installed: install util-linux and systemd, or unset %s", program, Variable)
+			t.Fatalf("boots a machine: %s is not installed: install util-linux and systemd, or unset %s", program, tier.SystemVariable)
 		}
 	}
 }

@@ -14,8 +14,17 @@ import (
 // Variable is the environment variable that chooses the long tier.
 const Variable = "SETTLE_LONG_TESTS"
 
-// isLong is read at the start, because some tests clear the variables of settle.
-var isLong = os.Getenv(Variable) == "1"
+// SystemVariable is the environment variable that adds the tests with disposable machines to a tier.
+const SystemVariable = "SETTLE_SYSTEM_TESTS"
+
+// Both are read at the start, because some tests clear the variables of settle.
+var isLong, bootsMachines = os.Getenv(Variable) == "1", os.Getenv(SystemVariable) == "1"
+
+// IsLong reports whether this is the long tier.
+func IsLong() bool { return isLong }
+
+// BootsMachines reports whether the tests with disposable machines are turned on.
+func BootsMachines() bool { return bootsMachines }
 
 // Choose returns the value for the present tier, such as the number of cases of a random test.
 func Choose[T any](usual, long T) T {

@@ -97,7 +97,7 @@ func TestScripts(t *testing.T) {
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
-// quick matches the scripts that go test -short runs: one for each large subject, and those of undo.
+// quick matches the scripts that go test -short runs: one for each large subject, and those of undo that are not long.
 var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|file_purge|include|jinja|plan_shows_all|` +
 	`prune_(accidents|keeps|room|waits)|saved_plan|ssh_run|types_instances|undo(_\w+)?|values_sources)$`)
 
