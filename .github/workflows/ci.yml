@@ -11,7 +11,7 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 90 # root begins with empty caches
     strategy:
       fail-fast: false
       matrix:
@@ -22,6 +22,8 @@ jobs:
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with: {go-version: "${{ matrix.go }}", check-latest: true}
       - run: sudo env "PATH=$PATH" CI=true .ci/run # only root can boot the disposable machines
+      - name: without root, where some tests assert other things
+        run: go test ./... && SETTLE_LONG_TESTS=1 go test ./cmd/settle/scripts
       - name: settle applies its own example, and says so here
         run: go run ./cmd/settle apply --ci github manifests/examples/hello.yaml
   system: # each part ruins its machine

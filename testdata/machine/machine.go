@@ -262,16 +262,16 @@ func (m *Machine) Shell(t testing.TB, script string) string {
 	return output
 }
 
-// RequirePackages reads apt's index unless it knows some packages, separated by blanks. It skips
+// RequirePackages reads apt's index unless it knows some packages, separated by blanks. It fails
 // the test on a machine without a network.
 func (m *Machine) RequirePackages(t testing.TB, names string) {
 	t.Helper()
 	if out, code := m.Run(t, "sh", "-c", aptInstall+"--simulate "+names+" >/dev/null 2>&1 || "+aptUpdate); code != 0 {
-		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
+		t.Fatalf("installs packages: no Debian mirror can be reached:\n%s", out)
 	}
 }
 
-// Install installs the Debian packages, separated by blanks, that the machine lacks. It skips the
+// Install installs the Debian packages, separated by blanks, that the machine lacks. It fails the
 // test when they cannot be downloaded.
 func (m *Machine) Install(t testing.TB, names string) {
 	t.Helper()
@@ -304,7 +304,7 @@ func (m *Machine) Download(t testing.TB, names string) {
 		return
 	}
 	if out, code := m.Online().Run(t, "sh", "-c", aptUpdate); code != 0 {
-		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
+		t.Fatalf("installs packages: no Debian mirror can be reached:\n%s", out)
 	}
 	m.Online().Shell(t, download)
 }

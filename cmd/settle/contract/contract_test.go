@@ -85,10 +85,10 @@ func TestContract(parent *testing.T) {
 }
 
 // slowCases take many seconds each, so another case stands for their type in the usual tier.
-var slowCases = []string{"a certificate through its life", "the size of a key", "a checkout through its life"}
+var slowCases = []string{"a certificate through its life", "a checkout through its life"}
 
-// chooseCases returns the cases of one file that run in the present tier. The usual tier has one
-// that needs no machine, and those that need one: SETTLE_SYSTEM_TESTS decides on them.
+// chooseCases returns the cases of one file that run in the present tier. The usual tier applies one
+// of them. It keeps the conflicts, which are only validated, and leaves machines to SETTLE_SYSTEM_TESTS.
 func chooseCases(cases []typetest.Case) []typetest.Case {
 	if tier.RunsLong() {
 		return cases
@@ -97,7 +97,7 @@ func chooseCases(cases []typetest.Case) []typetest.Case {
 	isCovered := false
 	for _, c := range cases {
 		switch {
-		case c.NeedsMachine():
+		case c.NeedsMachine(), len(c.Conflict) > 0:
 			chosen = append(chosen, c)
 		case !isCovered && !slices.Contains(slowCases, c.Name):
 			chosen, isCovered = append(chosen, c), true

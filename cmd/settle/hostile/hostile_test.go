@@ -70,10 +70,10 @@ resources:
           on_shutdown: 'sh -c ''printf %s "$1" >out/shutdown'' sh "${var.v}"'
 `
 
-// hostileValues are data to everybody, whatever they look like.
+// hostileValues are data to everybody, whatever they look like. The usual tier takes the first five.
 var hostileValues = []string{
-	"it's", `"`, `\`, "$(touch pwned)`touch pwned`", "'; touch pwned; '", `"; touch pwned; "`, "\ntouch pwned\n", "&& touch pwned #",
-	"${env.HOME} ${var.v} $${var.v} ${raw.var.v}", "$HOME ~ *", "- a: b", "{a: b, c: [d]} # c", "&a *a !!str", "--- \n...\n", "%% %s", "null", "\t x \t",
+	"'; touch pwned; '", "$(touch pwned)`touch pwned`", "\ntouch pwned\n", "${env.HOME} ${var.v} $${var.v} ${raw.var.v}", "{a: b, c: [d]} # c",
+	"it's", `"`, `\`, `"; touch pwned; "`, "&& touch pwned #", "$HOME ~ *", "- a: b", "&a *a !!str", "--- \n...\n", "%% %s", "null", "\t x \t",
 	"a\x01\x1b[31mb\x7f\u0085", "é😀\u2028\ufeff", "#x", "x,y", "\r\n", "--help", "!", "EOF\n)}]\"'`",
 }
 
@@ -244,7 +244,7 @@ func (h *hostileTrial) reported(r *model.Report) {
 
 // What a value holds is data in every position.
 func TestHostileValuesStayData(t *testing.T) {
-	for _, value := range tier.Choose(hostileValues[:4], hostileValues) {
+	for _, value := range tier.Choose(hostileValues[:5], hostileValues) {
 		t.Run(value, func(t *testing.T) {
 			t.Parallel()
 			h := newHostileTrial(t, value)

@@ -176,19 +176,12 @@ func (u *update) decideUsed(ctx context.Context, user Change, name string) (Chan
 	return c, err
 }
 
+var threeNumbers = model.Pattern(`^\d+\.\d+\.\d+`)
+
 // isLater compares the three numbers of two versions. A version without them is not comparable.
 func isLater(a, b string) bool {
-	a, b = toSemver(a), toSemver(b)
-	return a != "" && b != "" && semver.Compare(a, b) > 0
-}
-
-// toSemver returns v1.2.3 for 1.2.3-rc1, and "" for a text that is no such version.
-func toSemver(version string) string {
-	numbers, _, _ := strings.Cut(strings.TrimPrefix(version, "v"), "-")
-	if strings.Count(numbers, ".") < 2 {
-		return ""
-	}
-	return semver.Canonical("v" + numbers)
+	a, b = threeNumbers().FindString(strings.TrimPrefix(a, "v")), threeNumbers().FindString(strings.TrimPrefix(b, "v"))
+	return a != "" && b != "" && semver.Compare("v"+a, "v"+b) > 0
 }
 
 func (c *Change) checkLink() error {
