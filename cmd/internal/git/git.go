@@ -33,13 +33,13 @@ func Bare(dir, gitDir string) Repository {
 	return Repository{dir: dir, location: []string{"GIT_DIR=" + gitDir}}
 }
 
-// OfProject returns the repository of a directory of the project. The environment names that repository
-// if the directory lies in GIT_WORK_TREE, as in the hook of a bare repository, or if it lies in no work tree.
-func OfProject(dir string) Repository {
+// OfProject returns the repository of a directory of the project. That is the repository of the
+// environment if it names a work tree around the directory, or if the directory lies in no other work tree.
+func OfProject(ctx context.Context, dir string) Repository {
 	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isLocation(pair) })
 	switch {
 	case len(inherited) == 0:
-	case isInNamedWorkTree(dir):
+	case isWithin(dir, findNamedWorkTree(ctx)):
 		return Repository{dir: dir, location: makeAbsolute(inherited)}
 	case FindTop(dir) == "":
 		return Repository{dir: dir, location: inherited}
@@ -53,13 +53,17 @@ func isLocation(pair string) bool {
 	return strings.HasPrefix(pair, "GIT_") && locationVariable().MatchString(pair)
 }
 
-func isInNamedWorkTree(dir string) bool {
-	workTree := os.Getenv("GIT_WORK_TREE")
-	if workTree == "" {
-		return false
+// findNamedWorkTree returns GIT_WORK_TREE, or else the core.worktree of GIT_DIR, or "".
+func findNamedWorkTree(ctx context.Context) string {
+	gitDir, workTree := os.Getenv("GIT_DIR"), os.Getenv("GIT_WORK_TREE")
+	if workTree != "" || gitDir == "" {
+		return workTree
 	}
-	below, err := filepath.Rel(Resolve(workTree), Resolve(dir))
-	return err == nil && filepath.IsLocal(below)
+	out, _ := Bare(".", gitDir).Run(ctx, "config", "--local", "core.worktree") // it also fails when that is not set
+	if workTree = strings.TrimSpace(string(out)); workTree == "" || filepath.IsAbs(workTree) {
+		return workTree
+	}
+	return filepath.Join(Resolve(gitDir), workTree)
 }
 
 // makeAbsolute keeps paths valid in another directory. A hook of a bare repository gets GIT_DIR=. from git.

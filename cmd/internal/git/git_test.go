@@ -10,7 +10,8 @@ import (
 )
 
 // makeRepositories returns a directory with the work trees site and other, the bare repository
-// site.git, and its export live. Each has the folder infra, and an .env there that the top ignores.
+// site.git with its export live, and nested.git, whose work tree lies inside other. Each has
+// the folder infra, and an .env there that the top ignores.
 func makeRepositories(t *testing.T) string {
 	t.Helper()
 	if _, err := exec.LookPath("git"); err != nil {
@@ -29,7 +30,8 @@ func makeRepositories(t *testing.T) string {
 			git init -q $name; mkdir $name/infra; echo .env >$name/.gitignore; touch $name/infra/settle.yaml $name/infra/.env
 			git -C $name add .; git -C $name -c user.name=a -c user.email=a@example.org commit -qm $name
 		done
-		git clone -q --bare site site.git; mkdir live; git -C site.git --work-tree=../live checkout -qf; touch live/infra/.env`)
+		git clone -q --bare site site.git; mkdir live; git -C site.git --work-tree=../live checkout -qf; touch live/infra/.env
+		cp -r live other/nested; cp -r site/.git nested.git; git --git-dir=nested.git config core.worktree ../other/nested`)
 	setUp.Dir = dir
 	if out, err := setUp.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -39,18 +41,21 @@ func makeRepositories(t *testing.T) string {
 
 func TestWhichRepositoryAnswers(t *testing.T) {
 	top := makeRepositories(t)
+	ofProject := func(dir string) Repository { return OfProject(t.Context(), dir) }
 	for _, row := range []struct {
 		situation, from, environ, dir string
 		open                          func(string) Repository
 		commit, ignored               string
 	}{
-		{"no hook", ".", "", "site/infra", OfProject, "site", ".env"},
-		{"the hook of a linked work tree sets only GIT_DIR", "site", "GIT_DIR=@/site/.git", "infra", OfProject, "site", ".env"},
-		{"the hook is of another repository", "other", "GIT_DIR=@/other/.git GIT_INDEX_FILE=.git/index", "../site/infra", OfProject, "site", ".env"},
-		{"the hook of a bare repository sets both", "live", "GIT_DIR=@/site.git GIT_WORK_TREE=@/live", "infra", OfProject, "site", ".env"},
-		{"that hook keeps the GIT_DIR=. of git", "site.git", "GIT_DIR=. GIT_WORK_TREE=../live", "../live/infra", OfProject, "site", ".env"},
-		{"the project is outside of GIT_WORK_TREE", "live", "GIT_DIR=@/site.git GIT_WORK_TREE=@/live", "../other/infra", OfProject, "other", ".env"},
-		{"only GIT_DIR knows the repository", "live", "GIT_DIR=@/site.git", ".", OfProject, "site", ""},
+		{"no hook", ".", "", "site/infra", ofProject, "site", ".env"},
+		{"the hook of a linked work tree sets only GIT_DIR", "site", "GIT_DIR=@/site/.git", "infra", ofProject, "site", ".env"},
+		{"the hook is of another repository", "other", "GIT_DIR=@/other/.git GIT_INDEX_FILE=.git/index", "../site/infra", ofProject, "site", ".env"},
+		{"the hook of a bare repository sets both", "live", "GIT_DIR=@/site.git GIT_WORK_TREE=@/live", "infra", ofProject, "site", ".env"},
+		{"that hook keeps the GIT_DIR=. of git", "site.git", "GIT_DIR=. GIT_WORK_TREE=../live", "../live/infra", ofProject, "site", ".env"},
+		{"the project is outside of GIT_WORK_TREE", "live", "GIT_DIR=@/site.git GIT_WORK_TREE=@/live", "../other/infra", ofProject, "other", ".env"},
+		{"core.worktree names a work tree inside another one", "other/nested", "GIT_DIR=@/nested.git", "infra", ofProject, "site", ".env"},
+		{"the project is outside of core.worktree", "other/nested", "GIT_DIR=@/nested.git", "../infra", ofProject, "other", ".env"},
+		{"only GIT_DIR knows the repository", "live", "GIT_DIR=@/site.git", ".", ofProject, "site", ""},
 		{"a submodule is not the project", ".", "GIT_DIR=@/site.git GIT_WORK_TREE=@", "other/infra", In, "other", ".env"},
 		{"a fetched repository is not the project", ".", "GIT_DIR=@/other/.git GIT_WORK_TREE=@/other", "other", func(dir string) Repository { return Bare(dir, top+"/site.git") }, "site", ""},
 	} {

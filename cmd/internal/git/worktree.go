@@ -27,3 +27,9 @@ func Resolve(path string) string {
 	}
 	return filepath.Join(Resolve(filepath.Dir(path)), filepath.Base(path))
 }
+
+// isWithin reports whether a directory lies in a work tree. None lies in "".
+func isWithin(dir, workTree string) bool {
+	below, err := filepath.Rel(Resolve(workTree), Resolve(dir))
+	return workTree != "" && err == nil && filepath.IsLocal(below)
+}

@@ -101,7 +101,7 @@ func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error)
 
 // readCommitted returns a directory of the project as the last commit has it, and no files outside of git.
 func readCommitted(ctx context.Context, dir string) folder {
-	r := repository{git.OfProject(dir)}
+	r := repository{git.OfProject(ctx, dir)}
 	blobs, _ := r.listBlobs(ctx, "HEAD")
 	files, _ := r.readBlobs(ctx, blobs)
 	return files
@@ -109,6 +109,6 @@ func readCommitted(ctx context.Context, dir string) folder {
 
 // listIgnored returns the files below a directory of the project that git would not add, and none outside of git.
 func listIgnored(ctx context.Context, dir string) []string {
-	out, _ := git.OfProject(dir).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+	out, _ := git.OfProject(ctx, dir).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 }

@@ -225,7 +225,7 @@ func (c *scanner) leadsOut(below string) bool {
 // askGit returns a function that reports whether git does not ignore an entry of a directory.
 // Without git or a checkout, the .gitignore of the directory decides.
 func askGit(ctx context.Context, root *os.Root) func(name string, isDir bool) bool {
-	out, err := git.OfProject(root.Name()).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	out, err := git.OfProject(ctx, root.Name()).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 	ignored := map[string]bool{}
 	for name := range strings.SplitSeq(string(out), "\x00") {
 		ignored[strings.TrimSuffix(name, "/")] = true

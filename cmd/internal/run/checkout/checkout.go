@@ -22,7 +22,7 @@ type Dir struct {
 
 // Read finds the commit of a directory.
 func Read(ctx context.Context, dir string) Dir {
-	c := open(dir)
+	c := open(ctx, dir)
 	host, _ := os.Hostname() // the user's name tells enough
 	if me, err := user.Current(); err == nil {
 		c.By = me.Username
@@ -42,7 +42,7 @@ func Read(ctx context.Context, dir string) Dir {
 	return c
 }
 
-func open(dir string) Dir { return Dir{repository: git.OfProject(dir)} }
+func open(ctx context.Context, dir string) Dir { return Dir{repository: git.OfProject(ctx, dir)} }
 
 func (c *Dir) ask(ctx context.Context, args ...string) (string, error) {
 	out, err := c.repository.Run(ctx, args...)
@@ -68,7 +68,7 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 
 // FindCommitTime returns when a file was committed as it is, or zero.
 func FindCommitTime(ctx context.Context, file string) (at time.Time) {
-	c, name := open(filepath.Dir(file)), "./"+filepath.Base(file)
+	c, name := open(ctx, filepath.Dir(file)), "./"+filepath.Base(file)
 	committed, err := c.ask(ctx, "rev-parse", "HEAD:"+name)
 	present, _ := c.ask(ctx, "hash-object", name) // after an error the two differ
 	if err == nil && committed == present {
@@ -80,6 +80,6 @@ func FindCommitTime(ctx context.Context, file string) (at time.Time) {
 
 // ListIgnored returns those of some files in a directory that git would not add.
 func ListIgnored(ctx context.Context, dir string, names []string) []string {
-	out, _ := git.OfProject(dir).Run(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
+	out, _ := git.OfProject(ctx, dir).Run(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })
 }

@@ -30,7 +30,7 @@ func listSubmodules(ctx context.Context, dir string, paths []string) (found []su
 	for i, path := range paths {
 		resolved[i] = git.Resolve(path)
 	}
-	index, _ := git.OfProject(top).Run(ctx, "ls-files", "--stage", "-z") // without git nothing is known
+	index, _ := git.OfProject(ctx, top).Run(ctx, "ls-files", "--stage", "-z") // without git nothing is known
 	for line := range strings.SplitSeq(string(index), "\x00") {
 		rest, isSubmodule := strings.CutPrefix(line, "160000 ")
 		commit, name, isMerged := strings.Cut(rest, " 0\t")
