@@ -11,7 +11,6 @@ import (
 	"errors"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -33,37 +32,41 @@ func Bare(dir, gitDir string) Repository {
 	return Repository{dir: dir, location: []string{"GIT_DIR=" + gitDir}}
 }
 
-// OfProject returns the repository of a directory of the project. That is the repository of the
-// environment if it names a work tree around the directory, or if the directory lies in no other work tree.
+// OfProject returns the repository of a directory of the project: the checkout that tracks the directory.
+// Without such a checkout, and in the work tree that GIT_WORK_TREE names, the environment decides.
 func OfProject(ctx context.Context, dir string) Repository {
 	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isLocation(pair) })
+	around, named := In(dir), Repository{dir: dir, location: inherited}
 	switch {
 	case len(inherited) == 0:
-	case isWithin(dir, findNamedWorkTree(ctx)):
+		return around
+	case isInNamedWorkTree(dir):
 		return Repository{dir: dir, location: makeAbsolute(inherited)}
-	case FindTop(dir) == "":
-		return Repository{dir: dir, location: inherited}
+	case around.tracksFiles(ctx):
+		return around
 	}
-	return In(dir)
+	if gitDir := named.findGitDir(ctx); gitDir == "" || gitDir == around.findGitDir(ctx) { // the environment has no other repository
+		return around
+	}
+	return named
+}
+
+// tracksFiles reports whether the index has a file below the directory in which git runs.
+func (r Repository) tracksFiles(ctx context.Context) bool {
+	out, _ := r.Run(ctx, "ls-files") // outside of a checkout it prints nothing
+	return len(out) > 0
+}
+
+// findGitDir returns the absolute path of the repository, or "" if git finds none.
+func (r Repository) findGitDir(ctx context.Context) string {
+	out, _ := r.Run(ctx, "rev-parse", "--absolute-git-dir") // after an error it has printed nothing
+	return strings.TrimSpace(string(out))
 }
 
 var locationVariable = model.Pattern(`^GIT_(DIR|WORK_TREE|INDEX_FILE|OBJECT_DIRECTORY|COMMON_DIR)=`)
 
 func isLocation(pair string) bool {
 	return strings.HasPrefix(pair, "GIT_") && locationVariable().MatchString(pair)
-}
-
-// findNamedWorkTree returns GIT_WORK_TREE, or else the core.worktree of GIT_DIR, or "".
-func findNamedWorkTree(ctx context.Context) string {
-	gitDir, workTree := os.Getenv("GIT_DIR"), os.Getenv("GIT_WORK_TREE")
-	if workTree != "" || gitDir == "" {
-		return workTree
-	}
-	out, _ := Bare(".", gitDir).Run(ctx, "config", "--local", "core.worktree") // it also fails when that is not set
-	if workTree = strings.TrimSpace(string(out)); workTree == "" || filepath.IsAbs(workTree) {
-		return workTree
-	}
-	return filepath.Join(Resolve(gitDir), workTree)
 }
 
 // makeAbsolute keeps paths valid in another directory. A hook of a bare repository gets GIT_DIR=. from git.

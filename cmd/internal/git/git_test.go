@@ -31,7 +31,8 @@ func makeRepositories(t *testing.T) string {
 			git -C $name add .; git -C $name -c user.name=a -c user.email=a@example.org commit -qm $name
 		done
 		git clone -q --bare site site.git; mkdir live; git -C site.git --work-tree=../live checkout -qf; touch live/infra/.env
-		cp -r live other/nested; cp -r site/.git nested.git; git --git-dir=nested.git config core.worktree ../other/nested`)
+		cp -r live other/nested; cp -r site/.git nested.git; git --git-dir=nested.git config core.worktree ../other/nested
+		mkdir site/new; touch site/new/.env`)
 	setUp.Dir = dir
 	if out, err := setUp.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -54,9 +55,12 @@ func TestWhichRepositoryAnswers(t *testing.T) {
 		{"that hook keeps the GIT_DIR=. of git", "site.git", "GIT_DIR=. GIT_WORK_TREE=../live", "../live/infra", ofProject, "site", ".env"},
 		{"the project is outside of GIT_WORK_TREE", "live", "GIT_DIR=@/site.git GIT_WORK_TREE=@/live", "../other/infra", ofProject, "other", ".env"},
 		{"core.worktree names a work tree inside another one", "other/nested", "GIT_DIR=@/nested.git", "infra", ofProject, "site", ".env"},
-		{"the project is outside of core.worktree", "other/nested", "GIT_DIR=@/nested.git", "../infra", ofProject, "other", ".env"},
+		{"the checkout does not track the project yet", "site", "GIT_DIR=@/site/.git", "new", ofProject, "site", ".env"},
+		{"nor does GIT_DIR lead anywhere from there", "site.git", "GIT_DIR=.", "../site/new", ofProject, "site", ".env"},
+		{"a checkout lies inside GIT_WORK_TREE", ".", "GIT_DIR=@/site.git GIT_WORK_TREE=@", "other/infra", ofProject, "other", ".env"},
+		{"GIT_WORK_TREE wins over a checkout that tracks the same files", ".", "GIT_DIR=@/site.git GIT_WORK_TREE=@/other", "other/infra", ofProject, "site", ".env"},
 		{"only GIT_DIR knows the repository", "live", "GIT_DIR=@/site.git", ".", ofProject, "site", ""},
-		{"a submodule is not the project", ".", "GIT_DIR=@/site.git GIT_WORK_TREE=@", "other/infra", In, "other", ".env"},
+		{"a submodule is not the project", ".", "GIT_DIR=@/site.git GIT_WORK_TREE=@/other", "other/infra", In, "other", ".env"},
 		{"a fetched repository is not the project", ".", "GIT_DIR=@/other/.git GIT_WORK_TREE=@/other", "other", func(dir string) Repository { return Bare(dir, top+"/site.git") }, "site", ""},
 	} {
 		t.Run(row.situation, func(t *testing.T) {

@@ -3,6 +3,8 @@ package git
 import (
 	"os"
 	"path/filepath"
+
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // FindTop returns the top of the work tree around a directory, without links, or "". It starts no program.
@@ -28,8 +30,14 @@ func Resolve(path string) string {
 	return filepath.Join(Resolve(filepath.Dir(path)), filepath.Base(path))
 }
 
-// isWithin reports whether a directory lies in a work tree. None lies in "".
-func isWithin(dir, workTree string) bool {
-	below, err := filepath.Rel(Resolve(workTree), Resolve(dir))
-	return workTree != "" && err == nil && filepath.IsLocal(below)
+// isInNamedWorkTree reports whether a directory lies in GIT_WORK_TREE, and in no other checkout inside it.
+func isInNamedWorkTree(dir string) bool {
+	named := os.Getenv("GIT_WORK_TREE")
+	if named == "" {
+		return false
+	}
+	named = Resolve(named)
+	top := FindTop(dir)
+	isNested := top != named && disk.IsWithin(top, named)
+	return disk.IsWithin(Resolve(dir), named) && !isNested
 }

@@ -55,7 +55,7 @@ func replaceJob(t *testing.T, version string) {
 }
 
 func TestAnOlderSettleKeepsALaterCopy(t *testing.T) {
-	for version, want := range map[string]bool{"0.10.0": true, "1.0.0-rc1": true, "1.0.0~rc1": true, "0.9.0": false, "0.9.0-rc1": false, "0.8.12": false, "1.0": false, "dev": false} {
+	for version, want := range map[string]bool{"0.10.0": true, "1.0.0-rc1": true, "1.0.0~rc1": true, "1.0.0+local": true, "0.9.0": false, "0.9.0-rc1": false, "0.8.12": false, "1.0": false, "dev": false} {
 		p := newProject(t, "job")
 		replaceJob(t, version)
 		if _, err := p.Update(t.Context(), UpdateOptions{Force: true}); (err != nil) != want {
