@@ -33,7 +33,7 @@ func Bare(dir, gitDir string) Repository {
 }
 
 // OfProject returns the repository of a directory of the project: the checkout that tracks the directory.
-// Without such a checkout, and in the work tree that GIT_WORK_TREE names, the environment decides.
+// The environment decides if there is no such checkout, or if GIT_WORK_TREE is the nearest work tree.
 func OfProject(ctx context.Context, dir string) Repository {
 	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isLocation(pair) })
 	around, named := In(dir), Repository{dir: dir, location: inherited}

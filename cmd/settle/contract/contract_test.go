@@ -87,8 +87,8 @@ func TestContract(parent *testing.T) {
 // slowCases take many seconds each, so another case stands for their type in the usual tier.
 var slowCases = []string{"a certificate through its life", "a checkout through its life"}
 
-// chooseCases returns the cases of one file for the present tier. The usual tier gets the first case that is applied
-// on this machine. It also gets the conflicts, which are quick, and the cases for a machine, which have their own switch.
+// chooseCases returns the cases of one file for the present tier. The usual tier gets the first case that is not slow.
+// It also gets the conflicts, which are quick, and the cases for a disposable machine, which have their own switch.
 func chooseCases(cases []typetest.Case) []typetest.Case {
 	if tier.RunsLong() {
 		return cases
