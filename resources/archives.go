@@ -10,11 +10,11 @@ import (
 	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // archives gives the archive type the functions that download and unpack.
-func archives(w World, purged *sync.Map, treeOwners *typekit.TreeOwners, units unitLoader) archive.Options {
+func archives(w World, purged *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, TreeOwners: treeOwners, Redact: w.Redact,

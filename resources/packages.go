@@ -10,13 +10,13 @@ import (
 	"github.com/settle-cm/settle/providers/dnf"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/repository"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	pkg "github.com/settle-cm/settle/resources/package"
 )
 
 // packageManagers joins the package type to the package managers.
-func packageManagers(env *typekit.Env, sources *declaredSources) pkg.Options {
+func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 	a := newApt(env)
 	d := dnf.Manager{
 		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: dnf.FirstError},
@@ -70,11 +70,11 @@ func bindDnf(d dnf.Manager) pkg.Manager {
 }
 
 // repositories returns the repository type.
-func repositories(env *typekit.Env) model.Type {
+func repositories(env *kit.Env) model.Type {
 	return repository.Type(env, repository.Options{Detect: detectPackageManager, Codename: facts.Codename, CheckSource: newApt(env).CheckSource})
 }
 
-func newApt(env *typekit.Env) apt.Manager {
+func newApt(env *kit.Env) apt.Manager {
 	return apt.Manager{
 		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: apt.FirstError},
 		Holder:   system.LockHolder, Files: system.Stamp,

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // pins are the versions that the package resources of a manifest declare. The programs of types get
@@ -30,7 +30,7 @@ func (p *pins) formatVariable() string {
 }
 
 // export returns a copy of env whose system commands get the pins.
-func (p *pins) export(env *typekit.Env) *typekit.Env {
+func (p *pins) export(env *kit.Env) *kit.Env {
 	exporting := *env
 	exporting.System = func(argv []string, extra ...string) model.Command {
 		return env.System(argv, append(slices.Clip(extra), p.formatVariable())...)

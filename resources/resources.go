@@ -31,11 +31,11 @@ import (
 	"github.com/settle-cm/settle/resources/internal/edit"
 	"github.com/settle-cm/settle/resources/internal/fact"
 	"github.com/settle-cm/settle/resources/internal/group"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/library"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/programs"
 	"github.com/settle-cm/settle/resources/internal/survey"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	"github.com/settle-cm/settle/resources/internal/user"
 	pkg "github.com/settle-cm/settle/resources/package"
 	"github.com/settle-cm/settle/resources/provision"
@@ -107,10 +107,10 @@ func NewTable(w World) Table {
 		Site:     w.Site,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
-	treeOwners := &typekit.TreeOwners{}
+	treeOwners := &kit.TreeOwners{}
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
 	units := newUnitLoader(commands.Commands)
-	env := &typekit.Env{
+	env := &kit.Env{
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
@@ -158,9 +158,9 @@ func NewTable(w World) Table {
 		return ownFacts.Decode(b)
 	}
 	reversers := map[string]model.Reverser{}
-	reversers[typekit.PathReverserName] = accounts.GuardGates(env.PathReverser())
+	reversers[kit.PathReverserName] = accounts.GuardGates(env.PathReverser())
 	reversers[exec.ReverserName] = exec.Reverser(commands)
-	reversers[typekit.UnitReverser] = service.Reverser(daemons)
+	reversers[kit.UnitReverser] = service.Reverser(daemons)
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)
 	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
 	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())

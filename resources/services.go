@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/providers/systemd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/service"
 )
 
@@ -29,6 +29,6 @@ func services(run string, command func(argv []string, extra ...string) model.Com
 				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
 			},
 		},
-		Root: os.Geteuid() == 0, Ports: system.ListPorts, SSHD: sshServer(run, &typekit.Env{Run: proc.Run, System: command}),
+		Root: os.Geteuid() == 0, Ports: system.ListPorts, SSHD: sshServer(run, &kit.Env{Run: proc.Run, System: command}),
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	"github.com/settle-cm/settle/resources/service"
 )
 
@@ -22,7 +22,7 @@ import (
 var formerAddresses sync.Map
 
 // sshServer joins the service type to the configuration of sshd.
-func sshServer(run string, env *typekit.Env) service.SSHD {
+func sshServer(run string, env *kit.Env) service.SSHD {
 	present := func() []netip.AddrPort { return passwd.ListSSHDAddresses("/etc/ssh") }
 	former := func() []netip.AddrPort {
 		read, _ := formerAddresses.LoadOrStore(run, sync.OnceValue(present))

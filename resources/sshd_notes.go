@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // sshdAdviser gives the notes of the resources that configure sshd.
 type sshdAdviser struct {
-	env      *typekit.Env
+	env      *kit.Env
 	accounts *passwd.Database
 }
 

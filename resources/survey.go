@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/survey"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // Survey finds what an admin has made on this machine beside a manifest. It needs root, and only reads.
@@ -36,8 +36,8 @@ func listAdmins(ctx context.Context, types []model.Type) (names []string) {
 }
 
 // newReadingEnv returns the environment for work that only asks the machine, outside of any resource.
-func newReadingEnv(w World) *typekit.Env {
+func newReadingEnv(w World) *kit.Env {
 	commands := newCommands(w)
 	child := func(argv []string) model.Command { return commands.New(model.Base{Dir: "/"}, argv) }
-	return &typekit.Env{Disk: files.Disk(), Run: proc.Run, System: system.Commands(child), LookPath: proc.LookPath, Join: posix.Join, Root: true}
+	return &kit.Env{Disk: files.Disk(), Run: proc.Run, System: system.Commands(child), LookPath: proc.LookPath, Join: posix.Join, Root: true}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options are what the type needs from the program around it.
@@ -33,7 +33,7 @@ type Options struct {
 	Purged   *sync.Map      // gets the archive (model.Ref) of each directory with purge; may be nil
 	Redact   model.Redactor // removes the secrets of the manifest; nil: there are none
 
-	TreeOwners *typekit.TreeOwners // the defaults of owner and group for the unpacked entries; may be nil
+	TreeOwners *kit.TreeOwners // the defaults of owner and group for the unpacked entries; may be nil
 }
 
 // Staging is a private directory beside a path, as functions.

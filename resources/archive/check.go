@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // view is the state that was found, with the changes that are due.
@@ -98,9 +98,9 @@ func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
 	case a.extract != "" && !v.remove:
 		return &model.Reversal{Lasting: "it unpacks an archive"}
 	}
-	r, env := &model.Reversal{}, typekit.Env{Disk: a.Disk}
+	r, env := &model.Reversal{}, kit.Env{Disk: a.Disk}
 	env.AddParents(r, a.path)
-	env.AddLoss(r, typekit.PathSubject(a.path), v.kept)
+	env.AddLoss(r, kit.PathSubject(a.path), v.kept)
 	return r
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // The bounds of a decision about a tree.
@@ -173,10 +173,10 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		return nil
 	case f.sensitive: // do not even read the content
 		s.diff.Reset()
-		s.diff.WriteString(typekit.Hidden)
+		s.diff.WriteString(kit.Hidden)
 		return nil
 	case c.sensitive: // one file of a tree
-		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, typekit.Hidden)
+		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, kit.Hidden)
 		return nil
 	}
 	diff, err := f.diff(s, c)
@@ -255,7 +255,7 @@ func (f *file) obstacles(c *comparison) []error {
 	}
 	list = append(list, c.unknownOwners...)
 	if f.backup && f.w.BackupDir == "" {
-		list = append(list, typekit.ErrNoBackup)
+		list = append(list, kit.ErrNoBackup)
 	}
 	if c.replace {
 		if err := f.validator.Find(); err != nil {
@@ -295,10 +295,10 @@ func (f *file) diff(s *summary, c *comparison) (string, error) {
 	default:
 		return "", nil
 	}
-	if max(len(before), len(after)) > typekit.DiffBytes {
+	if max(len(before), len(after)) > kit.DiffBytes {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to), nil
 	}
-	shown, former := typekit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(s.lastState)}.UnifiedTwice(from, to, before, after)
+	shown, former := kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(s.lastState)}.UnifiedTwice(from, to, before, after)
 	if former != shown {
 		s.unhidden = append(s.unhidden, shown, former)
 	}
@@ -336,6 +336,6 @@ func (f *file) copiesSecret(c *comparison) bool {
 
 // readBounded reads at most one byte more than a diff shows.
 func readBounded(r io.Reader) (string, error) {
-	text, err := io.ReadAll(io.LimitReader(r, typekit.DiffBytes+1))
+	text, err := io.ReadAll(io.LimitReader(r, kit.DiffBytes+1))
 	return string(text), err
 }

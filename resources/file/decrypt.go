@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // decodeDecrypt makes the clear text of an encrypted source the content. The loader has decrypted it.
@@ -45,6 +45,6 @@ func (f *file) copiesVault(c *comparison) bool {
 		return false // the copy reports it
 	}
 	defer r.Close()
-	start, _ := io.ReadAll(io.LimitReader(r, int64(len(typekit.VaultHeader))))
-	return string(start) == typekit.VaultHeader
+	start, _ := io.ReadAll(io.LimitReader(r, int64(len(kit.VaultHeader))))
+	return string(start) == kit.VaultHeader
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options are the functions and settings that the type needs from the program.
@@ -39,7 +39,7 @@ type Options struct {
 	Redact model.Redactor // removes the secrets of the manifest; nil: there are none
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
 	// TreeOwners gets the directories with recurse_owner. It may be nil.
-	TreeOwners *typekit.TreeOwners
+	TreeOwners *kit.TreeOwners
 	// Setypes gets the setype of each path that has one. It may be nil.
 	Setypes *sync.Map
 	// EditedBy names a resource that owns a piece of a file, with its place, or returns "". It may be nil.
@@ -57,7 +57,7 @@ type Options struct {
 // world is shared by all files of a run.
 type world struct {
 	Options
-	env   *typekit.Env
+	env   *kit.Env
 	paths sync.Map // path -> *file, of every resource
 
 	indexLinked sync.Once
@@ -121,7 +121,7 @@ type file struct {
 	inPlace    bool          // write: in_place
 	parents    bool
 	backup     bool
-	validator  typekit.Validator
+	validator  kit.Validator
 	force      bool
 	spared     []string // the patterns of spare
 	timeout    time.Duration

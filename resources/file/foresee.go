@@ -7,7 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // foreseeEntry decides for a directory or file that an earlier resource of the plan creates, as a
@@ -46,14 +46,14 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 		after, err = f.readLater(p)()
 		return err
 	}))
-	if err != nil || max(len(before), len(after)) > typekit.DiffBytes {
+	if err != nil || max(len(before), len(after)) > kit.DiffBytes {
 		return false
 	}
 	if before != after {
 		d.Causes = []model.Cause{{Kind: model.CauseDiffers, Object: outcome.Object, Property: propContent}}
 		d.Leaves = []model.Outcome{{Object: outcome.Object, Content: func() (string, error) { return after, nil }}}
-		if d.Diff = typekit.Hidden; !f.sensitive {
-			d.Diff = typekit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(ask.LastState)}.Unified(f.path, f.path, before, after)
+		if d.Diff = kit.Hidden; !f.sensitive {
+			d.Diff = kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(ask.LastState)}.Unified(f.path, f.path, before, after)
 		}
 	}
 	return true
@@ -128,7 +128,7 @@ func (f *file) outcome(c *comparison) model.Outcome {
 		if err == nil {
 			_ = r.Close() // nothing was read
 		}
-		o.Unknown, o.Content = err != nil || size > typekit.MaxEdit, f.readLater(c.desired)
+		o.Unknown, o.Content = err != nil || size > kit.MaxEdit, f.readLater(c.desired)
 	}
 	o.Private = c.isPrivate()
 	return o
@@ -140,7 +140,7 @@ func (c *comparison) isPrivate() bool {
 		return false
 	}
 	mode := c.newFile(false).Mode
-	return c.sensitive || mode != nil && typekit.IsPrivate(*mode) || c.have.Kind == disk.Regular && typekit.IsPrivate(c.have.Mode)
+	return c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
 }
 
 // readLater returns a function that reads the declared content. Most are never asked for.
@@ -151,6 +151,6 @@ func (f *file) readLater(p desired) func() (string, error) {
 			return "", f.sourceError(p.source, err)
 		}
 		defer r.Close()
-		return typekit.ReadText(r, f.path, size)
+		return kit.ReadText(r, f.path, size)
 	}
 }

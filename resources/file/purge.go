@@ -15,7 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // purger is a directory with purge: true. Its check finds the undeclared entries, and a purge
@@ -178,7 +178,7 @@ func (p *purge) Run(ctx context.Context, _ model.Stage) (effect model.Effect, er
 	return effect, err
 }
 
-var errPurgeWithoutState = fmt.Errorf("purge: %w", typekit.ErrNoBackup)
+var errPurgeWithoutState = fmt.Errorf("purge: %w", kit.ErrNoBackup)
 
 // search finds the entries of a directory that no resource declares.
 type search struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // systemTrees are the directories whose files belong to many accounts. A path such as
@@ -45,7 +45,7 @@ func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
 		b.Refuse(property, "refusing to give away all of "+f.path+": it holds files of the system", "name the directory of your application")
 	default:
 		if f.ownsTree = true; !b.Off {
-			f.w.TreeOwners.Declare(f.path, typekit.TreeOwner{Owner: f.owner, Group: f.group})
+			f.w.TreeOwners.Declare(f.path, kit.TreeOwner{Owner: f.owner, Group: f.group})
 		}
 		return &treeAttribute{Spec: spec, dir: f, name: propOwner}
 	}

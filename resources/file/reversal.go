@@ -9,7 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // addSubjects adds what the change of one path touches to a reversal, which may be nil.
@@ -19,23 +19,23 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	}
 	r.Goal = f.sumGoal(r.Goal, c)
 	if !c.showsContent {
-		r.Subjects = append(r.Subjects, typekit.AttributeSubject(c.path, c.have.Kind))
+		r.Subjects = append(r.Subjects, kit.AttributeSubject(c.path, c.have.Kind))
 		return
 	}
-	s := typekit.PathSubject(c.path)
+	s := kit.PathSubject(c.path)
 	s.HasSecret = c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
 	switch {
 	case f.onlyCreates(c):
-		s.Detail = typekit.HoldsData
+		s.Detail = kit.HoldsData
 	case f.inPlace:
-		s.Detail = typekit.WrittenInPlace
+		s.Detail = kit.WrittenInPlace
 	}
 	if f.parents && c.path == f.path && c.have.Kind == disk.Missing {
 		f.w.env.AddParents(r, c.path)
 	}
 	f.w.env.AddLoss(r, s, c.have)
 	if c.remove && c.path == f.path {
-		typekit.MarkRemoved(r)
+		kit.MarkRemoved(r)
 	}
 }
 
@@ -78,12 +78,12 @@ func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Re
 	switch {
 	case t.name == propOwner:
 		r.Lasting = "it changes owners recursively"
-	case len(paths) > typekit.MaxKeptEntries:
-		r.Lasting = fmt.Sprintf("it changes the mode of more than %d entries", typekit.MaxKeptEntries)
+	case len(paths) > kit.MaxKeptEntries:
+		r.Lasting = fmt.Sprintf("it changes the mode of more than %d entries", kit.MaxKeptEntries)
 	default:
 		for _, path := range paths {
 			have, _ := t.dir.w.Disk.Look(path) // Describe reports the error
-			r.Subjects = append(r.Subjects, typekit.AttributeSubject(path, have.Kind))
+			r.Subjects = append(r.Subjects, kit.AttributeSubject(path, have.Kind))
 		}
 	}
 	return r
@@ -94,8 +94,8 @@ func (s *search) listSubjects() *model.Reversal {
 	r := &model.Reversal{}
 	for _, path := range s.entries {
 		have, _ := s.w.Disk.Look(path) // Describe reports the error
-		s.w.env.AddLoss(r, typekit.PathSubject(path), have)
+		s.w.env.AddLoss(r, kit.PathSubject(path), have)
 	}
-	typekit.MarkRemoved(r)
+	kit.MarkRemoved(r)
 	return r
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // appendTraces adds the traces that the change of a path will leave.
@@ -114,7 +114,7 @@ func (f *file) prove(c *comparison) string {
 	if size > sumBytes {
 		return ""
 	}
-	digest, err := typekit.Digest(r)
+	digest, err := kit.Digest(r)
 	if err != nil {
 		return ""
 	}
@@ -143,7 +143,7 @@ func (f *file) proveInPlace(c *comparison) string {
 		return ""
 	}
 	defer r.Close()
-	digest, err := typekit.Digest(r)
+	digest, err := kit.Digest(r)
 	if err != nil {
 		return ""
 	}

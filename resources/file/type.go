@@ -2,12 +2,12 @@ package file
 
 import (
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Type returns the file type.
 func Type(opts Options) model.Type {
-	w := &world{Options: opts, env: &typekit.Env{
+	w := &world{Options: opts, env: &kit.Env{
 		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
 		Key: opts.Key, Redact: opts.Redact, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
 	}}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // leftover is the removal of a package that settle has installed, and that no resource declares
@@ -91,7 +91,7 @@ func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision
 		if unit := model.UnitObject(name); strings.HasSuffix(dir, "/systemd/system/") && isDaemon && !strings.Contains(name, "@.") && !slices.Contains(d.Stops, unit) {
 			d.Stops = append(d.Stops, unit)
 			if d.Reversal != nil {
-				d.Reversal.Subjects = append(d.Reversal.Subjects, typekit.UnitSubject(name, typekit.PartDaemon))
+				d.Reversal.Subjects = append(d.Reversal.Subjects, kit.UnitSubject(name, kit.PartDaemon))
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // ReverserName is the name of Reverser in a subject.
@@ -24,7 +24,7 @@ const (
 // addSubject adds parts of a package to the reversal of the decision.
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
-		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: typekit.CanCloseLogin(name)}
+		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
 		if !slices.Contains(c.d.Reversal.Subjects, s) {
 			c.d.Reversal.Subjects = append(c.d.Reversal.Subjects, s)
 		}

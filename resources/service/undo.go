@@ -11,7 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 const partMasked = "masked"
@@ -36,7 +36,7 @@ type detail struct {
 }
 
 func (d *declaration) subject(part string, seen detail) model.Subject {
-	s := typekit.UnitSubject(d.unit, part)
+	s := kit.UnitSubject(d.unit, part)
 	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // it has no value that JSON refuses
 	s.Detail = string(text)
 	return s
@@ -154,7 +154,7 @@ func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	s.machine.query.forget()
 	d, err := s.service.Check(ctx, ask)
 	d.Traces, d.LastState = nil, ""
-	if d.Act && s.part == typekit.PartDaemon { // the step has the id of its package, whose creation reads "installed"
+	if d.Act && s.part == kit.PartDaemon { // the step has the id of its package, whose creation reads "installed"
 		d.Action, d.Reason, d.Causes = model.ActionChange, s.unit+" ran before", nil
 	}
 	return d, err

@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
@@ -57,7 +57,7 @@ type tester struct {
 }
 
 // Test returns a row for each admin and each address, in the order of the lists.
-func Test(ctx context.Context, env *typekit.Env, list *model.Access) model.AccessRows {
+func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRows {
 	t := &tester{
 		logsIn: list.Login, turns: make(chan struct{}, 4*runtime.NumCPU()),
 		daemon:   sync.OnceValues(func() (*daemon, error) { return findDaemon(ctx) }),

@@ -18,13 +18,13 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // Editor is shared by the lines and blocks of a run.
 type Editor struct {
-	env    *typekit.Env
+	env    *kit.Env
 	pieces map[string][]*piece // by path, with and without links; it is complete when the manifest is loaded
 	// headers has the header of each section that settle is known to have added. Any piece that is
 	// added below it may be the last to leave.
@@ -38,7 +38,7 @@ type Editor struct {
 type header struct{ path, section string }
 
 // New returns the editor for one run.
-func New(env *typekit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
+func New(env *kit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
 
 // piece is one line or block as declared.
 type piece struct {
@@ -56,7 +56,7 @@ type piece struct {
 	header    header
 	text      string // that the file will hold
 	declared  string // the properties as written, for Reversal.Goal
-	writer    typekit.Writer
+	writer    kit.Writer
 	create    bool
 	sensitive bool
 	isGuarded bool
@@ -204,7 +204,7 @@ func (p *piece) About() model.About {
 }
 
 // edit applies the declaration to a file.
-func (p *piece) edit(f typekit.File) (textedit.Result, error) {
+func (p *piece) edit(f kit.File) (textedit.Result, error) {
 	r, err := p.apply(f.Text)
 	if err == nil && r.Changed() {
 		err = p.checkRivals(r.Text)
@@ -249,7 +249,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 }
 
 // decideChange returns the decision for an edit that changes its file.
-func (p *piece) decideChange(ask model.Ask, f typekit.File, r textedit.Result) model.Decision {
+func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model.Decision {
 	secrecy := p.findSecrecy()
 	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
@@ -273,7 +273,7 @@ func (p *piece) await() (model.Decision, error) {
 		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
 	file := model.PathObject(p.path)
-	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: typekit.Hidden, Reversal: &model.Reversal{}} // only a plan waits
+	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // only a plan waits
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.containsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"
@@ -295,7 +295,7 @@ func unread(err error) (model.Decision, error) {
 }
 
 // describe returns the decision for an edit that changes a file. noun is line or block.
-func describe(noun string, f typekit.File, r textedit.Result) model.Decision {
+func describe(noun string, f kit.File, r textedit.Result) model.Decision {
 	d := model.Decision{Act: true, Leaves: f.Leave(r.Text)}
 	cause := model.Cause{Object: model.PathObject(f.Path), Property: noun}
 	where := textedit.ListLines(r.Lines)
@@ -322,7 +322,7 @@ func (p *piece) containsSecret() bool {
 
 // diff returns the change of a file. bare leaves out the lines around it: they may hold the
 // former value of a secret, which nothing redacts any more.
-func (e *Editor) diff(f typekit.File, after string, hidden, bare bool) string {
+func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 	diff := e.env.Diff(f, after, hidden)
 	if !bare {
 		return diff
@@ -334,7 +334,7 @@ func (e *Editor) diff(f typekit.File, after string, hidden, bare bool) string {
 func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
 	var traces []model.Trace
 	var marks string
-	err = p.writer.Edit(ctx, p.path, &effect, func(f typekit.File) (string, error) {
+	err = p.writer.Edit(ctx, p.path, &effect, func(f kit.File) (string, error) {
 		r, err := p.edit(f)
 		marks = p.listMarks(r, stage.LastState)
 		traces = p.listTraces(f, r, marks)

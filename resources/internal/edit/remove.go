@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // The marks of a piece. They are its last state, and stand before the digest in its proof.
@@ -53,7 +53,7 @@ func (p *piece) prove(marks string) string {
 // listTraces returns what the journal keeps of an edit. A line that replaced another one is never
 // removed. A block is always settle's own, also one that it has renamed. A new file has a record
 // of its own, and goes when it is empty again.
-func (p *piece) listTraces(f typekit.File, r textedit.Result, marks string) []model.Trace {
+func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.Trace {
 	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: p.prove(marks)}
 	switch {
 	case r.Kind == textedit.Removed || p.isReplacement():
@@ -122,14 +122,14 @@ type removal struct {
 	marks  string
 	proofs []string
 	undo   textedit.Undo
-	writer typekit.Writer
+	writer kit.Writer
 }
 
 func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	if !model.IsPiece(left.Part) {
 		return e.env.RemovePath(left)
 	}
-	r := &removal{editor: e, noun: noun, path: left.Name, proofs: left.Proofs, writer: typekit.Writer{Env: e.env, Backup: left.Backup}}
+	r := &removal{editor: e, noun: noun, path: left.Name, proofs: left.Proofs, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
 	var validator string
 	for _, proof := range left.Proofs {
 		marks, _, _ := strings.Cut(proof, ":")
@@ -239,20 +239,20 @@ func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, 
 	var after uint64 // a hash: the run keeps Undo, and a file may have thousands of removals
 	seed := maphash.MakeSeed()
 	writer, unchecked := r.writer, r.writer
-	unchecked.Validator = typekit.Validator{}
+	unchecked.Validator = kit.Validator{}
 	// The file may be invalid with neither line. One that fails as it is says nothing: the validator's script may have left too.
 	if writer.Validator.Words != nil && (r.isFollowed() || writer.Validator.Ready(ctx, &model.Effect{})(r.path) != nil) {
 		writer = unchecked
 	}
 	effect.Undo = func(ctx context.Context) error {
-		return unchecked.Edit(ctx, r.path, &model.Effect{}, func(f typekit.File) (string, error) {
+		return unchecked.Edit(ctx, r.path, &model.Effect{}, func(f kit.File) (string, error) {
 			if maphash.String(seed, f.Text) != after {
 				return "", fmt.Errorf("%s has changed since", r.path)
 			}
 			return f.Text[:cut.At] + cut.Text + f.Text[cut.At:], nil
 		})
 	}
-	err = writer.Edit(ctx, r.path, &effect, func(f typekit.File) (string, error) {
+	err = writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
 		result, err := r.apply(f.Text)
 		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Access is the rules of sshd and sudo at one moment.
@@ -50,7 +50,7 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 }
 
 // CheckSSHD returns why sshd refuses its configuration. Its directory in /run may be missing while it is stopped, which it checks last.
-func CheckSSHD(ctx context.Context, env *typekit.Env) error {
+func CheckSSHD(ctx context.Context, env *kit.Env) error {
 	test := env.System([]string{"/usr/sbin/sshd", "-t"})
 	test.Timeout = queryLimit
 	exit, _ := env.Run(ctx, test) // without an answer, nothing is known to be wrong

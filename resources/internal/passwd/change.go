@@ -9,15 +9,15 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Change is the work that makes one account as declared.
 type Change struct {
-	typekit.Change
+	kit.Change
 	Account  model.Object
 	Owner    func(model.Object) string // as in model.Ask
-	Programs []typekit.Program
+	Programs []kit.Program
 	Prepare  func() error // goes before the programs; may be nil
 	// One of these may follow the programs, with the accounts as they are then. Amend returns
 	// one more program, or nil.
@@ -55,7 +55,7 @@ func (db *Database) Inspect(ctx context.Context) (*Table, *Change, error) {
 }
 
 // Run adds a program.
-func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, typekit.Program{Argv: argv}) }
+func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
 
 // Remove makes the change the removal of the account with this id.
 func (c *Change) Remove(id uint32) {
@@ -77,11 +77,11 @@ type Spec struct {
 
 // Drive returns the resource. It foresees what it reads and changes.
 func (s *Spec) Drive() model.Spec {
-	return &typekit.Driver{Facts: model.About{Independent: true}, Sensitive: s.Sensitive, Turn: &s.DB.changing, Compare: s.compare, Recompare: true}
+	return &kit.Driver{Facts: model.About{Independent: true}, Sensitive: s.Sensitive, Turn: &s.DB.changing, Compare: s.compare, Recompare: true}
 }
 
-func (s *Spec) compare(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
-	c := &Change{Change: typekit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, db: s.DB, ask: ask}
+func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, db: s.DB, ask: ask}
 	c.list = func(user string) string {
 		exit, _ := s.DB.listSudo(ctx, user) // sudo may be missing
 		return string(exit.Reply)
@@ -99,7 +99,7 @@ func (s *Spec) compare(ctx context.Context, ask model.Ask) (*typekit.Change, err
 	}
 	switch {
 	case errors.Is(err, errNotAsked), errors.Is(err, model.ErrNotPermitted):
-		return nil, &typekit.UnreadError{What: fmt.Sprintf("%s (%s)", s.Account.Kind, err), Err: err}
+		return nil, &kit.UnreadError{What: fmt.Sprintf("%s (%s)", s.Account.Kind, err), Err: err}
 	case err != nil:
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (s *Spec) change(ctx context.Context, stage model.Stage, effect *model.Effe
 	return s.finish(ctx, stage, effect, c, t)
 }
 
-func (s *Spec) runProgram(ctx context.Context, stage model.Stage, effect *model.Effect, p typekit.Program) error {
+func (s *Spec) runProgram(ctx context.Context, stage model.Stage, effect *model.Effect, p kit.Program) error {
 	defer s.DB.forget()
 	p.Timeout = s.Timeout
 	return s.DB.env.RunSystem(ctx, stage, effect, p)
@@ -151,7 +151,7 @@ func (s *Spec) finish(ctx context.Context, stage model.Stage, effect *model.Effe
 	}
 	if c.Amend != nil {
 		if argv := c.Amend(t); argv != nil {
-			return s.runProgram(ctx, stage, effect, typekit.Program{Argv: argv})
+			return s.runProgram(ctx, stage, effect, kit.Program{Argv: argv})
 		}
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // queryLimit is how long a directory service may take to answer.
@@ -34,7 +34,7 @@ type Database struct {
 	// too, but wait for each other in steps of a second, and then give up.
 	changing sync.Mutex
 
-	env      *typekit.Env
+	env      *kit.Env
 	mutex    sync.Mutex
 	expected Names
 	declared map[string]bool       // whether the manifest wants a group present
@@ -110,7 +110,7 @@ func (db *Database) ExpectedUsers() []string {
 }
 
 // New returns the database for one run. It also lets package accounts ask the directory service.
-func New(env *typekit.Env) *Database {
+func New(env *kit.Env) *Database {
 	db := &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}, directories: map[string]Directory{}}
 	accounts.Use(func(database, key string) string {
 		reply, _ := db.getent(context.Background(), database, []string{key}) //nolint:forbidigo // a lookup has no context; queryLimit ends it

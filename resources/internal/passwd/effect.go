@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // A setting is in effect if sshd -T prints nothing new when that line stands first in the configuration. So sshd
@@ -52,7 +52,7 @@ func (d SSHDDeclaration) listGeneral(all []sshdSetting) (general []sshdSetting) 
 }
 
 // FindIneffective names the declared settings that sshd does not apply, apart from those of FindOverrides.
-func (d SSHDDeclaration) FindIneffective(ctx context.Context, env *typekit.Env) (notes []string) {
+func (d SSHDDeclaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
 	all := readSSHD(sshdConfig, sshdDir)
 	general := slices.DeleteFunc(d.listGeneral(all), func(s sshdSetting) bool {
 		winner := findWinner(all, s)
@@ -96,14 +96,14 @@ func explainIneffective(all []sshdSetting, s sshdSetting) string {
 
 // sshdProbe compares variants of the configuration with the present one.
 type sshdProbe struct {
-	env     *typekit.Env
+	env     *kit.Env
 	flag    string
 	config  string
 	present []string // the lines that sshd prints for config
 }
 
 // newSSHDProbe returns nil when sshd does not print its settings.
-func newSSHDProbe(ctx context.Context, env *typekit.Env) *sshdProbe {
+func newSSHDProbe(ctx context.Context, env *kit.Env) *sshdProbe {
 	config, err := os.ReadFile(sshdConfig)
 	if err != nil {
 		return nil

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // ExplainLockOut returns why settle undo leaves an object.
@@ -74,7 +74,7 @@ func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
 		return nil
 	}
 	now, _ := os.ReadFile(g.ret.Name) // a missing file loses no key
-	if len(sshkeys.Without(sshkeys.Lines(string(now)), sshkeys.Lines(string(typekit.FormerContent(g.ret.Former))))) == 0 {
+	if len(sshkeys.Without(sshkeys.Lines(string(now)), sshkeys.Lines(string(kit.FormerContent(g.ret.Former))))) == 0 {
 		return nil
 	}
 	return []string{caller + " loses a key, so your next login may fail; try one before you log out"}

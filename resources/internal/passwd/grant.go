@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // listSudo asks sudo for the rules of a user, or whether they allow a command. It runs none.
@@ -44,7 +44,7 @@ func findClient() string {
 	return address
 }
 
-func findConnection() string { return cmp.Or(os.Getenv("SSH_CONNECTION"), typekit.FindConnection()) }
+func findConnection() string { return cmp.Or(os.Getenv("SSH_CONNECTION"), kit.FindConnection()) }
 
 // HasClient reports whether the caller has logged in over ssh.
 func HasClient() bool { return findClient() != "" }

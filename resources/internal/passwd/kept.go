@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // keptHomes is the file in the state directory that lists the homes of pruned users, one a line.
@@ -24,7 +24,7 @@ type Leaver struct {
 }
 
 // NoteLeaver remembers the ids, the expiry and the home of a user that is about to be pruned or closed.
-func NoteLeaver(env *typekit.Env, u *User) error {
+func NoteLeaver(env *kit.Env, u *User) error {
 	err := appendLine(env, leavers, fmt.Sprint(u.Name, " ", u.UID, " ", u.GID, " ", u.Expires))
 	if home := path.Clean(u.Home); err == nil && path.Dir(home) != ReadDefaults().Homes { // see listKeptIDs
 		return appendLine(env, keptHomes, home)
@@ -53,7 +53,7 @@ func (db *Database) FindFormerGID(t *Table, name string, system bool) (uint32, b
 }
 
 // ListLeavers returns what NoteLeaver has remembered, the newest first.
-func ListLeavers(env *typekit.Env) (list []Leaver) {
+func ListLeavers(env *kit.Env) (list []Leaver) {
 	text, _ := os.ReadFile(path.Join(env.StateDir, leavers)) // most machines have none
 	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
 		var l Leaver
@@ -64,7 +64,7 @@ func ListLeavers(env *typekit.Env) (list []Leaver) {
 	return list
 }
 
-func appendLine(env *typekit.Env, name, line string) error {
+func appendLine(env *kit.Env, name, line string) error {
 	if env.StateDir == "" {
 		return nil
 	}
@@ -79,7 +79,7 @@ func appendLine(env *typekit.Env, name, line string) error {
 
 // listKeptIDs returns the ids of the leavers, and those of the homes that may have outlived their users. A
 // new account with such an id could read their files. kind is uid or gid.
-func listKeptIDs(env *typekit.Env, kind string) (ids []uint32) {
+func listKeptIDs(env *kit.Env, kind string) (ids []uint32) {
 	for _, l := range ListLeavers(env) {
 		ids = append(ids, map[string]uint32{"uid": l.UID, "gid": l.GID}[kind])
 	}

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Caller returns the user who started settle through sudo or doas, "" without one.
@@ -22,7 +22,7 @@ func CallerBehindSu() string {
 	if name != "" {
 		return name
 	}
-	for _, a := range typekit.ListAncestors() {
+	for _, a := range kit.ListAncestors() {
 		if name == "" && a.Name == "su" {
 			name = cmp.Or(a.Getenv("SUDO_USER"), a.Getenv("DOAS_USER"))
 		}

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // ListSSHDAddresses returns the addresses whose port the configuration of sshd in dir names. That of a host name has only its port.
@@ -97,7 +97,7 @@ func foreseeSSHD(dir string, ahead *model.Foresight) formerPaths {
 			left[o.Name] = model.Description{}
 		case o.Content != nil && model.FindGrantor(o.Name) != "":
 			content, _ := o.Content() // its resource reports the error
-			left[o.Name] = typekit.DescribeContent(content)
+			left[o.Name] = kit.DescribeContent(content)
 		}
 	}
 	return left
@@ -137,7 +137,7 @@ func ListOwnPorts(file string, text *string) (ports []uint16) {
 // selectOwn returns the settings of a file, or those of a text that is a part of it.
 func selectOwn(all []sshdSetting, file string, text *string) []sshdSetting {
 	if text != nil {
-		all = formerPaths{file: typekit.DescribeContent(*text)}.readSSHD(file, path.Dir(file), nil, 0)
+		all = formerPaths{file: kit.DescribeContent(*text)}.readSSHD(file, path.Dir(file), nil, 0)
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(s sshdSetting) bool { return s.file != file })
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // SSHD holds the settings of the ssh server that decide which keys open an account.
@@ -174,7 +174,7 @@ func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (sett
 	const deepest = 16
 	text, _ := os.ReadFile(file) // the defaults hold then
 	if former, ok := p[file]; ok {
-		text = typekit.FormerContent(former)
+		text = kit.FormerContent(former)
 	}
 	isForAll := false
 	for line := range strings.Lines(string(text)) {

@@ -5,16 +5,16 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // listRecreation returns the programs that bring back a removed account. They fail when its
 // successor has taken the id after all.
-func listRecreation(account model.Object, before, now *Table) (list []typekit.Program) {
+func listRecreation(account model.Object, before, now *Table) (list []kit.Program) {
 	addGroup := func(g *Group) {
-		list = append(list, typekit.Program{Argv: []string{"groupadd", "--gid", FormatID(g.GID), g.Name}})
+		list = append(list, kit.Program{Argv: []string{"groupadd", "--gid", FormatID(g.GID), g.Name}})
 		if len(g.Members) > 0 {
-			list = append(list, typekit.Program{Argv: []string{"gpasswd", "--members", strings.Join(g.Members, ","), g.Name}})
+			list = append(list, kit.Program{Argv: []string{"gpasswd", "--members", strings.Join(g.Members, ","), g.Name}})
 		}
 	}
 	if account.Kind == model.ObjectGroup {
@@ -32,9 +32,9 @@ func listRecreation(account model.Object, before, now *Table) (list []typekit.Pr
 	if u.Expires != Never {
 		argv = append(argv, "--expiredate", strconv.Itoa(u.Expires))
 	}
-	list = append(list, typekit.Program{Argv: append(argv, u.Name)})
+	list = append(list, kit.Program{Argv: append(argv, u.Name)})
 	if u.Password != "" {
-		list = append(list, typekit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(u.Name + ":" + u.Password + "\n")})
+		list = append(list, kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(u.Name + ":" + u.Password + "\n")})
 	}
 	return list
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // The verbs of a program.
@@ -43,11 +43,11 @@ var systemPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/us
 // get asks the program for the state of the object.
 func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if ask.SkipGuards {
-		return nil, &typekit.UnreadError{What: verbGet, Err: errors.New("get counts as a guard")}
+		return nil, &kit.UnreadError{What: verbGet, Err: errors.New("get counts as a guard")}
 	}
 	cmd, err := r.command(verbGet, nil)
 	if errors.Is(err, model.ErrNotPermitted) {
-		return nil, &typekit.UnreadError{What: fmt.Sprintf("%s (%s)", verbGet, err), Err: err}
+		return nil, &kit.UnreadError{What: fmt.Sprintf("%s (%s)", verbGet, err), Err: err}
 	}
 	if err != nil {
 		return nil, err
@@ -259,7 +259,7 @@ func (r *Runner) inherit() (env []string) {
 	if socket := r.getenv("SSH_AUTH_SOCK"); socket != "" {
 		env = append(env, "SSH_AUTH_SOCK="+socket)
 	}
-	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), typekit.FindConnection()); connection != "" {
+	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), kit.FindConnection()); connection != "" {
 		env = append(env, "SSH_CONNECTION="+connection)
 	}
 	if r.env.HasAccess != nil && r.env.HasAccess() {

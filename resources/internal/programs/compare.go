@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/value"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // shortValue is the length up to which a value stands in the reason. A longer one goes to the diff.
@@ -20,9 +20,9 @@ const shortValue = 64
 // maxNotes bounds the notes of one resource, because the output of set has no limit.
 const maxNotes = 100
 
-// change is a typekit.Change with what its program is told.
+// change is a kit.Change with what its program is told.
 type change struct {
-	typekit.Change
+	kit.Change
 	changed []string // names of properties
 	drift   []string
 	losses  []string // the paths to back up first
@@ -31,20 +31,20 @@ type change struct {
 }
 
 // compare returns the work that makes the object as declared, and in a plan the missing programs.
-func (r *resource) compare(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c, err := r.compareObject(ctx, ask)
 	if !ask.Preview || r.Absent {
 		return c, err
 	}
 	if _, missing := r.findPrograms(); missing != nil {
-		c = cmp.Or(c, &typekit.Change{})
+		c = cmp.Or(c, &kit.Change{})
 		c.Lacks = missing
 	}
 	return c, err
 }
 
 // compareObject asks get, and compares its answer.
-func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.read(ctx, ask)
 	r.onceSecret = listOnceSecret(ask.LastState)
 	plansObject := ask.Preview && !r.Absent
@@ -67,7 +67,7 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*typekit.C
 }
 
 // showUnknown returns the plan of an object whose state only the apply can find out.
-func (r *resource) showUnknown(have state, ask model.Ask) *typekit.Change {
+func (r *resource) showUnknown(have state, ask model.Ask) *kit.Change {
 	c := &change{}
 	c.Action, c.MayChange, c.Reason = model.ActionChange, true, r.join(have[saysUnknown])
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
@@ -77,7 +77,7 @@ func (r *resource) showUnknown(have state, ask model.Ask) *typekit.Change {
 }
 
 // compareAnswer returns the change that an answer of get calls for.
-func (r *resource) compareAnswer(have state, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) compareAnswer(have state, ask model.Ask) (*kit.Change, error) {
 	plansObject := ask.Preview && !r.Absent
 	c, err := r.findChange(have)
 	if len(have[saysWaits]) > 0 && plansObject && !have.isPresent() {
@@ -93,7 +93,7 @@ func (r *resource) compareAnswer(have state, ask model.Ask) (*typekit.Change, er
 }
 
 // complete adds to a change what get has said beside the values, and what earlier runs have left.
-func (r *resource) complete(c *change, have state, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, error) {
 	c.LastState, c.Notes = r.listSecrets(), r.addNotes(nil, nil, have[saysNote]...)
 	if r.recordsCredentials() && !r.Absent && r.hasCredentials() {
 		c.Notes = append(c.Notes, "the state keeps the credentials of its URL for pruning; edition 3 does not")
@@ -169,14 +169,14 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 }
 
 // showDeclared returns the declared properties, for the plan of an object that cannot be read yet.
-func (r *resource) showDeclared() *typekit.Change {
+func (r *resource) showDeclared() *kit.Change {
 	c, _ := r.findChange(state{}) // only an answer of get can be wrong
-	return &typekit.Change{Decision: model.Decision{Causes: c.Causes[1:], Diff: c.Diff}}
+	return &kit.Change{Decision: model.Decision{Causes: c.Causes[1:], Diff: c.Diff}}
 }
 
 // findChange compares the answer of get with the declaration.
 func (r *resource) findChange(have state) (*change, error) {
-	c := &change{Change: typekit.Change{Object: r.object}}
+	c := &change{Change: kit.Change{Object: r.object}}
 	switch {
 	case len(have[saysRefuse]) > 0:
 		return nil, r.refuse(have)
@@ -296,7 +296,7 @@ func (r *resource) showRemoval(c *change, have state) {
 func (r *resource) describe(c *change) string {
 	causes := c.Causes
 	if r.sensitive {
-		causes = typekit.WithoutValues(causes)
+		causes = kit.WithoutValues(causes)
 	}
 	parts := []string{model.DescribeCauses(causes), r.join(c.drift), c.lost}
 	if c.Action == model.ActionRemove { // the name of a type is no noun
@@ -311,7 +311,7 @@ func (r *resource) describe(c *change) string {
 // join returns texts of the program for a message.
 func (r *resource) join(texts []string) string {
 	if r.sensitive && len(texts) > 0 {
-		return typekit.Hidden
+		return kit.Hidden
 	}
 	return r.hide(r.env.Redact.Redact(strings.Join(texts, "; ")))
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // showDiff adds the lines of @diff. Where they list the parts of one drift, a saved plan also allows
@@ -24,7 +24,7 @@ func (r *resource) showDiff(c *change, lines []string) {
 		return
 	}
 	if r.mayHoldSecret() {
-		shown := ofProperties + typekit.HideRemovedLines(c.Diff[len(ofProperties):], r.env.Redact)
+		shown := ofProperties + kit.HideRemovedLines(c.Diff[len(ofProperties):], r.env.Redact)
 		if shown != c.Diff {
 			c.FormerDiff, c.Diff = c.Diff, shown
 			return // the refusal of a saved plan would quote a step

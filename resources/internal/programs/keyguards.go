@@ -13,8 +13,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
@@ -33,7 +33,7 @@ type keyState struct {
 	isAutomatic, isForced bool // of an undo
 }
 
-type comparer = func(context.Context, model.Ask) (*typekit.Change, error)
+type comparer = func(context.Context, model.Ask) (*kit.Change, error)
 
 // takeKeyFile returns the output of get without saysKeyFile.
 func (r *resource) takeKeyFile(output []byte) (rest []byte) {
@@ -70,7 +70,7 @@ func (r *resource) guardKeys(compare comparer) comparer {
 	if r.Keys == "" {
 		return compare
 	}
-	return func(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+	return func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		if err := r.findRival(); err != nil {
 			return nil, err
 		}
@@ -159,7 +159,7 @@ func (r *resource) replacesKeyOf(other *resource) bool {
 }
 
 // nameRevoked makes the comments of the keys the reason of their removal, because a fingerprint does not tell whose key goes.
-func (r *resource) nameRevoked(c *typekit.Change) {
+func (r *resource) nameRevoked(c *kit.Change) {
 	if r.Keys != program.LoginKeys || c.Action != model.ActionRemove || r.sensitive {
 		return
 	}
@@ -174,7 +174,7 @@ func (r *resource) nameRevoked(c *typekit.Change) {
 	}
 }
 
-func (r *resource) noteOtherHosts(c *typekit.Change) {
+func (r *resource) noteOtherHosts(c *kit.Change) {
 	for _, key := range r.listKeys() {
 		if len(key.listHosts()) > 1 && c.Action == model.ActionCreate {
 			c.Notes = r.addNotes(c.Notes, nil, fmt.Sprintf("of the names %s, only %s gets the key: declare each name that ssh connects to", key.hosts, r.textOf("host")))
@@ -184,12 +184,10 @@ func (r *resource) noteOtherHosts(c *typekit.Change) {
 
 const notRevoked = "the key is not revoked: "
 
-func keepFor(reason string) *typekit.Change {
-	return &typekit.Change{Decision: model.Decision{Keep: reason}}
-}
+func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
 
 // judgeKeys shows a change of authorized_keys to the guards of the accounts, and to the later resources of a plan.
-func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *typekit.Change) (*typekit.Change, error) {
+func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) (*kit.Change, error) {
 	isDue := c.Action != model.NoAction
 	if r.Keys != program.LoginKeys || r.Absent && !isDue {
 		return c, nil
@@ -232,7 +230,7 @@ func (r *resource) doubtKeys(ask model.Ask) {
 }
 
 // markKeys tells plans, pruning and the undo that a change is one of keys.
-func (r *resource) markKeys(c *typekit.Change, file typekit.File, endsLogin bool) {
+func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
 	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
 	c.Closes = r.id == "" && !slices.ContainsFunc(slices.Collect(maps.Values(r.keyed)), func(other *resource) bool {

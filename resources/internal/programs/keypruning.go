@@ -8,8 +8,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
@@ -76,12 +76,12 @@ func nameRevocation(left model.Leftover) string {
 }
 
 // prepareLeftover gives a leftover the key to remove. It returns a change when there is nothing left to compare.
-func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	if r.id != "" || r.isOfUndo {
 		return nil, nil
 	}
 	if r.isTakenOver(ask) {
-		return &typekit.Change{}, nil
+		return &kit.Change{}, nil
 	}
 	name, isWhole := strings.CutPrefix(r.object.Name, r.nameHolder()+" ")
 	if !isWhole || !startsWithKey().MatchString(name) {
@@ -94,7 +94,7 @@ func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*typekit
 }
 
 // recoverKey finds a key that its record lacks as a secret in the file, by its fingerprint.
-func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (*typekit.Change, error) {
+func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	switch {
 	case err != nil:
@@ -104,14 +104,14 @@ func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (
 		kept.KeepsGate, kept.Warnings = true, []string{notRevoked + kept.Keep}
 		return kept, nil
 	case r.keys.file == "": // the account is gone
-		return &typekit.Change{}, nil
+		return &kit.Change{}, nil
 	}
 	file, err := r.env.ReadFile(nil, r.keys.file)
 	lines := slices.DeleteFunc(sshkeys.Lines(file.Text), func(line string) bool {
 		return r.parseKey(line).name() != name
 	})
 	if len(lines) == 0 {
-		return &typekit.Change{}, err
+		return &kit.Change{}, err
 	}
 	r.Values = r.Values.With([]string{propertyKey}, toList(lines))
 	return nil, nil

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/resources/internal/accounts"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // A program with get_many answers for many resources in one call. Only an answer that finds its object as
@@ -33,7 +33,7 @@ var errNumbering = errors.New("begin each answer with the line @resource=NUMBER,
 
 // batchable is the Spec of a resource that may share a call.
 type batchable struct {
-	*typekit.Driver
+	*kit.Driver
 	resource *resource
 }
 

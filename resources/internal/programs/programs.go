@@ -21,7 +21,7 @@ import (
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
@@ -35,7 +35,7 @@ const (
 type Runner struct {
 	Logins user.SingleKeys // for authorized_key
 
-	env     *typekit.Env
+	env     *kit.Env
 	environ []string // settle's own
 	writers sync.Map // by path: []writer
 	kinds   sync.Map // for undo: each *kind by the name of its copy
@@ -44,7 +44,7 @@ type Runner struct {
 }
 
 // New returns the runner of a run.
-func New(env *typekit.Env, environ []string) *Runner { return &Runner{env: env, environ: environ} }
+func New(env *kit.Env, environ []string) *Runner { return &Runner{env: env, environ: environ} }
 
 // kind is one type in a run.
 type kind struct {
@@ -166,14 +166,14 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	return r.makeSpec()
 }
 
-func (r *resource) drive(compare func(context.Context, model.Ask) (*typekit.Change, error)) *typekit.Driver {
+func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) *kit.Driver {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
 	about.Stays, about.Paths = r.id == "" && !r.Prune, r.Owns
 	about.IsLoginKey = r.Keys == program.LoginKeys
 	if r.Dir != "" {
 		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
-	return &typekit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}
+	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}
 }
 
 // claim declares the object, its paths and its user. Of a path it owns only the content, so that

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // record is the proof of a creation: what the program needs to remove the object later. Its
@@ -102,7 +102,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	if !left.Found && !left.Own {
 		r.foreign = stored.Foreign
 	}
-	return r.drive(func(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		return r.compareLeftover(ctx, ask, left, stored.Identity)
 	})
 }
@@ -178,8 +178,8 @@ func readNumbers(v any) any {
 }
 
 // compareLeftover returns the removal of an object that was recorded under an identity.
-func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover, identity []string) (*typekit.Change, error) {
-	c := &change{Change: typekit.Change{Object: r.object}}
+func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover, identity []string) (*kit.Change, error) {
+	c := &change{Change: kit.Change{Object: r.object}}
 	if !slices.Equal(identity, r.Identity) { // the same object may still be declared, under its new identity
 		c.Keep = "the identity of its type has changed"
 		return &c.Change, nil

@@ -19,7 +19,7 @@ import (
 	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // storedFolder is the copy of a type in a record of undo.
@@ -166,10 +166,10 @@ func (r *Runner) describe(ctx context.Context, s model.Subject, dir string) (mod
 func (r *Runner) giveBack(ret model.Return) model.Spec {
 	former, _, err := r.decodeCall(ret.Former.State, ret.Object, ret.Dir)
 	if err != nil {
-		return &typekit.Driver{Compare: func(context.Context, model.Ask) (*typekit.Change, error) { return nil, err }}
+		return &kit.Driver{Compare: func(context.Context, model.Ask) (*kit.Change, error) { return nil, err }}
 	}
 	former.id, former.sensitive = ret.ID, former.sensitive || ret.HasSecret
-	isKnown := func(text string) bool { return r.env.Redact.Redact(text) == typekit.Hidden }
+	isKnown := func(text string) bool { return r.env.Redact.Redact(text) == kit.Hidden }
 	former.formerSecrets, _ = secret.New(slices.DeleteFunc(former.listSecretValues(), isKnown))
 	former.keys.isAutomatic, former.keys.isForced = ret.IsAutomatic, ret.IsForced
 	compare := former.compareFormer
@@ -178,7 +178,7 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 		compare = former.compareRefreshed
 	case former.Absent:
 		former.id, former.foreign = "", former.spared
-		compare = func(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+		compare = func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 			return former.compareLeftover(ctx, ask, model.Leftover{ID: ret.ID, Object: ret.Object, IsStep: true}, former.Identity)
 		}
 	}
@@ -186,13 +186,13 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 }
 
 // compareFormer is compareObject for a step of an undo. The object stays where its program refuses, or would destroy files.
-func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
+func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	if err != nil {
 		return nil, err
 	}
 	if len(have[saysRefuse]) > 0 {
-		return &typekit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
+		return &kit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
 	}
 	r.onceSecret = toSet(append(listOnceSecret(ask.LastState), r.onceSecret...))
 	c, err := r.findChange(have)
@@ -204,15 +204,15 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*typekit.C
 		return nil, err
 	}
 	if c.lost != "" {
-		return &typekit.Change{Decision: model.Decision{Keep: "its return " + c.lost}}, nil
+		return &kit.Change{Decision: model.Decision{Keep: "its return " + c.lost}}, nil
 	}
 	c.LastState, c.Traces = strings.Join(r.onceSecret, " "), nil
 	return &c.Change, nil
 }
 
 // compareRefreshed returns the refresh of an object whose publishers have returned.
-func (r *resource) compareRefreshed(ctx context.Context, ask model.Ask) (*typekit.Change, error) {
-	c := &change{Change: typekit.Change{Object: r.object}}
+func (r *resource) compareRefreshed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	c := &change{Change: kit.Change{Object: r.object}}
 	c.LastState = ask.LastState
 	if ask.Refresh != model.Yes {
 		return &c.Change, nil

@@ -12,12 +12,12 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/packages"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // managed is one of the files of a repository, as it is and as it shall be.
 type managed struct {
-	typekit.File
+	kit.File
 	wanted string // "" for a file that shall not exist
 	mode   uint32
 }
@@ -189,9 +189,9 @@ func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
 		hasSecret := f.Path == s.source.Path && (r.sensitive || r.Redact.Redact(f.Text+f.wanted) != f.Text+f.wanted)
 		switch {
 		case isFetched || f.isDue() && f.wanted != "":
-			all.Subjects = append(all.Subjects, typekit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Subjects...)
+			all.Subjects = append(all.Subjects, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Subjects...)
 		case f.isDue():
-			subject := typekit.PathSubject(f.Path)
+			subject := kit.PathSubject(f.Path)
 			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the manifest no longer names a password
 			all.Subjects = append(all.Subjects, subject)
 		}
@@ -245,7 +245,7 @@ func listOutcomes(s state) (outcomes []model.Outcome) {
 // diff shows the source line by line, and keys by their fingerprints.
 func (r *repository) diff(s state) string {
 	if r.sensitive {
-		return typekit.Hidden
+		return kit.Hidden
 	}
 	text := r.Diff(s.source.File, s.source.wanted, false)
 	if s.source.wanted == "" {
@@ -332,7 +332,7 @@ func (r *repository) writeSource(ctx context.Context, s state, effect *model.Eff
 }
 
 func (r *repository) put(ctx context.Context, f managed, effect *model.Effect) error {
-	w := typekit.Writer{Env: r.Env, Mode: &f.mode, Labelling: r.labelling}
+	w := kit.Writer{Env: r.Env, Mode: &f.mode, Labelling: r.labelling}
 	switch {
 	case !f.isDue():
 		return nil

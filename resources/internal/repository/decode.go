@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/packages"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 var (
@@ -29,7 +29,7 @@ var (
 func (m *machine) decode(b *model.Body) model.Spec {
 	r := &repository{
 		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
-		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), labelling: typekit.ChooseLabelling(b.Base),
+		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), labelling: kit.ChooseLabelling(b.Base),
 		entry: entry{
 			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"), priority: decodePriority(b), options: decodeOptions(b),
 			suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),

@@ -11,7 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
-	"github.com/settle-cm/settle/resources/internal/typekit"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options are what the type needs to know of the machine.
@@ -25,13 +25,13 @@ type Options struct {
 
 // machine is what all repositories of a run share.
 type machine struct {
-	*typekit.Env
+	*kit.Env
 	Options
 	declared []*repository // complete when the manifest is loaded
 }
 
 // Type returns the repository type.
-func Type(env *typekit.Env, opts Options) model.Type {
+func Type(env *kit.Env, opts Options) model.Type {
 	opts.Detect = sync.OnceValue(opts.Detect)
 	m := &machine{Env: env, Options: opts}
 	return model.Type{

@@ -15,15 +15,15 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/resources/internal/credentials"
 	"github.com/settle-cm/settle/resources/internal/dpkg"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // survey is one look at the machine.
 type survey struct {
 	model.Capture
 	ask      model.SurveyAsk
-	env      *typekit.Env
+	env      *kit.Env
 	db       *dpkg.Database
 	accounts *passwd.Table
 	cover    cover
@@ -68,7 +68,7 @@ type finding struct {
 var subjects = []string{"packages", "accounts", "system", "", "databases", "apps", "firewall"}
 
 // Run surveys the machine.
-func Run(ctx context.Context, env *typekit.Env, ask model.SurveyAsk) (model.Capture, error) {
+func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture, error) {
 	s := &survey{ask: ask, env: env, db: dpkg.Read(), byObject: map[model.Object]*finding{}, visited: map[string]bool{}}
 	s.cover, s.made, s.originals = newCover(ask, s.db), map[model.Object]bool{}, map[string]*string{}
 	s.SetAside, s.ask.Refs = map[model.SurveyRule][]string{}, s.cover.spellRefs(ask.Refs)

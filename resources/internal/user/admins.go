@@ -12,13 +12,13 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // readAdmins is model.Type.ReadAdmins.
-func readAdmins(ctx context.Context, env *typekit.Env, db *passwd.Database) (admins []model.Admin) {
+func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins []model.Admin) {
 	access := db.ReadAccess(ctx)
 	if access == nil {
 		return nil
@@ -76,7 +76,7 @@ func (c *comparison) judgeLogin(access *passwd.Access) (isClosed bool, _ error) 
 }
 
 // explainRefusal returns why the settings of sshd keep the user out, who has keys in some files.
-func (c *comparison) explainRefusal(sshd passwd.Login, keys []typekit.File) error {
+func (c *comparison) explainRefusal(sshd passwd.Login, keys []kit.File) error {
 	u := &c.have
 	hasKey, hasPassword := len(keys) > 0 || sshd.HasOtherKeys, isHash(u.Password) && sshd.TakesPasswords
 	_, shellErr := os.Stat(cmp.Or(u.Shell, "/bin/sh"))
@@ -125,7 +125,7 @@ func IsExpired(u *passwd.User) bool { return (&comparison{have: *u}).isExpired()
 func HasPassword(u *passwd.User) bool { return isHash(u.Password) }
 
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
-func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []typekit.File) {
+func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []kit.File) {
 	for _, at := range paths {
 		f, _ := c.env.ReadFile(nil, at) // sshd may not read it either
 		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return givesShell(line, sshd) }) {
@@ -141,7 +141,7 @@ func givesShell(line string, sshd *passwd.Login) bool {
 }
 
 // judgeKeyFiles returns why sshd takes none of the files, because of their owners and modes.
-func (c *comparison) judgeKeyFiles(files []typekit.File, sshd passwd.Login) (err error) {
+func (c *comparison) judgeKeyFiles(files []kit.File, sshd passwd.Login) (err error) {
 	const readable, writableByOthers = 0o044, 0o002
 	for _, f := range files {
 		fault, isOwn := c.findFaultOfHome(path.Dir(f.Path), sshd.SSHD), f.State.UID == c.have.UID

@@ -6,8 +6,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 
 // user is one resource as declared. A nil or empty field is not declared.
 type user struct {
-	env *typekit.Env
+	env *kit.Env
 	db  *passwd.Database
 
 	name, group, shell, home, password     string

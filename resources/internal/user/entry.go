@@ -7,13 +7,13 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // JudgeEntry returns the function by which a file resource learns that an owner, a group and a mode
 // end the logins by key of an account. Its result is "" if they do not.
-func JudgeEntry(env *typekit.Env, db *passwd.Database) func(ctx context.Context, at, owner, group string, mode uint32) string {
+func JudgeEntry(env *kit.Env, db *passwd.Database) func(ctx context.Context, at, owner, group string, mode uint32) string {
 	return func(ctx context.Context, at, owner, group string, mode uint32) string {
 		table, change, err := db.Inspect(ctx)
 		if err != nil { // a file does not depend on the accounts

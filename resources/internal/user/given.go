@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // The memberships and the keys that settle gives to an account have records of their own, so pruning can take them back.
@@ -84,7 +84,7 @@ func proveKey(line string) string {
 }
 
 // revoke returns the step that takes a membership or keys back. What the guards of the caller refuse stays.
-func revoke(env *typekit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	name, group, _ := strings.Cut(left.Name, memberOf)
 	spec := &passwd.Spec{DB: db, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
 	spec.Decide = func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) (err error) {

@@ -11,9 +11,9 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // planNewHome adds the flags for the home of a new user, and returns its path.
@@ -114,7 +114,7 @@ func (u *user) readHome(home string) (s keyState, err error) {
 		return s, err
 	}
 	defer r.Close()
-	text, err := typekit.ReadText(r, file, s.file.Size)
+	text, err := kit.ReadText(r, file, s.file.Size)
 	s.lines = sshkeys.Lines(text)
 	return s, err
 }

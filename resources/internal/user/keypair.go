@@ -11,8 +11,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 const publicMode uint32 = 0o644
@@ -155,7 +155,7 @@ func (u *user) copyKey(s pairState, to string) error {
 		return err
 	}
 	defer r.Close()
-	text, err := typekit.ReadText(r, s.path, s.private.Size)
+	text, err := kit.ReadText(r, s.path, s.private.Size)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (u *user) copyKey(s pairState, to string) error {
 // runKeygen returns the output of ssh-keygen. That changes nothing of the account, so it has no effect to report.
 func (u *user) runKeygen(ctx context.Context, args ...string) (string, error) {
 	var effect model.Effect
-	err := u.env.RunSystem(ctx, model.Stage{}, &effect, typekit.Program{Argv: append([]string{"ssh-keygen"}, args...)})
+	err := u.env.RunSystem(ctx, model.Stage{}, &effect, kit.Program{Argv: append([]string{"ssh-keygen"}, args...)})
 	return strings.TrimSpace(effect.Output) + "\n", err
 }
 

@@ -7,15 +7,15 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // closedOn is the expiry of a leaver whose account settle has closed. It is a day in 1970, and not the one of locked.
 const closedOn = 2
 
 // closeAccount returns the step that expires a user whom settle has created, and whose removal waits.
-func closeAccount(env *typekit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	u := &user{env: env, db: db, name: left.Name, isStrict: true}
 	return (&passwd.Spec{DB: db, Account: left.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 		have := t.User(u.name)

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // isExpired reports whether the account has expired, so that not even a key logs in.
@@ -75,12 +75,12 @@ func (c *comparison) unlock(hash string) {
 }
 
 // setPassword returns the program that sets the hash. Every user can read a command line.
-func (c *comparison) setPassword() typekit.Program {
+func (c *comparison) setPassword() kit.Program {
 	hash := c.password
 	if c.wantsLock() {
 		hash = "!" + hash
 	}
-	return typekit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + hash + "\n")}
+	return kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + hash + "\n")}
 }
 
 // protectCaller refuses the changes that would lock out the user who runs settle.

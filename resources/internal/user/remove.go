@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // delete removes the user, and the group of its name unless keepGroup is set or others need it.
@@ -123,14 +123,14 @@ func (c *comparison) protectMounts(home string) error {
 
 // remove returns the step for a user that settle has created, and that has left the manifest.
 // The home stays, and so does a group that useradd has not made.
-func remove(env *typekit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	if left.Kind != model.ObjectUser {
 		return revoke(env, db, left)
 	}
 	return (&passwd.Spec{DB: db, Account: left.Object, Decide: prune(env, db, left)}).Drive()
 }
 
-func prune(env *typekit.Env, db *passwd.Database, left model.Leftover) func(*passwd.Table, *model.Foresight, *passwd.Change) error {
+func prune(env *kit.Env, db *passwd.Database, left model.Leftover) func(*passwd.Table, *model.Foresight, *passwd.Change) error {
 	u := &user{env: env, db: db, name: left.Name}
 	return func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 		switch have := t.User(u.name); {

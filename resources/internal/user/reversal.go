@@ -11,8 +11,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // partPair is the part of a subject that is a generated private key.
@@ -111,7 +111,7 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 	found := []disk.State{s.home, s.directory, s.file}
 	for i, at := range []string{home, path.Join(home, keyDirectory), path.Join(home, keyDirectory, keyFile)} {
 		if isWritten(at) || isRemoved && found[i].Kind != disk.Missing {
-			subject := typekit.PathSubject(at)
+			subject := kit.PathSubject(at)
 			if path.Base(at) == keyFile && len(s.lines) == 0 && len(c.keys) > 0 {
 				subject.Reverser = FirstKeys
 				if c.Action == model.ActionChange && c.changes("home") {

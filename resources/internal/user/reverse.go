@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // description is an account as it is. Records hold it, so its keys are fixed. It names its groups, because the
@@ -50,7 +50,7 @@ func describe(t *passwd.Table, name string) (d *description, err error) {
 }
 
 // Reverser describes users, and brings them back.
-func Reverser(env *typekit.Env, db *passwd.Database) model.Reverser {
+func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 	return model.Reverser{
 		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
 			if s.Part == partPair {
@@ -79,7 +79,7 @@ func Reverser(env *typekit.Env, db *passwd.Database) model.Reverser {
 }
 
 // removeCreated returns the step that prunes a user whom the run has created.
-func removeCreated(env *typekit.Env, db *passwd.Database, r model.Return) model.Spec {
+func removeCreated(env *kit.Env, db *passwd.Database, r model.Return) model.Spec {
 	db.Depart(r.Object, r.Proofs)
 	if slices.ContainsFunc(r.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) }) {
 		db.Depart(model.GroupObject(r.Name), []string{""}) // no record has its gid
@@ -100,7 +100,7 @@ func removeCreated(env *typekit.Env, db *passwd.Database, r model.Return) model.
 }
 
 // noteHome says that the home of a removed user stays.
-func noteHome(env *typekit.Env, c *passwd.Change, u *passwd.User) {
+func noteHome(env *kit.Env, c *passwd.Change, u *passwd.User) {
 	if found, _ := env.Disk.Look(u.Home); found.UID == u.UID {
 		c.Notes = append(c.Notes, "the home "+u.Home+" stays")
 	}
@@ -269,7 +269,7 @@ func (c *comparison) restorePassword(d *description) {
 		} else {
 			c.Differs("lock of the password", strconv.FormatBool(strings.HasPrefix(c.have.Password, "!")), strconv.FormatBool(strings.HasPrefix(d.Password, "!")))
 		}
-		c.Programs = append(c.Programs, typekit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + d.Password + "\n")})
+		c.Programs = append(c.Programs, kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + d.Password + "\n")})
 	}
 	argv := []string{"chage", "--lastday", strconv.Itoa(d.PasswordSet)}
 	for i, field := range ageingFields {

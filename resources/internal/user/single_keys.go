@@ -9,14 +9,14 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // SingleKeys gives the guards of ssh_keys to the types that manage some keys of an account, as authorized_key does.
 type SingleKeys struct {
-	Env *typekit.Env
+	Env *kit.Env
 	DB  *passwd.Database
 }
 
@@ -51,7 +51,7 @@ type KeyVerdict struct {
 }
 
 // Judge judges a file with the text that a resource leaves in it.
-func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file typekit.File, revokes bool) (v KeyVerdict, err error) {
+func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file kit.File, revokes bool) (v KeyVerdict, err error) {
 	spec := &passwd.Spec{DB: s.DB, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
 	spec.Decide = func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 		have := t.User(name)
@@ -73,7 +73,7 @@ func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file 
 }
 
 // losesLastKey reports whether sshd reads a file, and then finds no key for a shell there or in its other files.
-func (c *comparison) losesLastKey(file typekit.File) bool {
+func (c *comparison) losesLastKey(file kit.File) bool {
 	sshd := c.readSSHD()
 	paths := sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID)
 	if !sshd.Varies && !slices.Contains(paths, file.Path) {
@@ -90,7 +90,7 @@ func (c *comparison) losesLastKey(file typekit.File) bool {
 }
 
 // warnOfFile says why sshd takes no key from a file.
-func (c *comparison) warnOfFile(file typekit.File) {
+func (c *comparison) warnOfFile(file kit.File) {
 	sshd := c.readSSHD()
 	if !sshd.Varies && !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // a later resource may change that
 		c.Notes = append(c.Notes, fmt.Sprintf("sshd does not read %s while its AuthorizedKeysFile is %s", file.Path, strings.Join(sshd.KeyFiles, " ")))
@@ -99,7 +99,7 @@ func (c *comparison) warnOfFile(file typekit.File) {
 	if _, isDue := c.ahead.Of(model.PathObject(file.Path)); isDue || file.State.Kind == disk.Missing {
 		file.State.UID, file.State.Mode = c.have.UID, fileMode
 	}
-	if err := c.judgeKeyFiles([]typekit.File{file}, passwd.Login{SSHD: sshd}); err != nil {
+	if err := c.judgeKeyFiles([]kit.File{file}, passwd.Login{SSHD: sshd}); err != nil {
 		c.warn(err.Error())
 	}
 }

@@ -11,13 +11,13 @@ import (
 	"unicode"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
-	"github.com/settle-cm/settle/resources/internal/typekit"
 )
 
 // Type returns the user type.
-func Type(env *typekit.Env, db *passwd.Database) model.Type {
+func Type(env *kit.Env, db *passwd.Database) model.Type {
 	return model.Type{
 		Name:    "user",
 		Meaning: "a local account, with its groups, password and ssh keys",
@@ -35,7 +35,7 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 	}
 }
 
-func decode(env *typekit.Env, db *passwd.Database, b *model.Body) model.Spec {
+func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	name, property := passwd.DecodeName(b)
 	u := &user{
 		env: env, db: db, name: name, uid: db.DecodeID(b, "uid"), group: b.Text("group"), groups: b.Texts("groups"),
@@ -45,7 +45,7 @@ func decode(env *typekit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
 	u.isStrict = model.RefusesLockOuts.In(b.Edition) || u.ageing != ageing{}
-	u.labelling = typekit.ChooseLabelling(b.Base)
+	u.labelling = kit.ChooseLabelling(b.Base)
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
 		refuseSeparators(b, "comment", *u.comment)

@@ -1,4 +1,4 @@
-package typekit
+package kit
 
 import (
 	"cmp"

@@ -1,6 +1,8 @@
-// Package typekit does the chores that resource types share: it turns a comparison into a decision, runs
+// Package kit does the chores that resource types share: it turns a comparison into a decision, runs
 // system programs, and reads, compares and writes files.
-package typekit
+//
+// The package cannot be renamed: exported fields of the types file and archive have one of its types.
+package kit
 
 import (
 	"cmp"
