@@ -65,7 +65,7 @@ func TestTheManualIsSound(t *testing.T) {
 				t.Skip(words[0] + " is not installed")
 			}
 			cmd := exec.Command(words[0], words[1:]...)
-			cmd.Stdin = strings.NewReader(text)
+			cmd.Stdin, cmd.Env = strings.NewReader(text), append(cmd.Environ(), "LC_ALL=C.UTF-8")
 			var said strings.Builder
 			cmd.Stderr = &said
 			out, err := cmd.Output()

@@ -21,7 +21,7 @@ import (
 func TestPutKeepsAnEditMadeMeanwhile(t *testing.T) {
 	for name, edit := range map[string]func(path string) error{
 		"content": func(path string) error { return os.WriteFile(path, []byte("edited"), 0o600) },
-		"mode":    func(path string) error { return os.Chmod(path, 0o400) },
+		"mode":    func(path string) error { return os.Chmod(path, 0o640) },
 		"rename": func(path string) error {
 			return errors.Join(os.WriteFile(path+".tmp", []byte("edited"), 0o600), os.Rename(path+".tmp", path))
 		},

@@ -69,7 +69,10 @@ func tree(t *testing.T, dir string) map[string]string {
 			found[rel] = "special"
 			return nil
 		}
-		content, err := os.ReadFile(path)
+		var content []byte
+		if info.Size() > 0 { // only root can open the empty file with mode 0
+			content, err = os.ReadFile(path)
+		}
 		found[rel] = fmt.Sprintf("%04o %s", info.Mode().Perm(), content)
 		return err
 	})

@@ -29,8 +29,12 @@ func TestRemainsOfAKilledRunAreRemoved(t *testing.T) {
 	path := filepath.Join(dir, "file")
 	left := filepath.Join(dir, ".file.settle-new")
 	clean := tree(t, dir)
+	mode := os.FileMode(0)
+	if os.Geteuid() != 0 {
+		mode = 0o400 // settle opens the file before it removes it
+	}
 	lays := map[string]func() error{
-		"a file":      func() error { return os.WriteFile(left, []byte("half"), 0o000) },
+		"a file":      func() error { return os.WriteFile(left, []byte("half"), mode) },
 		"a link":      func() error { return os.Symlink("dir", left) },
 		"a directory": func() error { return os.MkdirAll(filepath.Join(left, "a", "b"), 0o700) },
 	}

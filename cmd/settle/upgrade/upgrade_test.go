@@ -129,7 +129,11 @@ func (s site) changeTimes() map[string]syscall.Timespec {
 func TestNothingConvergedChanges(t *testing.T) {
 	eachRelease(t, func(s site) {
 		before := s.changeTimes()
-		s.run(0, "settle apply --strict --detailed-exitcode files.yaml")
+		strict := "--strict"
+		if os.Geteuid() != 0 {
+			strict = "" // in the namespace of a user, root does not own /usr, and settle warns of the helper there
+		}
+		s.run(0, "settle apply "+strict+" --detailed-exitcode files.yaml")
 		if s.has("archives.yaml") {
 			s.run(0, "settle plan --strict --detailed-exitcode archives.yaml")
 			s.run(0, "settle apply --strict --detailed-exitcode archives.yaml")
