@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // cmd/settle/ssh applies the example to four machines, with -cluster.
 func TestExampleClusterFollowsItsFacts(t *testing.T) {
+	tier.SkipIfShort(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(top, "manifests", "examples", "cluster"))); err != nil {
 		t.Fatal(err)

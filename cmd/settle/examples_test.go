@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // Every example holds what settle promises: it is free of warnings, plan names
@@ -109,6 +110,7 @@ func ran(r *model.Report) []string {
 
 // A changed file costs what depends on it, and nothing else.
 func TestPipelineRebuildsWhatAChangedFileNeeds(t *testing.T) {
+	tier.SkipIfShort(t)
 	t.Parallel()
 	dir := t.TempDir()
 	copyInto(t, dir, filepath.Join(top, "manifests", "examples", "pipeline.yaml"))

@@ -8,10 +8,12 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // A part of the grammar has to mean what the whole means, or nothing.
 func TestAPartOfTheGrammarMeansTheSame(t *testing.T) {
+	tier.SkipIfShort(t)
 	for _, line := range []string{
 		"apply", "apply site.yaml -o json", "-v apply --parallel 2 a.yaml b.yaml", "--color never plan --no-guards -", "plan apply.yaml",
 		"plan apply", "apply plan", "version --json", "list -o json settle.yaml", "graph -o mermaid", "show last list", "helper run --helper x --input y",

@@ -20,6 +20,7 @@ import (
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const (
@@ -176,6 +177,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 // What the program reads from its environment is one of the entries, and each of
 // them is in the reference.
 func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
+	tier.SkipIfShort(t)
 	listed := map[string]bool{}
 	var all strings.Builder
 	for _, e := range environmentVariables {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 var layouts = flag.Int("layouts", 40, "how many random manifests with shared files to apply")
@@ -133,6 +135,7 @@ func (l *layout) apply(t *testing.T, manifest string) (written []string) {
 // In edition 3, the failed requirement of one instance does not stop the others. What runs only
 // for that reason has to have a declaration that waits for no failure.
 func TestNothingRunsPastTheFailuresOfAllItsDeclarations(t *testing.T) {
+	tier.SkipIfShort(t)
 	spared := 0
 	for seed := range *layouts {
 		l := &layout{Rand: rand.New(rand.NewPCG(uint64(seed), 0)), types: map[string]string{}}

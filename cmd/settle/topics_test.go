@@ -11,10 +11,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // The layout loses no word and changes no example, leaves no markup, and names only topics that exist.
 func TestHelpShowsEachPageWhole(t *testing.T) {
+	tier.SkipIfShort(t)
 	m := (&app{}).openManual()
 	hidden, word := regexp.MustCompile(`(?s)<!--.*?-->|\]\(\S+\)`), regexp.MustCompile(`\w+`)
 	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\]\\(\\S+\\.md|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)

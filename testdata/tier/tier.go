@@ -44,3 +44,11 @@ func RequireLong(tb testing.TB, why string) {
 		tb.Skipf("%s: set %s=1", why, Variable)
 	}
 }
+
+// SkipIfShort leaves a test out of the quick tier.
+func SkipIfShort(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Skip("not in the quick tier")
+	}
+}

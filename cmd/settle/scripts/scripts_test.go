@@ -97,9 +97,10 @@ func TestScripts(t *testing.T) {
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
-// quick matches the scripts that go test -short runs: one for each large subject, and those of undo that are not long.
-var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|file_purge|include|jinja|plan_shows_all|` +
-	`prune_(accidents|keeps|room|waits)|saved_plan|ssh_run|types_instances|undo(_\w+)?|values_sources)$`)
+// quick matches the scripts that go test -short runs: one for each large subject. Together they compute for
+// about five seconds, because compiling and linking take most of that tier's time.
+var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|jinja|plan_shows_all|` +
+	`prune_accidents|saved_plan|ssh_checks|types_instances|undo|undo_again|undo_files)$`)
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.
