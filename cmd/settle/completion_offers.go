@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/origins"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -117,7 +117,7 @@ func offerReportFiles(_ *complete.CommandLine, text string) complete.Answer {
 func offerProperties(_ *complete.CommandLine, text string) complete.Answer {
 	typ, _, _ := strings.Cut(text, ".")
 	ans := complete.Answer{Kind: complete.KindWords}
-	types, _, _ := run.ReadTypes(context.TODO(), "") // an error would appear in the middle of the command line
+	types, _, _ := typetable.ReadTypes(context.TODO(), "") // an error would appear in the middle of the command line
 	for _, p := range manifests.Explained(origins.AppendCatalogue(types, typ)) {
 		of, _, dotted := strings.Cut(p.Name, ".")
 		if !dotted || of == typ {

@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -38,7 +39,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	e := exit.Ending{Report: &l.Report}
 	var loops [][]int
 	if l.Refused != nil && l.Refused.Code == exit.Invalid && l.Source.Bytes != nil { // an abandoned manifest has no source
-		if m, found := manifests.LoadGraph(run.ShareBudget(l.Source, resources.World{})); m != nil {
+		if m, found := manifests.LoadGraph(typetable.ShareBudget(l.Source, resources.World{})); m != nil {
 			e.Refused = l.Refused
 			e.Finish()
 			a.printProblems(l) // and draw the cycle all the same

@@ -5,8 +5,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -22,7 +22,7 @@ Example:
 }
 
 func (c *initCommand) run(a *app) []exit.Ending {
-	made, err := starter.Make(manifests.Schema(run.ShippedTypes()), a.hasState)
+	made, err := starter.Make(manifests.Schema(typetable.ShippedTypes()), a.hasState)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -85,7 +86,7 @@ func addPreview(l *run.Loaded, p operator.Preview, strict bool) {
 
 func newLoader() site.Loader {
 	return site.Loader{Limits: run.LoadLimits(), Types: func(src manifests.Source) (manifests.Source, []model.Type) {
-		return run.ShareBudget(src, resources.World{})
+		return typetable.ShareBudget(src, resources.World{})
 	}}
 }
 

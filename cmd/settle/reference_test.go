@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -83,7 +83,7 @@ func propertyTables() string {
 	}
 	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
 	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
-	types := run.ShippedTypes()
+	types := typetable.ShippedTypes()
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
 	table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
@@ -107,7 +107,7 @@ func propertyTables() string {
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
 	text := readPage(t, "properties.md")
-	for _, p := range manifests.Explained(run.ShippedTypes()) {
+	for _, p := range manifests.Explained(typetable.ShippedTypes()) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
 		case dotted:

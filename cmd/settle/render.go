@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -41,7 +42,7 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	text, problems, warnings := manifests.Render(run.ShareBudget(l.Source, resources.World{}))
+	text, problems, warnings := manifests.Render(typetable.ShareBudget(l.Source, resources.World{}))
 	if len(problems) > 0 { // an included file has changed, or the budget is exhausted only now
 		l.Report.Problems = problems
 		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Source.Path, model.CountNoun(len(problems), "problem")))

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
@@ -23,7 +23,7 @@ func offerShipped(*complete.CommandLine, string) complete.Answer {
 
 // offerFolders completes the type of settle type test.
 func offerFolders(*complete.CommandLine, string) complete.Answer {
-	types, _, _ := run.ReadTypes(context.Background(), "") // an error would appear in the middle of the command line
+	types, _, _ := typetable.ReadTypes(context.Background(), "") // an error would appear in the middle of the command line
 	return complete.OfferWords(typetest.ListFolders(types)...)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -230,22 +231,11 @@ func (o *LoadOptions) read(src manifests.Source) manifests.Result {
 	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
-	src, types := ShareBudget(src, o.World)
+	src, types := typetable.ShareBudget(src, o.World)
 	src.Folders.Guards = o.guards.Remember(src.Folders.Guards)
 	read := manifests.Read(src, types)
 	o.types, o.folders = read.Types, src.Folders
 	return read
-}
-
-// ShareBudget returns a source and types that spend one new budget for loading.
-func ShareBudget(src manifests.Source, world resources.World) (manifests.Source, []model.Type) {
-	src.Budget = &budget.Budget{Large: os.Getenv(budget.LargeVariable) != ""}
-	world.Budget = src.Budget
-	table := resources.NewTable(world)
-	src.DecodeFact = table.Fact
-	src.Folders = foldersOf(table)
-	src.Folders.AdviseUnknown = newTypeAdviser()
-	return src, table.Types
 }
 
 // Refuse returns a manifest that is refused before it is decoded.

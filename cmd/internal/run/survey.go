@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -12,7 +13,7 @@ import (
 // Survey finds what an admin has made on this machine beside a manifest of Prepare.
 func (j *Request) Survey(ctx context.Context, l *Loaded, ask model.SurveyAsk) (model.Capture, error) {
 	// The types that have decoded the manifest know its objects. The others list too.
-	unused, problems := manifests.ReadTypes(ShareBudget(l.Source, j.World()))
+	unused, problems := manifests.ReadTypes(typetable.ShareBudget(l.Source, j.World()))
 	ask.Manifest, ask.Secrets, ask.Types = l.Whole, l.Secrets, slices.Clone(l.types)
 	for _, t := range unused {
 		if !slices.ContainsFunc(l.types, func(used model.Type) bool { return used.Name == t.Name }) {

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -65,7 +65,7 @@ func (u *update) decideAll(ctx context.Context) (changes []Change, err error) {
 
 // describeFormer reads the types that are about to be replaced.
 func (p *Project) describeFormer(ctx context.Context, changes []Change) {
-	types, _, _ := run.ReadTypes(ctx, p.manifest) // the properties of an invalid type are not compared
+	types, _, _ := typetable.ReadTypes(ctx, p.manifest) // the properties of an invalid type are not compared
 	for i, c := range changes {
 		if at := slices.IndexFunc(types, func(t model.Type) bool { return t.Name == c.name }); at >= 0 && c.outcome == updated {
 			changes[i].before = &types[at]

@@ -11,8 +11,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -30,7 +30,7 @@ type Suite struct {
 // Open reads the cases of the type that a name means in a manifest; "" is the default manifest.
 // The Err of a refusal is a model.Problems for mistakes in the type or in its cases.
 func Open(ctx context.Context, name, manifest string) (*Suite, *exit.Refusal) {
-	types, problems, err := run.ReadTypes(ctx, manifest)
+	types, problems, err := typetable.ReadTypes(ctx, manifest)
 	if err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", manifest, err)
 	}

@@ -188,7 +188,7 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	in.MaySkip = encrypted.IsLocked
 	in.Decrypt = func(_ string, data []byte) ([]byte, error) {
 		text, err := decrypt(data)
-		found.opened[wire.Digest(data)] = openedFile{text, err}
+		found.opened[site.Digest(data)] = openedFile{text, err}
 		return text, err
 	}
 	src.Inputs = in

@@ -190,7 +190,7 @@ func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 
 func digestFiles(files []manifests.ValueFile) (key string) {
 	for _, f := range files {
-		key += fmt.Sprintln(f.Path, f.Ansible, wire.Digest(f.Bytes))
+		key += fmt.Sprintln(f.Path, f.Ansible, site.Digest(f.Bytes))
 	}
 	return key
 }

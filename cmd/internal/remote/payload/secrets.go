@@ -56,7 +56,7 @@ func (f openedFile) clear() wire.Clear {
 
 // decrypt is Inputs.Decrypt for a load that has only the share.
 func (s *share) decrypt(data []byte) ([]byte, error) {
-	answer := s.answer(wire.Digest(data))
+	answer := s.answer(site.Digest(data))
 	if answer.Error != "" {
 		return nil, errors.New(answer.Error)
 	}
@@ -72,7 +72,7 @@ func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Enc
 	var digest string
 	for _, v := range found.Encrypted {
 		if !bytes.Equal(v.Data, last) {
-			last, digest = v.Data, wire.Digest(v.Data)
+			last, digest = v.Data, site.Digest(v.Data)
 		}
 		if _, isKnown := isDecided[digest]; !isKnown {
 			isDecided[digest] = v.IsInline || v.Name == outside.WholeFile

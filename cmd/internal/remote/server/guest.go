@@ -157,7 +157,7 @@ func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 	if !isVault && !errors.Is(own, encrypted.ErrNoKey) {
 		return text, own
 	}
-	digest := wire.Digest(data)
+	digest := site.Digest(data)
 	opened, isAsked := g.opened[digest]
 	if !isAsked {
 		opened.Error = ErrClosed.Error()

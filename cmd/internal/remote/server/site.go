@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
@@ -164,7 +165,7 @@ func (s *Site) unpack(packed []byte) (err error) {
 		return err
 	}
 	defer root.Close()
-	if err := bundle.Extract(bytes.NewReader(packed), root, "", wire.Limits); err != nil {
+	if err := bundle.Extract(bytes.NewReader(packed), root, "", site.Limits); err != nil {
 		return err
 	}
 	return s.verify(s.unpacked())
@@ -208,7 +209,7 @@ func (s *Site) verify(dir string) error {
 	}
 	defer root.Close()
 	hash := sha256.New()
-	if err := bundle.WriteTar(root, s.Entries, hash, wire.Limits); err != nil {
+	if err := bundle.WriteTar(root, s.Entries, hash, site.Limits); err != nil {
 		return err
 	}
 	if hex.EncodeToString(hash.Sum(nil)) != s.Digest {

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"compress/gzip"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -17,7 +19,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
 // Pack is the files that a host gets.
@@ -96,7 +97,7 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 		const trailer = 1024 // the two blocks that end a tar archive
 		p.parts = [][]byte{common[:len(common)-trailer], more}
 	}
-	p.Digest, p.Data = wire.Digest(p.parts...), sync.OnceValue(func() []byte { return Compress(p.parts...) })
+	p.Digest, p.Data = Digest(p.parts...), sync.OnceValue(func() []byte { return Compress(p.parts...) })
 	s.packs[key] = p
 	return p, nil
 }
@@ -207,7 +208,7 @@ func (s *Site) writeTar(entries []bundle.Entry) ([]byte, error) {
 	}
 	defer root.Close()
 	var archive bytes.Buffer
-	err = bundle.WriteTar(root, entries, &archive, wire.Limits)
+	err = bundle.WriteTar(root, entries, &archive, Limits)
 	return archive.Bytes(), err
 }
 
@@ -220,4 +221,17 @@ func Compress(data ...[]byte) []byte {
 	}
 	_ = w.Close()
 	return packed.Bytes()
+}
+
+// Limits bound the directory that a host gets. Both ends hold it in memory. Modes stay,
+// because a new file takes that of its source.
+var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
+
+// Digest returns the SHA-256 of some bytes, in hex.
+func Digest(data ...[]byte) string {
+	hash := sha256.New()
+	for _, part := range data {
+		_, _ = hash.Write(part) // a hash takes every write
+	}
+	return hex.EncodeToString(hash.Sum(nil))
 }

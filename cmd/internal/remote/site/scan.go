@@ -13,7 +13,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -91,7 +90,7 @@ func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
 			return fs.SkipDir
 		}
 		return nil
-	case len(c.entries) == wire.Limits.Entries:
+	case len(c.entries) == Limits.Entries:
 		return fmt.Errorf("%s: a bundle holds at most %d entries", name, len(c.entries))
 	}
 	entry := bundle.Entry{Name: name, Type: d.Type()}

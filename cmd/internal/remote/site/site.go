@@ -14,7 +14,6 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -207,11 +206,11 @@ func (s *Site) Name(manifest string) string {
 	if strings.Trim(name, plain) == "" && strings.Trim(name, ".") != "" && len(name) <= 100 {
 		return name
 	}
-	return wire.Digest([]byte(name))[:16]
+	return Digest([]byte(name))[:16]
 }
 
 // Origin tells the directory from others that have the same Name.
-func (s *Site) Origin() string { return wire.Digest([]byte(s.real)) }
+func (s *Site) Origin() string { return Digest([]byte(s.real)) }
 
 // Has reports whether a name is that of an entry of the directory, or of one beside it.
 func (s *Site) Has(name string) bool {

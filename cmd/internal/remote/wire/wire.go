@@ -7,8 +7,6 @@
 package wire
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"slices"
 	"time"
 
@@ -24,10 +22,6 @@ const Command = "__ssh"
 
 // Mark begins every line that a host addresses to the operator's settle.
 const Mark = "@settle "
-
-// Limits bound the directory that a host gets. Both ends hold it in memory. Modes stay,
-// because a new file takes that of its source.
-var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
 
 // Order is one line from the operator. One of its fields is set.
 type Order struct {
@@ -92,7 +86,7 @@ type Site struct {
 	Name     string         `json:"name"`     // of the directory on the host
 	Manifest string         `json:"manifest"` // its name in the directory
 	Digest   string         `json:"digest"`   // the SHA-256 of what bundle.WriteTar writes for Entries
-	Origin   string         `json:"origin"`   // the Digest of the operator's path of the directory
+	Origin   string         `json:"origin"`   // the site.Digest of the operator's path of the directory
 	Entries  []bundle.Entry `json:"entries"`
 
 	Held map[string]string `json:"held"` // why the host does not get an entry, by name
@@ -103,14 +97,14 @@ type Clear struct {
 	Text  []byte `json:"text"`
 	Error string `json:"error"`
 
-	Others map[string]Clear `json:"others,omitempty"` // that the host is going to ask for, by Digest
+	Others map[string]Clear `json:"others,omitempty"` // that the host is going to ask for, by site.Digest
 }
 
 // Message is one line from a host. One of its fields is set, and Asks beside Report.
 type Message struct {
 	Machine   *Machine       `json:"machine,omitempty"`
 	WantsSite bool           `json:"wants_site,omitempty"`
-	Decrypt   string         `json:"decrypt,omitempty"` // the Digest of an encrypted file
+	Decrypt   string         `json:"decrypt,omitempty"` // the site.Digest of an encrypted file
 	Question  *Question      `json:"question,omitempty"`
 	Reboot    *Reboot        `json:"reboot,omitempty"`
 	Login     *LoginQuestion `json:"login,omitempty"`
@@ -190,12 +184,3 @@ type Resource struct {
 
 // Identity returns what two programs have in common that can talk to each other.
 func Identity(version string) string { return version + "/1" }
-
-// Digest returns the SHA-256 of some bytes, in hex.
-func Digest(data ...[]byte) string {
-	hash := sha256.New()
-	for _, part := range data {
-		_, _ = hash.Write(part) // a hash takes every write
-	}
-	return hex.EncodeToString(hash.Sum(nil))
-}
