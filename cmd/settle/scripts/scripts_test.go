@@ -97,7 +97,7 @@ func TestScripts(t *testing.T) {
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
-// quick matches the scripts that go test -short runs: one for each large subject. Together they compute for
+// quick matches the scripts that go test -short runs: a few short ones of the main subjects. Together they compute for
 // about five seconds, because compiling and linking take most of that tier's time.
 var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|jinja|plan_shows_all|` +
 	`prune_accidents|saved_plan|ssh_checks|types_instances|undo|undo_again|undo_files)$`)
