@@ -197,7 +197,7 @@ const loadMemory = 560 << 20
 // LoadLimits returns the limits for work that the budget of a manifest misses. The time is far
 // above that of the budget, so that slow machines load large manifests too.
 func LoadLimits() watchdog.Limits {
-	limits := watchdog.Limits{Time: 10 * time.Second, Memory: 660 << 20}
+	limits := watchdog.Limits{Time: 30 * time.Second, Memory: 660 << 20}
 	if os.Getenv(budget.LargeVariable) != "" || os.Getenv("GOMEMLIMIT") != "" {
 		limits.Time, limits.Memory = budget.LargeTimes*limits.Time, budget.LargeTimes*limits.Memory
 	}
