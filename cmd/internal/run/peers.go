@@ -7,35 +7,17 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
-
-// Gathering is the answer of one host to settle gather.
-type Gathering struct {
-	Offers  map[string]Offer     `json:"offers"` // by the name of the fact
-	Reads   []manifests.PeerFact `json:"reads"`  // as in manifests.Peers
-	Missing []manifests.PeerFact `json:"missing"`
-
-	IsIncomplete bool `json:"incomplete"` // a value was not known, so the manifest may read more
-}
-
-// Offer is the value of a fact for other hosts, or why there is none.
-type Offer struct {
-	JSON       string `json:"json"`
-	IsDefault  bool   `json:"default"`
-	IsDeclared bool   `json:"declared"` // under facts; a built-in fact is never a secret
-	Problem    string `json:"problem"`
-}
 
 // Gather returns some facts of this host, and what its manifest reads of the others. It reads the
 // declared facts as they are now, and runs nothing that they require. A host whose manifest was
 // refused still gives its built-in facts: a wrong value in the file may be the cause.
-func (l *Loaded) Gather(ctx context.Context, names []string) Gathering {
+func (l *Loaded) Gather(ctx context.Context, names []string) declaredfacts.Gathering {
 	for l.Refused == nil && ctx.Err() == nil {
 		var ids []string
 		for _, fact := range l.facts.Unread {
@@ -46,7 +28,7 @@ func (l *Loaded) Gather(ctx context.Context, names []string) Gathering {
 		}
 		l.decode(ctx)
 	}
-	g := Gathering{Offers: map[string]Offer{}, Reads: l.peers.Reads, Missing: l.peers.Missing}
+	g := declaredfacts.Gathering{Offers: map[string]declaredfacts.Offer{}, Reads: l.peers.Reads, Missing: l.peers.Missing}
 	g.IsIncomplete = l.IsIncomplete || len(l.facts.Unread) > 0
 	for _, name := range names {
 		g.Offers[name] = l.offer(ctx, name, l.facts.Readings)
@@ -55,7 +37,7 @@ func (l *Loaded) Gather(ctx context.Context, names []string) Gathering {
 }
 
 // offer returns a fact of this host. It reads a declared fact unless it is among readings.
-func (l *Loaded) offer(ctx context.Context, name string, readings map[string]model.Reading) Offer {
+func (l *Loaded) offer(ctx context.Context, name string, readings map[string]model.Reading) declaredfacts.Offer {
 	var v any
 	var err error
 	fact, isDeclared := l.shared[name]
@@ -73,35 +55,13 @@ func (l *Loaded) offer(ctx context.Context, name string, readings map[string]mod
 	}
 	switch {
 	case err != nil:
-		return Offer{Problem: l.Redactor.Redact(err.Error())}
+		return declaredfacts.Offer{Problem: l.Redactor.Redact(err.Error())}
 	case v == nil && l.Refused != nil:
-		return Offer{Problem: "the manifest does not load on the host"}
+		return declaredfacts.Offer{Problem: "the manifest does not load on the host"}
 	case v == nil:
-		return Offer{Problem: "the host has no such fact to share"}
+		return declaredfacts.Offer{Problem: "the host has no such fact to share"}
 	}
-	return Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.Screen(l.Redactor.Redact)
-}
-
-// Screen withdraws an offer that has a secret. Both the host and the operator call it, because each knows
-// secrets that the other lacks.
-func (o Offer) Screen(redact func(string) string) Offer {
-	if o.Problem != "" {
-		return Offer{Problem: redact(o.Problem)}
-	}
-	if o.IsDeclared && hasSecret(o.JSON, redact) {
-		return Offer{Problem: "its value contains a secret"}
-	}
-	return o
-}
-
-func hasSecret(encoded string, redact func(string) string) bool {
-	has := redact(encoded) != encoded                            // also in the keys of a map
-	v, _ := outside.ParseFact(encoded, "json", &budget.Budget{}) // the file takes no value that does not parse
-	value.EachScalar(v, func(scalar any) {
-		text, _ := value.Text(scalar)
-		has = has || redact(text) != text
-	})
-	return has
+	return declaredfacts.Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.Screen(l.Redactor.Redact)
 }
 
 // inventory returns the inventory that the manifest was given, and an empty one for a machine on its own.

@@ -100,7 +100,7 @@ var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(cl
 // quick matches the scripts that go test -short runs: a few short ones of the main subjects. Together they compute for
 // about five seconds, because compiling and linking take most of that tier's time.
 var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|jinja|plan_shows_all|` +
-	`prune_accidents|saved_plan|ssh_checks|types_instances|undo|undo_again|undo_files)$`)
+	`prune_accidents|saved_plan|ssh_checks|types_instances|undo|undo_again)$`)
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -51,24 +51,24 @@ func TestWhatReplacesAValue(t *testing.T) {
 	fact := manifests.PeerFact{Host: "web1", Name: "key"}
 	for name, c := range map[string]struct {
 		former, want string
-		offer        run.Offer
+		offer        declaredfacts.Offer
 		fails        bool
 	}{
-		"a new value":             {former: `"a"`, offer: run.Offer{JSON: `"b"`}, want: `"b"`},
-		"a first default":         {offer: run.Offer{JSON: `"none"`, IsDefault: true}, want: `"none"`},
-		"the same default":        {former: `"none"`, offer: run.Offer{JSON: `"none"`, IsDefault: true}, want: `"none"`},
-		"a default after a value": {former: `"a"`, offer: run.Offer{JSON: `"none"`, IsDefault: true}, want: `"a"`, fails: true},
-		"an empty file":           {former: `"a"`, offer: run.Offer{JSON: `""`}, want: `"a"`, fails: true},
-		"a failed command":        {former: `"a"`, offer: run.Offer{Problem: "exit 1"}, want: `"a"`, fails: true},
-		"too large":               {former: `"a"`, offer: run.Offer{JSON: large}, want: `"a"`, fails: true},
-		"no JSON":                 {former: `"a"`, offer: run.Offer{JSON: "a: b"}, want: `"a"`, fails: true},
+		"a new value":             {former: `"a"`, offer: declaredfacts.Offer{JSON: `"b"`}, want: `"b"`},
+		"a first default":         {offer: declaredfacts.Offer{JSON: `"none"`, IsDefault: true}, want: `"none"`},
+		"the same default":        {former: `"none"`, offer: declaredfacts.Offer{JSON: `"none"`, IsDefault: true}, want: `"none"`},
+		"a default after a value": {former: `"a"`, offer: declaredfacts.Offer{JSON: `"none"`, IsDefault: true}, want: `"a"`, fails: true},
+		"an empty file":           {former: `"a"`, offer: declaredfacts.Offer{JSON: `""`}, want: `"a"`, fails: true},
+		"a failed command":        {former: `"a"`, offer: declaredfacts.Offer{Problem: "exit 1"}, want: `"a"`, fails: true},
+		"too large":               {former: `"a"`, offer: declaredfacts.Offer{JSON: large}, want: `"a"`, fails: true},
+		"no JSON":                 {former: `"a"`, offer: declaredfacts.Offer{JSON: "a: b"}, want: `"a"`, fails: true},
 	} {
 		former := Values{}
 		if c.former != "" {
 			former.Set(fact, c.former)
 		}
 		s := NewSurvey(former, []string{"web1", "db1"})
-		s.SetReads("db1", run.Gathering{Reads: []manifests.PeerFact{fact}})
+		s.SetReads("db1", declaredfacts.Gathering{Reads: []manifests.PeerFact{fact}})
 		s.Take(fact, c.offer)
 		values := s.Conclude(true)
 		if failures := s.ListFailures(values); values.Get(fact) != c.want || (len(failures) > 0) != c.fails {

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -15,13 +15,13 @@ type Survey struct {
 
 	former   Values
 	hosts    map[string]bool // of the inventory
-	reads    map[string]run.Gathering
+	reads    map[string]declaredfacts.Gathering
 	answered map[manifests.PeerFact]error // nil for a value that was taken
 }
 
 // NewSurvey begins with the values of a file, for the hosts of an inventory.
 func NewSurvey(former Values, hosts []string) *Survey {
-	s := &Survey{Known: Values{}, former: former, hosts: map[string]bool{}, reads: map[string]run.Gathering{}, answered: map[manifests.PeerFact]error{}}
+	s := &Survey{Known: Values{}, former: former, hosts: map[string]bool{}, reads: map[string]declaredfacts.Gathering{}, answered: map[manifests.PeerFact]error{}}
 	for _, host := range hosts {
 		s.hosts[host], s.Known[host] = true, maps.Clone(former[host])
 	}
@@ -29,7 +29,7 @@ func NewSurvey(former Values, hosts []string) *Survey {
 }
 
 // SetReads replaces what is known about the facts that a host reads.
-func (s *Survey) SetReads(host string, g run.Gathering) { s.reads[host] = g }
+func (s *Survey) SetReads(host string, g declaredfacts.Gathering) { s.reads[host] = g }
 
 // ListRead returns the facts that some host reads of another, each with the value "".
 func (s *Survey) ListRead() Values {
@@ -56,7 +56,7 @@ func (s *Survey) ListNames() (names []string) {
 
 // Take notes the answer of a host for one of its facts, and reports whether Known has changed. The
 // first value counts, so that a fact which changes all the time does not keep the survey going.
-func (s *Survey) Take(fact manifests.PeerFact, offer run.Offer) (isNew bool) {
+func (s *Survey) Take(fact manifests.PeerFact, offer declaredfacts.Offer) (isNew bool) {
 	if err, isAnswered := s.answered[fact]; isAnswered && err == nil {
 		return false
 	}
@@ -70,7 +70,7 @@ func (s *Survey) Take(fact manifests.PeerFact, offer run.Offer) (isNew bool) {
 }
 
 // admit returns the value of an offer, or why the former value stays.
-func admit(offer run.Offer, former string) (string, error) {
+func admit(offer declaredfacts.Offer, former string) (string, error) {
 	if offer.Problem != "" {
 		return "", errors.New(offer.Problem)
 	}

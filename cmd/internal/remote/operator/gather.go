@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -41,7 +41,7 @@ type gathering struct {
 }
 
 type reply struct {
-	run.Gathering
+	declaredfacts.Gathering
 	outcome render.HostRun
 	said    string // on standard error
 	isStale bool   // the host has loaded its manifest with values that have changed since
@@ -106,7 +106,7 @@ func (g *gathering) noteReads() {
 			continue
 		}
 		foreseen := g.load.ForeseePeers(h)
-		g.SetReads(h.ID, run.Gathering{Reads: foreseen.Reads, Missing: foreseen.Missing})
+		g.SetReads(h.ID, declaredfacts.Gathering{Reads: foreseen.Reads, Missing: foreseen.Missing})
 	}
 }
 
@@ -126,7 +126,7 @@ func (r *reply) isDue(names []string) bool {
 	if r == nil || r.Offers == nil { // a host that has not answered gets no second try
 		return r == nil
 	}
-	return r.isStale || slices.ContainsFunc(names, func(name string) bool { return r.Offers[name] == run.Offer{} })
+	return r.isStale || slices.ContainsFunc(names, func(name string) bool { return r.Offers[name] == declaredfacts.Offer{} })
 }
 
 // ask is one round. It returns the facts that have got another value.
@@ -170,7 +170,7 @@ func (g *gathering) failLeftOut() {
 	for _, fact := range g.ListRead().List() {
 		isLeftOut := g.Gather.inventory.isAsked[fact.Host] && g.replies[fact.Host] == nil
 		if isLeftOut && g.Known.Get(fact) == "" {
-			g.Take(fact, run.Offer{Problem: "the host was not asked, because its connection is not ssh"})
+			g.Take(fact, declaredfacts.Offer{Problem: "the host was not asked, because its connection is not ssh"})
 		}
 	}
 }
@@ -178,7 +178,7 @@ func (g *gathering) failLeftOut() {
 func newReply(o render.HostRun, output wire.Output) *reply {
 	r := &reply{outcome: o, said: output.Err}
 	if err := json.Unmarshal([]byte(output.Out), &r.Gathering); err != nil {
-		r.Gathering = run.Gathering{}
+		r.Gathering = declaredfacts.Gathering{}
 		if o.ExitCode == exit.OK {
 			r.outcome.ExitCode, r.outcome.Error = exit.Failed, "read the answer: "+err.Error()
 		}
