@@ -4,13 +4,14 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/access"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
+	"github.com/settle-cm/settle/resources/internal/login/probe"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
 // TestAccess asks this machine whether each admin can log in from each address, and become root. It needs root.
 func TestAccess(ctx context.Context, w World, list *model.Access) model.AccessRows {
-	return access.Test(ctx, newReadingEnv(w), list)
+	return probe.Test(ctx, newReadingEnv(w), list)
 }
 
 // LacksUser reports whether neither this machine nor its directory service knows a user.
@@ -20,4 +21,4 @@ func LacksUser(ctx context.Context, w World, name string) bool {
 }
 
 // HasConnection reports whether settle was started from a login over ssh.
-func HasConnection() bool { return passwd.HasClient() }
+func HasConnection() bool { return guess.HasClient() }

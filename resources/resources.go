@@ -33,6 +33,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/group"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/library"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/programs"
 	"github.com/settle-cm/settle/resources/internal/survey"
@@ -158,7 +159,7 @@ func NewTable(w World) Table {
 		return ownFacts.Decode(b)
 	}
 	reversers := map[string]model.Reverser{}
-	reversers[kit.PathReverserName] = accounts.GuardGates(env.PathReverser())
+	reversers[kit.PathReverserName] = guess.GuardGates(accounts, env.PathReverser())
 	reversers[exec.ReverserName] = exec.Reverser(commands)
 	reversers[kit.UnitReverser] = service.Reverser(daemons)
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)

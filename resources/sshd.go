@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/providers/systemd"
 	"github.com/settle-cm/settle/resources/internal/kit"
-	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/service"
 )
 
@@ -23,12 +23,12 @@ var formerAddresses sync.Map
 
 // sshServer joins the service type to the configuration of sshd.
 func sshServer(run string, env *kit.Env) service.SSHD {
-	present := func() []netip.AddrPort { return passwd.ListSSHDAddresses("/etc/ssh") }
+	present := func() []netip.AddrPort { return sshd.ListAddresses(sshd.Dir) }
 	former := func() []netip.AddrPort {
 		read, _ := formerAddresses.LoadOrStore(run, sync.OnceValue(present))
 		return read.(func() []netip.AddrPort)()
 	}
-	test := func(ctx context.Context) error { return passwd.CheckSSHD(ctx, env) }
+	test := func(ctx context.Context) error { return sshd.Check(ctx, env) }
 	findLost := func() error { return findLostPort(listNewPorts(former(), present())) }
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost, KeepsSocket: isSSHDOfUbuntu}
 }
@@ -88,7 +88,7 @@ func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
 
 // watchSSHD returns a type whose resources tell which of their settings of sshd have no effect.
 // It also has the addresses of sshd read before one of them acts.
-func watchSSHD(t model.Type, sshd service.SSHD, adviser sshdAdviser) model.Type {
+func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
@@ -98,7 +98,7 @@ func watchSSHD(t model.Type, sshd service.SSHD, adviser sshdAdviser) model.Type 
 		if at < 0 || b.Off {
 			return spec
 		}
-		sshd.Former()
+		server.Former()
 		var text *string
 		if property, isPart := map[string]string{"line": "line", "block": "content"}[t.Name]; isPart {
 			text = new(b.Text(property))
@@ -115,11 +115,11 @@ func watchSSHD(t model.Type, sshd service.SSHD, adviser sshdAdviser) model.Type 
 
 // reviewSSHD is model.Footprint.Review for a file of sshd, or for a text in it.
 func reviewSSHD(file string, text *string, ahead *model.Foresight) []string {
-	findings := passwd.FindOverrides(file, text, ahead)
+	findings := sshd.FindOverrides(file, text, ahead)
 	if ahead != nil || !startsBySocket() {
 		return findings
 	}
-	if err := findLostPort(passwd.ListOwnPorts(file, text)); err != nil {
+	if err := findLostPort(sshd.ListOwnPorts(file, text)); err != nil {
 		findings = append(findings, err.Error())
 	}
 	return findings

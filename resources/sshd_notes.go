@@ -10,6 +10,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
@@ -21,14 +23,14 @@ type sshdAdviser struct {
 
 // watch sets model.Footprint.Advise for a file of sshd, or for a text in it.
 func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
-	d := passwd.SSHDDeclaration{File: file, Text: text}
+	d := sshd.Declaration{File: file, Text: text}
 	if !d.IsOfThisMachine() {
 		return
 	}
 	d.IsPlaced = text != nil && b.Text("insert_after") != ""
 	b.Footprint.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
 		if ahead != nil {
-			return a.accounts.ForeseeClosedLogin(ctx, d, ahead)
+			return guess.ForeseeClosedLogin(ctx, a.env, a.accounts, d, ahead)
 		}
 		return append(d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses())...)
 	}

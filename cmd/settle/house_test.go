@@ -58,7 +58,7 @@ var libraries = map[string][]string{
 	"golang.org/x/mod/semver":              {"cmd/internal/cli/origins"},
 	"golang.org/x/term":                    {"cmd/internal/report", "cmd/internal/encrypted"},
 	"golang.org/x/sys":                     {"cmd/internal/report", "providers"},
-	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/access"},
+	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/login/probe"},
 	"filippo.io/age":                       {"cmd/internal/encrypted"},
 	"github.com/nats-io":                   {"cmd/settle-fleet"},
 	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/settle-fleet"},

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 )
 
 // Change is the work that makes one account as declared.
@@ -25,13 +26,43 @@ type Change struct {
 	Finish func(context.Context, *Table, *model.Effect) error
 	Early  bool // as in model.Ask
 
-	db   *Database
-	ask  model.Ask
-	list func(user string) string // the output of sudo --list; "" after a failure
+	Inquiry
 
-	askSudo func(user string) error
-	// ReadHelp returns what a program prints for --help, or "" if it cannot run.
-	ReadHelp func(program string) string
+	db  *Database
+	ask model.Ask
+}
+
+// Inquiry asks the machine, within the context of one check.
+type Inquiry struct {
+	Query    func(argv ...string) (model.Exit, error) // runs a program that changes nothing
+	ReadAnew func() (*Table, error)
+}
+
+// Inquire returns an inquiry that ends with a context.
+func (db *Database) Inquire(ctx context.Context) Inquiry {
+	return Inquiry{
+		Query: func(argv ...string) (model.Exit, error) {
+			cmd := db.env.System(argv)
+			cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
+			return db.env.Run(ctx, cmd)
+		},
+		ReadAnew: func() (*Table, error) {
+			db.forget()
+			return db.Read(ctx, model.Ask{}, Names{})
+		},
+	}
+}
+
+// ReadHelp returns what a program prints for --help, or "" if it cannot run.
+func (q Inquiry) ReadHelp(program string) string {
+	exit, _ := q.Query(program, "--help") // a missing program fails the change later
+	return string(exit.Reply)
+}
+
+// SSHD returns the settings of the ssh server for a user, and its defaults on a machine without one.
+// groups is nil when the user's groups are not known.
+func (c *Change) SSHD(user string, groups []string) sshd.Settings {
+	return c.db.sshd.Read(c.ask.Moment()).Judge(user, groups)
 }
 
 // IsBlind reports whether the check may not ask programs such as sudo.
@@ -81,18 +112,7 @@ func (s *Spec) Drive() model.Spec {
 }
 
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, db: s.DB, ask: ask}
-	c.list = func(user string) string {
-		exit, _ := s.DB.listSudo(ctx, user) // sudo may be missing
-		return string(exit.Reply)
-	}
-	c.askSudo = func(user string) error { return s.DB.askSudo(ctx, user) }
-	c.ReadHelp = func(program string) string {
-		cmd := s.DB.env.System([]string{program, "--help"})
-		cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
-		exit, _ := s.DB.env.Run(ctx, cmd) // a missing program fails the change later
-		return string(exit.Reply)
-	}
+	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, Inquiry: s.DB.Inquire(ctx), db: s.DB, ask: ask}
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
 		err = s.Decide(t, ask.Ahead, c)

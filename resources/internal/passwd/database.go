@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 )
 
 // queryLimit is how long a directory service may take to answer.
@@ -44,8 +45,7 @@ type Database struct {
 	askedAt  model.Moment // of the answers of the directory service
 
 	directories map[string]Directory // that file resources declare, by path
-	sshd        *[]sshdSetting
-	sshdReadAt  model.Moment // when sshd was read
+	sshd        sshd.Cache
 
 	departing sync.Map // the proofs of the accounts that an undo removes
 	returning sync.Map // the former groups of the users that an undo brings back

@@ -110,3 +110,8 @@ func readSettings(file, separators string) map[string]string {
 	}
 	return settings
 }
+
+// IsRootOverSSH reports whether root has logged in over ssh to run settle.
+func IsRootOverSSH() bool {
+	return Caller() == "" && os.Geteuid() == 0 && (os.Getenv("SSH_CONNECTION") != "" || os.Getenv("SSH_CLIENT") != "")
+}

@@ -66,6 +66,13 @@ func (c *Change) Displace(other model.Object) {
 // Regroup notes the groups that an undo gives back to a user. The files of sshd return before them.
 func (db *Database) Regroup(user string, groups []string) { db.returning.Store(user, groups) }
 
+// FindReturningGroups returns what Regroup has noted.
+func (db *Database) FindReturningGroups(user string) (groups []string, isNoted bool) {
+	value, isNoted := db.returning.Load(user)
+	groups, _ = value.([]string)
+	return groups, isNoted
+}
+
 // Depart notes that an undo removes an account with one of the proofs. It would go last, but gives its id to an account that returns.
 func (db *Database) Depart(account model.Object, proofs []string) {
 	db.departing.Store(account, proofs)

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
@@ -20,8 +21,8 @@ func (c *comparison) warnOfAccess(home string) {
 	if c.locked != nil && *c.locked { // no key is meant to open it
 		return
 	}
-	sshd, own := c.readSSHD(), path.Join(home, keyDirectory, keyFile)
-	files := sshd.KeyFilesOf(c.name, home, c.have.UID)
+	server, own := c.readSSHD(), path.Join(home, keyDirectory, keyFile)
+	files := server.KeyFilesOf(c.name, home, c.have.UID)
 	for _, file := range files {
 		if file != own {
 			c.warnOfOtherKeys(file, disk.IsWithin(file, home))
@@ -30,30 +31,30 @@ func (c *comparison) warnOfAccess(home string) {
 	if len(c.keys) == 0 {
 		return
 	}
-	if sshd.Excludes != "" { // a later resource may add the user
-		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", sshd.Excludes, c.name))
+	if server.Excludes != "" { // a later resource may add the user
+		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", server.Excludes, c.name))
 	}
 	if slices.Contains(files, own) {
-		if fault := c.findFaultOfHome(home, sshd); fault != "" {
+		if fault := c.findFaultOfHome(home, server); fault != "" {
 			c.warn(fault)
 		}
-	} else if !sshd.Varies && !slices.ContainsFunc(files, c.containsKeys) {
-		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(sshd.KeyFiles, " ")))
+	} else if !server.Varies && !slices.ContainsFunc(files, c.containsKeys) {
+		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(server.KeyFiles, " ")))
 	}
 	c.warnOfExpiry()
 }
 
 // readSSHD returns the settings of sshd for the user. A plan does not know them after a change of its files.
-func (c *comparison) readSSHD() passwd.SSHD {
+func (c *comparison) readSSHD() sshd.Settings {
 	var groups []string
 	if !c.have.Remote { // the directory service knows the other groups
 		groups = c.listGroups()
 	}
-	sshd := c.SSHD(c.name, groups)
+	server := c.SSHD(c.name, groups)
 	if c.ahead.ChangesBelow("/etc/ssh") {
-		sshd.Varies, sshd.Excludes = true, ""
+		server.Varies, server.Excludes = true, ""
 	}
-	return sshd
+	return server
 }
 
 // listGroups returns the groups that the user has or gets.
@@ -72,9 +73,9 @@ func (c *comparison) isDeclaredFile(file string) bool {
 }
 
 // findFaultOfHome returns why sshd takes no key from the home, or "".
-func (c *comparison) findFaultOfHome(home string, sshd passwd.SSHD) string {
+func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 	fault := c.findClosedWay(home)
-	if fault == "" && sshd.StrictModes {
+	if fault == "" && server.StrictModes {
 		return c.findDistrust(home)
 	}
 	return fault

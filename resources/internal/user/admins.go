@@ -13,13 +13,15 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
 // readAdmins is model.Type.ReadAdmins.
 func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins []model.Admin) {
-	access := db.ReadAccess(ctx)
+	access := guess.ReadAccess(ctx, env, db)
 	if access == nil {
 		return nil
 	}
@@ -44,16 +46,16 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 }
 
 // findReach returns from where a user can log in.
-func (c *comparison) findReach(access *passwd.Access) model.Reach {
+func (c *comparison) findReach(access *guess.Access) model.Reach {
 	u := &c.have
-	sshd := access.JudgeLogin(u, c.listGroups())
+	server := access.JudgeLogin(u, c.listGroups())
 	var lists []string
-	if sshd.HasOtherKeys || isHash(u.Password) && sshd.TakesPasswords {
+	if server.HasOtherKeys || isHash(u.Password) && server.TakesPasswords {
 		lists = []string{"*"}
 	}
-	for _, f := range c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID), &sshd) {
+	for _, f := range c.readShellKeys(server.KeyFilesOf(u.Name, u.Home, u.UID), &server) {
 		for _, line := range sshkeys.Lines(f.Text) {
-			if givesShell(line, &sshd) {
+			if givesShell(line, &server) {
 				lists = append(lists, sshkeys.FindSources(line))
 			}
 		}
@@ -62,41 +64,41 @@ func (c *comparison) findReach(access *passwd.Access) model.Reach {
 }
 
 // judgeLogin returns why sshd refuses the user, and whether the account itself is closed.
-func (c *comparison) judgeLogin(access *passwd.Access) (isClosed bool, _ error) {
+func (c *comparison) judgeLogin(access *guess.Access) (isClosed bool, _ error) {
 	u := &c.have
 	if c.isClosedByEntry() {
 		return true, errors.New("the account of " + u.Name + " is closed")
 	}
-	sshd := access.JudgeLogin(u, c.listGroups())
-	keys := c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID), &sshd)
+	server := access.JudgeLogin(u, c.listGroups())
+	keys := c.readShellKeys(server.KeyFilesOf(u.Name, u.Home, u.UID), &server)
 	// The configuration may name other files or types than those of the keys.
-	isClosed = keys == nil && !sshd.HasOtherKeys && (!isHash(u.Password) || !sshd.TakesPasswords) &&
-		c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}, &passwd.Login{}) == nil
-	return isClosed, cmp.Or(access.Refusal, c.explainRefusal(sshd, keys))
+	isClosed = keys == nil && !server.HasOtherKeys && (!isHash(u.Password) || !server.TakesPasswords) &&
+		c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}, &sshd.Login{}) == nil
+	return isClosed, cmp.Or(access.Refusal, c.explainRefusal(server, keys))
 }
 
 // explainRefusal returns why the settings of sshd keep the user out, who has keys in some files.
-func (c *comparison) explainRefusal(sshd passwd.Login, keys []kit.File) error {
+func (c *comparison) explainRefusal(server sshd.Login, keys []kit.File) error {
 	u := &c.have
-	hasKey, hasPassword := len(keys) > 0 || sshd.HasOtherKeys, isHash(u.Password) && sshd.TakesPasswords
+	hasKey, hasPassword := len(keys) > 0 || server.HasOtherKeys, isHash(u.Password) && server.TakesPasswords
 	_, shellErr := os.Stat(cmp.Or(u.Shell, "/bin/sh"))
 	switch {
-	case sshd.Excludes != "":
-		return fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
+	case server.Excludes != "":
+		return fmt.Errorf("%s in sshd_config keeps %s out", server.Excludes, u.Name)
 	case !hasKey && !hasPassword:
 		return errors.New("sshd takes no key and no password of " + u.Name)
-	case sshd.SkipsPAM && strings.HasPrefix(u.Password, "!"):
+	case server.SkipsPAM && strings.HasPrefix(u.Password, "!"):
 		return errors.New("without UsePAM yes in sshd_config, sshd takes no key of " + u.Name + ", whose password is locked")
 	case shellErr != nil:
 		return fmt.Errorf("%s, the shell of %s, is missing", u.Shell, u.Name)
-	case sshd.NeedsPassword && !isHash(u.Password):
+	case server.NeedsPassword && !isHash(u.Password):
 		return errors.New("AuthenticationMethods in sshd_config demands a password, and " + u.Name + " has none")
 	case hasPassword:
 		return nil
-	case !sshd.TakesKeys:
+	case !server.TakesKeys:
 		return errors.New("PubkeyAuthentication in sshd_config keeps " + u.Name + " out")
 	}
-	return c.judgeKeyFiles(keys, sshd)
+	return c.judgeKeyFiles(keys, server)
 }
 
 func (c *comparison) isClosedByEntry() bool {
@@ -125,33 +127,33 @@ func IsExpired(u *passwd.User) bool { return (&comparison{have: *u}).isExpired()
 func HasPassword(u *passwd.User) bool { return isHash(u.Password) }
 
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
-func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []kit.File) {
+func (c *comparison) readShellKeys(paths []string, server *sshd.Login) (files []kit.File) {
 	for _, at := range paths {
 		f, _ := c.env.ReadFile(nil, at) // sshd may not read it either
-		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return givesShell(line, sshd) }) {
+		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return givesShell(line, server) }) {
 			files = append(files, f)
 		}
 	}
 	return files
 }
 
-func givesShell(line string, sshd *passwd.Login) bool {
+func givesShell(line string, server *sshd.Login) bool {
 	keyType, _, _ := strings.Cut(sshkeys.KeyOf(line), " ")
-	return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && sshd.TakesType(keyType)
+	return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && server.TakesType(keyType)
 }
 
 // judgeKeyFiles returns why sshd takes none of the files, because of their owners and modes.
-func (c *comparison) judgeKeyFiles(files []kit.File, sshd passwd.Login) (err error) {
+func (c *comparison) judgeKeyFiles(files []kit.File, server sshd.Login) (err error) {
 	const readable, writableByOthers = 0o044, 0o002
 	for _, f := range files {
-		fault, isOwn := c.findFaultOfHome(path.Dir(f.Path), sshd.SSHD), f.State.UID == c.have.UID
+		fault, isOwn := c.findFaultOfHome(path.Dir(f.Path), server.Settings), f.State.UID == c.have.UID
 		if disk.IsWithin(f.Path, c.have.Home) {
-			fault = cmp.Or(fault, c.findFaultOfHome(c.have.Home, sshd.SSHD))
+			fault = cmp.Or(fault, c.findFaultOfHome(c.have.Home, server.Settings))
 		}
-		if !isOwn && f.State.Mode&readable == 0 || sshd.StrictModes && (!isOwn && f.State.UID != 0 || f.State.Mode&writableByOthers != 0) {
+		if !isOwn && f.State.Mode&readable == 0 || server.StrictModes && (!isOwn && f.State.UID != 0 || f.State.Mode&writableByOthers != 0) {
 			fault = cmp.Or(fault, "sshd ignores "+f.Path+" because of its owner or mode")
 		}
-		if fault == "" || sshd.HasOtherKeys {
+		if fault == "" || server.HasOtherKeys {
 			return nil
 		}
 		err = errors.New(fault)

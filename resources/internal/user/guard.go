@@ -11,6 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
+	"github.com/settle-cm/settle/resources/internal/login/sudo"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
@@ -72,10 +74,10 @@ func (c *comparison) protectPassword() error {
 	if !c.removesPassword() {
 		return nil
 	}
-	switch grant := c.FindGrant(c.name); {
-	case grant == passwd.GrantWithoutPassword:
+	switch grant := guess.FindGrant(c.Change, c.name); {
+	case grant == sudo.GrantWithoutPassword:
 		return nil
-	case c.changesSudo() || grant == passwd.GrantUnknown && c.IsBlind():
+	case c.changesSudo() || grant == sudo.GrantUnknown && c.IsBlind():
 		c.Notes = append(c.Notes, "this fails if sudo then asks "+c.name+" for a password")
 		return nil
 	}
@@ -101,7 +103,7 @@ func (c *comparison) protectRoot() error {
 		return nil
 	}
 	if c.env.Login == c.name {
-		c.Notes = append(c.Notes, passwd.DescribeClosedLogin("the run would "+action))
+		c.Notes = append(c.Notes, guess.DescribeClosedLogin("the run would "+action))
 	}
 	var others, lackPassword, mayLack, ageOut []string
 	for _, name := range c.listOtherUsers() {
@@ -112,11 +114,11 @@ func (c *comparison) protectRoot() error {
 		switch grant := c.foreseeGrant(name, slices.ContainsFunc(other.groups, passwd.GrantsSudo), other.isChanged); {
 		case other.agesOut && c.isStrict:
 			ageOut = append(ageOut, name)
-		case grant == passwd.GrantNone:
+		case grant == sudo.GrantNone:
 			others = append(others, name)
-		case grant == passwd.GrantWithPassword && !other.hasPassword:
+		case grant == sudo.GrantWithPassword && !other.hasPassword:
 			others, lackPassword = append(others, name), append(lackPassword, name)
-		case grant == passwd.GrantUnknown && !other.hasPassword && c.ahead != nil:
+		case grant == sudo.GrantUnknown && !other.hasPassword && c.ahead != nil:
 			mayLack = append(mayLack, name)
 		default:
 			return nil
@@ -136,7 +138,7 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 	case len(mayLack) > 0:
 		c.Notes = append(c.Notes, "this fails if sudo then asks "+model.ListPaths(mayLack)+" for a password, which is not set")
 		return nil
-	case !passwd.HasSudo():
+	case !sudo.IsInstalled():
 		return fmt.Errorf(refusal+"no other admin can log in, because sudo is not installed: declare the package sudo, and a user with ssh_keys and a password in the group sudo or wheel", action)
 	case len(lackPassword) > 0:
 		return fmt.Errorf(refusal+"sudo asks %s for a password that is not set: set password, or grant NOPASSWD", action, model.ListPaths(lackPassword))
@@ -185,7 +187,7 @@ func (c *comparison) foreseeAdmin(name string) (l login, ok bool) {
 	}
 	isMember := slices.ContainsFunc(l.groups, passwd.GrantsSudo)
 	grant := c.foreseeGrant(name, isMember, l.isChanged)
-	return l, grant == passwd.GrantWithoutPassword || grant == passwd.GrantWithPassword && l.hasPassword || grant == passwd.GrantUnknown && isMember
+	return l, grant == sudo.GrantWithoutPassword || grant == sudo.GrantWithPassword && l.hasPassword || grant == sudo.GrantUnknown && isMember
 }
 
 // allowsSu reports whether the account keeps a password and a shell.
@@ -247,20 +249,20 @@ func (c *comparison) isRemoteAdmin(name string) bool {
 }
 
 // foreseeGrant asks sudo, and goes by the user's groups where its answer may not hold.
-func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) passwd.Grant {
+func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) sudo.Grant {
 	_, installsSudo := c.ahead.Of(model.PackageObject("sudo"))
 	if c.changesSudo() {
-		return passwd.GrantUnknown
+		return sudo.GrantUnknown
 	}
-	if !passwd.HasSudo() && !installsSudo && c.ahead.Doubt() == "" {
-		return passwd.GrantNone
+	if !sudo.IsInstalled() && !installsSudo && c.ahead.Doubt() == "" {
+		return sudo.GrantNone
 	}
-	grant := c.FindGrant(name)
+	grant := guess.FindGrant(c.Change, name)
 	switch {
-	case isMember && grant == passwd.GrantNone && isChanged:
-		return passwd.GrantUnknown
-	case !isMember && grant == passwd.GrantUnknown && !c.IsBlind():
-		return passwd.GrantNone
+	case isMember && grant == sudo.GrantNone && isChanged:
+		return sudo.GrantUnknown
+	case !isMember && grant == sudo.GrantUnknown && !c.IsBlind():
+		return sudo.GrantNone
 	}
 	return grant
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
@@ -149,7 +150,7 @@ const FirstKeys = "first keys"
 func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
 		if !r.IsAutomatic && RunsSettle(r.Account) {
-			return keep(db, r, passwd.ExplainLockOut(r.Account))
+			return keep(db, r, guess.ExplainLockOut(r.Account))
 		}
 		if r.Detail == inNewHome {
 			return &movedKeys{paths.Return(r), db, r.Account}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
+	"github.com/settle-cm/settle/resources/internal/login/sudo"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
@@ -109,7 +111,7 @@ func noteHome(env *kit.Env, c *passwd.Change, u *passwd.User) {
 // findUse returns why an account cannot go, or "".
 func findUse(u *passwd.User) string {
 	if u.Name == passwd.CallerBehindSu() {
-		return passwd.ExplainLockOut(u.Name)
+		return guess.ExplainLockOut(u.Name)
 	}
 	return findProcesses(u)
 }
@@ -141,7 +143,7 @@ func (c *comparison) restore(d *description, r model.Return) error {
 	}
 	// An automatic undo returns only the account of a login that was lost.
 	if reason == "" && c.Action == model.ActionChange && !r.IsAutomatic && c.locksOut(d) {
-		reason = passwd.ExplainLockOut(c.name)
+		reason = guess.ExplainLockOut(c.name)
 	}
 	if reason != "" {
 		c.Leave(reason)
@@ -309,9 +311,9 @@ func (c *comparison) locksOut(d *description) bool {
 		return c.protectRoot() != nil
 	}
 	losesGrant := slices.ContainsFunc(c.table.Memberships(c.name), func(group string) bool {
-		return !slices.Contains(d.Groups, group) && passwd.IsInSudoers(group)
+		return !slices.Contains(d.Groups, group) && sudo.ReadRules().NamesGroup(group)
 	})
-	return (losesGrant || c.protectCaller() != nil) && !c.HasLostSudo(c.name) && !c.regainsLogin(d)
+	return (losesGrant || c.protectCaller() != nil) && !guess.HasLostSudo(c.Change, c.name) && !c.regainsLogin(d)
 }
 
 // regainsLogin reports whether sshd admits the user with the former groups, and not with the present ones.

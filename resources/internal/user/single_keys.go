@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
@@ -74,9 +75,9 @@ func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file 
 
 // losesLastKey reports whether sshd reads a file, and then finds no key for a shell there or in its other files.
 func (c *comparison) losesLastKey(file kit.File) bool {
-	sshd := c.readSSHD()
-	paths := sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID)
-	if !sshd.Varies && !slices.Contains(paths, file.Path) {
+	server := c.readSSHD()
+	paths := server.KeyFilesOf(c.name, c.have.Home, c.have.UID)
+	if !server.Varies && !slices.Contains(paths, file.Path) {
 		return false
 	}
 	lines := sshkeys.Lines(file.Text)
@@ -86,20 +87,20 @@ func (c *comparison) losesLastKey(file kit.File) bool {
 			lines = append(lines, sshkeys.Lines(other.Text)...)
 		}
 	}
-	return !slices.ContainsFunc(lines, func(line string) bool { return givesShell(line, &passwd.Login{}) })
+	return !slices.ContainsFunc(lines, func(line string) bool { return givesShell(line, &sshd.Login{}) })
 }
 
 // warnOfFile says why sshd takes no key from a file.
 func (c *comparison) warnOfFile(file kit.File) {
-	sshd := c.readSSHD()
-	if !sshd.Varies && !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // a later resource may change that
-		c.Notes = append(c.Notes, fmt.Sprintf("sshd does not read %s while its AuthorizedKeysFile is %s", file.Path, strings.Join(sshd.KeyFiles, " ")))
+	server := c.readSSHD()
+	if !server.Varies && !slices.Contains(server.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // a later resource may change that
+		c.Notes = append(c.Notes, fmt.Sprintf("sshd does not read %s while its AuthorizedKeysFile is %s", file.Path, strings.Join(server.KeyFiles, " ")))
 		return
 	}
 	if _, isDue := c.ahead.Of(model.PathObject(file.Path)); isDue || file.State.Kind == disk.Missing {
 		file.State.UID, file.State.Mode = c.have.UID, fileMode
 	}
-	if err := c.judgeKeyFiles([]kit.File{file}, passwd.Login{SSHD: sshd}); err != nil {
+	if err := c.judgeKeyFiles([]kit.File{file}, sshd.Login{Settings: server}); err != nil {
 		c.warn(err.Error())
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/guess"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
@@ -29,7 +30,7 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 		Decode:     func(b *model.Body) model.Spec { return decode(env, db, b) },
 		Remove:     func(left model.Leftover) model.Spec { return remove(env, db, left) },
 		Close:      func(left model.Leftover) model.Spec { return closeAccount(env, db, left) },
-		ReadSigns:  db.ReadSigns,
+		ReadSigns:  func(ctx context.Context) []model.Sign { return guess.ReadSigns(ctx, env, db) },
 		LocksOut:   true,
 		ReadAdmins: func(ctx context.Context) []model.Admin { return readAdmins(ctx, env, db) },
 	}

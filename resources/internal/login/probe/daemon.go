@@ -1,4 +1,4 @@
-package access
+package probe
 
 import (
 	"context"
@@ -81,7 +81,7 @@ func (d *daemon) readNextDoors(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, text := range s["listenaddress"] {
+		for _, text := range s.ListWords("listenaddress") {
 			if at, err := netip.ParseAddrPort(text); err == nil {
 				next = addDoor(next, door{at, present.options})
 			}
@@ -172,14 +172,14 @@ func readUnits(ctx context.Context) (unitState, error) {
 func parseUnits(shown string) (state unitState) {
 	isUnusable := map[string]bool{}
 	for block := range strings.SplitSeq(strings.TrimSpace(shown), "\n\n") {
-		unit := parseSettings(strings.ReplaceAll(block, "=", " "))
-		id, load, isActive := unit.get("id"), unit.get("loadstate"), slices.Contains([]string{"active", "reloading"}, unit.get("activestate"))
+		unit := parseUnit(block)
+		id, load, isActive := unit["Id"], unit["LoadState"], slices.Contains([]string{"active", "reloading"}, unit["ActiveState"])
 		isUnusable[id] = load != "loaded"
 		state.isKnown = state.isKnown || load != "not-found"
-		if isUnusable[id] || isUnusable[unit.get("triggers")] {
+		if isUnusable[id] || isUnusable[unit["Triggers"]] {
 			continue
 		}
-		state.isEnabled = state.isEnabled || unit.get("unitfilestate") != "disabled"
+		state.isEnabled = state.isEnabled || unit["UnitFileState"] != "disabled"
 		switch {
 		case !isActive:
 		case strings.HasSuffix(id, ".service"):
@@ -191,14 +191,24 @@ func parseUnits(shown string) (state unitState) {
 	return state
 }
 
-func listSockets(unit settings) (sockets []netip.AddrPort) {
-	for _, word := range unit["listen"] {
+// parseUnit returns the properties of a unit. Listen has a line for each address.
+func parseUnit(shown string) map[string]string {
+	unit := map[string]string{}
+	for line := range strings.Lines(shown) {
+		name, value, _ := strings.Cut(line, "=")
+		unit[name] = strings.TrimSpace(unit[name] + " " + value)
+	}
+	return unit
+}
+
+func listSockets(unit map[string]string) (sockets []netip.AddrPort) {
+	for word := range strings.FieldsSeq(unit["Listen"]) {
 		at, err := netip.ParseAddrPort(word)
 		if err != nil {
 			continue
 		}
 		sockets = append(sockets, at)
-		if at.Addr() == netip.IPv6Unspecified() && unit.get("bindipv6only") != "ipv6-only" {
+		if at.Addr() == netip.IPv6Unspecified() && unit["BindIPv6Only"] != "ipv6-only" {
 			sockets = append(sockets, netip.AddrPortFrom(netip.IPv4Unspecified(), at.Port()))
 		}
 	}

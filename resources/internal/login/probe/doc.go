@@ -1,4 +1,4 @@
-// Package access tests whether an admin can log in from an address and become root. It asks the system's own
+// Package probe tests whether an admin can log in from an address and become root. It asks the system's own
 // programs, and sends no packet outside of the network namespaces that it makes.
 //
 // Take ana, from 203.0.113.10:
@@ -12,4 +12,4 @@
 //  5. sudo says that ana may run a shell (sudo.go).
 //
 // A namespace lives only as long as a thread of settle, and sshd ends with its connection. So a kill leaves nothing.
-package access
+package probe

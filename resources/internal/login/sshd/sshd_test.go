@@ -1,4 +1,4 @@
-package passwd
+package sshd
 
 import (
 	"cmp"
@@ -8,24 +8,6 @@ import (
 	"strings"
 	"testing"
 )
-
-func TestTheLastRuleForAllCommandsDecides(t *testing.T) {
-	const head = "Matching Defaults entries for ana on h:\n    env_reset\n\nUser ana may run the following commands on h:\n"
-	for output, want := range map[string]Grant{
-		"": GrantUnknown,
-		"User ana is not allowed to run sudo on h.\n":                  GrantNone,
-		head + "    (ALL : ALL) ALL\n":                                 GrantWithPassword,
-		head + "    (ALL : ALL) ALL\n    (ALL) NOPASSWD: ALL\n":        GrantWithoutPassword,
-		head + "    (ALL) NOPASSWD: ALL\n    (ALL : ALL) ALL\n":        GrantWithPassword,
-		head + "    (ALL) ALL\n    (root) NOPASSWD: /usr/bin/id\n":     GrantWithPassword,
-		head + "    (root) NOPASSWD: /usr/bin/settle\n":                GrantWithoutPassword,
-		"Defaults:\n    env_reset, targetpw\n" + head + " (ALL) ALL\n": GrantWithoutPassword,
-	} {
-		if got := ParseGrant(output); got != want {
-			t.Errorf("%q: got %d, want %d", output, got, want)
-		}
-	}
-}
 
 func TestTheFirstSettingOfSSHDCounts(t *testing.T) {
 	dir := t.TempDir()
@@ -37,7 +19,7 @@ func TestTheFirstSettingOfSSHDCounts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s := judgeSSHD(readSSHD(filepath.Join(dir, "config"), dir), "ana", nil)
+	s := Read(filepath.Join(dir, "config"), dir).Judge("ana", nil)
 	if got := s.KeyFilesOf("ana", "/home/ana", 1); s.StrictModes || !s.Varies || !slices.Equal(got, []string{"/home/ana/.ssh/keys", "/etc/keys/ana"}) {
 		t.Errorf("got %+v, %q", s, got)
 	}
@@ -62,7 +44,7 @@ func TestTheSettingsOfSSHDDependOnTheUser(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s := judgeSSHD(readSSHD(file, ""), "ana", []string{"ana", "sftp"})
+		s := Read(file, "").Judge("ana", []string{"ana", "sftp"})
 		if got := cmp.Or(s.Excludes, s.KeyFiles[0]); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
@@ -80,33 +62,9 @@ func TestTheListsOfUsersDependOnTheClient(t *testing.T) {
 		"DenyUsers ana@198.51.100.0/24":            "",
 	} {
 		key, words, _ := strings.Cut(text, " ")
-		settings := []sshdSetting{{key: strings.ToLower(key), words: strings.Fields(words)}}
-		if got := judgeSSHD(resolveHosts(settings, "192.0.2.1"), "ana", nil).Excludes; got != want {
+		settings := Config{{Key: strings.ToLower(key), words: strings.Fields(words)}}
+		if got := settings.ResolveClient("192.0.2.1").Judge("ana", nil).Excludes; got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)
-		}
-	}
-}
-
-func TestAUserKeepsTheFormerAddresses(t *testing.T) {
-	read := func(text string) *reach {
-		words := strings.Fields(text)
-		return &reach{Access: &Access{settings: []sshdSetting{{key: words[0] + "users", words: words[1:]}}}, user: "ana", keys: []string{"*"}}
-	}
-	for change, want := range map[string]bool{
-		"allow ana > allow ana@10.*":                false,
-		"allow ana > allow ana@10.0.0.x":            false,
-		"allow ana > deny *@10.0.0.1":               false,
-		"allow ana@10.0.0.0/8 > allow ana@10.0.*":   false,
-		"allow ana@10.0.0.1,::1 > allow ana@::1":    false,
-		"allow ana@10.0.0.* > allow *@10.0.0.0/24":  true,
-		"allow ana@10.0.0.0/24 > allow ana":         true,
-		"allow ana@a.example > allow ana@*.example": true,
-		"allow ana@*,!10.* > deny ana@10.0.0.1":     true,
-		"allow ana ben > allow ana ben@10.0.0.1":    true,
-	} {
-		before, after, _ := strings.Cut(change, ">")
-		if read(after).Keeps(read(before).ListSources()) != want {
-			t.Errorf("%s: want %v", change, want)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package access
+package probe
 
 import (
 	"fmt"
@@ -34,20 +34,6 @@ func TestUnitsOfSSHD(t *testing.T) {
 		state := parseUnits(strings.ReplaceAll(c.shown, " ", "\n"))
 		if got := fmt.Sprint(state.isKnown, state.isEnabled, state.sockets); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.situation, got, c.want)
-		}
-	}
-}
-
-func TestDefaultsOfSudo(t *testing.T) {
-	for _, c := range []struct{ general, specific, want string }{
-		{"env_reset, rootpw, !targetpw", "", "true true"},
-		{"!authenticate", "Defaults>bin, root authenticate", "true false"},
-		{"rootpw", "Defaults>root !rootpw    Defaults!/bin/ls !authenticate", "true false"},
-		{"env_reset", "Defaults>root-ca rootpw\n    Defaults>ALL !authenticate", "false false"},
-	} {
-		listing := c.general + "\n\nRunas and Command-specific defaults for ana:\n    " + c.specific
-		if got := fmt.Sprint(parseDefaults(listing)); got != c.want {
-			t.Errorf("%q: got %s, want %s", listing, got, c.want)
 		}
 	}
 }

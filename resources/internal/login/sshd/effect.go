@@ -1,4 +1,4 @@
-package passwd
+package sshd
 
 import (
 	"context"
@@ -16,29 +16,24 @@ import (
 // A setting is in effect if sshd -T prints nothing new when that line stands first in the configuration. So sshd
 // itself decides which spellings are equal, and which lists add up.
 
-const (
-	sshdDir    = "/etc/ssh"
-	sshdConfig = sshdDir + "/sshd_config"
-)
-
-// SSHDDeclaration is what one resource declares of the configuration of sshd.
-type SSHDDeclaration struct {
+// Declaration is what one resource declares of the configuration of sshd.
+type Declaration struct {
 	File     string
 	Text     *string // nil for the whole file
 	IsPlaced bool    // the resource names the line after which its text belongs
 }
 
 // IsOfThisMachine reports whether the file belongs to the machine's own sshd, and not to that of a chroot or an image.
-func (d SSHDDeclaration) IsOfThisMachine() bool { return strings.HasPrefix(d.File, sshdConfig) }
+func (d Declaration) IsOfThisMachine() bool { return strings.HasPrefix(d.File, ConfigFile) }
 
 // listGeneral returns the declared settings that are meant for all connections, as the file has them.
-func (d SSHDDeclaration) listGeneral(all []sshdSetting) (general []sshdSetting) {
+func (d Declaration) listGeneral(all Config) (general Config) {
 	written := selectOwn(all, d.File, nil)
 	if len(written) == 0 { // sshd does not read the file
-		written = selectOwn(readSSHD(d.File, sshdDir), d.File, nil)
+		written = selectOwn(Read(d.File, Dir), d.File, nil)
 	}
 	for _, own := range selectOwn(written, d.File, d.Text) {
-		at := slices.IndexFunc(written, func(s sshdSetting) bool { return s.key == own.key && slices.Equal(s.words, own.words) })
+		at := slices.IndexFunc(written, func(s Line) bool { return s.Key == own.Key && slices.Equal(s.words, own.words) })
 		if at < 0 || own.match != nil {
 			continue
 		}
@@ -52,16 +47,16 @@ func (d SSHDDeclaration) listGeneral(all []sshdSetting) (general []sshdSetting) 
 }
 
 // FindIneffective names the declared settings that sshd does not apply, apart from those of FindOverrides.
-func (d SSHDDeclaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
-	all := readSSHD(sshdConfig, sshdDir)
-	general := slices.DeleteFunc(d.listGeneral(all), func(s sshdSetting) bool {
+func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
+	all := ReadOwn()
+	general := slices.DeleteFunc(d.listGeneral(all), func(s Line) bool {
 		winner := findWinner(all, s)
 		return winner != "" && (winner != d.File || d.Text != nil)
 	})
 	if len(general) == 0 {
 		return nil
 	}
-	probe := newSSHDProbe(ctx, env)
+	probe := newVariants(ctx, env)
 	if probe == nil {
 		return nil
 	}
@@ -84,33 +79,33 @@ func (d SSHDDeclaration) FindIneffective(ctx context.Context, env *kit.Env) (not
 }
 
 // explainIneffective returns the likely cause and the remedy. It decides nothing.
-func explainIneffective(all []sshdSetting, s sshdSetting) string {
+func explainIneffective(all Config, s Line) string {
 	switch {
-	case !slices.ContainsFunc(all, func(read sshdSetting) bool { return read.file == s.file }):
-		return "no Include in " + sshdConfig + " matches this file; the usual one is Include " + sshdConfig + ".d/*.conf, in the first line"
+	case !slices.ContainsFunc(all, func(read Line) bool { return read.file == s.file }):
+		return "no Include in " + ConfigFile + " matches this file; the usual one is Include " + ConfigFile + ".d/*.conf, in the first line"
 	case s.match != nil:
 		return "the text stands below Match " + strings.Join(s.match, " ") + "; move it above the first Match, or indent it if it is meant for that block"
 	}
 	return "sshd takes the first value of a keyword; remove the earlier line"
 }
 
-// sshdProbe compares variants of the configuration with the present one.
-type sshdProbe struct {
+// variants compares other configurations with the present one.
+type variants struct {
 	env     *kit.Env
 	flag    string
 	config  string
 	present []string // the lines that sshd prints for config
 }
 
-// newSSHDProbe returns nil when sshd does not print its settings.
-func newSSHDProbe(ctx context.Context, env *kit.Env) *sshdProbe {
-	config, err := os.ReadFile(sshdConfig)
+// newVariants returns nil when sshd does not print its settings.
+func newVariants(ctx context.Context, env *kit.Env) *variants {
+	config, err := os.ReadFile(ConfigFile)
 	if err != nil {
 		return nil
 	}
 	// -G of OpenSSH 9.3 prints what -T does. It needs no /run/sshd, which is missing while sshd waits behind its socket.
 	for _, flag := range []string{"-G", "-T"} {
-		p := &sshdProbe{env: env, flag: flag, config: string(config)}
+		p := &variants{env: env, flag: flag, config: string(config)}
 		p.present = p.listSettings(ctx, p.config)
 		if p.present != nil {
 			return p
@@ -120,12 +115,12 @@ func newSSHDProbe(ctx context.Context, env *kit.Env) *sshdProbe {
 }
 
 // differsWith reports whether a line would change a setting if it stood first. A line that sshd refuses there changes none.
-func (p *sshdProbe) differsWith(ctx context.Context, line string) bool {
+func (p *variants) differsWith(ctx context.Context, line string) bool {
 	isNew := func(setting string) bool { return !slices.Contains(p.present, setting) }
 	return slices.ContainsFunc(p.listSettings(ctx, line+"\n"+p.config), isNew)
 }
 
-func (p *sshdProbe) listSettings(ctx context.Context, config string) []string {
+func (p *variants) listSettings(ctx context.Context, config string) []string {
 	cmd := p.env.System([]string{"/usr/sbin/sshd", p.flag, "-f", "/dev/stdin"}) // -o would show a secret to all users
 	cmd.Stdin, cmd.Reply, cmd.Timeout = []byte(config), model.MaxReply, queryLimit
 	exit, err := p.env.Run(ctx, cmd)
@@ -136,9 +131,9 @@ func (p *sshdProbe) listSettings(ctx context.Context, config string) []string {
 }
 
 // ListListenAddresses returns the declared values of ListenAddress, apart from host names. A missing port is 0.
-func (d SSHDDeclaration) ListListenAddresses() (list []netip.AddrPort) {
-	for _, s := range d.listGeneral(readSSHD(sshdConfig, sshdDir)) {
-		if s.key != "listenaddress" {
+func (d Declaration) ListListenAddresses() (list []netip.AddrPort) {
+	for _, s := range d.listGeneral(ReadOwn()) {
+		if s.Key != "listenaddress" {
 			continue
 		}
 		host, ports := splitListenAddress(s.words[0], []string{"0"})
@@ -148,4 +143,9 @@ func (d SSHDDeclaration) ListListenAddresses() (list []netip.AddrPort) {
 		}
 	}
 	return list
+}
+
+// Declares reports whether the declaration has one of some keywords, in lower case, within a configuration.
+func (d Declaration) Declares(all Config, keywords ...string) bool {
+	return slices.ContainsFunc(selectOwn(all, d.File, d.Text), func(s Line) bool { return slices.Contains(keywords, s.Key) })
 }

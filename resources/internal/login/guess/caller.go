@@ -1,4 +1,4 @@
-package passwd
+package guess
 
 import (
 	"cmp"
@@ -6,34 +6,45 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
+	"github.com/settle-cm/settle/resources/internal/login/sudo"
+	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// listSudo asks sudo for the rules of a user, or whether they allow a command. It runs none.
-func (db *Database) listSudo(ctx context.Context, user string, command ...string) (model.Exit, error) {
-	cmd := db.env.System(append([]string{"sudo", "--non-interactive", "--list", "--other-user", user}, command...))
-	cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
-	return db.env.Run(ctx, cmd)
+// listSudo returns the rules of a user. A sudo that fails lists none.
+func listSudo(q passwd.Inquiry, user string) sudo.Listing {
+	exit, _ := q.Query(sudo.ListCommand(user)...)
+	return sudo.Listing(exit.Reply)
+}
+
+// FindGrant asks sudo about a user, because only sudo knows all sources of its rules.
+func FindGrant(c *passwd.Change, user string) sudo.Grant {
+	switch {
+	case user == os.Getenv("DOAS_USER"):
+		return sudo.FindGrantOfDoas()
+	case c.IsBlind():
+		return sudo.GrantUnknown
+	}
+	return listSudo(c.Inquiry, user).Grant()
 }
 
 // ReadSigns returns the sign that the user behind sudo may still log in and use it. Without such a user it starts no process.
-func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
-	if !db.env.Root {
+func ReadSigns(ctx context.Context, env *kit.Env, db *passwd.Database) []model.Sign {
+	if !env.Root {
 		return nil
 	}
-	name := CallerBehindSu()
+	name := passwd.CallerBehindSu()
 	if name == "" || name == "root" || name == os.Getenv("DOAS_USER") {
 		return nil
 	}
-	err := db.askSudo(ctx, name)
+	err := askSudo(db.Inquire(ctx), name)
 	if err == nil && findClient() != "" {
-		err = db.askSSHD(ctx, name)
+		err = askSSHD(ctx, db, name)
 	}
 	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err, IsFinal: true}}
 }
@@ -50,12 +61,12 @@ func findConnection() string { return cmp.Or(os.Getenv("SSH_CONNECTION"), kit.Fi
 func HasClient() bool { return findClient() != "" }
 
 // askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
-func (db *Database) askSSHD(ctx context.Context, name string) error {
-	groups, err := db.listGroups(ctx, name)
+func askSSHD(ctx context.Context, db *passwd.Database, name string) error {
+	groups, err := listGroups(ctx, db, name)
 	if err != nil {
 		return err
 	}
-	list := judgeSSHD(resolveHosts(readSSHD("/etc/ssh/sshd_config", "/etc/ssh"), findClient()), name, groups).Excludes
+	list := sshd.ReadOwn().ResolveClient(findClient()).Judge(name, groups).Excludes
 	if list == "" {
 		return nil
 	}
@@ -63,8 +74,8 @@ func (db *Database) askSSHD(ctx context.Context, name string) error {
 }
 
 // listGroups returns the groups of a user, or nil when they are not known.
-func (db *Database) listGroups(ctx context.Context, name string) ([]string, error) {
-	t, err := db.Read(ctx, model.Ask{}, Names{})
+func listGroups(ctx context.Context, db *passwd.Database, name string) ([]string, error) {
+	t, err := db.Read(ctx, model.Ask{}, passwd.Names{})
 	if err != nil {
 		return nil, err
 	}
@@ -75,18 +86,17 @@ func (db *Database) listGroups(ctx context.Context, name string) ([]string, erro
 }
 
 // HasLostSudo reports whether a user is known to be unable to run settle through sudo.
-func (c *Change) HasLostSudo(user string) bool {
-	return !c.IsBlind() && HasSudo() && user != os.Getenv("DOAS_USER") && c.askSudo(user) != nil
+func HasLostSudo(c *passwd.Change, user string) bool {
+	return !c.IsBlind() && sudo.IsInstalled() && user != os.Getenv("DOAS_USER") && askSudo(c.Inquiry, user) != nil
 }
 
 // askSudo returns why a user cannot run settle as root through sudo.
-func (db *Database) askSudo(ctx context.Context, name string) error {
-	err := db.askForCommand(ctx, name)
+func askSudo(q passwd.Inquiry, name string) error {
+	err := askForCommand(q, name)
 	if err != nil {
 		return err
 	}
-	db.forget()
-	t, err := db.Read(ctx, model.Ask{}, Names{})
+	t, err := q.ReadAnew()
 	if err != nil {
 		return err
 	}
@@ -97,23 +107,23 @@ func (db *Database) askSudo(ctx context.Context, name string) error {
 	if u.Expires > 0 && u.Expires <= today {
 		return fmt.Errorf("sudo refuses %s: the account is locked or has expired", name)
 	}
-	if inactive := u.Ageing[InactiveDays]; u.PasswordEnds() != 0 && inactive != Never && today > u.PasswordEnds()+inactive {
+	if inactive := u.Ageing[passwd.InactiveDays]; u.PasswordEnds() != 0 && inactive != passwd.Never && today > u.PasswordEnds()+inactive {
 		return fmt.Errorf("sudo refuses %s: the password has expired, and its inactive days are over", name)
 	}
 	if strings.TrimLeft(u.Password, "!*") == u.Password {
 		return nil
 	}
-	exit, err := db.listSudo(ctx, name)
-	if ParseGrant(string(exit.Reply)) == GrantWithPassword {
+	exit, err := q.Query(sudo.ListCommand(name)...)
+	if sudo.Listing(exit.Reply).Grant() == sudo.GrantWithPassword {
 		return fmt.Errorf("sudo asks %s for a password, and the account has none that works", name)
 	}
 	return err
 }
 
 // askForCommand asks whether the rules allow settle, or the command that sudo has started, such as a shell.
-func (db *Database) askForCommand(ctx context.Context, name string) error {
+func askForCommand(q passwd.Inquiry, name string) error {
 	ask := func(command ...string) (model.Exit, error) {
-		return db.listSudo(ctx, name, append([]string{"--user", "root", "--"}, command...)...)
+		return q.Query(append(sudo.ListCommand(name, "--user", "root", "--"), command...)...)
 	}
 	self, _ := os.Executable() // the other command remains
 	exit, err := ask(self)
@@ -130,29 +140,4 @@ func (db *Database) askForCommand(ctx context.Context, name string) error {
 		said = ""
 	}
 	return errors.New(strings.TrimSuffix("sudo does not let "+name+" run settle as root: "+said, ": "))
-}
-
-// IsInSudoers reports whether a rule of sudo may name a group.
-func IsInSudoers(group string) bool { return slices.Contains(splitRules(readSudoers()), "%"+group) }
-
-func readSudoers() string {
-	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
-	return readRules(append([]string{"/etc/sudoers"}, files...)...)
-}
-
-// ruleComment matches a comment. #1000 is a uid.
-var ruleComment = model.Pattern(`(?m)#([^\d\n].*)?$`)
-
-// readRules returns the text of files of sudo or doas, without comments.
-func readRules(files ...string) string {
-	var all []byte
-	for _, file := range files {
-		text, _ := os.ReadFile(file) // sudo cannot read it either
-		all = append(append(all, text...), '\n')
-	}
-	return ruleComment().ReplaceAllString(string(all), "")
-}
-
-func splitRules(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) })
 }

@@ -1,4 +1,4 @@
-package access
+package probe
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/login/sudo"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
@@ -16,13 +17,6 @@ const pamDir = "/etc/pam.d/"
 
 // shells are the commands of which one makes a user root.
 var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
-
-var (
-	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
-	fullRule = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
-	// forRoot matches the settings for root as a target, after the word Defaults.
-	forRoot = model.Pattern(`^>(\S+, )*(root|ALL)[ ,]`)
-)
 
 // askSudo returns an error unless sudo gives a user a shell. It runs no command. isFree says that sudo runs
 // each command without a password.
@@ -36,7 +30,7 @@ func (t *tester) askSudo(ctx context.Context, name string) (isFree bool, _ error
 		return false, err
 	}
 	listing, err := listSudo(ctx, u, root)
-	isFull := fullRule().MatchString(lastLine(listing))
+	isFull, isFree := listing.AllowsAll()
 	if err == nil && !isFull {
 		err = needOne(shells, func(shell string) error {
 			_, err := listSudo(ctx, u, root, strings.Fields(shell)...)
@@ -49,19 +43,13 @@ func (t *tester) askSudo(ctx context.Context, name string) (isFree bool, _ error
 	case err != nil:
 		return false, err
 	}
-	return isFull && strings.Contains(lastLine(listing), "NOPASSWD:"), judgePassword(listing, u, root)
+	return isFree, judgePassword(listing, u, root)
 }
 
 // judgePassword refuses rules that ask for a password which does not exist.
-func judgePassword(listing string, u, root *passwd.User) error {
-	const rulesBegin = " may run the following commands"
-	defaults, rules, isListed := strings.Cut(listing, rulesBegin)
-	if !isListed {
-		return nil
-	}
-	asks, asksForRoot := parseDefaults(defaults)
-	switch {
-	case !asks || passwd.ParseGrant(rulesBegin+rules) != passwd.GrantWithPassword:
+func judgePassword(listing sudo.Listing, u, root *passwd.User) error {
+	switch asks, asksForRoot := listing.AsksForPassword(); {
+	case !asks:
 		return nil
 	case asksForRoot && !canAnswer(root):
 		return refusal("sudo asks for the password of root, which has none")
@@ -71,26 +59,10 @@ func judgePassword(listing string, u, root *passwd.User) error {
 	return nil
 }
 
-// parseDefaults reports whether sudo asks for a password before a shell as root, and for that of root. The last setting decides.
-func parseDefaults(listing string) (asks, asksForRoot bool) {
-	text, specific, _ := strings.Cut(listing, "Runas and Command-specific defaults")
-	for entry := range strings.SplitSeq(specific, " Defaults") { // sudo prints some of them in one line
-		if forRoot().MatchString(entry) {
-			text += " " + entry
-		}
-	}
-	isOn := map[string]bool{"authenticate": true}
-	for word := range strings.FieldsSeq(text) {
-		name, isOff := strings.CutPrefix(strings.TrimSuffix(word, ","), "!")
-		isOn[name] = !isOff
-	}
-	return isOn["authenticate"], isOn["rootpw"] || isOn["targetpw"] || isOn["runaspw"]
-}
-
 func canAnswer(u *passwd.User) bool { return u.Remote || user.HasPassword(u) || hasOtherProof() }
 
 // listSudo asks for the rules of a user, or whether they allow a command.
-func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (string, error) {
+func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (sudo.Listing, error) {
 	if !isInstalled("sudo") {
 		return "", refusal("sudo is not installed")
 	}
@@ -98,11 +70,11 @@ func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (str
 	if user.IsExpired(root) && exists(pamDir) { // PAM would refuse root as the caller
 		ask = runWithoutPAM
 	}
-	out, err := ask(ctx, "", append([]string{"sudo", "--non-interactive", "--list", "--other-user", u.Name}, command...)...)
+	out, err := ask(ctx, "", sudo.ListCommand(u.Name, command...)...)
 	failed, hasFailed := errors.AsType[failure](err)
 	switch {
 	case !hasFailed:
-		return out, err
+		return sudo.Listing(out), err
 	case strings.Contains(failed.said, "must have a tty"):
 		return "", errors.New("sudo does not answer without a terminal (requiretty)")
 	}

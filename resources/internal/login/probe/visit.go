@@ -1,4 +1,4 @@
-package access
+package probe
 
 import (
 	"bytes"
@@ -159,7 +159,7 @@ func (v *visitor) visit(ctx context.Context, c *visit) error {
 func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, log io.Writer) (*exec.Cmd, error) {
 	defer server.Close()
 	argv := []string{"sshd", "-i", "-e", "-oLogLevel=DEBUG1", "-oPermitEmptyPasswords=no"} // PAM would count an empty one as wrong
-	if strings.Contains(v.settings.get("kexalgorithms"), "sntrup761") {
+	if strings.Contains(v.settings.Get("kexalgorithms"), "sntrup761") {
 		argv = append(argv, "-oKexAlgorithms=curve25519-sha256") // each ssh has the former, but Go's client lacks it
 	}
 	sshd, err := newCommand(ctx, slices.Concat(argv, c.options, v.door.options)...)

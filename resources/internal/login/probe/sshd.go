@@ -1,4 +1,4 @@
-package access
+package probe
 
 import (
 	"cmp"
@@ -13,37 +13,20 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// settings are the words of the lines of sshd -T, by their keyword in lower case.
-type settings map[string][]string
-
-func parseSettings(text string) settings {
-	s := settings{}
-	for line := range strings.Lines(text) {
-		if words := strings.Fields(line); len(words) > 0 {
-			key := strings.ToLower(words[0])
-			s[key] = append(s[key], words[1:]...)
-		}
-	}
-	return s
-}
-
-func (s settings) get(key string) string { return strings.Join(s[key], " ") }
-
-func (s settings) isSet(key string) bool { return cmp.Or(s.get(key), "none") != "none" }
-
-func readSettings(ctx context.Context, options []string) (settings, error) {
+func readSettings(ctx context.Context, options []string) (none sshd.Settings, _ error) {
 	out, err := run(ctx, "", append([]string{"sshd", "-T"}, options...)...)
 	if failed, ok := errors.AsType[failure](err); ok && failed.said != "" {
-		return nil, refusal("sshd refuses its configuration: " + firstLine(failed.said))
+		return none, refusal("sshd refuses its configuration: " + firstLine(failed.said))
 	}
 	if err == nil && out == "" {
-		return nil, errors.New("sshd -T prints nothing, as when SELinux confines it")
+		return none, errors.New("sshd -T prints nothing, as when SELinux confines it")
 	}
-	return parseSettings(out), err
+	return sshd.Parse(out), err
 }
 
 // visitor is one admin at one door.
@@ -53,15 +36,17 @@ type visitor struct {
 	door        door
 	logsIn      bool
 	hasFreeSudo bool // sudo runs each command without a password
-	settings    settings
+	settings    sshd.Login
 }
 
 // test returns an error unless sshd lets the admin in.
-func (v *visitor) test(ctx context.Context) (err error) {
+func (v *visitor) test(ctx context.Context) error {
 	connection := fmt.Sprintf("user=%s,addr=%s,host=%[2]s,laddr=%s,lport=%d", v.user.Name, v.wire.client, v.door.at.Addr(), v.door.at.Port())
-	if v.settings, err = readSettings(ctx, append([]string{"-C", connection}, v.door.options...)); err != nil {
+	settings, err := readSettings(ctx, append([]string{"-C", connection}, v.door.options...))
+	if err != nil {
 		return err
 	}
+	v.settings = settings.JudgeLogin(v.user.UID)
 	answer := needAll(v.offerKeys(ctx), v.judgeSession())
 	if !v.logsIn || isRefusal(answer) {
 		return answer
@@ -81,47 +66,40 @@ func (v *visitor) offerKeys(ctx context.Context) error {
 	switch {
 	case v.mayUsePassword():
 		return errors.New("the user has no key that sshd takes, and the test tries no password")
-	case v.settings.get("pubkeyauthentication") == "no":
+	case !v.settings.TakesKeys:
 		return refusal("sshd takes no keys (PubkeyAuthentication)")
-	case len(keys) > 0 && strings.Contains(v.settings.get("authenticationmethods"), ",publickey"):
+	case len(keys) > 0 && strings.Contains(v.settings.Get("authenticationmethods"), ",publickey"):
 		return errors.New("sshd asks for another factor before the key (AuthenticationMethods)")
-	case hasAuthority || v.settings.isSet("trustedusercakeys"):
+	case hasAuthority || v.settings.IsSet("trustedusercakeys"):
 		return errors.New("the user has no key that sshd takes, and the test tries no certificate")
-	case v.settings.isSet("authorizedkeyscommand"):
+	case v.settings.IsSet("authorizedkeyscommand"):
 		return errors.New("the keys of the user come from a program (AuthorizedKeysCommand)")
 	case len(keys) > 0:
 		return refusal("sshd takes no plain key (AuthenticationMethods, PubkeyAcceptedAlgorithms)")
 	}
-	return refusal("the user has no key for a shell in " + v.settings.get("authorizedkeysfile"))
+	return refusal("the user has no key for a shell in " + v.settings.Get("authorizedkeysfile"))
 }
 
 // beginsWithPlainKey reports whether sshd looks at a key that is no certificate before any other proof.
 func (v *visitor) beginsWithPlainKey() bool {
 	beginsWithKey := func(list string) bool { return list == "any" || strings.HasPrefix(list, "publickey") }
 	isPlain := func(algorithm string) bool { return !strings.Contains(algorithm, "-cert-") }
-	if v.settings.get("pubkeyauthentication") == "no" {
+	if !v.settings.TakesKeys {
 		return false
 	}
-	return slices.ContainsFunc(v.settings["authenticationmethods"], beginsWithKey) && slices.ContainsFunc(v.listAlgorithms(), isPlain)
+	return slices.ContainsFunc(v.settings.ListWords("authenticationmethods"), beginsWithKey) && slices.ContainsFunc(v.listAlgorithms(), isPlain)
 }
 
 // listAlgorithms returns the signatures that sshd accepts.
 func (v *visitor) listAlgorithms() []string {
-	return strings.Split(cmp.Or(v.settings.get("pubkeyacceptedalgorithms"), v.settings.get("pubkeyacceptedkeytypes")), ",")
+	return strings.Split(cmp.Or(v.settings.Get("pubkeyacceptedalgorithms"), v.settings.Get("pubkeyacceptedkeytypes")), ",")
 }
 
 func (v *visitor) mayHavePassword() bool { return v.user.Remote || user.HasPassword(v.user) }
 
 func (v *visitor) mayUsePassword() bool {
-	s := v.settings
-	if v.user.UID == 0 && s.get("permitrootlogin") != "yes" || v.needs("publickey") {
-		return false
-	}
-	return v.mayHavePassword() && (s.get("passwordauthentication") == "yes" || s.get("kbdinteractiveauthentication") == "yes")
-}
-
-func (v *visitor) needs(method string) bool {
-	return passwd.NeedsMethod(v.settings["authenticationmethods"], method)
+	isRefused := v.user.UID == 0 && v.settings.RefusesRoot()
+	return v.mayHavePassword() && v.settings.TakesPasswords && !isRefused
 }
 
 // readKeys returns the keys in the user's files that have no forced command.
@@ -148,7 +126,7 @@ func (v *visitor) readKeys() (keys []ssh.PublicKey, hasAuthority bool) {
 func (v *visitor) readKeyFiles() (texts [][]byte) {
 	const maxSize = 1 << 20
 	u := v.user
-	for _, pattern := range (passwd.SSHD{KeyFiles: v.settings["authorizedkeysfile"]}).KeyFilesOf(u.Name, u.Home, u.UID) {
+	for _, pattern := range v.settings.KeyFilesOf(u.Name, u.Home, u.UID) {
 		names, _ := filepath.Glob(pattern) // sshd expands patterns since version 10
 		for _, name := range names {
 			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() < maxSize {
@@ -163,19 +141,19 @@ func (v *visitor) readKeyFiles() (texts [][]byte) {
 // judgeSession judges the settings that sshd applies only after it has seen a signature.
 func (v *visitor) judgeSession() error {
 	switch s := v.settings; {
-	case v.user.UID == 0 && slices.Contains([]string{"no", "forced-commands-only"}, s.get("permitrootlogin")):
+	case v.user.UID == 0 && s.RefusesRoot():
 		return refusal("sshd refuses root (PermitRootLogin)")
 	case v.user.UID != 0 && exists("/etc/nologin"):
 		return refusal("/etc/nologin exists")
-	case v.needs("password") && !v.mayHavePassword():
+	case s.NeedsPassword && !v.mayHavePassword():
 		return refusal("sshd also asks for a password, and the account has none (AuthenticationMethods)")
-	case s.get("maxsessions") == "0":
+	case s.Get("maxsessions") == "0":
 		return refusal("sshd gives no shell (MaxSessions)")
-	case s.isSet("chrootdirectory"):
+	case s.IsSet("chrootdirectory"):
 		return refusal("sshd confines the user (ChrootDirectory)")
-	case noShell().MatchString(s.get("forcecommand")):
+	case noShell().MatchString(s.Get("forcecommand")):
 		return refusal("sshd gives no shell (ForceCommand)")
-	case s.isSet("forcecommand") && !v.logsIn:
+	case s.IsSet("forcecommand") && !v.logsIn:
 		return errors.New("only login: true tells whether the ForceCommand of sshd gives a shell")
 	}
 	return nil

@@ -1,4 +1,4 @@
-package passwd
+package guess
 
 import (
 	"context"
@@ -11,6 +11,8 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
+	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
@@ -20,7 +22,7 @@ func ExplainLockOut(name string) string {
 }
 
 // GuardGates returns the reverser of paths, for which settle undo leaves the files of sudo and sshd that its caller needs.
-func (db *Database) GuardGates(paths model.Reverser) model.Reverser {
+func GuardGates(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
 		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" && filepath.Base(r.Name) != "authorized_keys" {
 			return paths.Return(r)
@@ -32,7 +34,7 @@ func (db *Database) GuardGates(paths model.Reverser) model.Reverser {
 // gateReturn judges the files as the whole undo leaves them, because a rule may return in another file.
 type gateReturn struct {
 	model.Spec
-	db    *Database
+	db    *passwd.Database
 	ret   model.Return
 	paths model.Reverser
 }
@@ -40,14 +42,14 @@ type gateReturn struct {
 // Check keeps a file that the caller needs, and warns where that is not known.
 func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := g.Spec.Check(ctx, ask)
-	caller := CallerBehindSu()
-	if IsRootOverSSH() && caller == "" {
+	caller := passwd.CallerBehindSu()
+	if passwd.IsRootOverSSH() && caller == "" {
 		caller = "root"
 	}
 	if err != nil || !d.Act || caller == "" {
 		return d, err
 	}
-	groups, _ := g.db.listGroups(ctx, caller) // rules that name the user are judged without them
+	groups, _ := listGroups(ctx, g.db, caller) // rules that name the user are judged without them
 	isNeeded, warnings := false, []string(nil)
 	switch program := model.FindGrantor(g.ret.Name); {
 	case program == "":
@@ -69,7 +71,7 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 
 // judgeKeys warns when the caller loses a key, because settle cannot know which ones the caller still has.
 func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
-	t, err := g.db.Read(ctx, model.Ask{}, Names{})
+	t, err := g.db.Read(ctx, model.Ask{}, passwd.Names{})
 	if err != nil || t.User(caller) == nil || g.ret.Name != filepath.Join(t.User(caller).Home, ".ssh/authorized_keys") {
 		return nil
 	}
@@ -81,16 +83,16 @@ func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
 }
 
 func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, warnings []string) {
-	dir, former := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d"), formerPaths(g.ret.Paths)
-	now, next := readSSHD(g.ret.Name, dir), formerPaths{g.ret.Name: g.ret.Former}.readSSHD(g.ret.Name, dir, nil, 0)
+	dir, former := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d"), sshd.Overlay(g.ret.Paths)
+	now, next := sshd.Read(g.ret.Name, dir), sshd.Overlay{g.ret.Name: g.ret.Former}.Read(g.ret.Name, dir)
 	changes := func(key string) bool {
-		pick := func(all []sshdSetting) string {
-			return fmt.Sprint(slices.DeleteFunc(slices.Clone(all), func(s sshdSetting) bool { return s.key != strings.ToLower(key) }))
+		pick := func(all sshd.Config) string {
+			return fmt.Sprint(slices.DeleteFunc(slices.Clone(all), func(s sshd.Line) bool { return s.Key != strings.ToLower(key) }))
 		}
 		return pick(now) != pick(next)
 	}
-	admits := func(p formerPaths, groups []string) bool {
-		return judgeSSHD(resolveHosts(p.readSSHD(dir+"/sshd_config", dir, nil, 0), findClient()), caller, groups).Excludes == ""
+	admits := func(p sshd.Overlay, groups []string) bool {
+		return p.Read(dir+"/sshd_config", dir).ResolveClient(findClient()).Judge(caller, groups).Excludes == ""
 	}
 	for _, key := range strings.Fields("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
 		if changes(key) {
@@ -98,8 +100,8 @@ func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, w
 		}
 	}
 	isAdmitted := admits(former, groups)
-	if returning, ok := g.db.returning.Load(caller); ok {
-		isAdmitted = isAdmitted || admits(former, returning.([]string))
+	if returning, ok := g.db.FindReturningGroups(caller); ok {
+		isAdmitted = isAdmitted || admits(former, returning)
 	}
 	return slices.ContainsFunc([]string{"AllowUsers", "AllowGroups", "DenyUsers", "DenyGroups"}, changes) && admits(nil, groups) && !isAdmitted, warnings
 }

@@ -1,0 +1,60 @@
+package guess
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// DescribeClosedLogin returns the note of a plan that closes the login by which the operator has come.
+func DescribeClosedLogin(cause string) string {
+	return "this closes the present login: " + cause + "; with undo: auto, the apply goes back unless --next-login names the new login"
+}
+
+// ForeseeClosedLogin returns a note if a declared setting of sshd closes the operator's login once a plan is applied.
+func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.Foresight) []string {
+	user := env.Login
+	if user == "" {
+		return nil
+	}
+	left := sshd.Foresee(sshd.Dir, ahead)
+	if _, changes := left[d.File]; !changes {
+		return nil
+	}
+	now, next := sshd.ReadOwn(), left.Read(sshd.ConfigFile, sshd.Dir)
+	declares := func(keywords ...string) bool { return d.Declares(slices.Concat(now, next), keywords...) }
+	groups := listLastingGroups(ctx, db, user, ahead)
+	keyword := findExcludingKeyword(next, user, groups)
+	if declares(strings.ToLower(keyword)) && findExcludingKeyword(now, user, groups) == "" {
+		return []string{DescribeClosedLogin(keyword + " keeps " + user + " out")}
+	}
+	connection := findConnection()
+	port := connection[strings.LastIndexByte(connection, ' ')+1:]
+	if declares("port", "listenaddress") && now.HasPort(port) && !next.HasPort(port) {
+		return []string{DescribeClosedLogin("sshd leaves port " + port)}
+	}
+	return nil
+}
+
+// listLastingGroups returns the groups of a user, or nil when they are not known or a plan changes the account.
+func listLastingGroups(ctx context.Context, db *passwd.Database, user string, ahead *model.Foresight) []string {
+	if _, changes := ahead.Of(model.UserObject(user)); changes {
+		return nil
+	}
+	groups, _ := listGroups(ctx, db, user) // without them, no list of groups keeps the user out
+	return groups
+}
+
+// findExcludingKeyword returns the setting that keeps the caller out as a user, or "".
+func findExcludingKeyword(config sshd.Config, user string, groups []string) string {
+	s := config.ResolveClient(findClient()).Judge(user, groups)
+	if user == "root" && s.RefusesRoot() {
+		return "PermitRootLogin"
+	}
+	return s.Excludes
+}
