@@ -237,3 +237,23 @@ func TestReferenceHasEveryCommandAndFlag(t *testing.T) {
 	}
 	check(k)
 }
+
+// The run asks one policy about logins. Only a key of its stored orders still names the ssh server.
+func TestOnlyThePolicyKnowsSSHD(t *testing.T) {
+	for _, dir := range []string{"undo", "walk", "supervisor"} {
+		names, _ := filepath.Glob(top + "/cmd/internal/run/" + dir + "/*.go") // the pattern is valid
+		if len(names) == 0 {
+			t.Errorf("%s has no files", dir)
+		}
+		for _, name := range names {
+			text, err := os.ReadFile(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			code := strings.ReplaceAll(strings.ToLower(string(text)), `json:"sshd_failed`, "")
+			if strings.Contains(code, "sshd") && !strings.HasSuffix(name, "_test.go") {
+				t.Errorf("%s names sshd: ask package lockout", name)
+			}
+		}
+	}
+}

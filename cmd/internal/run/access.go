@@ -8,7 +8,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/access"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
@@ -51,6 +52,16 @@ func (l *Loaded) refuseAccess(problems ...model.Problem) *exit.Refusal {
 	return exit.Refuse(exit.Invalid, "%s: %s", l.Report.Manifest, model.CountNoun(len(problems), "problem")).See(accessTopic)
 }
 
+func (r *run) describeLogins() lockout.Machine {
+	return lockout.Machine{
+		Access: r.access,
+		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
+			return resources.TestAccess(ctx, r.World(), list)
+		},
+		AddFirewalls: func(types []model.Type) []model.Type { return addFirewalls(r.l.Source, types) },
+	}
+}
+
 // admitAccess reads the last test of the key access, and refuses a list that cannot be right on this machine.
 func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	list := r.l.Whole.Access
@@ -63,7 +74,7 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 		return r.l.refuseAccess(describeUnknown(list))
 	}
 	if r.l.Report.State.Dir != "" {
-		r.access = access.DecodeMemory(r.l.locateState().ReadAccess())
+		r.access = tested.DecodeMemory(r.l.locateState().ReadAccess())
 	}
 	return r.l.refuseAccess(append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
@@ -45,7 +45,7 @@ type Request struct {
 	Undo  model.UndoMode // "" for that of the manifest
 	Again bool
 	Older bool
-	Login supervisor.Login // nil unless the run has come over ssh
+	Login lockout.Login // nil unless the run has come over ssh
 	// LastingLogin is the account of a plan over ssh that names no next login. Else it is "".
 	LastingLogin string
 

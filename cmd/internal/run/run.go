@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/access"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
@@ -56,7 +56,7 @@ type run struct {
 	sources    model.PlannedFiles      // for a saved plan
 	done       map[string]model.Result // of earlier passes, by id
 	supervisor *supervisor.Supervisor
-	access     access.Memory
+	access     tested.Memory
 	visit      visit
 	last       *walk.Walk
 	results    []model.Result // of the last walk, with those of done
@@ -74,7 +74,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()
-	l.testsAccess = r.supervisor.TestsAccess
+	l.testsAccess = r.supervisor.Logins().TestsAccess
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())
@@ -155,7 +155,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
 		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.facts,
 		RunID: r.l.Report.Run, BackupDir: r.backupDir(), Strict: r.Strict && r.Mode == "apply", Again: r.Again,
-		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, ConfirmAccess: r.supervisor.ConfirmAccess,
+		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, ConfirmAccess: r.supervisor.Logins().ConfirmAccess,
 		Supervisor: r.supervisor, Recorder: r.supervisor.Recorder(), NeedsReversal: r.supervisor.NeedsReversal(),
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {

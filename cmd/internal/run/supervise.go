@@ -8,7 +8,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 // newSupervisor returns the supervisor of a run whose state is open.
@@ -18,9 +17,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 		Mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), Selection: r.Selection, Rollout: r.Rollout, Login: r.Login,
 		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again,
 		State: l.locateState(), Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
-		Access: r.access, TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
-			return resources.TestAccess(ctx, r.World(), list)
-		},
+		Logins:       r.describeLogins(),
 		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform, Await: r.show.Await,
 		Note: r.note, Warn: l.warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
 		Project: func() supervisor.Project {
@@ -31,7 +28,6 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 		},
 		RestoreCheck: func(form []byte) (model.FactReader, error) { return r.newTable(l.Redactor).RestoreCheck(form) },
 		Reload:       func(ctx context.Context) { _ = r.loadAgain(ctx) }, // it was valid a moment ago, and stays as it is otherwise
-		AddFirewalls: func(types []model.Type) []model.Type { return addFirewalls(l.Source, types) },
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -48,7 +48,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
 		RunID: l.Report.Run, State: journal.Store{Dir: l.Report.State.Dir, Identity: l.Manifest.Identity},
 		Journal: r.state.locked, Memory: r.state.Memory,
-		Reversers: r.newReversers(l.Redactor), Leavers: logins.New(logins.Options{}), Redact: l.Redactor.RedactPaths,
+		Reversers: r.newReversers(l.Redactor), Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
 	})
 	results := undone.Results

@@ -14,7 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/replace"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
-	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -55,7 +55,7 @@ func (l *Login) NextUser() string { return l.nextUser }
 func (l *Login) place() place { return placeOf(l.home, l.watched.Run) }
 
 // Prove starts the heartbeat, and asks whether the operator is able to log in anew.
-func (l *Login) Prove(ctx context.Context, q supervisor.LoginQuery) (err error) {
+func (l *Login) Prove(ctx context.Context, q lockout.LoginQuery) (err error) {
 	w := &l.watched
 	w.Run, w.StateDir, w.Identity, w.User, w.IsRoot = q.Run, q.StateDir, q.Identity, l.User(), os.Geteuid() == 0
 	sweepPlaces(l.home)
@@ -132,7 +132,7 @@ func (l *Login) disarm() {
 }
 
 // Confirm asks for a new login. If an undo has not brought a lost one back, it reloads sshd and asks again.
-func (l *Login) Confirm(ctx context.Context, q supervisor.LoginQuery) error {
+func (l *Login) Confirm(ctx context.Context, q lockout.LoginQuery) error {
 	err := l.awaitAnswer(ctx, q)
 	if !q.IsUndone {
 		l.isLost = err != nil
@@ -149,7 +149,7 @@ func (l *Login) Confirm(ctx context.Context, q supervisor.LoginQuery) error {
 }
 
 // awaitAnswer waits for the operator as long as a connection lives, and for a limited time without one.
-func (l *Login) awaitAnswer(ctx context.Context, q supervisor.LoginQuery) error {
+func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 	wait := l.watched.Beat.Wait()
 	if q.IsUndone { // nothing depends on the answer
 		wait = l.watched.Beat.Silence()

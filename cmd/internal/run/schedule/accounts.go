@@ -35,6 +35,12 @@ var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|pac
 // IsOfLogins reports whether an object belongs to sudo, sshd or PAM.
 func IsOfLogins(o model.Object) bool { return access().MatchString(o.String()) }
 
+// wayIn matches the objects whose declared removal no check sees without the key access, as Object.String has them.
+var wayIn = model.Pattern(`^(unit (sshd?|dropbear)[.@]|package (ssh$|sudo|openssh|dropbear))`)
+
+// IsWayIn reports whether the removal of an object could lock the admins out.
+func IsWayIn(o model.Object) bool { return wayIn().MatchString(o.String()) }
+
 // DelaysClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
 // leaver may then be the only one who can log in and repair it.
 func (s *Schedule) DelaysClosing(n int) bool {

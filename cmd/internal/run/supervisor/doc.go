@@ -13,12 +13,10 @@
 // The answers to these questions are in one file each:
 //
 //	Which answers cause an undo, and of which resources?     verdict.go
-//	What follows an undo that has made something worse?      undo.go
+//	What follows an undo that has made something worse?      followups.go
 //	What does a hold skip, and when is it deleted?           hold.go; ../undo/lift.go says when it is lifted
 //	When does a removal or a reboot wait for the checks?     objection.go
-//	When is the login of a run over ssh tried?               login.go and sshd.go
-//	When is the key access tested?                           access.go
-//	What goes back when that test finds a lock-out?          lockout.go; ../undo/layers.go has the layers
+//	How does a lock-out go back, layer by layer?             lockout.go
 //
-// Package verdict asks the checks, package access compares the tests of access, and package logins has the guesses about admins and leavers.
+// Package verdict asks the checks. All that concerns logins is asked of one [lockout.Policy].
 package supervisor

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
@@ -19,9 +19,9 @@ import (
 
 // holdState is the hold of the state, and what it means for this run.
 type holdState struct {
-	stored    *undo.Hold     // nil without one, and for a whole apply with --again
-	isInForce bool           // else it is lifted for this run
-	unseen    *logins.Unseen // nil unless this run might not notice its lock-out; it also holds when that is lifted
+	stored    *undo.Hold      // nil without one, and for a whole apply with --again
+	isInForce bool            // else it is lifted for this run
+	unseen    *guessed.Unseen // nil unless this run might not notice its lock-out; it also holds when that is lifted
 
 	mu       sync.Mutex
 	removals map[dueRemoval]bool
@@ -31,7 +31,7 @@ type holdState struct {
 // dueRemoval is what NoteRemoval has found. A purge is noted in each walk.
 type dueRemoval struct {
 	id   string
-	kind logins.Removal
+	kind guessed.Removal
 }
 
 func (h *holdState) isOfLockOut() bool { return h.stored != nil && h.stored.IsOfLockOut }
@@ -45,7 +45,7 @@ func (s *Supervisor) findHold(ctx context.Context) {
 	}
 	s.hold.stored = stored
 	s.hold.removals = map[dueRemoval]bool{}
-	unseen := s.guesses.FindUnseen(stored)
+	unseen := s.logins.FindUnseen(stored)
 	if unseen == nil && !stored.HoldsFor(s.opts.Selection) {
 		return
 	}
@@ -95,26 +95,26 @@ func (s *Supervisor) planHeld(ctx context.Context) undo.Outlook {
 	part := stored.Select(project.Whole, owners)
 	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.opts.Memory}
 	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.opts.SkipGuards})
-	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: project.IsComplete, Sight: s.guesses.Sight()}
+	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: project.IsComplete, Sight: s.logins.Sight()}
 }
 
 // NoteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.
 func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked *model.Result) {
-	h, kind := &s.hold, logins.OtherRemoval
+	h, kind := &s.hold, guessed.OtherRemoval
 	switch {
 	case h.stored != nil && h.stored.Concerns(checked):
-		kind = logins.RepeatsRemoval
+		kind = guessed.RepeatsRemoval
 	case h.unseen != nil:
 		kind = h.unseen.JudgeRemoval(ctx, left, checked, h.isInForce)
 	}
-	if kind != logins.OtherRemoval {
+	if kind != guessed.OtherRemoval {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		h.removals[dueRemoval{checked.ID, kind}] = true
 	}
 }
 
-func (h *holdState) isNoted(id string, kind logins.Removal) bool {
+func (h *holdState) isNoted(id string, kind guessed.Removal) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.removals[dueRemoval{id, kind}]
@@ -127,7 +127,7 @@ func (s *Supervisor) Hold(r *model.Resource) string {
 		return ""
 	}
 	switch id := r.ID(); {
-	case h.isNoted(id, logins.LeaversRemoval):
+	case h.isNoted(id, guessed.LeaversRemoval):
 		return ""
 	case s.isHeld(r):
 		h.noteSkipped(id)
@@ -167,7 +167,7 @@ func (h *holdState) delaysRemoval(r *model.Resource) bool {
 func (s *Supervisor) WasUndone(id string) bool {
 	h := &s.hold
 	if h.unseen != nil {
-		return h.stored.HasRemoval(id) || h.isNoted(id, logins.RepeatsRemoval)
+		return h.stored.HasRemoval(id) || h.isNoted(id, guessed.RepeatsRemoval)
 	}
 	return h.isInForce && h.stored.HasRemoval(id)
 }
@@ -190,8 +190,7 @@ func (s *Supervisor) reportHold() {
 		s.opts.Report.Held.Again = cause.Again + 1
 	}
 	if h.unseen != nil {
-		s.opts.Note("an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
-			"apply the correction in the same way as that run, from your own machine if it came from there")
+		s.opts.Note(h.unseen.Explain())
 	}
 }
 
@@ -241,7 +240,7 @@ func (s *Supervisor) hasMissedRemoval() bool {
 		return true
 	}
 	return slices.ContainsFunc(s.walked.Results, func(o model.Result) bool {
-		return o.Blocks() && (h.isNoted(o.ID, logins.RepeatsRemoval) || h.stored.Concerns(&o))
+		return o.Blocks() && (h.isNoted(o.ID, guessed.RepeatsRemoval) || h.stored.Concerns(&o))
 	})
 }
 

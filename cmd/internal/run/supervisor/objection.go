@@ -43,7 +43,7 @@ func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) s
 }
 
 func (s *Supervisor) askForObjection(ctx context.Context) string {
-	s.proveLogin(ctx)
+	s.logins.ProveLogin(ctx)
 	return s.judge.FindObjection(ctx)
 }
 
@@ -60,18 +60,9 @@ func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
 	if id := s.askForObjection(ctx); id != "" {
 		return id
 	}
-	worse := s.listWorse(s.refreshes.addFailures(s.judge.Ask(ctx)))
+	worse := s.judge.ListWorse(s.refreshes.addFailures(s.judge.Ask(ctx)))
 	if len(worse) > 0 && s.undoes() {
 		return worse[0].ID
 	}
-	if fails := s.failsAccess(ctx); fails {
-		return model.CheckAccess
-	}
-	if lost := s.confirmLogin(ctx); lost != nil {
-		return model.CheckLogin
-	}
-	if foreseen := s.foreseeLockOut(ctx); len(foreseen) > 0 {
-		return foreseen[0].ID
-	}
-	return ""
+	return s.logins.ObjectToReboot(ctx)
 }

@@ -11,9 +11,6 @@ import (
 
 // reportAnswers adds the checks to the report, and the signs that have become worse.
 func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
-	for _, note := range s.login.notes {
-		s.opts.Note(note, "")
-	}
 	for _, a := range answers {
 		switch {
 		case !a.IsSign:
@@ -75,7 +72,7 @@ func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {
 // reportAfterUndo adds the last answers to the checks of the report, and the services that the undo has left down.
 func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	report := s.opts.Report
-	for _, a := range s.listWorse(answers) {
+	for _, a := range s.judge.ListWorse(answers) {
 		if !slices.ContainsFunc(report.Checks, func(c model.CheckReport) bool { return c.ID == a.ID }) {
 			report.Checks = append(report.Checks, model.CheckReport{ID: a.ID, Status: model.CheckPassed, Before: model.CheckPassed})
 		}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -147,9 +147,9 @@ func (silence) Insist(model.Problem)                                  {}
 // login stands in for ssh. It succeeds while the file keys has the key of ann, or the one that conf names.
 type login struct{ dir string }
 
-func (l login) Prove(ctx context.Context, q supervisor.LoginQuery) error { return l.Confirm(ctx, q) }
+func (l login) Prove(ctx context.Context, q lockout.LoginQuery) error { return l.Confirm(ctx, q) }
 
-func (l login) Confirm(context.Context, supervisor.LoginQuery) error {
+func (l login) Confirm(context.Context, lockout.LoginQuery) error {
 	keys, _ := os.ReadFile(filepath.Join(l.dir, "keys"))
 	conf, err := os.ReadFile(filepath.Join(l.dir, "conf"))
 	isNamed := err == nil && string(keys) == string(conf)

@@ -8,9 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/access"
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
@@ -23,8 +21,8 @@ import (
 type Options struct {
 	Mode      model.UndoMode
 	Selection model.Selection
-	Rollout   time.Time // when the operator began the run over ssh, else zero
-	Login     Login     // nil unless an apply has come over ssh
+	Rollout   time.Time     // when the operator began the run over ssh, else zero
+	Login     lockout.Login // nil unless an apply has come over ssh
 
 	IsPlan, HasSavedPlan, SkipGuards, Again bool
 
@@ -33,8 +31,7 @@ type Options struct {
 	Memory  *model.Memory    // of the run; an undo before the walk brings it up to date
 	Report  *model.Report    // gets the checks, the undo and the hold
 
-	Access     access.Memory
-	TestAccess func(context.Context, *model.Access) model.AccessRows
+	Logins lockout.Machine
 
 	Project func() Project
 	// Reload loads the manifest again. Its types then forget what they have foreseen in a plan.
@@ -42,7 +39,6 @@ type Options struct {
 	// NewReversers returns reversers that have read nothing of the machine yet.
 	NewReversers func(*secret.Redactor) map[string]model.Reverser
 	RestoreCheck func(form []byte) (model.FactReader, error) // see model.StorableCheck
-	AddFirewalls func([]model.Type) []model.Type             // as in logins.Options
 	// PassGate returns an error unless the run may change the machine.
 	PassGate func(context.Context) error
 	// Await shows that the run waits for a check, until the returned function is called.
@@ -67,11 +63,9 @@ type Supervisor struct {
 	opts     Options
 	recorder *undo.Recorder // nil for a plan, and with undo: never
 	judge    *verdict.Judge
-	guesses  logins.Guesses
+	logins   *lockout.Policy
 
-	access    accessState
 	hold      holdState
-	login     loginState
 	refreshes refreshLog
 	objection objectionCache
 	walked    Walked // zero until JudgeAndUndo
@@ -83,18 +77,31 @@ func New(opts Options) *Supervisor {
 		opts.Mode = model.UndoNever
 	}
 	s := &Supervisor{opts: opts}
-	s.readAccess()
-	s.guesses = logins.New(logins.Options{
-		Current: func() (*model.Manifest, []model.Type) {
-			p := opts.Project()
-			return p.Whole, p.Types
-		},
-		Creations: func() []*model.Creation { return opts.Memory.Creations },
-		Reversers: s.newReversers, AddFirewalls: opts.AddFirewalls, HasAccount: logins.HasAccount, RunsSSHD: sshd.IsActive,
-		IsOverSSH: !opts.Rollout.IsZero(), HasLogin: s.hasLogin, FollowsLockOut: s.hold.isOfLockOut, IsOff: s.TestsAccess,
+	s.logins = lockout.New(lockout.Options{
+		Mode: opts.Mode, Selection: opts.Selection, IsPlan: opts.IsPlan, IsOverSSH: !opts.Rollout.IsZero(), Login: opts.Login,
+		State: opts.State, Journal: opts.Journal, Report: opts.Report, Machine: opts.Logins, Supervisor: s.serveLogins(),
+		Await: opts.Await, Note: opts.Note, Warn: opts.Warn, Insist: opts.Insist,
 	})
 	return s
 }
+
+func (s *Supervisor) serveLogins() lockout.Supervisor {
+	return lockout.Supervisor{
+		Current: func() (*model.Manifest, []model.Type) {
+			p := s.opts.Project()
+			return p.Whole, p.Types
+		},
+		Redactor:  func() *secret.Redactor { return s.opts.Project().Redactor },
+		Creations: func() []*model.Creation { return s.opts.Memory.Creations },
+		Judge:     func() *verdict.Judge { return s.judge },
+		Record:    func() *undo.Record { return s.recorder.Record() },
+		Reversers: s.newReversers, Undoes: s.undoes, NeedsVerdict: s.NeedsVerdict, FollowsLockOut: s.hold.isOfLockOut,
+		ListPostponed: s.listPostponed, IsRefreshed: s.refreshes.isTaken,
+	}
+}
+
+// Logins returns the policy that the run follows for logins.
+func (s *Supervisor) Logins() *lockout.Policy { return s.logins }
 
 // Start finishes what earlier undos have left open, and prepares the record, the hold and the checks of this run.
 // After an error no resource may act, but the supervisor still serves the report.
@@ -104,10 +111,7 @@ func (s *Supervisor) Start(ctx context.Context) error {
 		return nil
 	}
 	unopened := s.openRecord(ctx)
-	s.access.mayOweUndo = unopened != nil
-	if s.NeedsVerdict() { // the run has inherited changes
-		s.access.tests.Before = s.opts.Access.Before
-	}
+	s.logins.Start(unopened != nil)
 	s.findHold(ctx)
 	unrepeated := s.repeatRefreshes(ctx)
 	s.judge = s.newJudge(s.opts.State.ReadChecks())
@@ -121,7 +125,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	if s.opts.Journal == nil { // a plan leaves err to the apply
 		if open.Unfinished() != nil {
 			s.opts.Warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
-		} else if run := s.opts.Access.Undoing; run != "" {
+		} else if run := s.opts.Logins.Access.Undoing; run != "" {
 			s.opts.Note("if no admin gets in, the apply first continues the undo of run "+run+", which this plan does not show", "")
 		}
 		return nil
@@ -166,8 +170,8 @@ func (s *Supervisor) newJudge(last []byte) *verdict.Judge {
 		Current: func() (*model.Manifest, []model.Type) {
 			return s.findWhole(), s.opts.Project().Types
 		},
-		IsPlan: s.opts.IsPlan, Last: last, Skips: s.skips, HasLogin: s.hasLogin,
-		Undoes: s.undoes(), Access: s.guesses, MayUndo: s.mayUndo, FindFormer: s.findFormer, Inform: s.opts.Inform,
+		IsPlan: s.opts.IsPlan, Last: last, Skips: s.skips, HasLogin: s.logins.HasLogin,
+		Undoes: s.undoes(), Access: s.logins, MayUndo: s.mayUndo, FindFormer: s.findFormer, Inform: s.opts.Inform,
 	}
 	if inherited := s.recorder.Record(); inherited != nil {
 		opts.Inherited = inherited.Before
@@ -204,11 +208,9 @@ func (s *Supervisor) undoes() bool { return s.opts.Mode == model.UndoAuto && s.r
 // BeforeChange asks what passes before the first change, and has the host guard a change that can close the login.
 func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
 	s.objection.noteChange(r, checked)
-	s.proveLogin(ctx)
-	s.beginAccess(ctx)
-	s.access.isFresh.Store(false)
+	s.logins.Begin(ctx)
 	s.judge.Begin(ctx)
-	s.guardLogin(ctx, checked)
+	s.logins.Guard(ctx, checked)
 }
 
 // Close saves what later runs have to know.
@@ -220,6 +222,6 @@ func (s *Supervisor) Close() error {
 	unexpired := undo.Locate(s.opts.State).Expire()
 	unsaved := s.opts.Journal.SaveChecks(s.judge.Encode())
 	unsavedForms := s.saveForms()
-	unsavedAccess := s.saveAccess()
+	unsavedAccess := s.logins.Save()
 	return errors.Join(unclosed, unexpired, unsaved, unsavedForms, unsavedAccess)
 }

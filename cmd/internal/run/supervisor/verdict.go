@@ -24,12 +24,11 @@ type Walked struct {
 // JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.walked = walked
-	s.giveOwedRefresh(ctx)
+	s.logins.GiveOwedRefresh(ctx)
 	answers := s.askAtEnd(ctx)
+	s.logins.NoteLogin()
 	s.reportAnswers(answers)
-	s.judgeAccess(ctx)
-	s.notePAM()
-	s.noteSudoers(ctx, answers)
+	s.logins.Judge(ctx, walked.Manifest.Resources, walked.Decisions, answers)
 	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
 		s.reportAfterUndo(answers)
 	}
@@ -37,7 +36,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.reportHold()
 	unsaved := s.saveHold()
 	err := s.giveVerdict(ctx, answers)
-	s.reportAccess(ctx)
+	s.logins.Finish(ctx)
 	return errors.Join(unsaved, err)
 }
 
@@ -46,11 +45,8 @@ func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
 	if s.walked.WithFacts != nil {
 		s.judge.Expire()
 	}
-	answers := s.refreshes.addFailures(s.askWithPort(ctx))
-	if lost := s.confirmLogin(ctx); lost != nil {
-		return append(answers, s.answerLogin(ctx, lost))
-	}
-	return append(answers, s.foreseeLockOut(ctx)...)
+	answers := s.refreshes.addFailures(s.logins.AskChecks(ctx))
+	return append(answers, s.logins.AskLogin(ctx)...)
 }
 
 // NeedsVerdict reports whether this run has changed something, or an earlier one that was stopped.
@@ -67,10 +63,10 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 	if ctx.Err() != nil { // the next run judges this one
 		return s.recorder.Seal(ctx, undo.VerdictNone, false)
 	}
-	if s.undoes() && s.access.tests.IsLockOut() {
+	if s.undoes() && s.logins.IsLockOut() {
 		return s.undoLockOut(ctx)
 	}
-	worse, postponed := s.listWorse(answers), s.listPostponed()
+	worse, postponed := s.judge.ListWorse(answers), s.listPostponed()
 	weighed := map[weight][]verdict.Answer{}
 	for _, a := range worse {
 		w := s.weigh(a, postponed)
@@ -91,10 +87,6 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 		outcome = undo.VerdictPostponed
 	}
 	return s.recorder.Seal(ctx, outcome, len(worse) == 0)
-}
-
-func (s *Supervisor) listWorse(answers []verdict.Answer) []verdict.Answer {
-	return slices.DeleteFunc(slices.Clone(answers), func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
 }
 
 // weight is what follows from an answer that is worse.
@@ -168,7 +160,7 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 
 // newOrderForRun returns the order that takes back the whole run. login is the account that is locked out, or "".
 func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
-	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.opts.Selection, Sight: s.guesses.Sight()}
+	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.opts.Selection, Sight: s.logins.Sight()}
 }
 
 // findResult returns the result of a declared resource, or nil when it is not part of the run.

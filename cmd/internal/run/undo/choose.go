@@ -17,13 +17,9 @@ var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepByRequest,
 	(*choice).keepUnknownKind,
 
-	// Only an automatic undo has these six.
+	// Only an automatic undo has these two.
 	(*choice).keepNewPackageOrAccount,
-	(*choice).keepAccessOfOthers,
-	(*choice).keepLaterLayers,
-	(*choice).keepWorkingLogin,
-	(*choice).keepMovedLogin,
-	(*choice).keepLeaversOut,
+	(*choice).keepForLogins,
 
 	// --force overrides these two.
 	(*choice).keepPinned,
@@ -39,8 +35,7 @@ type choice struct {
 	owners    map[int][]*step     // the steps that have changed each item
 	pins      map[string]string   // see findPins
 	followers map[string][]string // see listFollowers
-	leavers   map[int]string      // see Leavers.Kept
-	layers    []Layer             // of each item, if the order has a layer
+	rulings   []Ruling            // of the login policy, for each item
 
 	chosen  []int        // without refreshes
 	foreign map[int]bool // those of chosen that something else may have changed since the run
@@ -75,11 +70,7 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	}
 	c.pins = r.findPins()
 	c.followers = c.listFollowers()
-	if order.Layer > 0 {
-		c.layers = r.listLayers()
-	} else if order.IsAutomatic && !order.KeepsLogin {
-		c.askForLeavers(ctx, opts.Leavers)
-	}
+	c.askLoginPolicy(ctx, opts.Logins)
 	for _, s := range steps {
 		if order.names(s) {
 			c.noteLasting(s)
@@ -163,42 +154,17 @@ func (c *choice) keepNewPackageOrAccount(cand *candidate) *model.Stayed {
 	return cand.stay("an automatic undo removes no new " + it.Kind)
 }
 
-const leavesAccessOf = "an automatic undo does not change the access of "
-
-// keepAccessOfOthers keeps the account and the keys of each person but those who were locked out.
-func (c *choice) keepAccessOfOthers(cand *candidate) *model.Stayed {
-	account := cand.item.Account
-	isLockedOut := account == c.order.Login || slices.Contains(c.order.Admins, account)
-	if !c.order.IsAutomatic || account == "" || isLockedOut {
-		return nil
+// keepForLogins keeps what the login policy does not let go back.
+func (c *choice) keepForLogins(cand *candidate) *model.Stayed {
+	if reason := c.rulings[cand.number].Stays; reason != "" {
+		return cand.stay(reason)
 	}
-	return cand.stay(leavesAccessOf + account)
-}
-
-// keepMovedLogin keeps the new way in, because the former one may be closed for good.
-func (c *choice) keepMovedLogin(cand *candidate) *model.Stayed {
-	if !c.order.IsAutomatic || !c.order.HasMoved || !cand.item.IsGate {
-		return nil
-	}
-	// Each command counts as a gate. Its undo is a risk only when a lasting command may have closed the former way.
-	if cand.item.Kind == model.ObjectCommand && len(c.pins) == 0 {
-		return nil
-	}
-	return cand.stay("the login has moved with this run")
-}
-
-// keepLeaversOut keeps a shared file of sudo or sshd whose return would change who has access.
-func (c *choice) keepLeaversOut(cand *candidate) *model.Stayed {
-	users := c.leavers[cand.number]
-	if users == "" {
-		return nil
-	}
-	return cand.stay(leavesAccessOf + users)
+	return nil
 }
 
 // keepPinned keeps what belongs with a change that cannot be undone.
 func (c *choice) keepPinned(cand *candidate) *model.Stayed {
-	if c.order.Force || c.mayEndLockOut(cand.item) {
+	if c.order.Force || c.rulings[cand.number].EndsLockOut {
 		return nil
 	}
 	id := cand.item.ID
@@ -216,15 +182,6 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 		stayed.Reason = "the rest of its change goes back only with undo --force"
 	}
 	return stayed
-}
-
-// mayEndLockOut reports whether the return of an item may let in the admin who is locked out.
-func (c *choice) mayEndLockOut(it *item) bool {
-	if c.order.Layer > 0 {
-		return true
-	}
-	isLockedOut := c.order.Login != "" || c.order.IsOfPort()
-	return isLockedOut && it.IsGate && it.Kind != model.ObjectCommand
 }
 
 // keepChangedSince keeps what someone else has written after the run.

@@ -15,7 +15,7 @@
 // The answers to these questions are in one file each:
 //
 //	What does an undo take back, and why does an object stay?  choose.go
-//	What does the key access change in that?                   layers.go
+//	What does the login policy get, and what does it say?      logins.go
 //	What does a change that cannot be undone pin?              pins.go
 //	In which order do objects return, and what is refreshed?   sequence.go
 //	What does a hold have?                                     hold.go

@@ -1,6 +1,9 @@
 package undo_test
 
-import "github.com/settle-cm/settle/cmd/internal/run/undo"
+import (
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+)
 
 // gates has a change in each layer of a lock-out, and the removal of a leaver.
 var gates = []change{
@@ -27,33 +30,33 @@ func later(id string) string {
 
 var choicesWithAccess = []choice{
 	{
-		name: "after a lock-out the firewall goes back first, also a rule that is named ssh", changes: gates, order: layer(undo.LayerNetwork),
+		name: "after a lock-out the firewall goes back first, also a rule that is named ssh", changes: gates, order: layer(tested.LayerNetwork),
 		want: "rule#ssh; " + later("path#/etc/ssh/sshd_config") + later("path#/etc/sudoers") + later("user#ann") + later("path#motd") + benStays,
 	},
 	{
-		name: "then sshd and sudo", changes: gates, order: layer(undo.LayerLogin),
+		name: "then sshd and sudo", changes: gates, order: layer(tested.LayerLogin),
 		want: "path#/etc/ssh/sshd_config; path#/etc/sudoers; rule#ssh; " + later("user#ann") + later("path#motd") + benStays,
 	},
 	{
-		name: "then the accounts of the admins, without the leaver", changes: gates[3:], order: layer(undo.LayerAccounts),
+		name: "then the accounts of the admins, without the leaver", changes: gates[3:], order: layer(tested.LayerAccounts),
 		want: "user#ann; " + later("path#motd") + benStays,
 	},
 	{
-		name: "a revoked key waits for the next layer", order: layer(undo.LayerAccounts), want: later("path#/.ssh/authorized_keys") + benStays,
+		name: "a revoked key waits for the next layer", order: layer(tested.LayerAccounts), want: later("path#/.ssh/authorized_keys") + benStays,
 		changes: []change{{id: "path#/.ssh/authorized_keys", from: "old", to: "new", isGate: true, account: "ann"}, gates[5]},
 	},
 	{
-		name: "a file that refreshes the firewall belongs to it", order: layer(undo.LayerNetwork), want: "path#conf; refresh unit#nftables",
+		name: "a file that refreshes the firewall belongs to it", order: layer(tested.LayerNetwork), want: "path#conf; refresh unit#nftables",
 		changes: []change{conf, {id: "unit#nftables", subscribes: "path#conf", refreshes: true, isRefresh: true, isGate: true}},
 	},
-	{name: "then the rest, pinned or not", changes: []change{schema, migrate}, order: layer(undo.LayerRest), want: "path#schema; " + migrateStays},
+	{name: "then the rest, pinned or not", changes: []change{schema, migrate}, order: layer(tested.LayerRest), want: "path#schema; " + migrateStays},
 	{
 		name: "while an admin gets in, sshd and sudo stay", changes: gates[:3], order: undo.Order{IsAutomatic: true, KeepsLogin: true},
 		want: "rule#ssh; path#/etc/ssh/sshd_config" + loginStays + "; path#/etc/sudoers" + loginStays,
 	},
 	{
 		name: "an sshd that has failed goes back without sudo", changes: gates[1:3],
-		order: undo.Order{IsAutomatic: true, KeepsLogin: true, HasSSHDFailed: true},
+		order: undo.Order{IsAutomatic: true, KeepsLogin: true, HasServerFailed: true},
 		want:  "path#/etc/ssh/sshd_config; path#/etc/sudoers" + loginStays,
 	},
 	{

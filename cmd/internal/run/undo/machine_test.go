@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -295,7 +295,7 @@ func (m *machine) findNext(force bool) *undo.Record {
 
 func (m *machine) newOptions() undo.Options {
 	return undo.Options{
-		RunID: m.nameRun(0), State: m.state, Journal: m.journal, Reversers: m.reversers(), Leavers: logins.New(logins.Options{}),
+		RunID: m.nameRun(0), State: m.state, Journal: m.journal, Reversers: m.reversers(), Logins: lockout.RuleOnUndo,
 		Redact: func(text string) string { return text },
 	}
 }

@@ -30,20 +30,26 @@ type Order struct {
 	// Layer is set after a lock-out that the test of the key access has found. The accounts of Admins then go back too.
 	Layer  Layer    `json:"layer,omitempty"`
 	Admins []string `json:"admins,omitempty"`
-	// KeepsLogin says that this test has found an admin. Of sshd, PAM and sudo, only the objects of the Faulty
-	// resources then go back, and those of sshd if that has failed.
-	KeepsLogin    bool     `json:"keeps_login,omitempty"`
-	Faulty        []string `json:"faulty,omitempty"`
-	HasSSHDFailed bool     `json:"sshd_failed,omitempty"`
+	// KeepsLogin is set when an admin still gets in. The undo then leaves the ssh server, PAM and sudo alone, because
+	// their former files may admit a leaver. The Faulty resources, and an ssh server that has failed, are the exceptions.
+	KeepsLogin      bool     `json:"keeps_login,omitempty"`
+	Faulty          []string `json:"faulty,omitempty"`
+	HasServerFailed bool     `json:"sshd_failed,omitempty"`
 }
+
+// Layer says how far the undo of a lock-out reaches. Package lockout/tested has the layers; any other undo has 0.
+type Layer int
 
 // IsLockOut reports whether the run has locked out its caller, or every admin.
 func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Worse, model.CheckAdmin) }
 
-// IsOfPort reports whether the run has given sshd a port on which no one will reach it.
+// IsGuessed reports whether an automatic undo has no test of the key access that tells whose access may return.
+func (o *Order) IsGuessed() bool { return o.IsAutomatic && o.Layer == 0 && !o.KeepsLogin }
+
+// IsOfPort reports whether the run has given the ssh server a port on which no one will reach it.
 func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
-// endsLockOut reports whether the undo has to let somebody in again, now or at the next start of sshd.
+// endsLockOut reports whether the undo has to let somebody in again, now or at the next start of the ssh server.
 func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() || o.Layer > 0 }
 
 // names reports whether the order is about a step.

@@ -49,7 +49,7 @@ func (a *attempt) report() *model.UndoReport {
 			if it.hadSecret() && o.Status != model.Stable {
 				report.Secrets = append(report.Secrets, it.ID)
 			}
-			if a.choice.order.Layer > 0 && it.readmits() && o.Status != model.Stable {
+			if a.choice.rulings[node.item].Readmits && o.Status != model.Stable {
 				report.Readmitted = append(report.Readmitted, it.ID)
 			}
 			continue

@@ -21,7 +21,7 @@ type Options struct {
 	Journal   *journal.Journal // nil for a plan
 	Memory    model.Memory     // the state that a plan has read; an apply takes that of Journal
 	Reversers map[string]model.Reverser
-	Leavers   LeaverFinder // only an automatic undo asks it
+	Logins    LoginPolicy
 	Redact    func(string) string
 	Whole     *model.Manifest // of the apply that the undo is part of; nil for settle undo
 	// Watch is called with the steps before the first one runs. It may be nil.

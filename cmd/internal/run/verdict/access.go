@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Access guesses whether an admin can still log in. Package logins has the guesses. Only a run with undo: auto asks.
+// Access guesses whether an admin can still log in. Package lockout/guessed has the guesses. Only a run with undo: auto asks.
 type Access interface {
 	// AddSigns returns the signs of the types, with what the firewalls say and whether an admin is left.
 	AddSigns(ctx context.Context, before Before, signs []Answer) []Answer

@@ -100,6 +100,11 @@ func (j *Judge) IsWorse(a Answer) bool {
 	return a.Status() == model.CheckFailed && (j.before[a.ID] || a.Former == model.CheckFailed)
 }
 
+// ListWorse returns those of some answers that are worse.
+func (j *Judge) ListWorse(answers []Answer) []Answer {
+	return slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return !j.IsWorse(a) })
+}
+
 // Ask returns the answers as the machine is now. It keeps asking for those that have patience (patience.go).
 // A run without a change reads no signs.
 func (j *Judge) Ask(ctx context.Context) []Answer {

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -89,7 +89,7 @@ func (s scene) begin() *trial {
 	}
 	current := func() (*model.Manifest, []model.Type) { return m, types }
 	hasLogin := func() bool { return s.hasLogin }
-	access := logins.New(logins.Options{Current: current, HasLogin: hasLogin, AddFirewalls: slices.Clone[[]model.Type]})
+	access := guessed.New(guessed.Options{Current: current, HasLogin: hasLogin, AddFirewalls: slices.Clone[[]model.Type]})
 	tr.judge = verdict.New(verdict.Options{
 		Undoes: !s.isManual, IsPlan: s.isPlan, Last: []byte(s.last), Inherited: s.inherited,
 		Current: current, HasLogin: hasLogin, Access: access,

@@ -147,7 +147,7 @@ func (w *Walk) decidesAccess(id string, counts func(n int) bool) bool {
 
 func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }
 
-// hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their
+// hasChangedAccess reports whether the run has changed sudo, PAM or the ssh server. An automatic undo would bring back their
 // former rules, but not the accounts and memberships that these name.
 func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {

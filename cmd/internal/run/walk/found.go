@@ -92,9 +92,6 @@ func nameFound(l *prune.Leftover) string {
 	return l.ID + " (" + l.String() + ")"
 }
 
-// wayIn matches the objects whose declared removal no check sees without the key access, as Object.String has them.
-var wayIn = model.Pattern(`^(unit (sshd?|dropbear)[.@]|package (ssh$|sudo|openssh|dropbear))`)
-
 // adviseRemoval says how to remove an object that was found in place. packages have its path.
 func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.records.DeclareAbsent(l)
@@ -108,7 +105,7 @@ func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []
 		return "to remove it, declare it again with ensure: absent"
 	case user != "":
 		return user + " still needs it"
-	case wayIn().MatchString(l.String()):
+	case schedule.IsWayIn(l.Object):
 		return "its removal could lock the admins out"
 	case len(packages) > 0:
 		return "it belongs to the " + packages[0].String()

@@ -56,15 +56,15 @@ func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes [
 	if len(general) == 0 {
 		return nil
 	}
-	probe := newVariants(ctx, env)
-	if probe == nil {
+	other := newVariants(ctx, env)
+	if other == nil {
 		return nil
 	}
 	var causes []string
 	names := map[string][]string{}
 	for _, s := range general {
 		cause := explainIneffective(all, s)
-		if slices.Contains(names[cause], s.name) || !probe.differsWith(ctx, s.line) {
+		if slices.Contains(names[cause], s.name) || !other.differsWith(ctx, s.line) {
 			continue
 		}
 		if names[cause] == nil {

@@ -12,7 +12,7 @@ import (
 // listOfAddresses matches patterns of addresses. It matches no host name, and no negation.
 var listOfAddresses = model.Pattern(`^(([\d.*?/]+|[\da-f]*:[\da-f:.*?/]*)(,|$))+$`)
 
-// HasNames reports whether a list of patterns has more than addresses.
+// HasNames reports whether a list of patterns may have more than addresses, such as a name or a negation.
 func HasNames(list string) bool { return !listOfAddresses().MatchString(list) }
 
 // ResolveClient decides the patterns USER@ADDRESS of AllowUsers and DenyUsers for a client.

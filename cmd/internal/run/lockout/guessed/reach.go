@@ -1,4 +1,4 @@
-package logins
+package guessed
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package supervisor
+package lockout
 
 import (
 	"context"
@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
@@ -14,31 +14,33 @@ import (
 
 // sshd reads its files only at a refresh. Until then, neither its port nor a new login tells what these files will do.
 
-// askWithPort returns the answers after a run. While sshd waits for its refresh, its socket need not
+// AskChecks returns the answers of the judge after a run. While sshd waits for its refresh, its socket need not
 // have followed the port yet, and sshd has to keep the former one open.
-func (s *Supervisor) askWithPort(ctx context.Context) []verdict.Answer {
-	answers := s.judge.Ask(ctx)
-	lags := func(a verdict.Answer) bool { return a.ID == model.CheckPort && !a.IsOfFirewall && s.judge.IsWorse(a) }
-	if !slices.ContainsFunc(answers, lags) || !s.NeedsVerdict() {
+func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
+	answers := p.opts.Judge().Ask(ctx)
+	lags := func(a verdict.Answer) bool {
+		return a.ID == model.CheckPort && !a.IsOfFirewall && p.opts.Judge().IsWorse(a)
+	}
+	if !slices.ContainsFunc(answers, lags) || !p.opts.NeedsVerdict() {
 		return answers
 	}
-	postponed := s.listPostponed()
-	if len(s.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })) == 0 {
+	postponed := p.opts.ListPostponed()
+	if len(p.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })) == 0 {
 		return answers
 	}
 	hasWoken := sshd.Wake()
 	if hasWoken {
-		s.opts.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
+		p.opts.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
 			"if there has been one, sshd has its new port now", "")
-		s.judge.Expire()
-		answers = s.judge.Ask(ctx)
+		p.opts.Judge().Expire()
+		answers = p.opts.Judge().Ask(ctx)
 	}
 	return slices.DeleteFunc(answers, lags)
 }
 
 // listSSHD returns the ids of the chosen resources that have a unit of sshd.
-func (s *Supervisor) listSSHD(isChosen func(id string) bool) (ids []string) {
-	whole := s.opts.Project().Whole
+func (p *Policy) listSSHD(isChosen func(id string) bool) (ids []string) {
+	whole := p.findManifest()
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
 		if slices.ContainsFunc(r.Objects, isUnitOfSSHD) && isChosen(r.ID()) {
@@ -55,23 +57,23 @@ func isUnitOfSSHD(c model.Claim) bool {
 
 // foreseeLockOut returns the failed signs of the admins, if a run over ssh has left files that lock them or its
 // caller out once sshd reads them.
-func (s *Supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
-	if !s.hasLogin() || !s.NeedsVerdict() {
+func (p *Policy) foreseeLockOut(ctx context.Context) []verdict.Answer {
+	if !p.HasLogin() || !p.opts.NeedsVerdict() {
 		return nil
 	}
-	if !s.recorder.Record().ConfiguresSSHDAfter(s.listSSHD(s.refreshes.isTaken)) {
+	if !p.opts.Record().HasChangedAfter("sshd", p.listSSHD(p.opts.IsRefreshed)) {
 		return nil
 	}
-	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && s.opts.Login.HasMoved() }
-	answers := slices.DeleteFunc(s.judge.ForeseeAdmins(ctx), isOfFormerLogin)
+	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && p.opts.Login.HasMoved() }
+	answers := slices.DeleteFunc(p.opts.Judge().ForeseeAdmins(ctx), isOfFormerLogin)
 	for i := range answers {
 		a := &answers[i]
-		if err := foreseeLogin(s.opts.Login, a.Admins); err != nil {
-			a.Account = s.opts.Login.User()
+		if err := foreseeLogin(p.opts.Login, a.Admins); err != nil {
+			a.Account = p.opts.Login.User()
 			a.Err = fmt.Errorf("once sshd has read its files: %w", err)
 		}
 	}
-	return s.listWorse(answers)
+	return p.opts.Judge().ListWorse(answers)
 }
 
 // foreseeLogin returns why the login that has confirmed the run will fail. The next user may have been no admin before.
@@ -94,8 +96,8 @@ func foreseeLogin(login Login, admins verdict.Admins) error {
 
 // mayHaveReadWrongFiles reports whether sshd needs a reload after an undo. A command or a daemon-reload may
 // have had it read the files of the run, and an undo repeats neither.
-func (s *Supervisor) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, stayed []model.Stayed) bool {
-	if order.IsOfPort() && s.mayFollowFiles(ctx) {
+func (p *Policy) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, stayed []model.Stayed) bool {
+	if order.IsOfPort() && p.mayFollowFiles(ctx) {
 		return true
 	}
 	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
@@ -103,8 +105,9 @@ func (s *Supervisor) mayHaveReadWrongFiles(ctx context.Context, order undo.Order
 }
 
 // mayFollowFiles reports whether sshd is to take the ports of its files.
-func (s *Supervisor) mayFollowFiles(ctx context.Context) bool {
-	lockOut := verdict.ReadLockOut(ctx, s.opts.AddFirewalls(s.opts.Project().Types))
+func (p *Policy) mayFollowFiles(ctx context.Context) bool {
+	_, types := p.opts.Current()
+	lockOut := verdict.ReadLockOut(ctx, p.opts.AddFirewalls(types))
 	if lockOut.Now != nil { // it is out of reach on its present ports
 		return true
 	}

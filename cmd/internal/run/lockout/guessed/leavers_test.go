@@ -1,10 +1,10 @@
-package logins_test
+package guessed_test
 
 import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -115,7 +115,7 @@ var sharedFiles = []struct {
 func TestWhichSharedFileStays(t *testing.T) {
 	for _, c := range sharedFiles {
 		t.Run(c.name, func(t *testing.T) {
-			leavers := logins.New(logins.Options{}).FindLeavers(c.order, c.changes)
+			leavers := guessed.FindLeavers(c.order, c.changes)
 			expect(t, "whose access would change", leavers.Kept[0], c.want)
 			expect(t, "the admin who returns", leavers.Login, c.login)
 		})

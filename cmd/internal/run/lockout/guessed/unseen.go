@@ -1,4 +1,4 @@
-package logins
+package guessed
 
 import (
 	"context"
@@ -36,6 +36,12 @@ func (g *guesser) FindUnseen(hold *undo.Hold) *Unseen {
 		return nil
 	}
 	return &Unseen{guesser: g, hold: hold}
+}
+
+// Explain returns the note of a run that has skipped something.
+func (*Unseen) Explain() (message, suggestion string) {
+	return "an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
+		"apply the correction in the same way as that run, from your own machine if it came from there"
 }
 
 // ListOwners returns the resources that have an undone object, or a file of sudo or sshd.

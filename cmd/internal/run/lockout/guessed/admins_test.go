@@ -1,4 +1,4 @@
-package logins_test
+package guessed_test
 
 import (
 	"errors"

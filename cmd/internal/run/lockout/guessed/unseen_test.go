@@ -1,4 +1,4 @@
-package logins_test
+package guessed_test
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -53,7 +53,7 @@ func withStatus(o model.Result, status model.Status) model.Result {
 }
 
 // newUnseen returns the hold for a timer, on a machine with the admin ann and the leaver ben.
-func newUnseen() *logins.Unseen {
+func newUnseen() *guessed.Unseen {
 	m := &machine{users: "ann; ben", leavers: "ben", grants: map[string][]model.Grant{}}
 	for name, rule := range map[string]string{"ann": "ann ALL", "ben": "ben ALL", "ops": "%ops ALL"} {
 		m.grants["/etc/sudoers.d/"+name] = parseGrants(sudoers, rule)
@@ -95,14 +95,14 @@ func TestWhatARunThatSeesLessPrunes(t *testing.T) {
 		name         string
 		left         model.Object
 		skipsChanges bool
-		want         logins.Removal
+		want         guessed.Removal
 	}{
-		{"a leaver's account goes", model.UserObject("ben"), true, logins.LeaversRemoval},
-		{"so does his own file of sudoers", model.PathObject("/etc/sudoers.d/ben"), true, logins.LeaversRemoval},
-		{"a file of sshd stays", model.PathObject("/etc/ssh/sshd_config.d/port.conf"), false, logins.RepeatsRemoval},
-		{"a membership of a renamed group stays while the new rule is skipped", membership("ann in ben"), true, logins.RepeatsRemoval},
-		{"it goes when nothing is skipped", membership("ann in ben"), false, logins.OtherRemoval},
-		{"any other file has the rules of each hold", model.PathObject("/etc/motd"), true, logins.OtherRemoval},
+		{"a leaver's account goes", model.UserObject("ben"), true, guessed.LeaversRemoval},
+		{"so does his own file of sudoers", model.PathObject("/etc/sudoers.d/ben"), true, guessed.LeaversRemoval},
+		{"a file of sshd stays", model.PathObject("/etc/ssh/sshd_config.d/port.conf"), false, guessed.RepeatsRemoval},
+		{"a membership of a renamed group stays while the new rule is skipped", membership("ann in ben"), true, guessed.RepeatsRemoval},
+		{"it goes when nothing is skipped", membership("ann in ben"), false, guessed.OtherRemoval},
+		{"any other file has the rules of each hold", model.PathObject("/etc/motd"), true, guessed.OtherRemoval},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			checked := plan("removal#it", c.left.Name, model.ActionRemove)

@@ -1,4 +1,4 @@
-package supervisor
+package lockout
 
 import (
 	"context"
@@ -39,44 +39,51 @@ type loginState struct {
 	proof    sync.Once
 	isProven bool
 
-	mu          sync.Mutex // for guardLogin, which workers call
+	mu          sync.Mutex // for Guard, which workers call
 	isConfirmed bool       // nothing has changed since the last question
 	lost        error      // its answer
 	notes       []string
 }
 
-// hasLogin reports whether a new login tells of a lock-out.
-func (s *Supervisor) hasLogin() bool { return s.login.isProven }
+// HasLogin reports whether a new login tells of a lock-out.
+func (p *Policy) HasLogin() bool { return p.login.isProven }
 
-// proveLogin tries a new login before the first change, once.
-func (s *Supervisor) proveLogin(ctx context.Context) {
-	s.login.proof.Do(func() {
-		if s.opts.Login == nil || !s.undoes() {
+// ProveLogin tries a new login before the first change, once.
+func (p *Policy) ProveLogin(ctx context.Context) {
+	p.login.proof.Do(func() {
+		if p.opts.Login == nil || !p.opts.Undoes() {
 			return
 		}
-		err := s.opts.Login.Prove(ctx, s.newLoginQuery())
+		err := p.opts.Login.Prove(ctx, p.newLoginQuery())
 		if err != nil {
-			s.login.notes = append(s.login.notes, err.Error())
+			p.login.notes = append(p.login.notes, err.Error())
 		}
-		s.login.isProven = err == nil
+		p.login.isProven = err == nil
 	})
 }
 
-func (s *Supervisor) newLoginQuery() LoginQuery {
-	return LoginQuery{Run: s.opts.Report.Run, StateDir: s.opts.State.Dir, Identity: s.opts.State.Identity}
+// NoteLogin reports why the login is not checked, or not guarded.
+func (p *Policy) NoteLogin() {
+	for _, note := range p.login.notes {
+		p.opts.Note(note, "")
+	}
 }
 
-// guardLogin is called before each change.
-func (s *Supervisor) guardLogin(ctx context.Context, checked *model.Result) {
-	s.login.mu.Lock()
-	defer s.login.mu.Unlock()
-	s.login.isConfirmed = false
-	if !s.hasLogin() || !mayCloseLogin(checked.Reversal) {
+func (p *Policy) newLoginQuery() LoginQuery {
+	return LoginQuery{Run: p.opts.Report.Run, StateDir: p.opts.State.Dir, Identity: p.opts.State.Identity}
+}
+
+// Guard is called before each change, after Begin. It has the host guard a change that can close the login.
+func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
+	p.login.mu.Lock()
+	defer p.login.mu.Unlock()
+	p.login.isConfirmed = false
+	if !p.HasLogin() || !mayCloseLogin(checked.Reversal) {
 		return
 	}
-	err := s.opts.Login.Guard(ctx)
-	if err != nil && !slices.Contains(s.login.notes, err.Error()) {
-		s.login.notes = append(s.login.notes, err.Error())
+	err := p.opts.Login.Guard(ctx)
+	if err != nil && !slices.Contains(p.login.notes, err.Error()) {
+		p.login.notes = append(p.login.notes, err.Error())
 	}
 }
 
@@ -88,27 +95,27 @@ func mayCloseLogin(how *model.Reversal) bool {
 }
 
 // confirmLogin returns why the operator can no longer log in, or nil.
-func (s *Supervisor) confirmLogin(ctx context.Context) error {
-	if s.hasLogin() && !s.login.isConfirmed && s.NeedsVerdict() {
-		q := s.newLoginQuery()
-		q.MayClose = s.recorder.Record().MayCloseLogin()
-		s.login.lost = s.opts.Login.Confirm(ctx, q)
-		s.login.isConfirmed = true
+func (p *Policy) confirmLogin(ctx context.Context) error {
+	if p.HasLogin() && !p.login.isConfirmed && p.opts.NeedsVerdict() {
+		q := p.newLoginQuery()
+		q.MayClose = p.opts.Record().MayCloseLogin()
+		p.login.lost = p.opts.Login.Confirm(ctx, q)
+		p.login.isConfirmed = true
 	}
-	return s.login.lost
+	return p.login.lost
 }
 
 // confirmLoginAfterUndo returns the answer of a new login.
-func (s *Supervisor) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
-	q := s.newLoginQuery()
+func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
+	q := p.newLoginQuery()
 	q.IsUndone = true
 	q.MayClose = true
-	lost := s.opts.Login.Confirm(ctx, q)
-	return s.answerLogin(ctx, lost)
+	lost := p.opts.Login.Confirm(ctx, q)
+	return p.answerLogin(ctx, lost)
 }
 
 // answerLogin returns the answer of the login, which has passed before the run.
-func (s *Supervisor) answerLogin(ctx context.Context, lost error) verdict.Answer {
-	s.judge.Before()[model.CheckLogin] = true
-	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: s.opts.Login.User()})
+func (p *Policy) answerLogin(ctx context.Context, lost error) verdict.Answer {
+	p.opts.Judge().Before()[model.CheckLogin] = true
+	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.opts.Login.User()})
 }

@@ -1,11 +1,11 @@
-package access_test
+package tested_test
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/access"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -26,10 +26,10 @@ func list(text string) *model.Access {
 }
 
 // rows gives the rows of a list their results, in the order of the test.
-func rows(tested *model.Access, results string) (all model.AccessRows) {
-	from := tested.ListAddresses()
+func rows(joined *model.Access, results string) (all model.AccessRows) {
+	from := joined.ListAddresses()
 	for i, result := range strings.Fields(results) {
-		all = append(all, model.AccessRow{Admin: tested.Admins[i/len(from)], From: from[i%len(from)], Result: model.AccessResult(result), Reason: result})
+		all = append(all, model.AccessRow{Admin: joined.Admins[i/len(from)], From: from[i%len(from)], Result: model.AccessResult(result), Reason: result})
 	}
 	return all
 }
@@ -60,18 +60,18 @@ func TestWhatFollowsFromTwoTests(t *testing.T) {
 		{"an edit of the list alone", "ana", "ana ben", "", "root no", "fails ben, keeps ana ben, trusts"},
 		{"--only need not create a new admin", "ana", "ana ben", "root no", "root no", "keeps ana, trusts"},
 	} {
-		tests := access.Comparison{Former: access.Memory{List: list(c.former)}, List: list(c.list), IsPartial: strings.HasPrefix(c.situation, "--only")}
-		tested := tests.Former.Join(tests.List)
-		tests.Before, tests.Now = rows(tested, c.before), rows(tested, c.now)
+		tests := tested.Comparison{Former: tested.Memory{List: list(c.former)}, List: list(c.list), IsPartial: strings.HasPrefix(c.situation, "--only")}
+		joined := tests.Former.Join(tests.List)
+		tests.Before, tests.Now = rows(joined, c.before), rows(joined, c.now)
 		var got []string
-		if failed := access.ListAdmins(tests.ListFailures()); failed != nil {
+		if failed := tested.ListAdmins(tests.ListFailures()); failed != nil {
 			got = append(got, "fails "+strings.Join(failed, " "))
 		}
 		if tests.IsLockOut() {
 			got = append(got, "lock-out")
 		}
 		next := tests.Remember()
-		if next = access.DecodeMemory(next.Encode()); next.List != nil {
+		if next = tested.DecodeMemory(next.Encode()); next.List != nil {
 			got = append(got, "keeps "+strings.Join(next.List.Admins, " "))
 		}
 		if next.GetsIn {
@@ -95,7 +95,7 @@ func TestEditsOfTheList(t *testing.T) {
 		{"a former address stays", "ana @a @b", "ana @b @c", true, false},
 		{"no former address stays", "ana @a", "ana @b", true, true},
 	} {
-		m := access.Memory{List: list(c.former)}
+		m := tested.Memory{List: list(c.former)}
 		if m.IsEdited(list(c.list)) != c.isEdited || m.Moves(list(c.list)) != c.moves {
 			t.Errorf("%s: want edited %t and moved %t", c.situation, c.isEdited, c.moves)
 		}
@@ -103,7 +103,7 @@ func TestEditsOfTheList(t *testing.T) {
 }
 
 func TestRowsWithOneReasonShareAPhrase(t *testing.T) {
-	got := access.Describe(rows(list("ana ben eve @a @b"), "x x x x x y"))
+	got := tested.Describe(rows(list("ana ben eve @a @b"), "x x x x x y"))
 	if want := []string{"ana, ben from a, b: x", "eve from a: x", "eve from b: y"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

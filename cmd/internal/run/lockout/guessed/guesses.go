@@ -1,4 +1,4 @@
-// Package logins has all that settle guesses about logins, behind the interface [Guesses]. Without the key access, a manifest
+// Package guessed has what a run guesses about logins, behind the interface [Guesses]. Add no rules here. Without the key access, a manifest
 // does not say who is meant to stay an admin, or from where, and a timer has no login to try.
 //
 // Take a timer whose run removes the leaver ben, and mistypes the key of ann, the only other admin:
@@ -12,7 +12,7 @@
 //
 // Had a run over ssh made that mistake, a timer might not notice it when it repeats it. So the hold of that
 // undo would be stricter for the timer (unseen.go).
-package logins
+package guessed
 
 import (
 	"os/user"
@@ -23,10 +23,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Guesses is all that the rest of a run knows of this package.
+// Guesses is what the policy asks during a run. An undo asks only [FindLeavers].
 type Guesses interface {
 	verdict.Access
-	undo.LeaverFinder
 
 	// NameLost tells the order for an undo of a record which admins have lost their access. isLastResort says that
 	// it has set Order.Login to an account which the run has closed, and which may be that of a leaver.
@@ -41,7 +40,7 @@ type Guesses interface {
 	FindUnseen(hold *undo.Hold) *Unseen
 }
 
-// Options are what the guesses need of their run. FindLeavers needs none of them.
+// Options are what the guesses need of their run.
 type Options struct {
 	Current   func() (*model.Manifest, []model.Type) // they change from pass to pass
 	Creations func() []*model.Creation
@@ -57,7 +56,7 @@ type Options struct {
 	// FollowsLockOut reports whether an undone lock-out has its hold.
 	FollowsLockOut func() bool
 	// IsOff reports whether the test of the key access takes the place of the last admin. It may be nil.
-	// FindLeavers and FindUnseen still answer: they matter only after a lock-out that this test has missed.
+	// FindUnseen still answers: it matters only after a lock-out that this test has missed.
 	IsOff func() bool
 }
 

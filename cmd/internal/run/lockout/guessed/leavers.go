@@ -1,4 +1,4 @@
-package logins
+package guessed
 
 import (
 	"slices"
@@ -19,8 +19,16 @@ type edit struct {
 	taken, given []model.Grant
 }
 
-// FindLeavers also chooses the admin who returns after a lock-out.
-func (*guesser) FindLeavers(order undo.Order, changes []undo.Change) undo.Leavers {
+// Leavers says whose access an automatic undo returns, and whose it leaves.
+type Leavers struct {
+	// Login is the admin whose access returns after a lock-out.
+	Login string
+	// Kept has the changes that stay, by their index. The value names the users whose access would change.
+	Kept map[int]string
+}
+
+// FindLeavers also chooses the admin who returns after a lock-out, if the order names none.
+func FindLeavers(order undo.Order, changes []undo.Change) Leavers {
 	edits := make([]edit, len(changes))
 	for n, change := range changes {
 		edits[n] = compareGrants(change)
@@ -40,7 +48,7 @@ func (*guesser) FindLeavers(order undo.Order, changes []undo.Change) undo.Leaver
 			kept[n] = "those who may have replaced " + replaced
 		}
 	}
-	return undo.Leavers{Login: order.Login, Kept: kept}
+	return Leavers{Login: order.Login, Kept: kept}
 }
 
 // compareGrants counts a rule that has moved as taken and given.

@@ -1,4 +1,4 @@
-package logins_test
+package guessed_test
 
 import (
 	"context"
@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -73,7 +73,7 @@ type machine struct {
 	isOverSSH, hasLogin, followsLockOut, runsSSHD bool
 }
 
-func (m *machine) newGuesses() logins.Guesses {
+func (m *machine) newGuesses() guessed.Guesses {
 	types := []model.Type{{
 		ReadAdmins: func(context.Context) []model.Admin { return parseUsers(m.users) },
 		ReadLockOut: func(_ context.Context, reached []string) model.LockOut {
@@ -88,7 +88,7 @@ func (m *machine) newGuesses() logins.Guesses {
 		}
 		return model.Description{Grants: grants}, nil
 	}
-	return logins.New(logins.Options{
+	return guessed.New(guessed.Options{
 		Current: func() (*model.Manifest, []model.Type) { return &model.Manifest{Edition: m.edition}, types },
 		Creations: func() (created []*model.Creation) {
 			for name := range strings.FieldsSeq(m.leavers) {
@@ -106,7 +106,7 @@ func (m *machine) newGuesses() logins.Guesses {
 }
 
 // change asks before and after a change of the machine, as a judge does, and returns the later answers.
-func (m *machine) change(t *testing.T, change func()) (logins.Guesses, []verdict.Answer) {
+func (m *machine) change(t *testing.T, change func()) (guessed.Guesses, []verdict.Answer) {
 	t.Helper()
 	guesses, before := m.newGuesses(), verdict.Before{}
 	ask := func() []verdict.Answer {

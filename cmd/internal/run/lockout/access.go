@@ -1,0 +1,232 @@
+package lockout
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// The key access is tested before the first change, before a reboot, at the end, and after each undo. It is not
+// tested between two changes, where a right edit may be half done.
+
+// accessState is what a run knows of the key access. Without the key, tests.List is nil.
+type accessState struct {
+	tests      tested.Comparison
+	begin      sync.Once
+	isFresh    atomic.Bool // nothing has changed since tests.Now
+	isTrusted  atomic.Bool // an admin got in at the last test of an earlier run, and before the first change
+	hasVerdict bool
+	mayOweUndo bool // an error has kept the run from continuing a killed undo
+	unsaved    error
+	duration   time.Duration
+}
+
+func (p *Policy) readAccess() {
+	list := p.findManifest().Access
+	p.access.tests = tested.Comparison{Former: p.opts.Access, List: list, IsPartial: !p.opts.Selection.SelectsAll()}
+	p.access.isTrusted.Store(list != nil && p.opts.Access.GetsIn && p.opts.Mode == model.UndoAuto)
+}
+
+// TestsAccess reports whether the test of the key access takes the place of the guesses about logins.
+func (p *Policy) TestsAccess() bool { return p.access.isTrusted.Load() }
+
+// ConfirmAccess is TestsAccess for a change that must not rely on an earlier run. It brings the first test of an apply forward.
+func (p *Policy) ConfirmAccess(ctx context.Context) bool {
+	if p.TestsAccess() {
+		p.beginAccess(ctx)
+	}
+	return p.TestsAccess()
+}
+
+func (p *Policy) hasAccess() bool { return p.access.tests.List != nil && !p.opts.IsPlan }
+
+func (p *Policy) runAccessTest(ctx context.Context) model.AccessRows {
+	defer p.opts.Await(model.CheckAccess)()
+	began, tests := time.Now(), &p.access.tests
+	rows := p.opts.TestAccess(ctx, tests.Former.Join(tests.List))
+	p.access.duration += time.Since(began)
+	return rows
+}
+
+// beginAccess makes the test before the first change, once. A run that has inherited changes has that test already.
+func (p *Policy) beginAccess(ctx context.Context) {
+	if !p.hasAccess() {
+		return
+	}
+	p.access.begin.Do(func() {
+		tests := &p.access.tests
+		if tests.Before == nil {
+			tests.Before = p.runAccessTest(ctx)
+			p.SaveOpen("")
+		}
+		if !tests.Before.Has(model.AccessRoot) {
+			p.access.isTrusted.Store(false)
+		}
+	})
+}
+
+// testAccess brings tests.Now up to date, and reports whether there is such a test.
+func (p *Policy) testAccess(ctx context.Context) bool {
+	tests := &p.access.tests
+	if !p.hasAccess() || tests.Before == nil && !tests.Former.IsEdited(tests.List) {
+		return false
+	}
+	if ctx.Err() == nil && !p.access.isFresh.Load() {
+		tests.Now = p.runAccessTest(ctx)
+		if tests.IsLockOut() { // sshd, a firewall or a route may be in the middle of a reload
+			_ = verdict.Pause(ctx, time.Second) // after a signal, the test does not count
+			tests.Now = p.runAccessTest(ctx)
+		}
+		p.access.isFresh.Store(ctx.Err() == nil)
+	}
+	return p.access.isFresh.Load()
+}
+
+// failsAccess reports whether the test would fail the run.
+func (p *Policy) failsAccess(ctx context.Context) bool {
+	isTested := p.testAccess(ctx)
+	return isTested && len(p.listAccessFailures()) > 0
+}
+
+func (p *Policy) listAccessFailures() model.AccessRows {
+	tests := &p.access.tests
+	if failures := tests.ListFailures(); len(failures) > 0 || !tests.IsLockOut() {
+		return failures
+	}
+	return tests.ListRelied()
+}
+
+// GiveOwedRefresh has sshd read its files if the run has left out its refresh. The test sees only these files.
+func (p *Policy) GiveOwedRefresh(ctx context.Context) {
+	if !p.hasAccess() || !p.opts.Undoes() || !p.opts.NeedsVerdict() {
+		return
+	}
+	postponed := p.opts.ListPostponed()
+	owed := p.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })
+	if len(owed) == 0 {
+		return
+	}
+	if isTested := p.testAccess(ctx); !isTested || !p.access.tests.GetsIn() { // these files must not come into force
+		return
+	}
+	if err := sshd.Reload(); err != nil {
+		p.opts.Warn("sshd has not read the files that the test of access has seen: "+err.Error(), "")
+	} else {
+		p.opts.Note("settle has reloaded sshd for the test of access, although the run has left out "+model.ListPaths(owed), "")
+	}
+	p.access.isFresh.Store(false)
+	p.opts.Judge().Expire()
+}
+
+// judgeAccess adds the test after the last change to the checks of the report.
+func (p *Policy) judgeAccess(ctx context.Context) {
+	p.access.hasVerdict = p.testAccess(ctx)
+	if !p.access.hasVerdict {
+		return
+	}
+	tests, failures := &p.access.tests, p.listAccessFailures()
+	check := model.CheckReport{ID: model.CheckAccess, Pos: tests.List.Pos, Status: p.findAccessStatus(), DurationMS: p.access.duration.Milliseconds()}
+	check.Reason = p.opts.Redactor().Redact(strings.Join(tested.Describe(failures), "; "))
+	gotIn := func(r model.AccessRow) bool { return tests.Before.OfAdmin(r.Admin).Has(model.AccessRoot) }
+	if tests.IsLockOut() && tests.Before.Has(model.AccessRoot) || slices.ContainsFunc(failures, gotIn) {
+		check.Before = model.CheckPassed
+	}
+	p.opts.Report.Checks = append(p.opts.Report.Checks, check)
+	p.noteRows(model.AccessNo, "no access for ", failures)
+	p.noteRows(model.AccessUnknown, "settle cannot test the access of ", failures)
+	if len(tests.ListRelied()) > 0 && !tests.IsOpen() && !tests.IsLockOut() {
+		p.opts.Insist("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
+	}
+}
+
+func (p *Policy) findAccessStatus() model.CheckStatus {
+	switch {
+	case len(p.listAccessFailures()) > 0:
+		return model.CheckFailed
+	case p.access.tests.GetsIn():
+		return model.CheckPassed
+	}
+	return model.CheckUnasked
+}
+
+func (p *Policy) noteRows(result model.AccessResult, opening string, reported model.AccessRows) {
+	isNoted := func(r model.AccessRow) bool { return r.Result == result && !slices.Contains(reported, r) }
+	for _, phrase := range tested.Describe(p.access.tests.ListRows().Filter(isNoted)) {
+		p.opts.Note(opening+phrase, "")
+	}
+}
+
+// reportAccess adds the last rows to the report, after any undo.
+func (p *Policy) reportAccess(ctx context.Context) {
+	if p.access.hasVerdict {
+		p.access.hasVerdict = p.testAccess(ctx)
+	}
+	if !p.access.hasVerdict {
+		return
+	}
+	report, tests := p.opts.Report, &p.access.tests
+	report.Access = tests.ListRows()
+	report.Access.Redact(p.opts.Redactor().Redact)
+	for i := range report.Checks {
+		if c := &report.Checks[i]; c.ID == model.CheckAccess && report.IsUndone() {
+			c.AfterUndo = p.findAccessStatus()
+		}
+	}
+	switch all := slices.Concat(tests.ListRows(), tests.ListRelied()); {
+	case tests.IsLockOut():
+		p.opts.Insist("no admin gets in any more", "keep any open session, and repair the cause that settle access names")
+	case report.IsUndone() && tests.GetsIn() && p.findAccessStatus() == model.CheckFailed:
+		p.opts.Note("after the undo, these admins get in: "+strings.Join(tested.ListAdmins(all.Filter(tested.IsRoot)), ", "), "settle access says why the others do not")
+	}
+}
+
+// notePAM tells a plan that the test will not see its changes of PAM.
+func (p *Policy) notePAM(pending []model.Resource) {
+	list := p.access.tests.List
+	if list == nil || list.Login || !p.opts.IsPlan {
+		return
+	}
+	isOfPAM := func(c model.Claim) bool { return c.Role != model.RoleNeeds && ofPAM().MatchString(c.Name) }
+	var ids []string
+	for n := range pending {
+		if slices.ContainsFunc(pending[n].Objects, isOfPAM) {
+			ids = append(ids, pending[n].ID())
+		}
+	}
+	if ids != nil {
+		p.opts.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), "write login: true under access")
+	}
+}
+
+var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
+
+// SaveOpen saves what the next run needs if this one is killed. undoing is the run that is being undone, or "".
+func (p *Policy) SaveOpen(undoing string) {
+	if p.opts.Journal == nil || !p.hasAccess() {
+		return
+	}
+	open := p.access.tests.Former
+	open.Before, open.Undoing = p.access.tests.Before, undoing
+	p.access.unsaved = p.opts.Journal.SaveAccess(open.Encode())
+}
+
+// Save saves the last test. A manifest without the key has none.
+func (p *Policy) Save() error {
+	switch tests := &p.access.tests; {
+	case tests.List == nil:
+		return p.opts.Journal.SaveAccess(nil)
+	case !p.access.hasVerdict || p.opts.NeedsVerdict() || p.access.mayOweUndo: // the next run judges the changes
+		return p.access.unsaved
+	default:
+		next := tests.Remember()
+		return p.opts.Journal.SaveAccess(next.Encode())
+	}
+}
