@@ -27,6 +27,16 @@ func accessCases() []benchCase {
 				{name: settled, argv: []string{"/share/settle", "access", "/share/with.yaml"}, want: "203.0.113.11   root", on: b},
 			}, err
 		}},
+		{"access-others", "accounts with a key and no sudo, beside two admins: settle access with others", []int{200}, func(l *lab, n int) ([]program, error) {
+			err := declare(l, 2)
+			if err == nil {
+				err = b.addAccounts(n)
+			}
+			return []program{
+				{name: withoutOthers, argv: []string{"/share/settle", "access", "/share/with.yaml"}, want: "203.0.113.11   root", on: b},
+				{name: settled, argv: []string{"/share/settle", "access", "/share/others.yaml"}, want: "203.0.113.11   root", on: b},
+			}, err
+		}},
 		{"access-converged", "admins under the key access: nothing to do", []int{20}, func(l *lab, n int) ([]program, error) {
 			err := declare(l, n)
 			return []program{
@@ -65,4 +75,10 @@ func (b *box) declareAdmins(n int) error {
 	// The accounts exist already, so that neither manifest has more records than the other.
 	return b.shell(`cd /share; sed -i "s#KEY#$(cat /root/key.pub)#" with.yaml without.yaml
 		./settle apply --no-state without.yaml; ./settle apply without.yaml; ./settle apply with.yaml`)
+}
+
+// addAccounts adds accounts that can log in, and a manifest whose others has the further admins of an earlier case.
+func (b *box) addAccounts(n int) error {
+	return b.shell(fmt.Sprintf(`for i in $(seq %d); do useradd -m -s /bin/bash user$i; install -D -o user$i /root/key.pub /home/user$i/.ssh/authorized_keys; done
+		others=$(getent group sudo | cut -d: -f4); sed "/^access:/s/}$/, others: [$others]}/" /share/with.yaml >/share/others.yaml`, n))
 }

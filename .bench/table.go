@@ -152,7 +152,7 @@ func mostAt(n int, name, what string, of func(sample) float64, limit float64) ba
 // sshLogins is the floor of a run over ssh.
 const sshLogins = "ssh HOST true"
 
-const withoutAccess = "settle, without the key"
+const withoutAccess, withoutOthers = "settle, without the key", "settle, without others"
 
 // The programs of the cases on a site.
 const (
@@ -175,6 +175,13 @@ var bars = []bar{
 	{"access: twenty admins, times two", func(rs results) float64 {
 		return ratio(rs.find("access", 20, settled), rs.find("access", 2, settled), wall)
 	}, 5, false},
+	{"access-others: seconds more than without others", func(rs results) float64 {
+		with, without := rs.find("access-others", 200, settled), rs.find("access-others", 200, withoutOthers)
+		if with == nil || without == nil {
+			return math.NaN()
+		}
+		return with.median(wall) - without.median(wall)
+	}, 1, false},
 	against("access-converged", settled, withoutAccess, 1.03),
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.1),

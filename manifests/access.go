@@ -43,12 +43,15 @@ func (r keyReader) readAccess(k *keys, key, n *yaml.Node) {
 	if len(k.access.Admins) == 0 && r.sink.Count() == problems {
 		r.file.Refuse(r.sink, key, "access names no admins", accessExample)
 	}
+	if k.access.OnlyFrom && len(k.access.From) == 0 && r.sink.Count() == problems {
+		r.file.Refuse(r.sink, key, "access has only_from, and no from", "list the addresses of the admins under from")
+	}
 	k.values["access"] = rendered
 }
 
 func (r keyReader) refuseAccessKey(name *yaml.Node) {
-	advice := "it takes admins, from and login"
-	if meant := schema.Near(name.Value, []string{"admins", "from", "login"}, schema.Synonyms{}); meant != "" {
+	advice := "it takes admins, from, login, others and only_from"
+	if meant := schema.Near(name.Value, []string{"admins", "from", "login", "others", "only_from"}, schema.Synonyms{}); meant != "" {
 		advice = "did you mean " + parse.Quote(meant) + "?"
 	}
 	r.file.Refuse(r.sink, name, "unknown key "+parse.Quote(name.Value)+" under access", advice)
@@ -60,11 +63,16 @@ func (r keyReader) setAccess(a *model.Access, key string, v model.Value) {
 	case "login":
 		a.Login = v.Bool
 		return
+	case "only_from":
+		a.OnlyFrom = v.Bool
+		return
+	case "others":
+		a.Others, list, ifEmpty = []string{}, &a.Others, ""
 	case "from":
 		list, read, ifEmpty = &a.From, readAddress, "name an address, or leave the key out"
 	}
 	subject := entry.Subject{Property: "access." + key}
-	if len(v.Each()) == 0 {
+	if len(v.Each()) == 0 && ifEmpty != "" {
 		r.sink.Refuse(subject.Problem(v.Pos, "the list is empty", ifEmpty))
 	}
 	for _, item := range v.Each() {
@@ -74,7 +82,7 @@ func (r keyReader) setAccess(a *model.Access, key string, v model.Value) {
 			r.sink.Refuse(subject.Problem(at, parse.Quote(item.Text)+" "+wrong.Message, wrong.Suggestion))
 		case !slices.Contains(*list, text):
 			*list = append(*list, text)
-			a.Places[text] = at
+			a.Places[text] = cmp.Or(a.Places[text], at)
 		}
 	}
 }
@@ -90,20 +98,22 @@ func readAdmin(text string) (string, *model.Advice) {
 }
 
 func readAddress(text string) (string, *model.Advice) {
-	if network, err := netip.ParsePrefix(text); err == nil {
-		if !network.IsSingleIP() {
-			return "", &model.Advice{Message: "is a network", Suggestion: "write the address of one client in it"}
-		}
-		text = network.Addr().String()
-	}
 	address, err := netip.ParseAddr(text)
+	canonical := address.Unmap().String()
+	if network, notNetwork := netip.ParsePrefix(text); notNetwork == nil {
+		address, err = network.Masked().Addr(), nil
+		canonical = network.Masked().String()
+		if network.IsSingleIP() {
+			canonical = address.Unmap().String()
+		}
+	}
 	if err != nil {
-		return "", &model.Advice{Message: "is no IP address", Suggestion: "write the address that the server sees, such as 203.0.113.10; settle looks up no names"}
+		return "", &model.Advice{Message: "is no IP address", Suggestion: "write the address that the server sees, such as 203.0.113.10, or a network; settle looks up no names"}
 	}
 	if !address.IsGlobalUnicast() && !address.IsLoopback() || address.Zone() != "" {
 		return "", &model.Advice{Message: "cannot be tested", Suggestion: "write the routed address of a client, or leave from out"}
 	}
-	return address.Unmap().String(), nil
+	return canonical, nil
 }
 
 // checkAccessEdition refuses the key access in an earlier edition.

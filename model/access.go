@@ -11,8 +11,11 @@ const DefaultAccessFrom = "198.51.100.1"
 // Access is the key access: who must be able to log in and become root, and from where.
 type Access struct {
 	Admins []string `json:"admins"`
-	From   []string `json:"from,omitempty"`  // addresses, in their canonical form
+	From   []string `json:"from,omitempty"`  // addresses and networks, in their canonical form
 	Login  bool     `json:"login,omitempty"` // the test also logs in, with a one-time key
+
+	Others   []string `json:"others,omitzero"`     // the further accounts that may become root; nil without the key
+	OnlyFrom bool     `json:"only_from,omitempty"` // the firewall has to close sshd to all but From
 
 	Pos       Pos            `json:"-"`
 	Places    map[string]Pos `json:"-"` // of each admin and each address

@@ -27,6 +27,7 @@ func (r *Report) Redact(redact func(string) string) {
 		redactTexts(redact, &r.Checks[i].Reason)
 	}
 	r.Access.Redact(redact)
+	r.Violations.Redact(redact)
 	if r.Undo != nil {
 		r.Undo.redact(redact)
 	}

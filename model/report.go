@@ -34,7 +34,8 @@ type Report struct {
 	Backup     *Backup           `json:"backup,omitempty"`
 	Resources  []ResourceReport  `json:"resources"`
 	Checks     []CheckReport     `json:"checks,omitempty"`
-	Access     AccessRows        `json:"access,omitempty"` // of the last test of the run, so after any undo
+	Access     AccessRows        `json:"access,omitempty"`     // of the last test of the run, so after any undo
+	Violations Openings          `json:"violations,omitempty"` // of others and only_from, at the end of the run
 	Undo       *UndoReport       `json:"undo,omitempty"`
 	Held       *Held             `json:"held,omitempty"`
 	Withheld   []string          `json:"withheld,omitempty"`  // in edition 3: see ListWithheld

@@ -14,6 +14,16 @@ func TestAccess(ctx context.Context, w World, list *model.Access) model.AccessRo
 	return probe.Test(ctx, newReadingEnv(w), list)
 }
 
+// SurveyAccess reads the keys of some admins, and the narrow rules of the firewall for ssh. It needs root.
+func SurveyAccess(ctx context.Context, w World, admins []string) model.AccessSurvey {
+	return probe.Survey(ctx, newReadingEnv(w), admins)
+}
+
+// FindOpenings asks this machine who else can become root over ssh, and which addresses reach sshd. It needs root.
+func FindOpenings(ctx context.Context, w World, q model.OpeningQuery) model.Openings {
+	return probe.FindOpenings(ctx, newReadingEnv(w), q)
+}
+
 // LacksUser reports whether neither this machine nor its directory service knows a user.
 func LacksUser(ctx context.Context, w World, name string) bool {
 	table, err := passwd.New(newReadingEnv(w)).Read(ctx, model.Ask{}, passwd.Names{Users: []string{name}})

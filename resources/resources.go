@@ -61,6 +61,9 @@ type World struct {
 	TestsAccess func() bool
 	// HasAccess reports whether the manifest has the key access. It may be nil.
 	HasAccess func() bool
+	// HandOver says whether a run over ssh names a next login, and whether that is another account's and has worked.
+	// A preview gets the answer without a login. It may be nil.
+	HandOver func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool)
 }
 
 // Table has the types of one run.
@@ -115,7 +118,7 @@ func NewTable(w World) Table {
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
-		Setypes: &sync.Map{}, Login: w.Login, TestsAccess: w.TestsAccess, HasAccess: w.HasAccess,
+		Setypes: &sync.Map{}, Login: w.Login, TestsAccess: w.TestsAccess, HasAccess: w.HasAccess, HandOver: w.HandOver,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/model"
 )
 
 type accessCommand struct {
@@ -21,7 +22,7 @@ type accessCommand struct {
 
 // Help is shown by settle access --help.
 func (*accessCommand) Help() string {
-	return `Prints a row for each admin and each address under the key access: root, no or unknown. It asks a copy of the firewall, a private sshd and sudo, and needs root. It exits 1 when an admin is refused and gets in from no address.
+	return `Prints a row for each admin and each address under the key access: root, no or unknown. It asks a copy of the firewall, a private sshd and sudo, and needs root. With others or only_from under that key, it also names each way in that should be closed. It exits 1 when it finds one, or when an admin is refused and gets in from no address.
 
 Examples:
 
@@ -38,22 +39,30 @@ func (c *accessCommand) run(a *app) []exit.Ending {
 	j := &run.Request{Mode: "plan", StateDir: c.StateDir}
 	l := a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
 	j.Prepare(ctx, []*run.Loaded{l})
-	rows := j.TestAccess(ctx, l)
+	rows, violations := j.TestAccess(ctx, l)
 	if rows == nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	shutOut := slices.DeleteFunc(slices.Clone(l.Whole.Access.Admins), func(name string) bool { return !rows.ShutsOut(name) })
 	rows.Redact(l.Redactor.Redact)
+	violations.Redact(l.Redactor.Redact)
+	var failures []string
+	if len(shutOut) > 0 {
+		failures = append(failures, "no access for "+l.Redactor.Redact(strings.Join(shutOut, ", ")))
+	}
+	if open := violations.Filter(model.Opening.IsOpen); len(open) > 0 {
+		failures = append(failures, model.CountNoun(len(open), "violation")+" of access")
+	}
 	switch {
 	case ctx.Err() != nil:
 		return []exit.Ending{{Cause: context.Cause(ctx)}}
 	case c.Output == "json":
-		a.print(escape.Invisible(render.AccessJSON(rows)))
-	case !a.Quiet || len(shutOut) > 0:
-		a.print(render.Access(rows, a.columns))
+		a.print(escape.Invisible(render.AccessJSON(rows, violations)))
+	case !a.Quiet || failures != nil:
+		a.print(render.Access(rows, violations, a.columns))
 	}
-	if len(shutOut) == 0 {
+	if failures == nil {
 		return nil
 	}
-	return a.printRefusal(exit.Refuse(exit.Failed, "no access for %s", l.Redactor.Redact(strings.Join(shutOut, ", "))))
+	return a.printRefusal(exit.Refuse(exit.Failed, "%s", strings.Join(failures, ", and ")))
 }

@@ -37,6 +37,7 @@ func newJob(mode string, report reportFlags, f runFlags, s selectFlags, values v
 func (a *app) walk(j *job, paths []string) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
+	j.HasNextLogin = a.guest != nil && a.guest.HasNextLogin
 	if a.guest != nil && !a.guest.HasNextLogin && j.Mode == "plan" {
 		j.LastingLogin = a.guest.Login().User()
 	}

@@ -8,6 +8,7 @@ vars:
     ana: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana@laptop"]
     ben: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIL1xcy6SudnbA2gSLttyqoKDMk+s112+iK+QrJWIHAsU ben@laptop"]
   clients: [198.51.100.1]              # from where they log in; this address stands for the internet
+  others: [root]                       # who else may become root over ssh, such as your present login
   sshd:
     PasswordAuthentication: "no"
     PermitRootLogin: prohibit-password
@@ -17,6 +18,8 @@ vars:
 access:                                # a run that locks them all out takes itself back
   admins: ${keys(var.admins)}
   from: ${var.clients}
+  others: ${var.others}                # a run fails if any further account gets root
+  login: true                          # a real login also finds mistakes in PAM
 resources:
   - package:
       - base: {package: [openssh-server, sudo, "${var.names[host.family].ip}", "${var.names[host.family].cron}"], recommends: false}

@@ -33,8 +33,10 @@ func TopicOf(r *model.Report) string {
 	switch {
 	case r == nil:
 		return ""
-	case slices.ContainsFunc(r.Checks, func(c model.CheckReport) bool { return c.ID == model.CheckAccess && c.Status == model.CheckFailed }):
+	case hasFailed(r, model.CheckAccess):
 		return "access-guide"
+	case hasFailed(r, model.CheckOthers), hasFailed(r, model.CheckOnlyFrom):
+		return "outsiders"
 	case r.Held != nil || r.Undo != nil:
 		return "undo-guide"
 	case r.CountFailedChecks() > 0:
@@ -45,4 +47,8 @@ func TopicOf(r *model.Report) string {
 		return "troubleshooting"
 	}
 	return ""
+}
+
+func hasFailed(r *model.Report, check string) bool {
+	return slices.ContainsFunc(r.Checks, func(c model.CheckReport) bool { return c.ID == check && c.Status == model.CheckFailed })
 }

@@ -6,10 +6,12 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
@@ -17,8 +19,8 @@ import (
 // accessTopic is the page of the key access.
 const accessTopic = "access-guide"
 
-// TestAccess makes the test of the key access for a manifest of Prepare. It returns nil after refusing the manifest.
-func (j *Request) TestAccess(ctx context.Context, l *Loaded) model.AccessRows {
+// TestAccess makes the tests of the key access for a manifest of Prepare. It returns no rows after refusing the manifest.
+func (j *Request) TestAccess(ctx context.Context, l *Loaded) (rows model.AccessRows, violations model.Openings) {
 	switch {
 	case l.Refused != nil:
 	case l.Whole.Access == nil:
@@ -28,9 +30,25 @@ func (j *Request) TestAccess(ctx context.Context, l *Loaded) model.AccessRows {
 	case l.Whole.Access.IsUnknown:
 		l.Refuse(l.refuseAccess(describeUnknown(l.Whole.Access)))
 	default:
-		return resources.TestAccess(ctx, j.World(), l.Whole.Access)
+		var beside sync.WaitGroup
+		beside.Go(func() { violations = j.findViolations(ctx, l) })
+		rows = resources.TestAccess(ctx, j.World(), l.Whole.Access)
+		beside.Wait()
 	}
-	return nil
+	return rows, violations
+}
+
+// findViolations reads from the state which keys and addresses have gone.
+func (j *Request) findViolations(ctx context.Context, l *Loaded) model.Openings {
+	outsiders := &tested.Outsiders{List: l.Whole.Access}
+	if outsiders.List.Others == nil && !outsiders.List.OnlyFrom {
+		return nil
+	}
+	if store, err := state.Locate(j.StateDir, l.Whole.Identity); err == nil && l.Whole.Identity != "" {
+		outsiders.Former = tested.DecodeMemory(store.ReadAccess())
+	}
+	machine := j.describeMachine()
+	return outsiders.ListViolations(machine.TestOutsiders(ctx, outsiders))
 }
 
 func refuseUnprivileged(list *model.Access) *exit.Refusal {
@@ -52,14 +70,29 @@ func (l *Loaded) refuseAccess(problems ...model.Problem) *exit.Refusal {
 	return exit.Refuse(exit.Invalid, "%s: %s", l.Report.Manifest, model.CountNoun(len(problems), "problem")).See(accessTopic)
 }
 
-func (r *run) describeLogins() lockout.Machine {
-	return lockout.Machine{
-		Access: r.access,
-		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
-			return resources.TestAccess(ctx, r.World(), list)
-		},
-		AddFirewalls: func(types []model.Type) []model.Type { return addFirewalls(r.l.Source, types) },
+// describeMachine returns the tests of the key access on this machine.
+func (j *Request) describeMachine() lockout.Machine {
+	if j.Machine != nil {
+		return *j.Machine
 	}
+	return lockout.Machine{
+		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
+			return resources.TestAccess(ctx, j.World(), list)
+		},
+		Survey: func(ctx context.Context, admins []string) model.AccessSurvey {
+			return resources.SurveyAccess(ctx, j.World(), admins)
+		},
+		FindOpenings: func(ctx context.Context, q model.OpeningQuery) model.Openings {
+			return resources.FindOpenings(ctx, j.World(), q)
+		},
+	}
+}
+
+func (r *run) describeLogins() lockout.Machine {
+	machine := r.describeMachine()
+	machine.Access = r.access
+	machine.AddFirewalls = func(types []model.Type) []model.Type { return addFirewalls(r.l.Source, types) }
+	return machine
 }
 
 // admitAccess reads the last test of the key access, and refuses a list that cannot be right on this machine.
@@ -68,7 +101,7 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	switch {
 	case list == nil:
 		return nil
-	case os.Geteuid() != 0 && (r.Mode == "apply" || r.isRehearsal()):
+	case r.Machine == nil && os.Geteuid() != 0 && (r.Mode == "apply" || r.isRehearsal()):
 		return refuseUnprivileged(list)
 	case list.IsUnknown && !r.SkipGuards:
 		return r.l.refuseAccess(describeUnknown(list))
@@ -112,7 +145,7 @@ func (r *run) findBlindMove(list *model.Access) []model.Problem {
 		return nil
 	}
 	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{
-		Message:    "the list keeps none of its former addresses (" + strings.Join(r.access.List.From, ", ") + "), and this run has no login that proves a new one",
+		Message:    "the list keeps none of its former addresses (" + strings.Join(r.access.List.From, ", ") + ") whole, and this run has no login that proves a new one",
 		Suggestion: "add the new address, apply, log in from there, and then drop the former one; or apply over ssh",
 	}}}
 }

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/resources/exec"
-
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
@@ -25,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 	inputfiles "github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/resources/exec"
 )
 
 // Loaded is one manifest with everything that a command knows about it.
@@ -50,7 +49,8 @@ type Loaded struct {
 	lookedAt string        // the position of the journal at the look-ahead
 	checkout *checkout.Dir // see readCheckout
 
-	testsAccess func() bool // as in resources.World; nil until the state is open
+	testsAccess func() bool                              // as in resources.World; nil until the state is open
+	handOver    func(context.Context, bool) (bool, bool) // the same
 }
 
 // LoadOptions say how to load a manifest.
@@ -114,6 +114,12 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	o.World.Run, o.World.Inputs = l.Report.Run, l.read
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
 	o.World.TestsAccess = func() bool { return l.testsAccess != nil && l.testsAccess() }
+	o.World.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
+		if l.handOver == nil {
+			return false, false
+		}
+		return l.handOver(ctx, isPreview)
+	}
 	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
 	o.guards = &declaredfacts.Guards{}
 	l.options, l.facts.Readings = o, o.readings

@@ -36,5 +36,11 @@ func (r *run) redact(text string) string { return r.l.Redactor.Redact(text) }
 
 // note adds a note about the run to its report.
 func (r *run) note(message, suggestion string) {
-	r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Advice: model.Advice{Message: r.l.Redactor.Redact(message), Suggestion: suggestion}, Note: true})
+	r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Advice: model.Advice{Message: r.redact(message), Suggestion: r.redact(suggestion)}, Note: true})
+}
+
+// alert adds a note that --quiet prints too.
+func (r *run) alert(message, suggestion string) {
+	r.note(message, suggestion)
+	r.l.Report.Warnings[len(r.l.Report.Warnings)-1].IsAlert = true
 }

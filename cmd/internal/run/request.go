@@ -48,6 +48,9 @@ type Request struct {
 	Login lockout.Login // nil unless the run has come over ssh
 	// LastingLogin is the account of a plan over ssh that names no next login. Else it is "".
 	LastingLogin string
+	// Machine stands in for sshd, sudo and the firewall in a test without root. Else it is nil.
+	Machine      *lockout.Machine
+	HasNextLogin bool // a run over ssh names the login that is to confirm it
 
 	Earlier *Earlier  // nil unless the apply goes on after a reboot
 	Rollout time.Time // when the operator began the apply over ssh; its hosts share it

@@ -74,7 +74,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()
-	l.testsAccess = r.supervisor.Logins().TestsAccess
+	l.testsAccess, l.handOver = r.supervisor.Logins().TestsAccess, r.supervisor.Logins().HandOver
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())

@@ -15,11 +15,11 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	l := r.l
 	return supervisor.New(supervisor.Options{
 		Mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), Selection: r.Selection, Rollout: r.Rollout, Login: r.Login,
-		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again,
+		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again, HasNextLogin: r.HasNextLogin,
 		State: l.locateState(), Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
 		Logins:       r.describeLogins(),
 		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform, Await: r.show.Await,
-		Note: r.note, Warn: l.warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
+		Note: r.note, Alert: r.alert, Warn: l.warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
 		Project: func() supervisor.Project {
 			return supervisor.Project{
 				Whole: l.Whole, Selected: l.Manifest, Types: l.types,

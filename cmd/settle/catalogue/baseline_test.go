@@ -13,6 +13,7 @@ settle validate`, 65, `no file "keys/ana.pub"`)
 		}
 	})
 	r.laptop.expect(t, "ssh root@server.example.org true", 255, "Permission denied (publickey)")
+	r.laptop.expect(t, "ssh debian@server.example.org true", 255)
 	r.server.expect(t, "ufw status verbose", 0, "deny (incoming)", "22/tcp", "25/tcp")
 	r.server.expect(t, "test -d /home/ben; cat /etc/sudoers.d/baseline; getent passwd ben || true", 0, "ana", "!ben")
 	r.server.expect(t, "systemctl is-active apt-daily-upgrade.timer; apt-config dump", 0,
@@ -39,10 +40,11 @@ fail 10 anna; fail 11 root; fail 12 anna`, 0)
 fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
 	r.laptop.expect(t, "ssh -p 2222 -b 203.0.113.12 ana@server.example.org true", 255, "Connection refused")
 	r.laptop.expect(t, "ssh -p 2222 ana@server.example.org sudo true", 0)
+	r.server.expect(t, `echo '{edition: 3, access: {admins: ana, from: 203.0.113.12}}' | settle access -`, 1, "fail2ban has banned this address (jail sshd)")
 }
 
 func (r rental) planWithoutBaseline(t *testing.T) {
 	t.Helper()
 	r.laptop.expect(t, `sed -i '/- baseline:/,/ssh_port/c\  - user: [ana: {ssh_keys: ["${var.admins.ana}"]}]' settle.yaml
-settle plan`, 0, "package#fail2ban", "package#unattended-upgrades", "!user#ana")
+sed -i 's/, require: baseline#main//' settle.yaml; settle plan`, 0, "package#fail2ban", "package#unattended-upgrades", "!user#ana")
 }

@@ -55,6 +55,8 @@ ssh-keygen -qN '' -t ed25519 -f ~/ben; ssh-keygen -qN '' -t ed25519 -f id_ed2551
 	r.server.save(t, "key", key)
 	r.server.expect(t, `ip address add 203.0.113.1/24 dev eth0; ip link set eth0 up
 install -D -m 600 key /root/.ssh/authorized_keys
+useradd -m -s /bin/bash debian; install -D -o debian key ~debian/.ssh/authorized_keys
+mkdir -p /etc/sudoers.d; echo 'debian ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/90-cloud-init-users
 echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; systemctl restart systemd-user-sessions ssh`, 0)
 	return r
 }

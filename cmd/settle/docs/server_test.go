@@ -56,6 +56,7 @@ func startServer(t *testing.T, first *docBlock) *machine.Machine {
 	}
 	t.Cleanup(m.Stop)
 	m.Install(t, packages)
+	m.Shell(t, "systemctl start systemd-user-sessions") // it ends the time in which nobody may log in
 	return m
 }
 

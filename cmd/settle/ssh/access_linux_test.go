@@ -31,7 +31,7 @@ sed -i /pam_systemd/d /etc/pam.d/common-session # an admin who has just logged i
 systemctl start systemd-user-sessions ssh
 `
 
-// settle access stores nothing. With login: true, its echo runs through sudo if sudo allows everything without a password.
+// settle access stores nothing.
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	m := machine.StartOffline(t)
@@ -40,6 +40,7 @@ func TestAccess(t *testing.T) {
 	t.Run("keys", func(t *testing.T) { tryKeys(t, m) })
 	t.Run("runs", func(t *testing.T) { tryRunsWithAccess(t, m) })
 	t.Run("rows", func(t *testing.T) { tryRowsOfAccess(t, m) })
+	t.Run("outsiders", func(t *testing.T) { tryOutsiders(t, m) })
 	t.Run("traces", func(t *testing.T) { tryTracesOfAccess(t, m) })
 }
 
@@ -53,11 +54,14 @@ func expectMatch(t *testing.T, situation, out string, patterns ...string) {
 	}
 }
 
+const asksForPassword = "echo ana:secret | chpasswd; echo 'ana ALL=(ALL) ALL' >/etc/sudoers.d/zz; "
+
 // accessRows each change the machine by hand. A real login has to agree with the row of ana, unless the row is about a later time.
 var accessRows = []struct {
-	change, want string
-	logsIn       bool
-	isAboutLater bool
+	change, want  string
+	logsIn        bool
+	isAboutLater  bool
+	needsPassword bool // the real login has none
 }{
 	{change: ":", want: "root"},
 	{change: ":", want: "root", logsIn: true},
@@ -86,13 +90,16 @@ var accessRows = []struct {
 	{change: "conf 'KbdInteractiveAuthentication yes' 'AuthenticationMethods keyboard-interactive,publickey'", want: "unknown: .*another factor"},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
 	{change: "echo account required pam_acess.so >>/etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
+	{change: asksForPassword, want: "root", logsIn: true, needsPassword: true},
+	{change: asksForPassword + "chmod u-s /usr/bin/sudo", want: "no: .*setuid", logsIn: true},
+	{change: asksForPassword + "sed -i s/common-auth/common-ath/ /etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
 	{change: `rules 'iif lan reject; iif wan ip saddr 203.0.113.10 accept; reject'`, want: "root"},
 	{change: "rules 'ip saddr 203.0.113.11 accept; reject'", want: "no: the firewall closes port 22"},
 	{change: "rules accept; iptables -A INPUT -m recent --set -j REJECT", want: "no: the firewall closes port 22"},
 	{change: "nft 'table ip filter { chain in { type filter hook input priority 0; tcp dport { 22, 23 } reject; }; }'", want: "no: the firewall"},
 }
 
-const accessReset = `nft flush ruleset; rm -f /etc/sudoers.d/zz; tar -C / -xf saved.tar; systemctl stop ssh.socket
+const accessReset = `nft flush ruleset; rm -f /etc/sudoers.d/zz /etc/sudoers.d/ana; chmod u+s /usr/bin/sudo; tar -C / -xf saved.tar; systemctl stop ssh.socket
 systemctl show -p UnitFileState ssh | grep -q =enabled || systemctl daemon-reload; conf
 `
 
@@ -107,7 +114,7 @@ echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.
 		}
 		out, _ := m.Run(t, "sh", "-c", accessShell+accessReset+row.change+"\n"+test+"; enter ana && echo entered")
 		entered := "NOT ^entered"
-		if row.want == "root" || row.isAboutLater {
+		if row.want == "root" && !row.needsPassword || row.isAboutLater {
 			entered = "^entered"
 		}
 		expectMatch(t, row.change, out, `^ana +203.0.113.10 +`+row.want, entered)
@@ -125,6 +132,10 @@ setpriv --bounding-set -sys_admin settle access rows.yaml; echo "unknown: $?"`)
 // tryTracesOfAccess looks for what fail2ban would count, and for what is left when settle is killed beside a private sshd.
 func tryTracesOfAccess(t *testing.T, m *machine.Machine) {
 	t.Helper()
+	counted := m.Shell(t, accessShell+accessReset+asksForPassword+`printf 'auth [success=1 default=ignore] pam_unix.so\nauth [default=die] pam_faillock.so authfail\nauth required pam_permit.so\n' >/etc/pam.d/common-auth
+settle access rows.yaml --var login=true; faillock --user ana; echo by hand; runuser -u ana -- sudo -S true </dev/null || faillock --user ana
+`+accessReset)
+	expectMatch(t, "a prompt of sudo counts as no failure", counted, "^ana +203.0.113.10 +root", `NOT (?s)SVC.*by hand`, `(?s)by hand.*SVC`)
 	out := m.Shell(t, accessShell+`systemctl start dbus systemd-logind; echo session optional pam_systemd.so >>/etc/pam.d/sshd
 settle access rows.yaml --var login=true; pgrep -u ana && exit 1
 conf 'DenyUsers ana'; echo 'sshd: 203.0.113.10' >/etc/hosts.deny

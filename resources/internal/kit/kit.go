@@ -47,7 +47,8 @@ type Env struct {
 	Setypes   *sync.Map      // the SELinux type that a file declares for a path; may be nil
 	Login     string         // the account of a plan over ssh that names no next login; else ""
 
-	TestsAccess, HasAccess func() bool // as in resources.World
+	TestsAccess, HasAccess func() bool                                                         // as in resources.World
+	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // the same
 }
 
 // programTimeout limits a validator or a system program whose resource has no timeout.

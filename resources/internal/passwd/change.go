@@ -27,6 +27,8 @@ type Change struct {
 	Early  bool // as in model.Ask
 
 	Inquiry
+	// HandOver is that of kit.Env for this check. It may be nil.
+	HandOver func() (isMeant, hasWorked bool)
 
 	db  *Database
 	ask model.Ask
@@ -113,6 +115,9 @@ func (s *Spec) Drive() model.Spec {
 
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, Inquiry: s.DB.Inquire(ctx), db: s.DB, ask: ask}
+	if handOver := s.DB.env.HandOver; handOver != nil {
+		c.HandOver = func() (bool, bool) { return handOver(ctx, ask.Preview) }
+	}
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
 		err = s.Decide(t, ask.Ahead, c)

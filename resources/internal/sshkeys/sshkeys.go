@@ -2,11 +2,14 @@
 package sshkeys
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -18,11 +21,16 @@ var fieldsOf = map[string]int{
 	"sk-ssh-ed25519@openssh.com": 3, "sk-ecdsa-sha2-nistp256@openssh.com": 4,
 }
 
+// splitWords splits a line as sshd does, which knows no other space than the blank and the tab.
+func splitWords(line string) []string {
+	return strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n", c) })
+}
+
 // Describe returns a line with the key's fingerprint, as ssh-keygen -l prints it, in place
 // of the key. Its error says why sshd would not read the line as a key.
 func Describe(line string) (string, error) {
 	options, rest := cutOptions(strings.TrimSpace(line))
-	words := strings.Fields(rest)
+	words := splitWords(rest)
 	if len(words) < 2 {
 		return "", adviseShape(line)
 	}
@@ -45,7 +53,7 @@ func Describe(line string) (string, error) {
 // KeyOf returns the key of a line without its options and its comment.
 func KeyOf(line string) string {
 	_, rest := cutOptions(line)
-	words := strings.Fields(rest)
+	words := splitWords(rest)
 	return strings.Join(words[:min(2, len(words))], " ")
 }
 
@@ -63,20 +71,51 @@ func FindSources(line string) string {
 // Check returns why a declared line is not one key. sshd would take a second key for the comment
 // of the first.
 func Check(line string) error {
+	if hasSecondKey(line) {
+		return model.NewAdvice("two keys are on one line", "write a list, or begin a text of several lines with |; a file of several keys needs a line end after each")
+	}
+	err := CheckFirst(line)
+	if space, isOdd := findOddSpace(line); err != nil && isOdd {
+		return model.NewAdvice(fmt.Sprintf("it has the space %U, which sshd does not take for one", space), "type a plain space there, or copy the .pub file itself")
+	}
+	return err
+}
+
+// CheckFirst returns why sshd would not take the key with which a line begins.
+func CheckFirst(line string) error {
 	if _, err := Describe(line); err != nil {
 		return err
 	}
-	options, rest := cutOptions(line)
-	if err := checkOptions(options); err != nil {
-		return err
-	}
+	return checkOptions(OptionsOf(line))
+}
+
+// hasSecondKey also finds a key whose type is glued to the end of the first, or of its comment.
+func hasSecondKey(line string) bool {
+	_, rest := cutOptions(line)
 	words := strings.Fields(rest)
-	for i := 2; i+1 < len(words); i++ {
-		if _, err := Describe(words[i] + " " + words[i+1]); err == nil {
-			return model.NewAdvice("two keys are on one line", "write a list, or begin a text of several lines with |")
+	for i := 2; i < len(words); i++ {
+		blob, _ := base64.StdEncoding.DecodeString(words[i]) // another word has no fields
+		fields, _ := split(blob)
+		if len(fields) == 0 || !strings.HasSuffix(words[i-1], fields[0]) {
+			continue
+		}
+		if _, err := Describe(fields[0] + " " + words[i]); err == nil {
+			return true
 		}
 	}
-	return nil
+	return false
+}
+
+// findOddSpace returns the first space that sshd does not know, if a line would be a key with blanks in their place.
+func findOddSpace(line string) (space rune, isOdd bool) {
+	plain := strings.Map(func(c rune) rune {
+		if c <= unicode.MaxASCII || !unicode.IsSpace(c) {
+			return c
+		}
+		space = cmp.Or(space, c)
+		return ' '
+	}, line)
+	return space, space != 0 && CheckFirst(plain) == nil
 }
 
 func adviseShape(line string) error {

@@ -45,6 +45,25 @@ func TestWrongKeysSayWhy(t *testing.T) {
 	}
 }
 
+func TestALineIsSplitAsSSHDSplitsIt(t *testing.T) {
+	const noBreak = "\u00a0"
+	for line, want := range map[string]string{
+		strings.Replace(key, " ", "\t", 1) + "\tana":      "",
+		key + " Ana" + noBreak + "Lima\u2003AAAA ssh-rsa": "",
+		strings.Replace(key, " ", noBreak, 1) + " ana":    "U+00A0",
+		key + noBreak + "ana@laptop":                      "U+00A0",
+		"restrict\u202f" + key:                            "U+202F",
+		key[:len(key)-4] + " a" + noBreak + "b":           "damaged",
+		key + " " + key:                                   "two keys",
+		key + " ana@laptop" + key + " ben@laptop":         "two keys",
+		key + key + " ben@laptop":                         "two keys",
+	} {
+		if err := Check(line); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", line, err, want)
+		}
+	}
+}
+
 func TestOnlyKeysAreShown(t *testing.T) {
 	lines := Lines("# a comment\r\n\n  " + key + " kept\r\nroot:secret\n")
 	if got := Without(lines, []string{key + " kept"}); !slices.Equal(got, []string{"(a line that is not a key)"}) {

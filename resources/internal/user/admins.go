@@ -139,7 +139,7 @@ func (c *comparison) readShellKeys(paths []string, server *sshd.Login) (files []
 
 func givesShell(line string, server *sshd.Login) bool {
 	keyType, _, _ := strings.Cut(sshkeys.KeyOf(line), " ")
-	return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && server.TakesType(keyType)
+	return sshkeys.CheckFirst(line) == nil && !strings.Contains(line, `command="`) && server.TakesType(keyType)
 }
 
 // judgeKeyFiles returns why sshd takes none of the files, because of their owners and modes.

@@ -126,7 +126,7 @@ func (c *comparison) leaveGroup(name string) {
 		}
 	}
 	primary, rest := c.table.GroupName(c.have.GID), slices.DeleteFunc(slices.Clone(have), func(other string) bool { return other == g.Name })
-	if c.isCaller() && (sudo.ReadRules().NamesGroup(g.Name) || c.isAdmitted(primary, have) && !c.isAdmitted(primary, rest)) {
+	if c.isCaller() && (sudo.ReadRules().NamesGroup(g.Name) || c.isAdmitted(primary, have) && !c.isAdmitted(primary, rest)) && !c.hasHandedOver() {
 		c.Leave(passwd.RefuseForCaller("take " + c.name + " out of " + g.Name).Error())
 		return
 	}

@@ -279,7 +279,7 @@ func (c *comparison) canLogIn(getsLogin bool) bool {
 	}
 	return slices.ContainsFunc(sshd.KeyFilesOf(u.Name, u.Home, u.UID), func(file string) bool {
 		f, _ := c.env.ReadFile(c.ahead, file) // sshd may not read it either
-		hasKey := getsLogin || slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.Check(line) == nil })
+		hasKey := getsLogin || slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.CheckFirst(line) == nil })
 		return hasKey && (!disk.IsWithin(file, u.Home) || c.findFaultOfHome(u.Home, sshd) == "")
 	})
 }

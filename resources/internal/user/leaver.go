@@ -26,7 +26,10 @@ func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.
 			return t.ShadowErr
 		}
 		c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
-		if c.isExpired() || c.isCaller() || have.UID == 0 || passwd.IsSystemUID(have.UID) && c.findRemains() == "" {
+		if c.isExpired() || have.UID == 0 || passwd.IsSystemUID(have.UID) && c.findRemains() == "" {
+			return nil
+		}
+		if c.isCaller() && !c.hasHandedOver() {
 			return nil
 		}
 		c.set("expiry", formatDay(have.Expires), "now", "--expiredate", strconv.Itoa(closedOn))

@@ -83,8 +83,8 @@ func (c *comparison) setPassword() kit.Program {
 	return kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + hash + "\n")}
 }
 
-// protectCaller refuses the changes that would lock out the user who runs settle.
-func (c *comparison) protectCaller() error {
+// findRefusalForCaller returns why a change would lock out the user who runs settle.
+func (c *comparison) findRefusalForCaller() error {
 	if !c.isCaller() {
 		return nil
 	}

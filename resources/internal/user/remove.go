@@ -145,6 +145,10 @@ func prune(env *kit.Env, db *passwd.Database, left model.Leftover) func(*passwd.
 				return nil
 			}
 			c.isClosed = model.ExpiresLeavers.In(left.Edition) && !passwd.IsSystemUID(have.UID)
+			if c.isClosed && c.isCaller() && c.hasHandedOver() {
+				change.Keep, change.Closes = "it runs settle, so a later apply removes it", true
+				return nil
+			}
 			change.Prepare = func() error { return passwd.NoteLeaver(env, have) }
 			for _, group := range t.Memberships(have.Name) {
 				change.Traces = append(change.Traces, model.Trace{Object: Membership(u.name, group), How: model.TraceGone})

@@ -61,6 +61,7 @@ func (m box) testServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	m.RequirePackages(t, "openssh-server sudo cron")
+	m.Shell(t, "systemctl start systemd-user-sessions")
 	m.Write(t, "server.yaml", string(example))
 	s := server{box: m, port: fmt.Sprint(loopback.Port(t)), keys: map[string]string{}}
 	for _, name := range []string{"old", "new", "ben"} {
@@ -88,7 +89,7 @@ func (m box) testServer(t *testing.T) {
 	s.login(t, "ana", "new", true)
 
 	s.declare(t, map[string][]string{"ana": {"new"}})
-	s.run(t, "apply", 0, "user#ben")
+	s.run(t, "apply", 1, "ben can become root", "left behind: user#ben")
 	s.login(t, "ben", "ben", true)
 	s.awaitLogout(t, "ben")
 	s.settle(t, "SUDO_USER=ben settle apply --prune --var-file /share/values.yaml /share/server.yaml", 1, "would lose access")

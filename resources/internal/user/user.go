@@ -24,7 +24,7 @@ func Type(env *kit.Env, db *passwd.Database) model.Type {
 		Meaning: "a local account, with its groups, password and ssh keys",
 		More: `A property that is not given is not changed. Files and commands that name the user wait for it without require. An account of a directory service can join local groups and get ssh_keys. Its other properties are never changed, and no local account of its name is created while the directory answers.
 
-settle refuses to lock out the user who runs it through sudo: to remove or lock the account, to revoke its last key, to remove a password that sudo asks for, or to take it out of sudo or wheel. It also refuses to lock out root over ssh while no other admin can log in.`,
+settle refuses to lock out the user who runs it through sudo: to remove or lock the account, to revoke its last key, to remove a password that sudo asks for, or to take it out of sudo or wheel. A run over ssh may do all but the removal once its --next-login has worked for another admin. It also refuses to lock out root over ssh while no other admin can log in.`,
 		Example:    "- deploy: {shell: /bin/bash, groups: [adm]}\n- shop: {system: true, shell: /usr/sbin/nologin}",
 		Properties: properties,
 		Decode:     func(b *model.Body) model.Spec { return decode(env, db, b) },

@@ -151,7 +151,7 @@ func proposeAccess(admins []string) string {
 	for _, name := range admins {
 		names = append(names, strconv.Quote(name))
 	}
-	return "# These users can log in and become root. With this key, each apply tests that they still can.\n" +
+	return "# These users can log in and become root. With this key, settle tests that they still can, and that nobody else can.\n" +
 		"# If ssh is open only to some addresses, add those under from: see settle help access-guide.\n" +
-		"# access: {admins: [" + strings.Join(names, ", ") + "]}\n"
+		"# access: {admins: [" + strings.Join(names, ", ") + "], others: [], login: true}\n"
 }

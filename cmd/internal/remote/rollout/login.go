@@ -57,6 +57,11 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 	case q.IsBefore && w.config.MayShare():
 		failure = r.probe(ctx, n, 0, first)
 	case q.IsBefore:
+	case q.IsTrial:
+		pause(ctx, r.Dialer.Beat.Pause()/2) // sshd may be in the middle of a reload
+		if failure = r.probe(ctx, n, 0, w.next()); failure == nil {
+			v = r.describeMove(ctx, w)
+		}
 	case q.IsUndone:
 		failure = r.probe(ctx, n, r.Dialer.Beat.Silence(), w.logins...)
 	default:

@@ -148,6 +148,15 @@ func (l *Login) Confirm(ctx context.Context, q lockout.LoginQuery) error {
 	return l.awaitAnswer(ctx, q)
 }
 
+// TryNext returns the account of the next login, or "" unless that works by now.
+func (l *Login) TryNext(ctx context.Context) string {
+	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: l.watched, IsTrial: true}})
+	if answer.Login == nil || !answer.Login.HasMoved {
+		return ""
+	}
+	return answer.Login.User
+}
+
 // awaitAnswer waits for the operator as long as a connection lives, and for a limited time without one.
 func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 	wait := l.watched.Beat.Wait()

@@ -38,6 +38,7 @@ type LoginQuestion struct {
 	IsBefore bool `json:"before"` // the run has not changed anything yet
 	MayClose bool `json:"may_close"`
 	IsUndone bool `json:"undone"`
+	IsTrial  bool `json:"trial"` // only whether the next login works by now; the run goes on
 }
 
 // LoginAnswer answers a LoginQuestion.

@@ -3,6 +3,7 @@
 // The loader reads no fact: it lists those that it has missed, and the resources that use them stand in
 // as model.Waiting. Before a run, a fact is read if nothing that it requires is due, and the manifest is
 // loaded again. The schedule says when an apply reads the others. A plan shows their resources as may run.
+// A [Gathering] has the facts that a host offers to the others.
 package declaredfacts
 
 import (

@@ -32,6 +32,7 @@ type accessState struct {
 func (p *Policy) readAccess() {
 	list := p.findManifest().Access
 	p.access.tests = tested.Comparison{Former: p.opts.Access, List: list, IsPartial: !p.opts.Selection.SelectsAll()}
+	p.outsiders.Outsiders = tested.Outsiders{Former: p.opts.Access, List: list, IsPartial: p.access.tests.IsPartial, Before: p.opts.Access.Exposure}
 	p.access.isTrusted.Store(list != nil && p.opts.Access.GetsIn && p.opts.Mode == model.UndoAuto)
 }
 
@@ -64,7 +65,10 @@ func (p *Policy) beginAccess(ctx context.Context) {
 	p.access.begin.Do(func() {
 		tests := &p.access.tests
 		if tests.Before == nil {
+			var beside sync.WaitGroup
+			beside.Go(func() { p.readExposure(ctx) })
 			tests.Before = p.runAccessTest(ctx)
+			beside.Wait()
 			p.SaveOpen("")
 		}
 		if !tests.Before.Has(model.AccessRoot) {
@@ -188,22 +192,28 @@ func (p *Policy) reportAccess(ctx context.Context) {
 	}
 }
 
-// notePAM tells a plan that the test will not see its changes of PAM.
-func (p *Policy) notePAM(pending []model.Resource) {
-	list := p.access.tests.List
-	if list == nil || list.Login || !p.opts.IsPlan {
+// notePAM says that the test does not see the changes of PAM that an apply has made, or that a plan has pending.
+func (p *Policy) notePAM(changed, pending []model.Resource) {
+	const advice = "write login: true under access"
+	if list := p.access.tests.List; list == nil || list.Login {
 		return
 	}
+	if ids := listOfPAM(pending); ids != nil && p.opts.IsPlan {
+		p.opts.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), advice)
+	}
+	if ids := listOfPAM(changed); ids != nil {
+		p.opts.Alert("the test of access does not run PAM, so it would not have seen a mistake in "+model.ListPaths(ids), "try a login now, and "+advice)
+	}
+}
+
+func listOfPAM(resources []model.Resource) (ids []string) {
 	isOfPAM := func(c model.Claim) bool { return c.Role != model.RoleNeeds && ofPAM().MatchString(c.Name) }
-	var ids []string
-	for n := range pending {
-		if slices.ContainsFunc(pending[n].Objects, isOfPAM) {
-			ids = append(ids, pending[n].ID())
+	for n := range resources {
+		if slices.ContainsFunc(resources[n].Objects, isOfPAM) {
+			ids = append(ids, resources[n].ID())
 		}
 	}
-	if ids != nil {
-		p.opts.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), "write login: true under access")
-	}
+	return ids
 }
 
 var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
@@ -214,19 +224,23 @@ func (p *Policy) SaveOpen(undoing string) {
 		return
 	}
 	open := p.access.tests.Former
-	open.Before, open.Undoing = p.access.tests.Before, undoing
+	open.Before, open.Exposure, open.Undoing = p.access.tests.Before, p.outsiders.Before, undoing
 	p.access.unsaved = p.opts.Journal.SaveAccess(open.Encode())
 }
 
-// Save saves the last test. A manifest without the key has none.
+// Save saves the last tests. A manifest without the key has none.
 func (p *Policy) Save() error {
-	switch tests := &p.access.tests; {
-	case tests.List == nil:
+	tests := &p.access.tests
+	if tests.List == nil {
 		return p.opts.Journal.SaveAccess(nil)
-	case !p.access.hasVerdict || p.opts.NeedsVerdict() || p.access.mayOweUndo: // the next run judges the changes
-		return p.access.unsaved
-	default:
-		next := tests.Remember()
-		return p.opts.Journal.SaveAccess(next.Encode())
 	}
+	if !p.outsiders.isJudged || p.opts.NeedsVerdict() || p.access.mayOweUndo { // the next run judges the changes
+		return p.access.unsaved
+	}
+	next := tests.Former
+	if p.access.hasVerdict {
+		next = tests.Remember()
+	}
+	p.outsiders.Remember(&next, p.outsiders.violations)
+	return p.opts.Journal.SaveAccess(next.Encode())
 }

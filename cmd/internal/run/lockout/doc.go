@@ -14,6 +14,7 @@
 // The answers to these questions are in one file each:
 //
 //	When is the key access tested?                          access.go
+//	When is it tested who must stay out?                    outsiders.go
 //	When is the login of a run over ssh tried?              login.go
 //	What counts while sshd has not read its files?          unread.go
 //	When does a wrong file of sudoers get a note?           sudoers.go

@@ -21,6 +21,8 @@ type Login interface {
 	// Confirm is called after a run that has changed something, and once more after an undo. An error
 	// says that the login is lost, unless the context has ended. It has its own patience.
 	Confirm(ctx context.Context, q LoginQuery) error
+	// TryNext tries the next login in the middle of the run. It returns its account, or "" if it fails.
+	TryNext(ctx context.Context) string
 	// HasMoved reports whether another login than that of the run has confirmed it.
 	HasMoved() bool
 	// NextUser returns the account of that other login, or "".
@@ -39,10 +41,12 @@ type loginState struct {
 	proof    sync.Once
 	isProven bool
 
-	mu          sync.Mutex // for Guard, which workers call
-	isConfirmed bool       // nothing has changed since the last question
-	lost        error      // its answer
-	notes       []string
+	mu           sync.Mutex // for Guard, which workers call
+	isConfirmed  bool       // nothing has changed since the last question
+	lost         error      // its answer
+	isNextTried  bool       // nothing has changed since HandOver has asked
+	hasSuccessor bool       // its answer
+	notes        []string
 }
 
 // HasLogin reports whether a new login tells of a lock-out.
@@ -77,7 +81,7 @@ func (p *Policy) newLoginQuery() LoginQuery {
 func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
-	p.login.isConfirmed = false
+	p.login.isConfirmed, p.login.isNextTried = false, false
 	if !p.HasLogin() || !mayCloseLogin(checked.Reversal) {
 		return
 	}
@@ -92,6 +96,25 @@ func mayCloseLogin(how *model.Reversal) bool {
 		return true
 	}
 	return slices.ContainsFunc(how.Subjects, func(s model.Subject) bool { return s.IsGate })
+}
+
+// HandOver tells a change whether it may end the logins of the operator's account. isMeant says that the run
+// names a next login. hasWorked says that this is another account's, and has just worked; a plan assumes that.
+func (p *Policy) HandOver(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
+	if !p.opts.HasNextLogin || p.opts.Mode != model.UndoAuto {
+		return false, false
+	}
+	if isPreview || p.opts.Login == nil {
+		return true, true
+	}
+	p.ProveLogin(ctx)
+	p.login.mu.Lock()
+	defer p.login.mu.Unlock()
+	if p.HasLogin() && !p.login.isNextTried {
+		user := p.opts.Login.TryNext(ctx)
+		p.login.isNextTried, p.login.hasSuccessor = true, user != "" && user != p.opts.Login.User()
+	}
+	return true, p.login.hasSuccessor
 }
 
 // confirmLogin returns why the operator can no longer log in, or nil.

@@ -20,6 +20,7 @@ type Options struct {
 	Selection         model.Selection
 	IsPlan, IsOverSSH bool
 	Login             Login // nil unless an apply has come over ssh
+	HasNextLogin      bool  // the operator has named the login that is to confirm the run
 
 	State   journal.Store
 	Journal *journal.Journal // nil for a plan, and without state
@@ -30,14 +31,16 @@ type Options struct {
 
 	// Await shows that the run waits for a check, until the returned function is called.
 	Await func(check string) (done func())
-	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too.
-	Note, Warn, Insist func(message, suggestion string)
+	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too, and Alert such a note.
+	Note, Warn, Insist, Alert func(message, suggestion string)
 }
 
 // Machine is what a policy knows and asks of the machine.
 type Machine struct {
 	Access       tested.Memory
 	TestAccess   func(context.Context, *model.Access) model.AccessRows
+	Survey       func(ctx context.Context, admins []string) model.AccessSurvey
+	FindOpenings func(context.Context, model.OpeningQuery) model.Openings
 	AddFirewalls func([]model.Type) []model.Type // as in guessed.Options
 }
 
@@ -61,9 +64,10 @@ type Supervisor struct {
 type Policy struct {
 	guessed.Guesses
 
-	opts   Options
-	access accessState
-	login  loginState
+	opts      Options
+	access    accessState
+	outsiders outsidersState
+	login     loginState
 }
 
 // New returns the policy of a run.
@@ -144,9 +148,12 @@ func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decision
 		}
 	}
 	p.judgeAccess(ctx)
-	p.notePAM(pending)
+	p.notePAM(changed, pending)
 	p.noteSudoers(ctx, changed, answers)
 }
 
 // Finish completes the report, after any undo.
-func (p *Policy) Finish(ctx context.Context) { p.reportAccess(ctx) }
+func (p *Policy) Finish(ctx context.Context) {
+	p.reportAccess(ctx)
+	p.judgeOutsiders(ctx)
+}

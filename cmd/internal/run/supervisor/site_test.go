@@ -159,7 +159,8 @@ func (l login) Confirm(context.Context, lockout.LoginQuery) error {
 	return nil
 }
 
-func (login) Guard(context.Context) error { return nil }
-func (login) User() string                { return "ann" }
-func (login) NextUser() string            { return "" }
-func (login) HasMoved() bool              { return false }
+func (login) Guard(context.Context) error    { return nil }
+func (login) TryNext(context.Context) string { return "" }
+func (login) User() string                   { return "ann" }
+func (login) NextUser() string               { return "" }
+func (login) HasMoved() bool                 { return false }

@@ -24,7 +24,7 @@ type Options struct {
 	Rollout   time.Time     // when the operator began the run over ssh, else zero
 	Login     lockout.Login // nil unless an apply has come over ssh
 
-	IsPlan, HasSavedPlan, SkipGuards, Again bool
+	IsPlan, HasSavedPlan, SkipGuards, Again, HasNextLogin bool
 
 	State   journal.Store    // its Dir is "" for a run without state
 	Journal *journal.Journal // nil for a plan, and without state
@@ -45,8 +45,8 @@ type Options struct {
 	Await func(check string) (done func())
 	// Inform prints a message that is no part of the report.
 	Inform func(message string)
-	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too.
-	Note, Warn, Insist func(message, suggestion string)
+	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too, and Alert such a note.
+	Note, Warn, Insist, Alert func(message, suggestion string)
 }
 
 // Project is the manifest of a run as it is loaded by now. That changes from pass to pass.
@@ -80,7 +80,7 @@ func New(opts Options) *Supervisor {
 	s.logins = lockout.New(lockout.Options{
 		Mode: opts.Mode, Selection: opts.Selection, IsPlan: opts.IsPlan, IsOverSSH: !opts.Rollout.IsZero(), Login: opts.Login,
 		State: opts.State, Journal: opts.Journal, Report: opts.Report, Machine: opts.Logins, Supervisor: s.serveLogins(),
-		Await: opts.Await, Note: opts.Note, Warn: opts.Warn, Insist: opts.Insist,
+		Await: opts.Await, Note: opts.Note, Warn: opts.Warn, Insist: opts.Insist, Alert: opts.Alert, HasNextLogin: opts.HasNextLogin,
 	})
 	return s
 }

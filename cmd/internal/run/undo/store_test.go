@@ -255,7 +255,7 @@ func TestWhatARecordTellsOfLogins(t *testing.T) {
 			m.apply(c.changes...)
 			record := m.findNext(false)
 			expect(t, "it may close a login", record.MayCloseLogin(), c.mayClose)
-			expect(t, "sshd has a file to read", record.ConfiguresSSHDAfter([]string{"unit#ssh"}), c.isUnread)
+			expect(t, "sshd has a file to read", record.HasChangedAfter("sshd", []string{"unit#ssh"}), c.isUnread)
 			expect(t, "the account of anne has changed", record.HasChangedAccount("anne"), c.isOfAnnes)
 		})
 	}

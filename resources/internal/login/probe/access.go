@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"runtime"
 	"slices"
 	"sync"
@@ -52,23 +51,29 @@ type tester struct {
 	accounts func() (*passwd.Table, error)
 	daemon   func() (*daemon, error)
 	firewall func() ([]ruleset, error)
-	sudo     map[string]func() (bool, error) // askSudo, by admin
-	turns    chan struct{}                   // bounds the rows that are tested at one time
+	sudo     map[string]func() (sudoStart, error) // askSudo, by admin
+	turns    chan struct{}                        // bounds the accounts that are tested at one time
+}
+
+// newTester returns a tester that knows the local accounts, and some others.
+func newTester(ctx context.Context, env *kit.Env, users []string) *tester {
+	return &tester{
+		turns:    make(chan struct{}, 4*runtime.NumCPU()),
+		daemon:   sync.OnceValues(func() (*daemon, error) { return findDaemon(ctx) }),
+		firewall: sync.OnceValues(func() ([]ruleset, error) { return readFirewall(ctx) }),
+		accounts: sync.OnceValues(func() (*passwd.Table, error) {
+			return passwd.New(env).Read(ctx, model.Ask{}, passwd.Names{Users: users})
+		}),
+		sudo: map[string]func() (sudoStart, error){},
+	}
 }
 
 // Test returns a row for each admin and each address, in the order of the lists.
 func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRows {
-	t := &tester{
-		logsIn: list.Login, turns: make(chan struct{}, 4*runtime.NumCPU()),
-		daemon:   sync.OnceValues(func() (*daemon, error) { return findDaemon(ctx) }),
-		firewall: sync.OnceValues(func() ([]ruleset, error) { return readFirewall(ctx) }),
-		accounts: sync.OnceValues(func() (*passwd.Table, error) {
-			return passwd.New(env).Read(ctx, model.Ask{}, passwd.Names{Users: list.Admins})
-		}),
-		sudo: map[string]func() (bool, error){},
-	}
+	t := newTester(ctx, env, list.Admins)
+	t.logsIn = list.Login
 	for _, name := range list.Admins {
-		t.sudo[name] = sync.OnceValues(func() (bool, error) { return t.askSudo(ctx, name) })
+		t.sudo[name] = sync.OnceValues(func() (sudoStart, error) { return t.askSudo(ctx, name) })
 	}
 	addresses := list.ListAddresses()
 	rows := make(model.AccessRows, len(list.Admins)*len(addresses))
@@ -127,12 +132,12 @@ func (t *tester) testAdmin(ctx context.Context, name string, p path) error {
 	if closed := user.ExplainClosed(u); closed != "" {
 		return refusal(closed)
 	}
-	isFree, unprivileged := t.sudo[name]()
+	start, unprivileged := t.sudo[name]()
 	if len(p.doors) == 0 {
 		return unprivileged
 	}
 	unadmitted := needOne(p.doors, func(d door) error {
-		v := visitor{user: u, wire: p.wire, door: d, logsIn: t.logsIn, hasFreeSudo: isFree}
+		v := visitor{user: u, wire: p.wire, door: d, logsIn: t.logsIn, sudo: start}
 		return v.test(ctx)
 	})
 	return needAll(unadmitted, unprivileged)
@@ -164,15 +169,18 @@ func (p path) close() {
 // findPath returns the doors that the firewall leaves open to an address. If that cannot be told, it returns
 // all doors with the error. The caller closes the path, also after an error.
 func (t *tester) findPath(ctx context.Context, from string) (p path, _ error) {
-	client, err := netip.ParseAddr(from)
-	if err != nil {
-		return p, err
+	client, isFound := chooseClient(from, nil)
+	if !isFound {
+		return p, errors.New("the network has no address for a client")
 	}
 	d, err := t.daemon()
 	if err != nil {
 		return p, err
 	}
 	r, err := findRoute(ctx, client)
+	if errors.Is(err, errNoRoute) && from == model.DefaultAccessFrom {
+		return p, errors.New("the machine has no route to the internet, so from has to name the addresses of the admins")
+	}
 	if err != nil {
 		return p, err
 	}
@@ -183,14 +191,23 @@ func (t *tester) findPath(ctx context.Context, from string) (p path, _ error) {
 	if p.wire, err = newWire(ctx, r, doors); err != nil {
 		return p, err
 	}
-	if p.doors, err = t.passFirewall(ctx, r, doors); err != nil || d.nextDoors == nil {
-		return p, err
+	if p.doors, err = t.passFirewall(ctx, r, doors); err != nil {
+		return p, blameBan(ctx, client, err)
 	}
-	if doors, err = r.listDoors(d.nextDoors); err == nil {
+	return p, t.passNextDoors(ctx, r, d.nextDoors)
+}
+
+// passNextDoors returns an error unless a client would reach the doors that sshd has after its next start.
+func (t *tester) passNextDoors(ctx context.Context, r route, next []door) error {
+	if next == nil {
+		return nil
+	}
+	doors, err := r.listDoors(next)
+	if err == nil {
 		_, err = t.passFirewall(ctx, r, doors)
 	}
 	if err != nil {
-		return p, fmt.Errorf("after the next start of sshd: %w", err)
+		return fmt.Errorf("after the next start of sshd: %w", err)
 	}
-	return p, nil
+	return nil
 }

@@ -39,7 +39,7 @@ type daemon struct {
 	nextDoors []door // those after its next start; nil unless one of doors closes then
 }
 
-// findDaemon refuses an sshd that does not listen now, or would not after a boot.
+// findDaemon refuses an sshd that does not listen now, or would not after a boot. If it listens, it is returned all the same.
 func findDaemon(ctx context.Context) (*daemon, error) {
 	switch {
 	case runtime.GOOS != "linux":
@@ -64,7 +64,7 @@ func findDaemon(ctx context.Context) (*daemon, error) {
 	case len(d.doors) == 0:
 		return nil, refusal("sshd does not listen")
 	case units.isKnown && !units.isEnabled:
-		return nil, refusal("sshd does not start at boot")
+		return d, refusal("sshd does not start at boot")
 	case len(units.sockets) > 0: // the files of sshd do not say where it listens
 		return d, nil
 	}

@@ -11,5 +11,8 @@
 //     (sshd.go and visit.go). That sshd runs on the machine itself, so it reaches a directory service.
 //  5. sudo says that ana may run a shell (sudo.go).
 //
+// The other direction uses the same parts: [FindOpenings] tries the accounts that are no admins (others.go), and
+// the addresses that the firewall should refuse (openings.go).
+//
 // A namespace lives only as long as a thread of settle, and sshd ends with its connection. So a kill leaves nothing.
 package probe

@@ -10,8 +10,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-
-	"github.com/settle-cm/settle/model"
 )
 
 // route is how the machine answers a client. The test takes the client to arrive in the same way.
@@ -27,13 +25,12 @@ type route struct {
 // maxServers bounds the addresses of a device that are tried.
 const maxServers = 8
 
+const errNoRoute = refusal("the machine has no route to this address")
+
 func findRoute(ctx context.Context, client netip.Addr) (route, error) {
 	out, err := run(ctx, "", "ip", "-json", "route", "get", client.String())
 	if failed, ok := errors.AsType[failure](err); ok && strings.Contains(failed.said, "RTNETLINK answers") {
-		if client.String() == model.DefaultAccessFrom {
-			return route{}, errors.New("the machine has no route to the internet, so from has to name the addresses of the admins")
-		}
-		return route{}, refusal("the machine has no route to this address")
+		return route{}, errNoRoute
 	}
 	if err != nil {
 		return route{}, err

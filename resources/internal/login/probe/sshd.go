@@ -5,12 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-
-	"golang.org/x/crypto/ssh"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
@@ -29,24 +25,29 @@ func readSettings(ctx context.Context, options []string) (none sshd.Settings, _ 
 	return sshd.Parse(out), err
 }
 
-// visitor is one admin at one door.
+// visitor is one user at one door.
 type visitor struct {
-	user        *passwd.User
-	wire        *wire
-	door        door
-	logsIn      bool
-	hasFreeSudo bool // sudo runs each command without a password
-	settings    sshd.Login
+	user     *passwd.User
+	wire     *wire
+	door     door
+	logsIn   bool
+	sudo     sudoStart
+	settings sshd.Login
+}
+
+// readSettings asks sshd for the settings of the connection.
+func (v *visitor) readSettings(ctx context.Context) error {
+	connection := fmt.Sprintf("user=%s,addr=%s,host=%[2]s,laddr=%s,lport=%d", v.user.Name, v.wire.client, v.door.at.Addr(), v.door.at.Port())
+	settings, err := readSettings(ctx, append([]string{"-C", connection}, v.door.options...))
+	v.settings = settings.JudgeLogin(v.user.UID)
+	return err
 }
 
 // test returns an error unless sshd lets the admin in.
 func (v *visitor) test(ctx context.Context) error {
-	connection := fmt.Sprintf("user=%s,addr=%s,host=%[2]s,laddr=%s,lport=%d", v.user.Name, v.wire.client, v.door.at.Addr(), v.door.at.Port())
-	settings, err := readSettings(ctx, append([]string{"-C", connection}, v.door.options...))
-	if err != nil {
+	if err := v.readSettings(ctx); err != nil {
 		return err
 	}
-	v.settings = settings.JudgeLogin(v.user.UID)
 	answer := needAll(v.offerKeys(ctx), v.judgeSession())
 	if !v.logsIn || isRefusal(answer) {
 		return answer
@@ -56,9 +57,9 @@ func (v *visitor) test(ctx context.Context) error {
 
 // offerKeys gives each key a connection of its own, so that MaxAuthTries does not decide.
 func (v *visitor) offerKeys(ctx context.Context) error {
-	keys, hasAuthority := v.readKeys()
+	keys, hasAuthority := readKeys(v.settings.Settings, v.user)
 	if len(keys) > 0 && v.beginsWithPlainKey() {
-		return needOne(keys, func(key ssh.PublicKey) error { return v.offer(ctx, key) })
+		return needOne(keys, func(key authorizedKey) error { return v.offer(ctx, key) })
 	}
 	if err := v.offer(ctx, nil); err != nil {
 		return err
@@ -100,42 +101,6 @@ func (v *visitor) mayHavePassword() bool { return v.user.Remote || user.HasPassw
 func (v *visitor) mayUsePassword() bool {
 	isRefused := v.user.UID == 0 && v.settings.RefusesRoot()
 	return v.mayHavePassword() && v.settings.TakesPasswords && !isRefused
-}
-
-// readKeys returns the keys in the user's files that have no forced command.
-func (v *visitor) readKeys() (keys []ssh.PublicKey, hasAuthority bool) {
-	forcesCommand := func(option string) bool { return strings.HasPrefix(strings.ToLower(option), "command=") }
-	for _, text := range v.readKeyFiles() {
-		for {
-			key, _, options, rest, err := ssh.ParseAuthorizedKey(text)
-			if err != nil { // no key is left
-				break
-			}
-			text = rest
-			switch {
-			case slices.Contains(options, "cert-authority"):
-				hasAuthority = true
-			case !slices.ContainsFunc(options, forcesCommand):
-				keys = append(keys, key)
-			}
-		}
-	}
-	return keys, hasAuthority
-}
-
-func (v *visitor) readKeyFiles() (texts [][]byte) {
-	const maxSize = 1 << 20
-	u := v.user
-	for _, pattern := range v.settings.KeyFilesOf(u.Name, u.Home, u.UID) {
-		names, _ := filepath.Glob(pattern) // sshd expands patterns since version 10
-		for _, name := range names {
-			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() < maxSize {
-				text, _ := os.ReadFile(name) // it then has no keys
-				texts = append(texts, text)
-			}
-		}
-	}
-	return texts
 }
 
 // judgeSession judges the settings that sshd applies only after it has seen a signature.

@@ -18,32 +18,53 @@ const pamDir = "/etc/pam.d/"
 // shells are the commands of which one makes a user root.
 var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
-// askSudo returns an error unless sudo gives a user a shell. It runs no command. isFree says that sudo runs
-// each command without a password.
-func (t *tester) askSudo(ctx context.Context, name string) (isFree bool, _ error) {
+// sudoStart is how a login of the test starts sudo.
+type sudoStart int
+
+const (
+	withoutSudo  sudoStart = iota // the user is root, gets no shell from sudo, or may be asked for another proof than a password
+	withFreeSudo                  // sudo runs each command without a password
+	untilPrompt                   // sudo may ask for a password, which the test does not have
+)
+
+// askSudo returns an error unless sudo gives a user a shell. It runs no command.
+func (t *tester) askSudo(ctx context.Context, name string) (sudoStart, error) {
 	u, err := t.findUser(name)
 	if err != nil || u.UID == 0 {
-		return false, err
+		return withoutSudo, err
 	}
 	root, err := t.findUser("root")
 	if err != nil {
-		return false, err
+		return withoutSudo, err
 	}
+	listing, err := listRights(ctx, u, root, shells)
+	if err == nil {
+		err = judgePassword(listing, u, root)
+	}
+	switch _, isFree := listing.AllowsAll(); {
+	case err != nil:
+		return withoutSudo, err
+	case isFree:
+		return withFreeSudo, nil
+	case hasOtherProof(): // it may ring the admin's telephone
+		return withoutSudo, nil
+	}
+	return untilPrompt, nil
+}
+
+// listRights returns the rules of a user, or an error unless they allow one of some commands.
+func listRights(ctx context.Context, u, root *passwd.User, commands []string) (sudo.Listing, error) {
 	listing, err := listSudo(ctx, u, root)
-	isFull, isFree := listing.AllowsAll()
-	if err == nil && !isFull {
-		err = needOne(shells, func(shell string) error {
+	if isFull, _ := listing.AllowsAll(); err == nil && !isFull {
+		err = needOne(commands, func(shell string) error {
 			_, err := listSudo(ctx, u, root, strings.Fields(shell)...)
 			return err
 		})
 	}
-	switch {
-	case err != nil && exists("/etc/doas.conf"):
-		return false, errors.New("the test cannot ask doas")
-	case err != nil:
-		return false, err
+	if err != nil && exists("/etc/doas.conf") {
+		return "", errors.New("the test cannot ask doas")
 	}
-	return isFree, judgePassword(listing, u, root)
+	return listing, err
 }
 
 // judgePassword refuses rules that ask for a password which does not exist.

@@ -81,7 +81,6 @@ func (o *offeredKey) SignWithAlgorithm(random io.Reader, data []byte, _ string) 
 
 // logIn logs the user in with a new key that only this sshd takes, and has the shell run a command.
 func (v *visitor) logIn(ctx context.Context) error {
-	const word = "settle-access-test"
 	if exists("/run/nologin") {
 		return errors.New("the machine takes no logins while it starts or stops")
 	}
@@ -91,14 +90,28 @@ func (v *visitor) logIn(ctx context.Context) error {
 	}
 	line := strings.TrimSpace(string(ssh.MarshalAuthorizedKey(key.PublicKey())))
 	c := &visit{key: key, command: "echo " + word, options: []string{"-oAuthorizedKeysCommand=/bin/echo " + line, "-oAuthorizedKeysCommandUser=root"}}
-	if v.hasFreeSudo {
+	switch v.sudo {
+	case withFreeSudo:
 		c.command = "sudo -n " + c.command
+	case untilPrompt:
+		c.command = "sudo -k -S -p " + prompt + " -v && " + c.command
+	case withoutSudo:
 	}
 	if err := v.visit(ctx, c); err != nil {
 		return err
 	}
+	return v.judgeLogin(c)
+}
+
+// word is what the shell of a login prints.
+const word = "settle-access-test"
+
+// judgeLogin returns why a visit with a command has not made the user root, or nil.
+func (v *visitor) judgeLogin(c *visit) error {
 	switch {
 	case c.err == nil && strings.Contains(c.output, word):
+		return nil
+	case v.sudo == untilPrompt && awaitsPerson().MatchString(c.output):
 		return nil
 	case strings.Contains(c.log, "Partial publickey"), strings.Contains(c.output, "Password change required"): // a person goes on from here
 		return nil
@@ -116,6 +129,8 @@ func enforcesSELinux() bool {
 	mode, _ := os.ReadFile("/sys/fs/selinux/enforce") // it is missing without SELinux
 	return string(mode) == "1"
 }
+
+var awaitsPerson = model.Pattern(prompt + `|must have a tty`)
 
 func (v *visitor) newKey() (_ ssh.Signer, err error) {
 	var private crypto.Signer
@@ -145,7 +160,7 @@ func (v *visitor) visit(ctx context.Context, c *visit) error {
 	if err != nil {
 		return fmt.Errorf("start a private sshd: %w", err)
 	}
-	c.err = c.talk(client, v.user.Name)
+	c.err = c.talk(client, v.user.Name, sshd.Process.Pid)
 	client.Close()
 	_ = sshd.Wait() // it fails whenever its client leaves
 	c.log = log.String()
@@ -184,7 +199,8 @@ func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, 
 	return sshd, mounts.do(sshd.Start)
 }
 
-func (c *visit) talk(connection net.Conn, name string) error {
+// talk is the client of the sshd with a pid.
+func (c *visit) talk(connection net.Conn, name string, pid int) error {
 	var isGreeted atomic.Bool
 	config := &ssh.ClientConfig{User: name, HostKeyCallback: func(string, net.Addr, ssh.PublicKey) error {
 		isGreeted.Store(true) // the server is a child of settle
@@ -204,8 +220,20 @@ func (c *visit) talk(connection net.Conn, name string) error {
 	if err != nil {
 		return err
 	}
-	output, err := session.CombinedOutput(c.command)
-	c.output = string(output)
+	input, err := session.StdinPipe()
+	if err != nil {
+		return err
+	}
+	output := &promptWatch{onPrompt: func() {
+		killSudo(pid)
+		input.Close()
+	}}
+	if !strings.Contains(c.command, prompt) { // a start-up file of the shell may read a line
+		input.Close()
+	}
+	session.Stdout, session.Stderr = output, output
+	err = session.Run(c.command)
+	c.output = output.text.String()
 	return err
 }
 

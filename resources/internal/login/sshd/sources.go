@@ -45,10 +45,10 @@ func (c Config) ResolveSource(source string, isUnknown func(list string) bool) C
 
 // Covers reports whether a list of patterns has an address, or all addresses of another pattern.
 func Covers(list, source string) (found bool) {
-	inner := parseNetwork(source)
+	inner := ParseNetwork(source)
 	for pattern := range strings.SplitSeq(list, ",") {
 		pattern, isNegated := strings.CutPrefix(pattern, "!")
-		outer := parseNetwork(pattern)
+		outer := ParseNetwork(pattern)
 		matches := pattern == "*" || MatchesAny([]string{pattern}, source) || outer.Contains(inner.Addr()) && outer.Bits() <= inner.Bits()
 		if matches && isNegated {
 			return false
@@ -58,8 +58,8 @@ func Covers(list, source string) (found bool) {
 	return found
 }
 
-// parseNetwork takes an address, a network, or a pattern such as 10.1.*. For any other text, the result contains nothing.
-func parseNetwork(text string) netip.Prefix {
+// ParseNetwork takes an address, a network, or a pattern such as 10.1.*. For any other text, the result contains nothing.
+func ParseNetwork(text string) netip.Prefix {
 	address, err := netip.ParseAddr(text)
 	if err == nil {
 		return netip.PrefixFrom(address, address.BitLen())

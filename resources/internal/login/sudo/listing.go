@@ -95,3 +95,8 @@ func parseDefaults(listing string) (asks, asksForRoot bool) {
 
 // Unwrap returns the listing as one line. sudo breaks long lines, also within a phrase.
 func (l Listing) Unwrap() Listing { return Listing(strings.Join(strings.Fields(string(l)), " ")) }
+
+var freeShell = model.Pattern(`NOPASSWD:[^()]*[ /](ALL|su|sh|bash)\b`)
+
+// MayGiveFreeShell reports whether any rule allows a shell without a password, whatever follows that rule.
+func (l Listing) MayGiveFreeShell() bool { return freeShell().MatchString(string(l.Unwrap())) }

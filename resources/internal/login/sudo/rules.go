@@ -1,11 +1,13 @@
 package sudo
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -21,14 +23,46 @@ func IsInstalled() bool {
 // Rules are the files of sudo and doas, without comments.
 type Rules struct {
 	sudoers    string
-	sudo, doas []string // their words
+	sudo, doas []string    // their words
+	isComplete func() bool // sudo has no other rules, and names users only as Classify expects
+	lower      string      // sudoers in lower case, as sudo compares names
 }
 
 // ReadRules reads the usual files.
 func ReadRules() *Rules {
 	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
-	sudoers := readFiles(append([]string{"/etc/sudoers"}, files...)...)
-	return &Rules{sudoers: sudoers, sudo: splitRules(sudoers), doas: splitRules(readFiles("/etc/doas.conf"))}
+	r := parseRules(readFiles(append([]string{"/etc/sudoers"}, files...)...), hasOtherSource)
+	r.doas = splitRules(dropComments(readFiles("/etc/doas.conf")))
+	return r
+}
+
+// otherNames matches another include than the usual one, a netgroup, a group by number or of a plugin, and an escaped name.
+var otherNames = model.Pattern(`(?m)^\s*[#@]include|^[^#\n]*((^|[\s,=!"])\+\w|%[#:]|\\x)`)
+
+func parseRules(text string, hasOtherSource func() bool) *Rules {
+	sudoers := dropComments(text)
+	return &Rules{
+		sudoers: sudoers, sudo: splitRules(sudoers), lower: strings.ToLower(sudoers),
+		isComplete: sync.OnceValue(func() bool {
+			return !otherNames().MatchString(strings.ReplaceAll(text, "includedir /etc/sudoers.d\n", "\n")) && !hasOtherSource()
+		}),
+	}
+}
+
+var ldapSource = model.Pattern(`(?m)^sudoers:[^#\n]*\bldap\b`)
+
+func hasOtherSource() bool {
+	_, err := os.Stat("/etc/sssd/sssd.conf")
+	return err == nil || ldapSource().MatchString(readFiles("/etc/nsswitch.conf"))
+}
+
+// Classify returns the same text only for users who have the same rules.
+func (r *Rules) Classify(user string, uid uint32, groups []string) string {
+	isMissing := func(name string) bool { return !strings.Contains(r.lower, strings.ToLower(name)) }
+	if !r.isComplete() || !isMissing(user) || !isMissing(fmt.Sprint("#", uid)) {
+		return user
+	}
+	return "%" + strings.Join(slices.DeleteFunc(slices.Clone(groups), isMissing), " %")
 }
 
 // NamesGroup reports whether a rule of sudo may name a group.
@@ -59,14 +93,15 @@ func FindGrantOfDoas() Grant {
 // ruleComment matches a comment. #1000 is a uid.
 var ruleComment = model.Pattern(`(?m)#([^\d\n].*)?$`)
 
-// readFiles returns the text of files of sudo or doas, without comments.
+func dropComments(text string) string { return ruleComment().ReplaceAllString(text, "") }
+
 func readFiles(files ...string) string {
 	var all []byte
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // sudo cannot read it either
 		all = append(append(all, text...), '\n')
 	}
-	return ruleComment().ReplaceAllString(string(all), "")
+	return string(all)
 }
 
 func splitRules(text string) []string {

@@ -93,6 +93,8 @@ func TestEditsOfTheList(t *testing.T) {
 		{"so are the first addresses", "ana", "ana @a", true, false},
 		{"ssh opens to the internet", "ana @a", "ana", true, false},
 		{"a former address stays", "ana @a @b", "ana @b @c", true, false},
+		{"a network takes in a former address", "ana @192.0.2.9", "ana @192.0.2.0/24", true, false},
+		{"a network shrinks", "ana @192.0.2.0/24", "ana @192.0.2.0/26", true, true},
 		{"no former address stays", "ana @a", "ana @b", true, true},
 	} {
 		m := tested.Memory{List: list(c.former)}

@@ -7,4 +7,6 @@
 //  3. Nobody of the new list gets in, so [Comparison.IsLockOut] holds. It does not help that ben may still get in.
 //  4. The supervisor takes the run back layer by layer ([ListLayers]), until [Comparison.IsOpen] holds.
 //  5. [Comparison.Remember] returns the memory for the next run.
+//
+// [Outsiders] is the other direction: it says whether ben, or a key of his, still gets root.
 package tested

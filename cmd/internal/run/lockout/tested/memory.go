@@ -2,6 +2,7 @@ package tested
 
 import (
 	"encoding/json"
+	"net/netip"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -12,9 +13,14 @@ type Memory struct {
 	List   *model.Access `json:"list,omitempty"`    // the last one that a run has accepted
 	GetsIn bool          `json:"gets_in,omitempty"` // an admin got in at the last test
 
-	// These two let the next run finish the work of one that is killed.
-	Before  model.AccessRows `json:"before,omitempty"`  // the test before changes that have had no verdict
-	Undoing string           `json:"undoing,omitempty"` // the run that is being undone
+	Revoked    []RevokedKey `json:"revoked,omitempty"`  // the keys that runs have taken from admins
+	Left       []string     `json:"left,omitempty"`     // the last addresses that have left from
+	IsViolated bool         `json:"violated,omitempty"` // a violation stood at the last test
+
+	// These three let the next run finish the work of one that is killed.
+	Exposure *Exposure        `json:"exposure,omitempty"` // before changes that have not been judged
+	Before   model.AccessRows `json:"before,omitempty"`   // the test before changes that have had no verdict
+	Undoing  string           `json:"undoing,omitempty"`  // the run that is being undone
 }
 
 // DecodeMemory reverses Encode.
@@ -33,7 +39,10 @@ func (m *Memory) Encode() []byte {
 
 // IsEdited reports whether a list asks for something else than the former one.
 func (m *Memory) IsEdited(list *model.Access) bool {
-	if m.List == nil || m.List.Login != list.Login {
+	if m.List == nil || m.List.Login != list.Login || m.List.OnlyFrom != list.OnlyFrom {
+		return true
+	}
+	if (m.List.Others == nil) != (list.Others == nil) || !isSameSet(m.List.Others, list.Others) {
 		return true
 	}
 	return !isSameSet(m.List.Admins, list.Admins) || !isSameSet(m.List.From, list.From)
@@ -52,7 +61,24 @@ func (m *Memory) Moves(list *model.Access) bool {
 	if m.List == nil || len(m.List.From) == 0 || len(list.From) == 0 {
 		return false
 	}
-	return !slices.ContainsFunc(list.From, func(address string) bool { return slices.Contains(m.List.From, address) })
+	return !slices.ContainsFunc(m.List.From, func(former string) bool { return covers(list.From, former) })
+}
+
+// covers reports whether one of some addresses and networks has all of another.
+func covers(from []string, other string) bool {
+	inner := parseNetwork(other)
+	return slices.ContainsFunc(from, func(text string) bool {
+		outer := parseNetwork(text)
+		return text == other || outer.Contains(inner.Addr()) && outer.Bits() <= inner.Bits()
+	})
+}
+
+func parseNetwork(text string) netip.Prefix {
+	if address, err := netip.ParseAddr(text); err == nil {
+		return netip.PrefixFrom(address, address.BitLen())
+	}
+	network, _ := netip.ParsePrefix(text) // an invalid one contains nothing
+	return network
 }
 
 // Join returns what a run has to test: a list together with the former one.

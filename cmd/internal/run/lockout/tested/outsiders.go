@@ -1,0 +1,238 @@
+package tested
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// RevokedKey is a key that a run has taken from an admin.
+type RevokedKey struct {
+	Admin string `json:"admin"`
+	Key   string `json:"key"` // its fingerprint
+}
+
+// Exposure is what a run has found before its first change.
+type Exposure struct {
+	Survey     model.AccessSurvey `json:"survey"`
+	Violations model.Openings     `json:"violations,omitempty"`
+}
+
+// Outsiders decides who must stay out after a run, and what follows if they do not.
+type Outsiders struct {
+	Former    Memory
+	List      *model.Access
+	IsPartial bool               // the run has a selection, which need not close anything
+	Before    *Exposure          // nil when the run has changed nothing
+	Survey    model.AccessSurvey // the present one, of the admins of Memory.Join
+}
+
+// maxLeft bounds the former addresses, each of which costs a copy of the firewall.
+const maxLeft = 20
+
+// ListLeft returns the addresses and networks that have left from, the last one first.
+func (o *Outsiders) ListLeft() []string {
+	var former []string
+	if o.Former.List != nil {
+		former = o.Former.List.From
+	}
+	left := slices.DeleteFunc(join(former, o.Former.Left), func(text string) bool { return covers(o.List.From, text) })
+	return left[:min(len(left), maxLeft)]
+}
+
+func (o *Outsiders) listAllowed() []string { return join(o.List.Admins, o.List.Others) }
+
+// listDeparted returns the names that have left admins with this run, and are not among others.
+func (o *Outsiders) listDeparted() []string {
+	if o.Former.List == nil || o.IsPartial {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(o.Former.List.Admins), func(name string) bool { return slices.Contains(o.listAllowed(), name) })
+}
+
+func (o *Outsiders) findEarlierSurvey() model.AccessSurvey {
+	if o.Before == nil {
+		return o.Survey
+	}
+	return o.Before.Survey
+}
+
+// listTaken returns the keys that admins have lost with this run.
+func (o *Outsiders) listTaken() (taken []RevokedKey) {
+	earlier := o.findEarlierSurvey().Keys
+	for _, admin := range slices.Sorted(maps.Keys(earlier)) {
+		for _, key := range earlier[admin] {
+			if k := (RevokedKey{admin, key}); o.isLost(k) && !slices.Contains(slices.Concat(o.Former.Revoked, taken), k) {
+				taken = append(taken, k)
+			}
+		}
+	}
+	return taken
+}
+
+// isLost reports whether an admin no longer has a key. Who has left both lists has lost all.
+func (o *Outsiders) isLost(k RevokedKey) bool {
+	keys, isRead := o.Survey.Keys[k.Admin]
+	return slices.Contains(o.listDeparted(), k.Admin) || isRead && !slices.Contains(keys, k.Key)
+}
+
+// listHolders returns the present admins who have a key in a survey.
+func (o *Outsiders) listHolders(survey model.AccessSurvey, key string) []string {
+	return slices.DeleteFunc(slices.Clone(o.List.Admins), func(admin string) bool { return !slices.Contains(survey.Keys[admin], key) })
+}
+
+func (o *Outsiders) isHeld(key string) bool { return len(o.listHolders(o.Survey, key)) > 0 }
+
+// hasMoved reports whether an admin has got a key with this run, as by a rename.
+func (o *Outsiders) hasMoved(key string) bool {
+	earlier := o.listHolders(o.findEarlierSurvey(), key)
+	return slices.ContainsFunc(o.listHolders(o.Survey, key), func(admin string) bool { return !slices.Contains(earlier, admin) })
+}
+
+// listRevoked returns the keys that this run or an earlier one has taken, and that their admin has not got back.
+func (o *Outsiders) listRevoked() []RevokedKey {
+	isBack := func(k RevokedKey) bool { return slices.Contains(o.listHolders(o.Survey, k.Key), k.Admin) }
+	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listTaken()), isBack)
+}
+
+// listKeys returns the keys to try: those that the run has taken, and for others also the earlier ones that no admin has.
+func (o *Outsiders) listKeys() (keys []string) {
+	taken := o.listTaken()
+	for _, k := range o.listRevoked() {
+		isNews := slices.Contains(taken, k) && !o.hasMoved(k.Key)
+		if isNews || o.List.Others != nil && !o.isHeld(k.Key) {
+			keys = join(keys, []string{k.Key})
+		}
+	}
+	return keys
+}
+
+// hasNarrowed reports whether the run has added a rule that opens sshd to some addresses.
+func (o *Outsiders) hasNarrowed() bool {
+	earlier := o.findEarlierSurvey().NarrowRules
+	return slices.ContainsFunc(o.Survey.NarrowRules, func(rule string) bool { return !slices.Contains(earlier, rule) })
+}
+
+// Query returns what the test has to look for: all that the list forbids, and else what this run has meant to close.
+func (o *Outsiders) Query() model.OpeningQuery {
+	q := model.OpeningQuery{
+		From: o.List.From, Accounts: o.listDeparted(), TriesAllLocal: o.List.Others != nil, Allowed: o.listAllowed(),
+		Keys: o.listKeys(), TriesInternet: o.List.OnlyFrom || o.hasNarrowed(),
+	}
+	if o.List.OnlyFrom {
+		q.Addresses = o.ListLeft()
+	}
+	return q
+}
+
+// ListViolations returns those of the openings of Query that the list forbids, or may forbid. Their reasons become whole phrases.
+func (o *Outsiders) ListViolations(openings model.Openings) model.Openings {
+	violations := openings.Filter(o.isForbidden)
+	for i, v := range violations {
+		violations[i].Reason = o.describe(v)
+		if v.IsOpen() && v.Account != "" && v.Key == "" {
+			violations[i].Suggestion = "list it under others, or " + v.Suggestion
+		}
+	}
+	return violations
+}
+
+func (o *Outsiders) isForbidden(v model.Opening) bool {
+	switch {
+	case v.From != "":
+		return o.List.OnlyFrom
+	case v.Key != "":
+		return slices.Contains(o.List.Others, v.Account) && !o.isHeld(v.Key)
+	}
+	return o.List.Others != nil
+}
+
+func (o *Outsiders) describe(v model.Opening) string {
+	switch {
+	case v.From != "" && v.IsOpen():
+		return v.From + " reaches sshd: " + v.Reason
+	case v.From != "":
+		return "settle cannot tell whether " + v.From + " reaches sshd: " + v.Reason
+	case v.Key != "" && v.IsOpen():
+		return o.nameKey(v.Key) + " still opens " + v.Account + " and gives root: " + v.Reason
+	case v.Key != "":
+		return "settle cannot tell whether " + o.nameKey(v.Key) + " still opens " + v.Account + ": " + v.Reason
+	case v.IsOpen():
+		return v.Account + " can become root over ssh " + v.Reason
+	}
+	return "settle cannot tell whether " + v.Account + " can become root over ssh: " + v.Reason
+}
+
+func (o *Outsiders) nameKey(key string) string {
+	var admins []string
+	for _, k := range o.listRevoked() {
+		if k.Key == key {
+			admins = join(admins, []string{k.Admin})
+		}
+	}
+	return "the former key " + key + " of " + strings.Join(admins, " and ")
+}
+
+// Fails reports whether a violation fails the run: that has edited the list, or has caused it.
+func (o *Outsiders) Fails(v model.Opening) bool {
+	if !v.IsOpen() {
+		return false
+	}
+	isSame := func(earlier model.Opening) bool {
+		return earlier.IsOpen() && earlier.Account == v.Account && earlier.Key == v.Key && earlier.From == v.From
+	}
+	if o.Former.IsEdited(o.List) && !o.IsPartial {
+		return true
+	}
+	return o.Before != nil && !slices.ContainsFunc(o.Before.Violations, isSame)
+}
+
+// ListAlerts returns what the run has meant to close and has left open, as far as that is no violation.
+func (o *Outsiders) ListAlerts(openings model.Openings) (alerts []model.Advice) {
+	for _, v := range openings.Filter(model.Opening.IsOpen) {
+		alert := model.Advice{Message: o.describeAlert(v), Suggestion: v.Suggestion}
+		if alert.Message != "" && !slices.Contains(alerts, alert) {
+			alerts = append(alerts, alert)
+		}
+	}
+	return append(alerts, o.listSharedKeys()...)
+}
+
+// describeAlert returns "" for an opening of which a violation or another alert tells.
+func (o *Outsiders) describeAlert(v model.Opening) string {
+	switch {
+	case o.isForbidden(v):
+		return ""
+	case v.From != "":
+		return "this run has limited a rule for ssh, but all addresses still reach sshd: " + v.Reason
+	case v.Key == "":
+		return v.Account + " has left admins, and can still become root over ssh " + v.Reason
+	case slices.Contains(o.List.Admins, v.Account), slices.Contains(o.listDeparted(), v.Account):
+		return ""
+	case o.List.Others != nil && !slices.Contains(o.List.Others, v.Account):
+		return ""
+	}
+	return o.describe(v)
+}
+
+// listSharedKeys names the keys that one admin has lost and another has kept. A key that has moved is none.
+func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
+	for _, k := range o.listTaken() {
+		for _, admin := range o.listHolders(o.Survey, k.Key) {
+			if slices.Contains(o.findEarlierSurvey().Keys[admin], k.Key) {
+				alerts = append(alerts, model.Advice{
+					Message: o.nameKey(k.Key) + " still opens " + admin + " and gives root", Suggestion: "if it is meant to end, take it from " + admin + " too",
+				})
+			}
+		}
+	}
+	return alerts
+}
+
+// Remember adds to the memory for the next run.
+func (o *Outsiders) Remember(next *Memory, violations model.Openings) {
+	next.Revoked, next.Left, next.Exposure = o.listRevoked(), o.ListLeft(), nil
+	next.IsViolated = slices.ContainsFunc(violations, model.Opening.IsOpen)
+}

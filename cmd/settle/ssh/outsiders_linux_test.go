@@ -1,0 +1,109 @@
+package ssh
+
+import (
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// outsidersShell has run, which applies its arguments as entries of a manifest with the keys in $ACCESS, and obey,
+// which runs again with the entries that the last run has advised.
+const outsidersShell = `mkdir -p ../outsiders; cp *.key *.pub ../outsiders; cd ../outsiders
+admin() { echo "user: [$1: {shell: /bin/bash, ssh_keys: ['$(cat ${2:-$1}.key.pub)']}]"; }
+write() {
+  printf '%s\n' 'edition: 3' "name: ${NAME:-outsiders}" 'prune: true' "access: {admins: [${ADMINS:-ana}], from: [${FROM:-203.0.113.10}], $ACCESS}" resources:
+  printf -- '- %s\n' "$(admin ana $ANA)" "$@"
+} >settle.yaml
+run() { write "$@"; settle apply $FLAGS >said 2>&1; code=$?; cat said; echo "exit $code"; }
+obey() { run "$@" "$(settle access -o json | sed -n 's/.*"suggestion": ".*: - \(.*\)"$/\1/p' | sed 's/\\\(.\)/\1/g' | head -1)"; }
+image() { useradd -m -s /bin/bash $1; install -D -o $1 $2.key.pub /home/$1/.ssh/authorized_keys; echo "$1 ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/$1; cp $2.key $1.key; }
+stranger() { $OFFICE -q -b 203.0.113.99 -i ana.key ana@203.0.113.1 true && echo the stranger connects; }
+motd() { echo "file: [/etc/motd: {content: $1}]"; }
+`
+
+// outsiderRuns follow each other. "in:" lists who then really gets root.
+var outsiderRuns = []struct {
+	situation, script string
+	want              []string
+}{
+	{
+		"without others, a leaver with an older account is named once",
+		`image old eve; ADMINS='ana, old' run; FLAGS=-q run; echo then; FLAGS=-q run "$(motd a)"`,
+		[]string{`old has left admins, and can still become root`, `NOT (?s)then.*old has`, "NOT exit 1", "in: ana old$"},
+	},
+	{
+		"an edit of access fails while a violation stands, and later runs note it", `ACCESS='others: []'; run; run; settle access; echo "access $?"`,
+		[]string{`(?s)check:settle/others +failed.*exit 1.*note: old can become root over ssh with the key.*exit 0.*violation: old.*access 1`, "NOT undo"},
+	},
+	{"its advice closes the account", `ACCESS='others: []'; obey; run`, []string{"NOT exit 1", "NOT can become root", "in: ana$"}},
+	{
+		"a run that causes a violation fails, and stays", `ACCESS='others: []'; run 'user: [old: {locked: false}]'`,
+		[]string{"old can become root", "exit 1", "NOT undo", "in: ana old$"},
+	},
+	{
+		"a password counts only while sshd takes it",
+		`ACCESS='others: []'; write; rm ~old/.ssh/*; echo old:secret | chpasswd; settle access; conf 'PasswordAuthentication no'; settle access; echo "access $?"`,
+		[]string{"violation: old can become root over ssh with a password", "access 0"},
+	},
+	{
+		"a program for keys gives unknown", `conf 'PasswordAuthentication no' 'AuthorizedKeysCommand /bin/true' 'AuthorizedKeysCommandUser root'; settle access; echo "access $?"; conf; userdel old`,
+		[]string{"note: settle cannot tell whether old can become root over ssh: keys may come from a program", "access 0"},
+	},
+	{
+		"a key that an admin has lost still opens root", `ACCESS='others: [root]'; install -D ana.key.pub /root/.ssh/authorized_keys; run; ANA=ben; run; obey; settle access; echo "access $?"
+$OFFICE -q -i ana.key root@203.0.113.1 echo root is open; ANA=; run`,
+		[]string{`(?s)exit 0.*the former key SHA256:\S+ of ana still opens root.*exit 1.*exit 0.*access 0`, "NOT root is open", "in: ana$"},
+	},
+	{
+		"without others, that is said once", `install -D ana.key.pub /root/.ssh/authorized_keys; run; ANA=ben FLAGS=-q run; rm /root/.ssh/authorized_keys; ANA=; run`,
+		[]string{`the former key \S+ of ana still opens root`, "NOT exit 1"},
+	},
+	{
+		"without only_from, a narrowed rule beside an open one is said once",
+		`ufw allow 22 >/dev/null; FLAGS=-q run "$narrow" "$ufw"; echo then; FLAGS=-q run "$narrow" "$ufw" "$(motd b)"; stranger`,
+		[]string{`all addresses still reach sshd: port 22 is open through the rule "allow in 22" of ufw`, `NOT (?s)then.*still reach`, "NOT exit 1", "the stranger connects"},
+	},
+	{
+		"with only_from it fails, and its advice closes the port", `ACCESS='only_from: true'; run "$narrow" "$ufw"; obey "$narrow" "$ufw"; stranger`,
+		[]string{`(?s)check:settle/only_from +failed.*198.51.100.1 reaches sshd.*exit 1.*exit 0`, "NOT the stranger", "in: ana$"},
+	},
+	{
+		"a network that has left from has to be closed",
+		`ACCESS='only_from: true'; ufw allow from 203.0.113.96/28 >/dev/null; FROM='203.0.113.10, 203.0.113.96/28' run "$narrow" "$ufw"; run "$narrow" "$ufw"; obey "$narrow" "$ufw"; stranger`,
+		[]string{`(?s)exit 0.*203.0.113.97 reaches sshd: .*"allow in from 203.0.113.96/28".*exit 1.*exit 0`, "NOT the stranger"},
+	},
+	{
+		"a rule of nft is named", `ufw disable >/dev/null; nft flush ruleset; settle access; rules 'ct state established accept; tcp dport 22 accept; reject'; settle access; nft flush ruleset`,
+		[]string{"because no rule of a firewall refuses it", `through "tcp dport 22 accept" in the chain c`},
+	},
+	{
+		"an apply says that it has not tested PAM", `FLAGS=-q run 'file: [/etc/pam.d/other-service: {content: ""}]'; echo then; ACCESS='login: true' FLAGS=-q run 'file: [/etc/pam.d/other-service: {content: "#"}]'`,
+		[]string{"does not run PAM", `NOT (?s)then.*PAM`, "NOT exit 1"},
+	},
+	{
+		"the account of an image is locked only when the next login works",
+		`image debian eve; ACCESS='others: []'; export SETTLE_SSH="$OFFICE -i ana.key -i eve.key"; lock='user: [debian: {locked: true, require: user#ana}]'
+FLAGS='--ssh debian@203.0.113.1 --sudo --next-login nobody@' run "$lock"; enter debian && echo still open; FLAGS='--ssh debian@203.0.113.1 --sudo --next-login ana@' run "$lock"; enter debian`,
+		[]string{`(?s)refusing to lock debian.*exit 1.*still open.*exit 0`, "in: ana$"},
+	},
+	{
+		"an admin hands over in one apply",
+		`echo 'eva ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/eva; cp eve.key eva.key; NAME=handover; ACCESS='others: []'
+export SETTLE_SSH="$OFFICE -i ana.key -i eve.key"; FLAGS='--ssh ana@203.0.113.1 --sudo'; ADMINS='ana, eva' run "$(admin eva eve)"
+FLAGS='--ssh eva@203.0.113.1 --sudo --next-login ana@' run; enter eva && echo eva gets in; run; id eva`,
+		[]string{`user#eva \(login\) .*expired`, "NOT exit 1", "NOT eva gets in", "no such user"},
+	},
+}
+
+func tryOutsiders(t *testing.T, m *machine.Machine) {
+	t.Helper()
+	const firewall = `narrow='ufw_rule: [office: {port: 22, protocol: tcp, from: 203.0.113.10}]'; ufw='ufw: [firewall: {incoming: reject}]'
+`
+	m.Shell(t, accessShell+`conf; ip -n office address add 203.0.113.99/24 dev uplink; ufw --force reset
+rm -f /root/.ssh/authorized_keys; usermod -p '*' root; ! id ben || usermod -e 1 ben
+echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana`)
+	for _, run := range outsiderRuns {
+		out, _ := m.Run(t, "sh", "-c", accessShell+outsidersShell+firewall+run.script+"\nlistens; echo in: $(for name in ana old debian; do enter $name && echo $name; done)")
+		expectMatch(t, run.situation, out, run.want...)
+	}
+}

@@ -1,0 +1,93 @@
+package probe
+
+import (
+	"context"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
+
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
+)
+
+// internet has the networks of the sample addresses, which are reserved for documentation. The first client
+// of IPv4 is model.DefaultAccessFrom.
+var internet = []string{"198.51.100.0/24", "2001:db8:ffff::/64"}
+
+// chooseClient returns the first address of a network that lies in none of some others, and is not the machine's own.
+func chooseClient(text string, avoided []string) (_ netip.Addr, isFound bool) {
+	network := sshd.ParseNetwork(text)
+	client := network.Addr()
+	var taken []netip.Prefix
+	for _, other := range avoided {
+		taken = append(taken, sshd.ParseNetwork(other))
+	}
+	if !network.IsSingleIP() {
+		for _, own := range listAddresses(net.InterfaceAddrs) {
+			taken = append(taken, netip.PrefixFrom(own, own.BitLen()))
+		}
+	}
+	if client.BitLen()-network.Bits() > 1 { // the first address names the network
+		client = client.Next()
+	}
+	for network.Contains(client) {
+		at := slices.IndexFunc(taken, func(other netip.Prefix) bool { return other.Contains(client) })
+		if at < 0 {
+			return client, true
+		}
+		client = findLast(taken[at]).Next()
+	}
+	return netip.Addr{}, false
+}
+
+func findLast(network netip.Prefix) netip.Addr {
+	octets := network.Addr().AsSlice()
+	for bit := network.Bits(); bit < 8*len(octets); bit++ {
+		octets[bit/8] |= 0x80 >> (bit % 8)
+	}
+	last, _ := netip.AddrFromSlice(octets) // it has the length of an address
+	return last
+}
+
+// findRouteOfStranger is findRoute for a client who must stay out. On a machine without a route to that
+// client, it is taken to arrive as the admins do, who come from some addresses.
+func findRouteOfStranger(ctx context.Context, client netip.Addr, from []string) (route, error) {
+	r, err := findRoute(ctx, client)
+	if err == nil && r.servers[0].IsLinkLocalUnicast() { // a router is announced, but the machine has no address
+		return route{}, errNoRoute
+	}
+	if !errors.Is(err, errNoRoute) {
+		return r, err
+	}
+	for _, text := range from {
+		admin, _ := chooseClient(text, nil)
+		if !admin.IsValid() || admin.Is4() != client.Is4() {
+			continue
+		}
+		if r, err := findRoute(ctx, admin); err == nil && r.device != "lo" {
+			r.client = client
+			return r, nil
+		}
+	}
+	return route{}, errNoRoute
+}
+
+// carrierNAT has the addresses of VPNs such as Tailscale.
+var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
+
+// dropInner drops the private addresses of other devices, such as that of a VPN. A stranger has no route to them.
+func (r route) dropInner() route {
+	r.own = slices.DeleteFunc(slices.Clone(r.own), func(own netip.Addr) bool {
+		return (own.IsPrivate() || carrierNAT.Contains(own)) && !slices.Contains(r.servers, own)
+	})
+	return r
+}
+
+// listPresentDoors returns the doors that a client finds now, whatever a boot would make of them.
+func (t *tester) listPresentDoors(r route) ([]door, error) {
+	d, err := t.daemon()
+	if d == nil {
+		return nil, err
+	}
+	return r.listDoors(d.doors)
+}

@@ -1,0 +1,102 @@
+package probe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/login/sshd"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/user"
+)
+
+// Survey reads the keys of some admins, and the rules that open sshd to some addresses. It leaves out what it cannot read.
+func Survey(ctx context.Context, env *kit.Env, admins []string) model.AccessSurvey {
+	t, config := newTester(ctx, env, admins), sshd.ReadOwn()
+	survey := model.AccessSurvey{Keys: map[string][]string{}, NarrowRules: t.listNarrowRules()}
+	for _, name := range admins {
+		switch u, err := t.findUser(name); {
+		case err == nil && user.ExplainClosed(u) == "":
+			survey.Keys[name] = t.listFingerprints(config, u)
+		case err == nil || isRefusal(err):
+			survey.Keys[name] = nil
+		}
+	}
+	return survey
+}
+
+// listFingerprints goes by the files of sshd, so it starts no process.
+func (t *tester) listFingerprints(config sshd.Config, u *passwd.User) (fingerprints []string) {
+	keys, _ := readKeys(config.Judge(u.Name, t.listGroups(u)), u)
+	for _, key := range keys {
+		fingerprints = append(fingerprints, ssh.FingerprintSHA256(key))
+	}
+	return fingerprints
+}
+
+// listGroups returns the names of the groups of a user that the tester has found.
+func (t *tester) listGroups(u *passwd.User) []string {
+	table, _ := t.accounts() // it has the user
+	return append([]string{table.GroupName(u.GID)}, table.Memberships(u.Name)...)
+}
+
+// FindOpenings returns the ways in that a query asks for: those of the accounts, and then those of the firewall.
+func FindOpenings(ctx context.Context, env *kit.Env, q model.OpeningQuery) model.Openings {
+	t := newTester(ctx, env, q.Accounts)
+	networks := q.Addresses
+	if q.TriesInternet {
+		networks = slices.Concat(internet, networks)
+	}
+	found := make([]model.Openings, 1+len(networks))
+	var all sync.WaitGroup
+	all.Go(func() { found[0] = t.testOthers(ctx, q) })
+	for i, network := range networks {
+		all.Go(func() { found[1+i] = t.testStranger(ctx, network, q.From) })
+	}
+	all.Wait()
+	return slices.Concat(found...)
+}
+
+// conclude returns an opening for the answer of a test, or none for a refusal.
+func conclude(o model.Opening, answer error) model.Openings {
+	switch {
+	case isRefusal(answer):
+		return nil
+	case answer != nil:
+		o.Result, o.Reason, o.Suggestion = model.AccessUnknown, answer.Error(), ""
+	default:
+		o.Result = model.AccessOpen
+	}
+	return model.Openings{o}
+}
+
+// testStranger tests that the firewall closes sshd to an address of a network which the admins do not come from.
+func (t *tester) testStranger(ctx context.Context, network string, from []string) model.Openings {
+	client, isFound := chooseClient(network, from)
+	if !isFound {
+		return nil
+	}
+	o := model.Opening{From: client.String()}
+	r, err := findRouteOfStranger(ctx, client, from)
+	if err != nil {
+		return conclude(o, err)
+	}
+	if r.device == "lo" { // the machine itself is no stranger
+		return nil
+	}
+	doors, err := t.listPresentDoors(r.dropInner())
+	if err == nil {
+		doors, err = t.passFirewall(ctx, r, doors)
+	}
+	if err != nil {
+		return conclude(o, err)
+	}
+	rule := t.findAdmittingRule(ctx, r, doors[0])
+	o.Reason, o.Suggestion = fmt.Sprintf("port %d is open %s", doors[0].at.Port(), rule.Message), rule.Suggestion
+	return conclude(o, nil)
+}
