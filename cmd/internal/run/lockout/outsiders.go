@@ -22,7 +22,7 @@ type outsidersState struct {
 
 // TestOutsiders tests the machine as it is now, and returns all openings that it has looked for.
 func (m *Machine) TestOutsiders(ctx context.Context, o *tested.Outsiders) model.Openings {
-	o.Survey = m.Survey(ctx, o.Former.Join(o.List).Admins)
+	o.Survey = m.Survey(ctx, o.ListSurveyed())
 	if q := o.Query(); !q.IsEmpty() {
 		return m.FindOpenings(ctx, q)
 	}

@@ -1,7 +1,6 @@
 package tested
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ type Outsiders struct {
 	List      *model.Access
 	IsPartial bool               // the run has a selection, which need not close anything
 	Before    *Exposure          // nil when the run has changed nothing
-	Survey    model.AccessSurvey // the present one, of the admins of Memory.Join
+	Survey    model.AccessSurvey // the present one, of ListSurveyed
 }
 
 // maxLeft bounds the former addresses, each of which costs a copy of the firewall.
@@ -43,6 +42,18 @@ func (o *Outsiders) ListLeft() []string {
 }
 
 func (o *Outsiders) listAllowed() []string { return join(o.List.Admins, o.List.Others) }
+
+// ListSurveyed returns the accounts whose keys have to be read: the present and the former admins, and those who have
+// come back as one of others.
+func (o *Outsiders) ListSurveyed() []string {
+	names := o.Former.Join(o.List).Admins
+	for _, k := range o.Former.Revoked {
+		if slices.Contains(o.List.Others, k.Admin) {
+			names = join(names, []string{k.Admin})
+		}
+	}
+	return names
+}
 
 // listDeparted returns the names that have left admins with this run, and are not among others.
 func (o *Outsiders) listDeparted() []string {
@@ -62,7 +73,7 @@ func (o *Outsiders) findEarlierSurvey() model.AccessSurvey {
 // listTaken returns the keys that admins have lost with this run.
 func (o *Outsiders) listTaken() (taken []RevokedKey) {
 	earlier := o.findEarlierSurvey().Keys
-	for _, admin := range slices.Sorted(maps.Keys(earlier)) {
+	for _, admin := range slices.Sorted(slices.Values(o.Former.Join(o.List).Admins)) {
 		for _, key := range earlier[admin] {
 			if k := (RevokedKey{admin, key}); o.isLost(k) && !slices.Contains(slices.Concat(o.Former.Revoked, taken), k) {
 				taken = append(taken, k)
@@ -93,7 +104,9 @@ func (o *Outsiders) hasMoved(key string) bool {
 
 // listRevoked returns the keys that this run or an earlier one has taken, and that their admin has not got back.
 func (o *Outsiders) listRevoked() []RevokedKey {
-	isBack := func(k RevokedKey) bool { return slices.Contains(o.listHolders(o.Survey, k.Key), k.Admin) }
+	isBack := func(k RevokedKey) bool {
+		return slices.Contains(o.listAllowed(), k.Admin) && slices.Contains(o.Survey.Keys[k.Admin], k.Key)
+	}
 	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listTaken()), isBack)
 }
 

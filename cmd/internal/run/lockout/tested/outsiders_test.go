@@ -39,13 +39,13 @@ func readSite(text string) (s site) {
 // test answers the query of a run as the machine of the site would.
 func (s site) test(o *tested.Outsiders) (found model.Openings) {
 	o.Survey = model.AccessSurvey{Keys: map[string][]string{}}
-	for _, name := range o.Former.Join(o.List).Admins {
+	for _, name := range o.ListSurveyed() {
 		o.Survey.Keys[name] = nil
 	}
 	for _, word := range s.machine {
 		if name, value, _ := strings.Cut(word, ":"); name == "rule" {
 			o.Survey.NarrowRules = append(o.Survey.NarrowRules, value)
-		} else if slices.Contains(o.Former.Join(o.List).Admins, name) {
+		} else if slices.Contains(o.ListSurveyed(), name) {
 			o.Survey.Keys[name] = append(o.Survey.Keys[name], value)
 		}
 	}
@@ -129,6 +129,8 @@ func TestWhoMustStayOut(t *testing.T) {
 		{"until an admin has it again", "ben +root ben:k2 root:k2 > ben +root root:k2 > ben +root ben:k2 root:k2", ""},
 		{"a key that has moved to a renamed admin is not taken", "ben +root ben:k2 root:k2 > benno +root benno:k2 root:k2", ""},
 		{"an admin who moves to others keeps the keys", "ana ci ci:k > ana +ci ci:k", ""},
+		{"also in a second edit, as the violation advises", "ana ci + ci:k > ana + ci:k > ana +ci ci:k", ""},
+		{"but not a key that it has lost before", "ana ben +root ben:k2 > ana ben +root ben:k3 > ana +root +ben ben:k3 root:k2", "fails: " + formerKey},
 		{"a leaver whose account stays loses them", "ana ben +root ben:k2 root:k2 > ana +root ben:k2 root:k2", "fails: ben can become root over ssh; fails: " + formerKey},
 
 		{"a leaver who still gets root is named", "ana ben ben:k2 > ana ben:k2", "once: ben has left admins, and can still become root over ssh"},
