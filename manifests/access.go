@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
 )
 
 const accessExample = "write access: {admins: [NAME], from: [ADDRESS]}"
@@ -74,6 +75,9 @@ func (r keyReader) setAccess(a *model.Access, key string, v model.Value) {
 	subject := entry.Subject{Property: "access." + key}
 	if len(v.Each()) == 0 && ifEmpty != "" {
 		r.sink.Refuse(subject.Problem(v.Pos, "the list is empty", ifEmpty))
+	}
+	if _, isBool := value.ParseSwitch(v.Text); isBool && key == "others" && v.Shape != model.List {
+		r.sink.Refuse(subject.Problem(v.Pos, "want a list of users", "write [] to allow no other account, or leave the key out"))
 	}
 	for _, item := range v.Each() {
 		at := cmp.Or(item.Pos, v.Pos)

@@ -46,6 +46,17 @@ var outsiderRuns = []struct {
 		[]string{"violation: old can become root over ssh with a password", "access 0"},
 	},
 	{
+		"a rule of sudo for some commands gives unknown, and the first line of a key counts",
+		`echo 'old ALL=(root) NOPASSWD: /bin/su - root' >/etc/sudoers.d/old; install -o old eve.key.pub ~old/.ssh/authorized_keys
+mkdir -p /root/.ssh; sed 'h; s/^/command="false" /; G' eve.key.pub >/root/.ssh/authorized_keys; settle access; echo "access $?"
+rm /root/.ssh/authorized_keys ~old/.ssh/*; echo 'old ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/old`,
+		[]string{"cannot tell whether old can become root over ssh: sudo lets it run some commands", "access 0"},
+	},
+	{
+		"Match LocalPort locks nobody out", `conf 'PasswordAuthentication no' 'Match LocalPort 2222' 'X11Forwarding no'; settle access; echo "access $?"`,
+		[]string{"ana +203.0.113.10 +root", "access 0"},
+	},
+	{
 		"a program for keys gives unknown", `conf 'PasswordAuthentication no' 'AuthorizedKeysCommand /bin/true' 'AuthorizedKeysCommandUser root'; settle access; echo "access $?"; conf; userdel old`,
 		[]string{"note: settle cannot tell whether old can become root over ssh: keys may come from a program", "access 0"},
 	},

@@ -3,6 +3,7 @@ package probe
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -77,7 +78,7 @@ func (d *daemon) readNextDoors(ctx context.Context) error {
 		if hasDoor(next, present.at) {
 			continue
 		}
-		s, err := readSettings(ctx, present.options)
+		s, err := readSettings(ctx, append([]string{"-C", fmt.Sprint("lport=", present.at.Port())}, present.options...)) // Match LocalPort needs it
 		if err != nil {
 			return err
 		}

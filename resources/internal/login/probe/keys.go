@@ -27,8 +27,9 @@ func (k authorizedKey) describe() string {
 	return fmt.Sprintf("%s (%.60q)", ssh.FingerprintSHA256(k), k.comment)
 }
 
-// readKeys returns the keys in the files of a user that have no forced command.
+// readKeys returns the keys in the files of a user that have no forced command. sshd takes the first line that fits.
 func readKeys(settings sshd.Settings, u *passwd.User) (keys []authorizedKey, hasAuthority bool) {
+	isForced := map[string]bool{}
 	for _, file := range listKeyFiles(settings, u) {
 		text, _ := os.ReadFile(file) // it then has no keys
 		for {
@@ -40,7 +41,11 @@ func readKeys(settings sshd.Settings, u *passwd.User) (keys []authorizedKey, has
 			switch {
 			case hasOption(options, "cert-authority"):
 				hasAuthority = true
-			case !hasOption(options, "command="):
+			case hasOption(options, "command="):
+				if !hasOption(options, "from=") && !hasOption(options, "expiry-time=") {
+					isForced[string(key.Marshal())] = true
+				}
+			case !isForced[string(key.Marshal())]:
 				keys = append(keys, authorizedKey{key, u.Name, file, comment, hasOption(options, "from=")})
 			}
 		}

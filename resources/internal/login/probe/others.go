@@ -165,10 +165,13 @@ func (o *othersTest) askSudo(ctx context.Context, u *passwd.User) error {
 	commands := append([]string{"/usr/bin/env"}, shells...) // a rule for all but the shells allows it
 	ask, _ := o.rights.LoadOrStore(class, sync.OnceValues(func() (sudo.Listing, error) { return listRights(ctx, u, root, commands) }))
 	listing, err := ask.(func() (sudo.Listing, error))()
-	if err != nil || u.Password == "" || listing.MayGiveFreeShell() { // PAM may take an empty password
+	if isRefusal(err) && listing.HasRuleForRoot() { // most programs can be made to start a shell
+		err = errors.New("sudo lets it run some commands as root, which settle does not judge; if you trust them, list it under others")
+	}
+	if isRefusal(err) || u.Password == "" || listing.MayGiveFreeShell() { // PAM may take an empty password
 		return err
 	}
-	return judgePassword(listing, u, root)
+	return needAll(judgePassword(listing, u, root), err)
 }
 
 // findWayIn returns an error unless sshd lets the user in with the key of an opening, or without one in any way.

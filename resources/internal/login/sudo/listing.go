@@ -100,3 +100,8 @@ var freeShell = model.Pattern(`NOPASSWD:[^()]*[ /](ALL|su|sh|bash)\b`)
 
 // MayGiveFreeShell reports whether any rule allows a shell without a password, whatever follows that rule.
 func (l Listing) MayGiveFreeShell() bool { return freeShell().MatchString(string(l.Unwrap())) }
+
+var ruleForRoot = model.Pattern(rulesBegin + `.*\(([^():]*, )?(ALL|root|#0)\b`)
+
+// HasRuleForRoot reports whether any rule may allow a command as root.
+func (l Listing) HasRuleForRoot() bool { return ruleForRoot().MatchString(string(l.Unwrap())) }
