@@ -119,7 +119,7 @@ func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fac
 
 // noteUnrendered says which resources a rendered manifest lacks.
 func (l *loaded) noteUnrendered() {
-	for _, c := range l.manifest.Checks {
+	for _, c := range l.manifest.ListChecksAndAlerts() {
 		if c.Spec == nil && len(l.facts) > 0 {
 			l.sink.Note(entry.Subject{ID: c.ID}.Problem(c.Pos, "it is left out, because only plan and apply read its facts", "give their values with --fact"))
 		}

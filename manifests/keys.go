@@ -17,7 +17,7 @@ import (
 )
 
 // keysOfIncluded are the keys that an included file may have.
-var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "facts", "vars_from", "overrides", "overrides_from", "defaults", "checks", "resources"}
+var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "facts", "vars_from", "overrides", "overrides_from", "defaults", "checks", "alerts", "resources"}
 
 // keys are the values of the keys of one file, and the nodes of its resources.
 type keys struct {
@@ -131,7 +131,7 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 	case p.Name == "access":
 		r.readAccess(k, key, parse.Target(value))
 	case p.Name == "hosts" && parse.Target(value).Kind == yaml.MappingNode: // only the command that goes to the hosts reads it
-	case isReadFirst(p), p.Name == "checks": // decode reads the checks
+	case isReadFirst(p), p.Name == "checks", p.Name == "alerts": // decode reads these two
 	default:
 		if v, ok := r.readValue(p, key, value); ok {
 			k.values[p.Name] = v

@@ -303,7 +303,11 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	result := resolve.Resolve(l.entries, resolve.Options{Types: l.types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
 	for i := range l.entries.Checks {
-		m.Checks = append(m.Checks, l.entries.Checks[i].Check)
+		if c := &l.entries.Checks[i]; c.IsAlert() {
+			m.Alerts = append(m.Alerts, model.Alert{Check: c.Check, For: c.For})
+		} else {
+			m.Checks = append(m.Checks, c.Check)
+		}
 	}
 	l.findShared()
 	l.takeOutFacts()
@@ -323,7 +327,8 @@ func (l *loaded) refuseLockedName() {
 // wrong file would look like a machine that is as declared.
 func (l *loaded) warnAboutEmpty(sections []decode.Section) {
 	hasEntries := func(s decode.Section) bool {
-		return s.Entries != nil && len(s.Entries.Content) > 0 || len(parse.Flatten(parse.Lookup(s.File.Root, "checks"))) > 0
+		has := func(key string) bool { return len(parse.Flatten(parse.Lookup(s.File.Root, key))) > 0 }
+		return s.Entries != nil && len(s.Entries.Content) > 0 || has("checks") || has("alerts")
 	}
 	if l.sink.Count() == 0 && !slices.ContainsFunc(sections, hasEntries) {
 		l.sink.Warn(model.Problem{Pos: model.Pos{File: l.src.Path, Line: 1, Column: 1}, Advice: model.Advice{Message: "the manifest declares no resource", Suggestion: "add a resources list, or run settle init in an empty directory for an example"}})

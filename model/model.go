@@ -79,6 +79,7 @@ type Manifest struct {
 	Checks []Check  // of the manifest and of its instances, without those whose when is false
 	Again  int      // the key again; a higher number ends the hold of a change that a check has undone
 	Access *Access  // nil without the key
+	Alerts []Alert  // as Checks
 }
 
 // Edge is a dependency of a resource on another one that goes first.
@@ -225,6 +226,8 @@ type Type struct {
 	// ReadSigns reads the signs of the declared resources of the type anew. May be nil.
 	ReadSigns func(context.Context) []Sign
 	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
+	// ListQuestions returns what settle check has to ask about the declared resources of the type. May be nil.
+	ListQuestions func() []Question
 	// ReadAdmins judges each user of the machine, or returns nil when the admins cannot be known. May be nil.
 	ReadAdmins func(context.Context) []Admin
 	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. reached is from before the run. May be nil.

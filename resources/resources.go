@@ -77,6 +77,8 @@ type Table struct {
 	RestoreCheck func(form []byte) (model.FactReader, error)
 	// Guards decodes onlyif and unless of an instance.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
+	// Asker answers the questions of settle check.
+	Asker Asker
 	// Reversers describe objects and bring them back, by the name in model.Subject.
 	Reversers map[string]model.Reverser
 }
@@ -156,7 +158,7 @@ func NewTable(w World) Table {
 	checks := exec.Checks(commands)
 	checks.Probe = (&fetch.Client{Open: files.OpenSource}).Probe
 	decodeReader := func(b *model.Body) model.Spec {
-		if b.Type == model.CheckType {
+		if b.Type == model.CheckType || b.Type == model.AlertType {
 			return checks.Decode(b)
 		}
 		return ownFacts.Decode(b)
@@ -169,7 +171,8 @@ func NewTable(w World) Table {
 	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
 	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())
 	reversers[programs.Reverser] = runner.NewReverser()
-	return Table{Types: types, Reversers: reversers, Fact: decodeReader, RestoreCheck: checks.Restore, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	asker := Asker{checks: &checks, runner: runner, services: daemons}
+	return Table{Types: types, Reversers: reversers, Asker: asker, Fact: decodeReader, RestoreCheck: checks.Restore, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

@@ -11,7 +11,7 @@ import (
 func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 	for _, row := range []struct{ line, want string }{
 		{"converge", `unknown command converge; did you mean "settle apply"?`},
-		{"check --help", `unknown command check; did you mean "settle plan"?`},
+		{"noop --help", `unknown command noop; did you mean "settle plan"?`},
 		{"site.yaml", `unknown command site.yaml; did you mean "settle apply site.yaml"?`},
 		{"sub/site.yml --only x#y", `unknown command sub/site.yml; did you mean "settle apply sub/site.yml"?`},
 		{"aply", `unknown command aply; did you mean "apply"?`},

@@ -35,6 +35,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"WORD":          offerKind(complete.KindWords),
 		"TEXT":          offerKind(complete.KindWords),
 		"NAME":          offerKind(complete.KindWords),
+		"ID":            offerKind(complete.KindWords),
 		"LOGIN":         offerKind(complete.KindWords),
 		"HOST":          offerKind(complete.KindWords),
 		"ID@FILE":       offerKind(complete.KindWords),

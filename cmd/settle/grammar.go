@@ -12,6 +12,7 @@ type grammar struct {
 	Gather gatherCommand `cmd:"" group:"run" help:"Write the facts that hosts read of each other into a file of the project."`
 
 	Status  statusCommand  `cmd:"" group:"look" help:"Show how the last apply has ended on each host."`
+	Check   checkCommand   `cmd:"" group:"look" help:"Ask each host whether everything works now."`
 	Access  accessCommand  `cmd:"" group:"look" help:"Test that the admins can log in and become root."`
 	List    listCommand    `cmd:"" group:"look" help:"List the resources of a manifest."`
 	Graph   graphCommand   `cmd:"" group:"look" help:"Print the dependency graph of a manifest."`

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -38,6 +40,28 @@ func (a *app) open(l *run.Loaded, format, dir string) *manifestState {
 	}
 	o.Report.State.Dir = o.store.Dir
 	return o
+}
+
+// stateQuery is a command that needs only the name of a manifest.
+type stateQuery struct {
+	mode, path  string
+	name        string // of the flag, or ""
+	format, dir string
+	isLocal     bool // the key hosts does not count
+}
+
+// openByName is open for such a command. The resources of the manifest may be broken.
+func (a *app) openByName(q stateQuery, values valueFlags) *manifestState {
+	l, identity := &run.Loaded{Report: newReport(q.mode, q.path)}, q.name
+	if identity == "" {
+		l = a.loadAlone(q.path, run.LoadOptions{Mode: q.mode, Named: true}, values)
+		identity = l.FindIdentity()
+	}
+	hasBrokenHosts := !q.isLocal && len(bytes.TrimSpace(argfiles.KeepKeys(l.Source.Bytes, "hosts"))) > 0
+	if identity != "" && !hasBrokenHosts {
+		l.Manifest, l.Refused = &model.Manifest{Identity: identity}, nil
+	}
+	return a.open(l, q.format, q.dir)
 }
 
 // findStore returns where the state of a manifest is.

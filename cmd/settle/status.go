@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"os"
@@ -13,9 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
-	"github.com/settle-cm/settle/model"
 )
 
 type statusCommand struct {
@@ -87,23 +84,14 @@ func (c *statusCommand) askHosts(a *app, path string) (site status.Site, end exi
 
 // askMachine reads the status of this machine. The site has no host after a refusal.
 func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Ending) {
-	l, identity := &run.Loaded{Report: newReport("status", path)}, c.Name
-	if identity == "" {
-		l = a.loadAlone(path, run.LoadOptions{Mode: "status", Named: true}, c.valueFlags)
-		identity = l.FindIdentity()
-	}
-	hasBrokenHosts := !c.Remote.Local && len(bytes.TrimSpace(argfiles.KeepKeys(l.Source.Bytes, "hosts"))) > 0
-	if identity != "" && !hasBrokenHosts {
-		l.Manifest, l.Refused = &model.Manifest{Identity: identity}, nil
-	}
-	o := a.open(l, c.Output, c.StateDir)
+	o := a.openByName(stateQuery{mode: "status", path: path, name: c.Name, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
 		return status.Site{}, o.end
 	}
 	h := status.Read(context.Background(), o.store, status.Options{
-		Now: l.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
+		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
-	h.Host = cmp.Or(c.Remote.Self(), l.Report.Host)
+	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == render.HostNew { // perhaps only sudo is missing
 		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)

@@ -23,7 +23,7 @@ var pageFiles embed.FS
 var commandTopics = map[string]string{
 	"access": "access-guide", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "writing-a-type", "helper": "helpers",
 	"restore": "removing", "owed": "state", "forget": "state", "pause": "state", "resume": "state", "history": "state", "show": "state",
-	"status": "status-guide", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
+	"status": "status-guide", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 }
 
 type helpCommand struct {

@@ -18,27 +18,33 @@ import (
 
 const maxPasses = 100
 
-// ReadChecks adds the checks of an instance to the entries, and returns them there.
+// ReadChecks adds the checks and the alerts of an instance to the entries, and returns them there.
 func (s Stages) ReadChecks(section Section, instance string) []entry.Check {
 	first := len(s.d.out.Checks)
 	s.d.decodeChecks(s.d.newFile(section), instance+"/")
 	return s.d.out.Checks[first:]
 }
 
-// decodeChecks decodes the checks of a file. Their names begin with prefix.
+// decodeChecks decodes the checks and the alerts of a file. Their names begin with prefix.
 func (d *decoder) decodeChecks(f file, prefix string) {
-	declared := parse.Lookup(f.Root, "checks")
+	for _, k := range schema.QuestionKeys {
+		d.decodeQuestions(f, k, prefix)
+	}
+}
+
+func (d *decoder) decodeQuestions(f file, k schema.QuestionKey, prefix string) {
+	declared := parse.Lookup(f.Root, k.Name)
 	if declared == nil || parse.IsNull(declared) || d.namesOnly || f.isAbsent || f.base.CCM {
 		return
 	}
 	if declared.Kind != yaml.MappingNode {
-		f.Refuse(d.sink, declared, "want a map of names under checks, got "+parse.Describe(declared), "write each on a line of its own: NAME: COMMAND, or NAME: URL")
+		f.Refuse(d.sink, declared, "want a map of names under "+k.Name+", got "+parse.Describe(declared), "write each on a line of its own: NAME: COMMAND, or NAME: URL")
 		return
 	}
-	v := schema.NewCheckVocabulary(d.decodeQuestion)
+	v := k.NewVocabulary(func(b *model.Body) model.Spec { return d.decodeQuestion(b, k) })
 	for key, under := range parse.Pairs(declared) {
 		frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Item: f.scope.ItemIn(f.File), MayBeOff: f.off != ""}
-		name, found, ok := d.env.ReadName(frame.In("checks"), key, false)
+		name, found, ok := d.env.ReadName(frame.In(k.Name), key, false)
 		if f.off == "" {
 			d.env.WantFacts(found.ListUnreadFacts())
 		}
@@ -51,7 +57,7 @@ func (d *decoder) decodeChecks(f file, prefix string) {
 			under = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{command, under}}
 		}
 		body := d.resetBody(model.Ref{Type: v.Name, Name: name.Text}, name.Pos, f.base)
-		frame.Ref, frame.MayBeOff, frame.ID = &body.Ref, false, model.CheckPrefix+prefix+name.Text
+		frame.Ref, frame.MayBeOff, frame.ID = &body.Ref, false, k.Prefix+prefix+name.Text
 		r := resource{found: found, off: f.off, waiting: waiting{deciding: f.waits}}
 		d.decodeCheck(frame, outline.Item{Type: v, Properties: under}, &r, isBare)
 	}
@@ -102,7 +108,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 }
 
 func newCheck(id string, body *model.Body) entry.Check {
-	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), Check: model.Check{
+	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), For: body.Duration("for"), Check: model.Check{
 		ID: id, Pos: body.Pos, Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
 		Passes: max(1, body.Values["passes"].Int), HasPatience: body.Has("patience"),
@@ -142,19 +148,19 @@ func takeForURL(command model.Value) (model.Value, bool) {
 var webURL = model.Pattern(`^(?i)https?://`)
 
 // decodeQuestion refuses properties that do not go together, and lets the program decode the command or the URL.
-func (d *decoder) decodeQuestion(b *model.Body) model.Spec {
+func (d *decoder) decodeQuestion(b *model.Body, k schema.QuestionKey) model.Spec {
 	if b.Values["passes"].Int > maxPasses {
-		b.Refuse("passes", fmt.Sprintf("a check is asked at most %d times in a row", maxPasses), "write a smaller number")
+		b.Refuse("passes", fmt.Sprintf("%s is asked at most %d times in a row", k.Noun, maxPasses), "write a smaller number")
 	}
 	switch {
 	case b.Has("command") && b.Has("url"):
-		b.Refuse("url", "a check has command or url, not both", "drop one of them, or write two checks")
+		b.Refuse("url", k.Noun+" has command or url, not both", "drop one of them, or write two "+k.Name)
 	case b.Has("command"):
-		refuseProperties(b, schema.PropertiesOfURLChecks, "url")
+		refuseProperties(b, schema.PropertiesOfURLChecks, k.Noun+" with url")
 	case b.Has("url"):
-		refuseProperties(b, schema.PropertiesOfCommandChecks, "command")
+		refuseProperties(b, schema.PropertiesOfCommandChecks, k.Noun+" with command")
 	default:
-		b.Refuse("", "a check needs a command or a url", "write url:, or command: with one that exits 0 when all is well")
+		b.Refuse("", k.Noun+" needs a command or a url", "write url:, or command: with one that exits 0 when all is well")
 	}
 	if _, isURL := takeForURL(b.Values["command"]); isURL {
 		b.Warn("command", "a URL is no program, so the check always fails", "write url: in place of command:")
@@ -166,7 +172,7 @@ func (d *decoder) decodeQuestion(b *model.Body) model.Spec {
 func refuseProperties(b *model.Body, properties []string, kind string) {
 	for _, property := range properties {
 		if b.Has(property) {
-			b.Refuse(property, property+" is for a check with "+kind, "drop it")
+			b.Refuse(property, property+" is for "+kind, "drop it")
 		}
 	}
 }

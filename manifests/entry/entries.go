@@ -1,6 +1,10 @@
 package entry
 
-import "github.com/settle-cm/settle/model"
+import (
+	"github.com/settle-cm/settle/model"
+	"strings"
+	"time"
+)
 
 // LinkProperties are the properties that refer to other resources, in the order
 // in which a resource lists its dependencies. Their indexes are the model.EdgeKind.
@@ -39,7 +43,7 @@ type Entries struct {
 	Unrendered     []PathOf          // the managed paths, as they are written, of the resources that have no Body because of a fact
 	HasHiddenEdges bool              // resources that are omitted, or wait for a fact, may have further edges
 
-	Checks []Check
+	Checks []Check // and the alerts
 	Pins   []Pinning
 
 	Refreshed map[string][]string // as in model.Manifest
@@ -55,7 +59,11 @@ type Check struct {
 	HasCovers   bool          // else it covers the run
 	IsUndecided bool          // an unread fact decides whether it exists
 	Body        *model.Body   // kept for rendering only
+	For         time.Duration // of an alert
 }
+
+// IsAlert reports whether it stands under the key alerts.
+func (c *Check) IsAlert() bool { return strings.HasPrefix(c.ID, model.AlertPrefix) }
 
 // Pinning is the property pins of a command, whose references are not resolved yet.
 type Pinning struct {

@@ -1,24 +1,32 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 )
 
-// renderChecks returns the checks that wait for no fact, with the resources that they cover.
-func renderChecks(in Input) *yaml.Node {
+// renderChecks returns the checks or the alerts that wait for no fact, with the resources that they cover.
+// It returns nil when the manifest has nothing under the key.
+func renderChecks(in Input, name string) *yaml.Node {
+	key := schema.QuestionKeys[slices.IndexFunc(schema.QuestionKeys, func(k schema.QuestionKey) bool { return k.Name == name })]
+	isOfKey := func(c entry.Check) bool { return strings.HasPrefix(c.ID, key.Prefix) }
+	if !slices.ContainsFunc(in.Checks, isOfKey) {
+		return nil
+	}
 	isRendered := make(map[string]bool, len(in.Bodies))
 	for i := range in.Bodies {
 		isRendered[in.Bodies[i].Ref.String()] = true
 	}
-	v, all := schema.NewCheckVocabulary(nil), &yaml.Node{Kind: yaml.MappingNode}
+	v, all := key.NewVocabulary(nil), &yaml.Node{Kind: yaml.MappingNode}
 	for i := range in.Checks {
 		c := &in.Checks[i]
-		if c.Spec == nil {
+		if c.Spec == nil || !isOfKey(*c) {
 			continue
 		}
 		body, covers := c.Body, model.Value{Shape: model.List}
@@ -31,14 +39,14 @@ func renderChecks(in Input) *yaml.Node {
 		delete(body.Values, "covers")
 		if len(covers.Items) > 0 {
 			body.Values["covers"] = covers
-		} else if c.HasCovers {
+		} else if c.HasCovers && !c.IsAlert() {
 			body.Values["undo"] = model.Value{Text: "false"}
 		}
 		startsBesideItsFile := body.Has("command") && !body.Has("cwd") && !body.Has("user")
 		if body.Dir != in.Dir && startsBesideItsFile {
 			body.Values["cwd"] = model.Value{Text: body.Dir, Quoted: true}
 		}
-		name := textNode(escape(strings.TrimPrefix(c.ID, model.CheckPrefix)), true)
+		name := textNode(escape(strings.TrimPrefix(c.ID, key.Prefix)), true)
 		all.Content = append(all.Content, name, renderProperties(v, body, in.Dir))
 	}
 	return flowIfEmpty(all)

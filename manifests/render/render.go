@@ -59,8 +59,10 @@ func YAML(in Input, sink *entry.Sink) []byte {
 		switch {
 		case p.Kind == model.Entries:
 			add(p.Name, renderEntries(in, sink))
-		case p.Name == "checks" && len(in.Checks) > 0:
-			add(p.Name, renderChecks(in))
+		case p.Name == "checks", p.Name == "alerts":
+			if all := renderChecks(in, p.Name); all != nil {
+				add(p.Name, all)
+			}
 		case p.Name == "secrets" && len(in.Secrets) > 0:
 			add(p.Name, renderValue(model.Lines, listOnce(in.Secrets)))
 		case ok && p.Name != "secrets" && p.Name != "include" && p.Name != "hosts": // the result has the values of one host

@@ -2,6 +2,7 @@ package schema
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -29,6 +30,43 @@ var CheckProperties = slices.Concat([]model.Property{
 	return !slices.Contains([]string{"user", "provider", "shell", "cwd", "environment"}, p.Name)
 }))
 
+// AlertProperties are the keys of an alert under alerts: those of a check that do not concern a run, and for.
+var AlertProperties = listAlertProperties()
+
+func listAlertProperties() (list []model.Property) {
+	for _, p := range CheckProperties {
+		p.Meaning = strings.ReplaceAll(p.Meaning, "the check", "the alert")
+		switch p.Name {
+		case "undo", "patience", "sensitive":
+			continue
+		case "timeout":
+			p.Default, p.Meaning = "10s for a URL, 1m for a command", "limit for one answer. All attempts together have one minute"
+		case "covers":
+			p.Default, p.Meaning = "none, or the instance", "the resources whose own fault explains a failure, which is then no further fault"
+		}
+		list = append(list, p)
+	}
+	return append(list, model.Property{Name: "for", Kind: model.Duration, Default: "0s", Meaning: "how long the alert has to fail before that is a fault", Example: "30m"})
+}
+
+// QuestionKey is one of the two keys of a manifest whose entries are URLs and commands to ask.
+type QuestionKey struct {
+	Name, Prefix string // Prefix begins the ids of its entries
+	Noun         string // for an entry, with its article
+	Properties   []model.Property
+}
+
+// QuestionKeys are the keys checks and alerts.
+var QuestionKeys = []QuestionKey{
+	{model.CheckType, model.CheckPrefix, "a check", CheckProperties},
+	{model.AlertType, model.AlertPrefix, "an alert", AlertProperties},
+}
+
+// NewVocabulary returns the vocabulary of the entries. It has the name of their key, which explain knows.
+func (k QuestionKey) NewVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
+	return newClosedVocabulary(&model.Type{Name: k.Name, Properties: k.Properties, Decode: decode})
+}
+
 // The properties that only one kind of check has.
 var (
 	PropertiesOfURLChecks     = []string{"status", "contains", "header", "ca", "address"}
@@ -37,13 +75,13 @@ var (
 
 // NewCheckVocabulary returns the vocabulary of checks. It has the name of their key, which explain knows.
 func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
-	return newClosedVocabulary(&model.Type{Name: model.CheckType, Properties: CheckProperties, Decode: decode})
+	return QuestionKeys[0].NewVocabulary(decode)
 }
 
-// describeChecks returns the schema of the key checks.
-func describeChecks() object {
+// describeChecks returns the schema of the key checks or alerts.
+func describeChecks(table []model.Property) object {
 	without := func(other string, its []string) object {
-		properties := describeKeys(CheckProperties)
+		properties := describeKeys(table)
 		for _, name := range append([]string{other}, its...) {
 			delete(properties, name)
 		}
@@ -52,7 +90,7 @@ func describeChecks() object {
 	ofURL := without("command", PropertiesOfCommandChecks)
 	status := orExpression(object{"type": "integer", "minimum": 200, "maximum": 599})
 	ofURL["status"] = withText(object{"anyOf": list(status, object{"type": "array", "items": status, "minItems": 1})},
-		Find(CheckProperties, "status").Meaning)
+		Find(table, "status").Meaning)
 	check := list(
 		describeKind(&CheckProperties[0]),
 		closed(without("url", PropertiesOfURLChecks), "required", list("command")),

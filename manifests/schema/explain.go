@@ -3,6 +3,7 @@ package schema
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -52,10 +53,10 @@ func explainWord(types []model.Type, name string) string {
 	if p := cmp.Or(Find(Keys, name), Find(CCMKeys, name)); p != nil {
 		parts = append(parts, explainProperty(name+": a key of the manifest", p, ""))
 	}
-	if name == "checks" {
+	if at := slices.IndexFunc(QuestionKeys, func(k QuestionKey) bool { return k.Name == name }); at >= 0 {
 		var b strings.Builder
-		b.WriteString("Properties of a check\n\n")
-		writeList(&b, CheckProperties)
+		b.WriteString("Properties of " + QuestionKeys[at].Noun + "\n\n")
+		writeList(&b, QuestionKeys[at].Properties)
 		parts = append(parts, b.String())
 	}
 	if keys := map[string][]model.Property{"hosts": HostsProperties, "access": AccessProperties}[name]; keys != nil {

@@ -26,6 +26,7 @@ var keySynonyms = newSynonyms(map[string]string{
 	"concurrency": "parallel", "forks": "parallel", "max_parallel": "parallel", "parallelism": "parallel",
 	"id": "name", "title": "name", "desc": "description", "summary": "description", "comment": "description",
 	"rollback": "undo", "revert": "undo", "health_check": "checks", "health_checks": "checks", "healthcheck": "checks", "probes": "checks",
+	"alarms": "alerts", "monitoring": "alerts", "monitors": "alerts",
 	"mask": "secrets", "sensitive": "secrets", "no_log": "secrets",
 	"variables": "vars", "values": "vars", "params": "vars", "parameters": "vars",
 })

@@ -45,7 +45,16 @@ func New(values []string) (m *Redactor, short []string) {
 	if len(texts) == 0 {
 		return nil, short
 	}
-	var forms []string
+	return build(listForms(values, texts)), short
+}
+
+// ListForms returns all texts that the redactor of some values replaces.
+func ListForms(values []string) []string {
+	texts, _ := listTexts(values)
+	return listForms(values, texts)
+}
+
+func listForms(values, texts []string) (forms []string) {
 	for _, text := range texts {
 		forms = slices.AppendSeq(forms, quotedForms(text))
 	}
@@ -54,7 +63,7 @@ func New(values []string) (m *Redactor, short []string) {
 			forms = append(forms, whole)
 		}
 	}
-	return build(forms), short
+	return forms
 }
 
 // Admit passes to spend how many bytes the redactor of some values looks for, part by part, until

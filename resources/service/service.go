@@ -43,6 +43,8 @@ func Type(opts Options) model.Type {
 		Remove:    shared.remove,
 		ReadSigns: shared.readSigns,
 		Usage:     model.Usage{Needs: shared.listNeeds, NeedsAfter: shared.listNeedsAfter, Suspend: shared.suspend, Halt: shared.halt, Resume: shared.resume},
+
+		ListQuestions: shared.listQuestions,
 	}
 }
 

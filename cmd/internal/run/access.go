@@ -70,20 +70,24 @@ func (l *Loaded) refuseAccess(problems ...model.Problem) *exit.Refusal {
 	return exit.Refuse(exit.Invalid, "%s: %s", l.Report.Manifest, model.CountNoun(len(problems), "problem")).See(accessTopic)
 }
 
-// describeMachine returns the tests of the key access on this machine.
 func (j *Request) describeMachine() lockout.Machine {
 	if j.Machine != nil {
 		return *j.Machine
 	}
+	return DescribeMachine(j.World())
+}
+
+// DescribeMachine returns the tests of the key access on this machine.
+func DescribeMachine(w resources.World) lockout.Machine {
 	return lockout.Machine{
 		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
-			return resources.TestAccess(ctx, j.World(), list)
+			return resources.TestAccess(ctx, w, list)
 		},
 		Survey: func(ctx context.Context, admins []string) model.AccessSurvey {
-			return resources.SurveyAccess(ctx, j.World(), admins)
+			return resources.SurveyAccess(ctx, w, admins)
 		},
 		FindOpenings: func(ctx context.Context, q model.OpeningQuery) model.Openings {
-			return resources.FindOpenings(ctx, j.World(), q)
+			return resources.FindOpenings(ctx, w, q)
 		},
 	}
 }

@@ -59,8 +59,9 @@ type run struct {
 	access     tested.Memory
 	visit      visit
 	last       *walk.Walk
-	results    []model.Result // of the last walk, with those of done
-	err        error          // that has stopped the run
+	withFacts  *model.Manifest // see readFactsOfChecks
+	results    []model.Result  // of the last walk, with those of done
+	err        error           // that has stopped the run
 }
 
 // Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
@@ -280,5 +281,6 @@ func (r *run) saveState() error {
 	name := r.saveOtherName()
 	kept := r.saveKeptGates()
 	records := r.supervisor.Close()
-	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, kept, records)
+	questions := r.saveQuestions()
+	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, kept, records, questions)
 }

@@ -34,16 +34,17 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 // judgeAndUndo has the supervisor give its verdict on the changes. That takes back a run which has made the machine worse.
 func (r *run) judgeAndUndo(ctx context.Context) {
 	walked := supervisor.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
-	walked.WithFacts = r.readFactsOfChecks(ctx)
+	r.withFacts = r.readFactsOfChecks(ctx)
+	walked.WithFacts = r.withFacts
 	err := r.supervisor.JudgeAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)
 }
 
-// readFactsOfChecks reads the facts that only checks wait for. No pass has had a reason to. It returns the whole
+// readFactsOfChecks reads the facts that only checks and alerts wait for. No pass has had a reason to. It returns the whole
 // manifest with these facts, or nil when it has read none.
 func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest) {
 	waits := func(c model.Check) bool { return c.Spec == nil }
-	if r.Mode == "plan" || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.Checks, waits) {
+	if r.Mode == "plan" || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
 		return nil
 	}
 	done, next := map[string]model.Result{}, *r.l
@@ -64,7 +65,7 @@ func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest)
 			break
 		}
 		withFacts = next.Whole
-		r.l.Redactor = next.Redactor
+		r.l.Secrets, r.l.Redactor = next.Secrets, next.Redactor
 	}
 	return withFacts
 }

@@ -147,7 +147,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 	case p == nil:
 		u := schema.UnknownTypeKey(key.Value)
 		f.File.Refuse(r.Sink, key, u.Message, u.Suggestion)
-	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks"}, p.Name): // they have readers of their own
+	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks", "alerts"}, p.Name): // they have readers of their own
 	case p.Name == "resources":
 		f.Entries = under
 	case p.Name == "defaults":

@@ -59,6 +59,7 @@ func (r reader) readProgram() {
 	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
 	f.Vocabulary.ReadLockOut, f.Vocabulary.List = built.ReadLockOut, built.List
 	f.Vocabulary.ReadSigns, f.Vocabulary.DeclareAbsent = built.ReadSigns, built.DeclareAbsent
+	f.Vocabulary.ListQuestions = built.ListQuestions
 	runner := *f.Vocabulary.Type
 	runner.Decode = built.Decode
 	f.Runner = schema.NewVocabulary(&runner)

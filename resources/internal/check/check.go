@@ -4,6 +4,8 @@ package check
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/fetch"
@@ -43,6 +45,27 @@ func (o *Options) Restore(form []byte) (model.FactReader, error) {
 	if err != nil {
 		return nil, err
 	}
+	return o.restore(f, form)
+}
+
+// RestoreAnywhere is Restore for a machine that may no longer have the project. A command starts in / when its directory is gone.
+func (o *Options) RestoreAnywhere(form []byte) (model.FactReader, error) {
+	f, err := decodeFields(form)
+	if err != nil {
+		return nil, err
+	}
+	if dir := f.text("cwd"); dir != "" {
+		if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
+			f["cwd"] = []string{"/"}
+		}
+	}
+	return o.restore(f, form)
+}
+
+// Wrap returns a check that cannot be stored.
+func Wrap(ask Ask) model.FactReader { return &spec{ask: ask} }
+
+func (o *Options) restore(f fields, form []byte) (model.FactReader, error) {
 	if f.text("url") != "" {
 		probe, err := readProbe(f)
 		if err != nil {

@@ -121,24 +121,30 @@ func (r *resource) watchHealth(ctx context.Context) (_ model.Sign, hasSign bool)
 
 // askHealth calls the verb health. A program that fails gives no sign: that says nothing about its object.
 func (r *resource) askHealth(ctx context.Context) (_ model.Sign, hasSign bool) {
+	sign, err := r.callHealth(ctx)
+	return sign, err == nil
+}
+
+// callHealth returns an error when the program fails.
+func (r *resource) callHealth(ctx context.Context) (model.Sign, error) {
 	cmd, err := r.command(verbHealth, nil)
 	if err != nil {
-		return model.Sign{}, false
+		return model.Sign{}, err
 	}
 	cmd.Reply, cmd.Timeout = getBytes, healthTimeout
 	exit, err := r.env.Run(ctx, cmd)
-	if r.explainExit(verbHealth, exit, err) != nil {
-		return model.Sign{}, false
+	if err := r.explainExit(verbHealth, exit, err); err != nil {
+		return model.Sign{}, err
 	}
 	have, err := parseHealth(exit.Reply)
 	if err != nil {
-		return model.Sign{ID: r.id, Err: r.fault(verbHealth, err), IsFinal: true}, true
+		return model.Sign{ID: r.id, Err: r.fault(verbHealth, err), IsFinal: true}, nil
 	}
 	sign := model.Sign{ID: r.id, IsYoung: len(have[saysYoung]) > 0, IsFinal: len(have[saysFailed]) > 0}
 	if reasons := slices.Concat(have[saysFailed], have[saysDown]); len(reasons) > 0 {
 		sign.Err = errors.New(r.join(reasons))
 	}
-	return sign, true
+	return sign, nil
 }
 
 func parseHealth(output []byte) (state, error) {

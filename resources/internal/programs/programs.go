@@ -86,7 +86,7 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 	}
 	if t.TellsHealth {
 		k.judged = map[string]*resource{}
-		built.ReadSigns = k.readSigns
+		built.ReadSigns, built.ListQuestions = k.readSigns, k.listQuestions
 	}
 	return built
 }

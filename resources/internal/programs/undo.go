@@ -110,9 +110,14 @@ func (r *Runner) findType(folder, dir string) (*program.Type, error) {
 	if err != nil {
 		return nil, err
 	}
+	return unpack(text)
+}
+
+// unpack is the reverse of pack.
+func unpack(text []byte) (*program.Type, error) {
 	files := fstest.MapFS{}
 	stored := storedFolder{Type: &program.Type{Files: files}}
-	err = json.Unmarshal(text, &stored)
+	err := json.Unmarshal(text, &stored)
 	for name, data := range stored.Files {
 		files[name] = &fstest.MapFile{Data: data}
 	}

@@ -18,7 +18,7 @@ import (
 // CommandReplacements maps commands of other tools to settle's.
 var CommandReplacements = map[string]string{
 	"up": "apply", "converge": "apply", "deploy": "apply", "agent": "apply", "exec": "apply", "execute": "apply",
-	"check": "plan", "diff": "plan", "noop": "plan", "dry-run": "plan", "preview": "plan", "test": "plan",
+	"diff": "plan", "noop": "plan", "dry-run": "plan", "preview": "plan", "test": "plan",
 	"lint": "validate", "syntax": "validate", "verify": "validate",
 	"log": "history", "logs": "history", "runs": "history", "pending": "owed", "debts": "owed",
 	"new": "init", "create": "init", "ls": "list", "doc": "explain", "docs": "explain", "describe": "explain",

@@ -35,30 +35,41 @@ type past struct {
 
 // Read returns the status of this machine for one manifest, without the name of the host.
 func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus {
-	snap, err := store.Read()
-	if err != nil {
-		return newUnknown(err.Error())
+	h, p := readRuns(store, o.Now)
+	if p == nil {
+		return h
 	}
-	if snap.Lost {
-		return newUnknown("the journal in " + store.Dir + " is empty or gone")
-	}
-	h := render.HostStatus{Time: o.Now, IsOutOfService: o.IsOutOfService}
-	if h.Pause, err = store.Paused(o.Now); err != nil {
-		return newUnknown(err.Error())
-	}
-	p := past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
-	p.addLastApply(&h)
-	p.addLaterRun(&h)
-	addHold(&h, undo.DecodeHold(store.ReadHold()))
-	addDueWork(&h, snap.Memory())
+	h.IsOutOfService = o.IsOutOfService
+	addDueWork(&h, p.snap.Memory())
 	p.addDeviations(&h, store)
 	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))
 	h.Timer = p.judgeTimer(ctx, store.Identity, h.Rejected)
+	addFaults(ctx, &h, store)
 	h.ExitCode = chooseExitCode(&h)
 	if o.WithRuns {
 		h.Runs = p.listRuns()
 	}
 	return h
+}
+
+// readRuns returns what the state says of the applies. past is nil for a state that cannot be read.
+func readRuns(store journal.Store, now time.Time) (render.HostStatus, *past) {
+	snap, err := store.Read()
+	if err != nil {
+		return newUnknown(err.Error()), nil
+	}
+	if snap.Lost {
+		return newUnknown("the journal in " + store.Dir + " is empty or gone"), nil
+	}
+	h := render.HostStatus{Time: now}
+	if h.Pause, err = store.Paused(now); err != nil {
+		return newUnknown(err.Error()), nil
+	}
+	p := &past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
+	p.addLastApply(&h)
+	p.addLaterRun(&h)
+	addHold(&h, undo.DecodeHold(store.ReadHold()))
+	return h, p
 }
 
 func newUnknown(reason string) render.HostStatus {

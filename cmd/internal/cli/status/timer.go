@@ -75,12 +75,15 @@ func askPackaged(ctx context.Context, identity string) *timer.State {
 // pullPrefix begins the name of a timer of the role pull.
 const pullPrefix = "job-settle-pull-"
 
+// IsPullTimer reports whether an id is that of the timer of the role pull.
+func IsPullTimer(id string) bool { return strings.HasPrefix(id, "service#"+pullPrefix) }
+
 // askPulling returns the timer of the role pull that the manifest has enabled, or nil. No run names that timer
 // until one of its fetches has succeeded.
 func (p *past) askPulling(ctx context.Context) (string, *timer.State) {
 	for _, created := range p.snap.Memory().Creations {
 		unit := strings.TrimPrefix(created.ID, "service#")
-		if !strings.HasPrefix(unit, pullPrefix) {
+		if !IsPullTimer(created.ID) {
 			continue
 		}
 		if found := timer.Ask(ctx, unit); found != nil {

@@ -63,7 +63,7 @@ type Resources struct {
 }
 
 // Step is a change of the manifest or of the machine, with what settle then has to do.
-// Unless it is refused or stable, one apply does as its plan says, and the next one nothing.
+// Unless it is refused or stable, or has faults, one apply does as its plan says, and the next one nothing.
 type Step struct {
 	At        model.Pos
 	Resources Resources // replaces those of the case
@@ -73,6 +73,7 @@ type Step struct {
 	Stable    bool      // there is nothing to do
 	Verify    string    // script that succeeds afterwards, and replaces that of the case
 	Undone    string    // script that succeeds after the apply was undone
+	Faults    []string  // the ids that settle check finds without an apply; nil without the key
 }
 
 // NeedsMachine reports whether the case may only run on a disposable machine.
@@ -93,6 +94,7 @@ var excluded = [][2]string{
 	{"by_hand", "may_run shows rights edit undone"},
 	{"refused", "stable shows undone"},
 	{"stable", "undone"},
+	{"faults", "resources shows refused stable undone"},
 }
 
 // reader reads one file of cases.
@@ -183,6 +185,7 @@ func (r reader) readValue(n *yaml.Node, field any) {
 	case *Resources:
 		*to = r.readResources(n)
 	case *[]string:
+		*to = []string{}
 		for _, item := range r.listItems(n, "a list of strings", "put it in brackets") {
 			*to = append(*to, r.readString(item))
 		}
@@ -196,6 +199,7 @@ func (r reader) readValue(n *yaml.Node, field any) {
 			s := Step{At: r.File.Pos(item)}
 			r.readKeys(item, map[string]any{
 				"resources": &s.Resources, "do": &s.Do, "shows": &s.Shows, "refused": &s.Refused, "stable": &s.Stable, "verify": &s.Verify, "undone": &s.Undone,
+				"faults": &s.Faults,
 			})
 			*to = append(*to, s)
 		}

@@ -242,6 +242,11 @@ func (p *Place) checkStep(step *Step, isLast bool) {
 		p.writeManifest("settle.yaml", step.Resources, "")
 	}
 	p.Script("do", step.Do)
+	if step.Faults != nil { // the verify of the case need not hold while something is broken
+		p.checkFaults(step.Faults)
+		p.Script("verify", step.Verify)
+		return
+	}
 	p.Verify = cmp.Or(step.Verify, p.Verify)
 	switch {
 	case step.Refused != "":
@@ -288,14 +293,14 @@ func (p *Place) checkPrune() {
 }
 
 // CheckSecret looks for the secret in all output so far, in the state and in the saved plan. Only the
-// records of undo may have it.
+// records of undo and the questions of settle check may have it.
 func (p *Place) CheckSecret() {
 	if at := strings.Index(p.Output.String(), p.Secret); at >= 0 {
 		before := p.Output.String()[:at]
 		p.fail("the secret is shown:\n%s%s", before[strings.LastIndexByte(before, '\n')+1:], p.Secret)
 	}
 	p.Write("secret", p.Secret+"\n")
-	if out, code := p.Run("grep -rlFf secret --exclude-dir=undo state saved"); code != 1 {
+	if out, code := p.Run("grep -rlFf secret --exclude-dir=undo --exclude=questions state saved"); code != 1 {
 		p.fail("the secret is stored in:\n%s", out)
 	}
 }

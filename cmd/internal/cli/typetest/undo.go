@@ -26,7 +26,7 @@ func (c *Case) endsWithChange() bool {
 		return c.Pruned != "" || len(c.Conflict) == 0 && c.ByHand == ""
 	}
 	last := c.Then[len(c.Then)-1]
-	return last.Refused == "" && !last.Stable
+	return last.Refused == "" && !last.Stable && last.Faults == nil
 }
 
 func (c *Case) hasUndo() bool {

@@ -167,7 +167,7 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 			i.addInputsOf(r.Spec, r.ID(), r.Pos)
 		}
 	}
-	for _, c := range i.Manifest.Checks {
+	for _, c := range i.Manifest.ListChecksAndAlerts() {
 		if c.Spec != nil {
 			i.addInputsOf(c.Spec, c.ID, c.Pos)
 		}

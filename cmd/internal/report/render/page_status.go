@@ -38,7 +38,7 @@ func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
 	first := 0
 	for i := range hosts {
 		h := &hosts[i]
-		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.State).tone}
+		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.showState()).tone}
 		host.Runs = host.Index.addRuns(name, h.Runs, first, maxIndexResources/len(hosts))
 		first += len(h.Runs)
 		for n := range host.Runs {
@@ -61,9 +61,9 @@ func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
 func countStates(hosts []HostStatus) (counts []stateCount) {
 	byState := map[HostState]int{}
 	for i := range hosts {
-		byState[hosts[i].State]++
+		byState[hosts[i].showState()]++
 	}
-	for _, state := range []HostState{HostFailed, HostHeld, HostUnknown, HostUnreachable, HostNew, HostDeferred, HostOK} {
+	for _, state := range []HostState{HostFailed, HostHeld, hostFaulty, HostUnknown, HostUnreachable, HostNew, HostDeferred, HostOK} {
 		if n := byState[state]; n > 0 {
 			counts = append(counts, stateCount{styleState(state).tone, fmt.Sprintf("%d %s", n, state)})
 		}

@@ -18,7 +18,7 @@ func AddRefused(runs []PastRun, refused []model.RefusedRun) []PastRun {
 		if at < 0 {
 			at = len(runs)
 		}
-		runs = slices.Insert(runs, at, PastRun{RunRecord: r.RunRecord, Refusal: describeRefusal(r.Error, r.Problem)})
+		runs = slices.Insert(runs, at, PastRun{RunRecord: r.RunRecord, Refusal: DescribeRefusal(r.Error, r.Problem)})
 	}
 	return runs
 }

@@ -24,6 +24,7 @@ const (
 	HostNew         HostState = "new"      // there is no such apply
 	HostUnreachable HostState = "unreachable"
 	HostUnknown     HostState = "unknown" // its state could not be read
+	hostFaulty      HostState = "faulty"  // shown in place of ok
 )
 
 // HostStatus is the line of one host in settle status, and its JSON object.
@@ -57,12 +58,24 @@ type HostStatus struct {
 	Kept           []model.LeftBehind `json:"kept,omitempty"`            // firewall rules whose removal could close ssh
 	DifferingFacts []string           `json:"differing_facts,omitempty"` // other hosts read another value
 
+	Faults      []model.Fault `json:"faults,omitempty"`       // that the last settle check has found by asking
+	Checked     time.Time     `json:"checked,omitzero"`       // when it has found them
+	FailedUnits []string      `json:"failed_units,omitempty"` // declared ones, and the services of declared timers
+
 	Runs []PastRun `json:"runs,omitempty"` // newest first; only for the page
 }
 
 func (h *HostStatus) needsAttention() bool {
 	hasBadTimer := h.Timer != nil && h.Timer.State != TimerOK
-	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0
+	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0 || h.showState() == hostFaulty
+}
+
+// showState returns the word for a person. The JSON keeps the result of the apply.
+func (h *HostStatus) showState() HostState {
+	if h.State == HostOK && len(h.Faults)+len(h.FailedUnits) > 0 {
+		return hostFaulty
+	}
+	return h.State
 }
 
 // TimerState says how an enabled timer is doing.
@@ -90,7 +103,7 @@ type statusLine struct {
 }
 
 func newStatusLine(h *HostStatus) statusLine {
-	line := statusLine{Host: escape.Text(h.Host), State: escape.Text(string(h.State))}
+	line := statusLine{Host: escape.Text(h.Host), State: escape.Text(string(h.showState()))}
 	if h.Last != nil {
 		line.Age, line.By = describeAge(h.Time.Sub(h.Last.Ended())), escape.Text(nameStarter(h.Last))
 		line.Commit = escape.Text(describeCommit(h))
@@ -125,7 +138,7 @@ func StatusText(hosts []HostStatus, o Options) (text []byte) {
 		for n, cell := range row {
 			padding := strings.Repeat(" ", widths[n]-columns.Cells(cell))
 			if n == stateColumn {
-				cell = o.paint(styleState(hosts[i].State).color, cell)
+				cell = o.paint(styleState(hosts[i].showState()).color, cell)
 			}
 			line, used = line+cell+padding, used+widths[n]
 		}
@@ -145,7 +158,7 @@ func styleState(s HostState) stateStyle {
 	switch s {
 	case HostOK:
 		return stateStyle{green, "run"}
-	case HostFailed, HostHeld, HostUnknown:
+	case HostFailed, HostHeld, HostUnknown, hostFaulty:
 		return stateStyle{red, "bad"}
 	}
 	return stateStyle{yellow, "change"}

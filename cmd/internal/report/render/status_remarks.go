@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,14 +12,14 @@ import (
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
-	remarkOnFailure, remarkOnHold, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
 func remarkOnFailure(h *HostStatus) string {
 	switch {
 	case h.Problem != nil, h.Error != "":
-		return describeRefusal(h.Error, h.Problem)
+		return DescribeRefusal(h.Error, h.Problem)
 	case len(h.Failed) > 0:
 		return listSome(h.Failed) + " failed"
 	case h.State != HostFailed || h.Last == nil:
@@ -29,14 +30,16 @@ func remarkOnFailure(h *HostStatus) string {
 	return "the apply ended with " + endOfRun(h.Last)
 }
 
-func describeRefusal(message string, problem *model.Pos) string {
+// DescribeRefusal says why an apply has ended before its first resource.
+func DescribeRefusal(message string, problem *model.Pos) string {
 	if problem != nil {
 		return "the manifest does not load: " + problem.String()
 	}
 	return message
 }
 
-func remarkOnHold(h *HostStatus) string {
+// DescribeHold says what an undo has taken back, or returns "".
+func DescribeHold(h *HostStatus) string {
 	if h.Held == nil {
 		return ""
 	}
@@ -48,6 +51,29 @@ func remarkOnHold(h *HostStatus) string {
 		text += ": " + listSome(h.Held.Worse) + " failed"
 	}
 	return text
+}
+
+func remarkOnFaults(h *HostStatus) string {
+	const maxShown = 3
+	var texts []string
+	for _, f := range h.Faults[:min(len(h.Faults), maxShown)] {
+		texts = append(texts, f.ID+" ("+describeSpan(h.Time.Sub(f.Since))+"): "+f.Text)
+	}
+	if len(h.Faults) > maxShown {
+		texts = append(texts, "settle check shows "+model.CountNoun(len(h.Faults)-maxShown, "more fault"))
+	}
+	if age := h.Time.Sub(h.Checked); len(texts) > 0 && age >= time.Hour {
+		texts = append(texts, "last checked "+describeAge(age))
+	}
+	return strings.Join(texts, "; ")
+}
+
+// remarkOnUnits leaves the service of the manifest's own timer to remarkOnTimer.
+func remarkOnUnits(h *HostStatus) string {
+	units := slices.DeleteFunc(slices.Clone(h.FailedUnits), func(unit string) bool {
+		return h.Timer != nil && h.Timer.State == TimerFailed && unit == h.Timer.Service
+	})
+	return textIf(len(units) > 0, "systemd reports "+listSome(units)+" as failed")
 }
 
 func remarkOnRejected(h *HostStatus) string {
@@ -119,7 +145,9 @@ func remarkOnTimer(h *HostStatus) string {
 }
 
 func remarkOnRepairs(h *HostStatus) string {
-	return textIf(len(h.Repaired) > 0, fmt.Sprintf("%d repaired since yesterday", len(h.Repaired)))
+	const maxNamed = 5
+	names := strings.Join(h.Repaired[:min(len(h.Repaired), maxNamed)], ", ") + textIf(len(h.Repaired) > maxNamed, ", …")
+	return textIf(len(h.Repaired) > 0, fmt.Sprintf("%d repaired since yesterday: %s", len(h.Repaired), names))
 }
 
 func textIf(holds bool, text string) string {

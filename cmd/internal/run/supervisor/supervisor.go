@@ -150,8 +150,9 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	s.recorder = &undo.Recorder{
 		Store: records, Run: s.opts.Report.Run, Rollout: s.opts.Rollout, Creations: s.opts.Memory.Creations,
 		Reversers: sync.OnceValue(s.newReversers), ReadHold: s.opts.State.ReadHold, ReadFreeSpace: files.ReadFreeSpace,
-		Start:  func() map[string]bool { return s.judge.Before() },
-		Redact: func(text string) string { return s.opts.Project().Redactor.Redact(text) },
+		Questions: s.opts.State.ReadQuestions,
+		Start:     func() map[string]bool { return s.judge.Before() },
+		Redact:    func(text string) string { return s.opts.Project().Redactor.Redact(text) },
 		Current: func() (*model.Manifest, []string) {
 			p := s.opts.Project()
 			return p.Whole, p.Secrets

@@ -36,6 +36,8 @@ type start struct {
 	Before map[string]bool `json:"before"`
 
 	Rollout time.Time `json:"rollout,omitzero"`
+	// Questions are those of settle check, as the state has them.
+	Questions string `json:"questions,omitempty"`
 }
 
 // creations are the records of an object before the run.
@@ -104,6 +106,9 @@ func (r *Record) replay(e *entry) {
 }
 
 func (r *Record) replayStart(s *start) {
+	if len(r.Runs) == 0 {
+		r.questions = s.Questions
+	}
 	r.Runs = append(r.Runs, s.Run)
 	r.Before = s.Before
 	r.hash = s.Hash

@@ -17,6 +17,7 @@ type Record struct {
 
 	hash      string    // of the manifest of the last run
 	rollout   time.Time // of the last run
+	questions string    // from before the first run
 	steps     []*step
 	items     []*item
 	edges     map[string][]string // what each resource of steps waits for, and so on upstream

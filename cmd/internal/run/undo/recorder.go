@@ -28,6 +28,7 @@ type Recorder struct {
 	Current       func() (whole *model.Manifest, secrets []string)
 	Redact        func(string) string // hides these secrets
 	ReadHold      func() []byte
+	Questions     func() []byte // of settle check; it may be nil
 	ReadFreeSpace func(dir string) (bytes int64, isKnown bool)
 
 	mu        sync.Mutex
@@ -156,7 +157,11 @@ func (c *Recorder) begin() error {
 	}
 	c.index()
 	whole, _ := c.Current()
-	err := c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}}, false)
+	s := &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}
+	if c.Questions != nil {
+		s.Questions = string(c.Questions())
+	}
+	err := c.record.add(&entry{Start: s}, false)
 	c.hasBegun = err == nil
 	return err
 }

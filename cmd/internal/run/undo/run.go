@@ -127,7 +127,7 @@ func (a *attempt) finish() error {
 		hold.Cause.Connected = hold.listConnected(a.opts.Whole)
 	}
 	unsaved := a.opts.Journal.SaveHold(hold.Encode())
-	if err := errors.Join(unrestored, unsaved); err != nil {
+	if err := errors.Join(unrestored, unsaved, a.restoreQuestions()); err != nil {
 		return err
 	}
 	if a.record.begun == nil { // begin has failed
@@ -139,6 +139,14 @@ func (a *attempt) finish() error {
 		return err
 	}
 	return Locate(a.opts.State).Close(a.record)
+}
+
+// restoreQuestions gives settle check the questions from before the run, unless only a part of that goes back.
+func (a *attempt) restoreQuestions() error {
+	if a.choice.order.Only != nil {
+		return nil
+	}
+	return a.opts.Journal.SaveQuestions([]byte(a.record.questions))
 }
 
 func (a *attempt) describeEnd() *undone {

@@ -10,6 +10,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// Try returns why a check fails, or nil.
+func Try(ctx context.Context, c model.Check) error {
+	a := Answer{Check: c}
+	a.try(ctx)
+	return a.Err
+}
+
 // try asks a check until it passes, at most as often as its tries allow.
 func (a *Answer) try(ctx context.Context) {
 	for try := 1; ; try++ {

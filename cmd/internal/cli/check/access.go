@@ -1,0 +1,97 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources"
+)
+
+// accessInterval is how long a test of access counts that has found nothing. The test takes seconds.
+const accessInterval = time.Hour
+
+// accessTest is the test of the key access, as the last apply has accepted it.
+type accessTest struct {
+	memory tested.Memory
+	now    time.Time
+	passed time.Time // when it has last found nothing; zero when it is due
+}
+
+// newAccessTest takes the time at which the test has last passed, and that of the last change by an apply.
+func newAccessTest(store journal.Store, passed, changed, now time.Time) *accessTest {
+	t := &accessTest{memory: tested.DecodeMemory(store.ReadAccess()), now: now}
+	if age := now.Sub(passed); age >= 0 && age < accessInterval && passed.After(changed) {
+		t.passed = passed
+	}
+	return t
+}
+
+func (t *accessTest) count() int {
+	if t.memory.List == nil {
+		return 0
+	}
+	return 1
+}
+
+// ask returns the failures by id. A result that is unknown is none.
+func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]error {
+	if t.memory.List == nil || !t.passed.IsZero() {
+		return nil
+	}
+	found := make(chan map[string]error, 1)
+	err := askInTime(ctx, func(ctx context.Context) error {
+		found <- t.test(ctx, w)
+		return ctx.Err()
+	})
+	if err != nil {
+		return map[string]error{model.CheckAccess: err}
+	}
+	failures := <-found
+	if len(failures) == 0 {
+		t.passed = t.now
+	}
+	return failures
+}
+
+func (t *accessTest) test(ctx context.Context, w resources.World) map[string]error {
+	list := *t.memory.List
+	list.Login = false // a login each hour would fill the logs, and hide the real ones
+	reasons := map[string][]string{}
+	rows := resources.TestAccess(ctx, w, &list)
+	for _, row := range rows {
+		if row.Result == model.AccessNo && rows.ShutsOut(row.Admin) {
+			reasons[model.CheckAccess] = append(reasons[model.CheckAccess], row.Admin+" is locked out from "+row.From+": "+row.Reason)
+		}
+	}
+	for _, v := range t.findViolations(ctx, w, &list).Filter(model.Opening.IsOpen) {
+		id := model.CheckOthers
+		if v.From != "" {
+			id = model.CheckOnlyFrom
+		}
+		reasons[id] = append(reasons[id], v.Reason)
+	}
+	failures := map[string]error{}
+	for _, id := range slices.Sorted(maps.Keys(reasons)) {
+		failures[id] = errors.New(reasons[id][0])
+		if more := len(reasons[id]) - 1; more > 0 {
+			failures[id] = fmt.Errorf("%s; settle access shows %d more", reasons[id][0], more)
+		}
+	}
+	return failures
+}
+
+func (t *accessTest) findViolations(ctx context.Context, w resources.World, list *model.Access) model.Openings {
+	if list.Others == nil && !list.OnlyFrom {
+		return nil
+	}
+	outsiders, machine := &tested.Outsiders{Former: t.memory, List: list}, run.DescribeMachine(w)
+	return outsiders.ListViolations(machine.TestOutsiders(ctx, outsiders))
+}

@@ -1,0 +1,117 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+const (
+	// answerTime is the limit for one question, with all its tries.
+	answerTime = time.Minute
+	// grace is the time between TERM and KILL after that.
+	grace = 2 * time.Second
+	// maxAtOnce bounds the processes, and still lets many questions wait side by side.
+	maxAtOnce = 32
+	// maxText is the length of the text of a fault, in bytes.
+	maxText = 400
+)
+
+var errNoAnswer = errors.New("no answer within 60 seconds")
+
+// failure is a question that has failed.
+type failure struct {
+	model.Question
+	text  string
+	since time.Time
+}
+
+// askAll asks the questions side by side, and returns the failures in the order of their ids.
+func askAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
+	w.Grace = grace
+	asker := resources.NewTable(w).Asker
+	var (
+		mu       sync.Mutex
+		beside   sync.WaitGroup
+		services []model.Question
+	)
+	note := func(q model.Question, err error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if err != nil {
+			failures = append(failures, failure{Question: q, text: strings.TrimPrefix(err.Error(), "exit 1: ")})
+		}
+	}
+	slots := make(chan struct{}, maxAtOnce)
+	for _, q := range all {
+		switch {
+		case q.Form == nil:
+		case q.Kind == model.AskService:
+			services = append(services, q)
+		default:
+			beside.Go(func() {
+				slots <- struct{}{}
+				defer func() { <-slots }()
+				note(q, askInTime(ctx, func(ctx context.Context) error { return ask(ctx, asker, q) }))
+			})
+		}
+	}
+	beside.Go(func() {
+		for id, err := range access.ask(ctx, w) {
+			note(model.Question{ID: id}, err)
+		}
+	})
+	down := asker.AskServices(ctx, services) // its manager has a shorter limit
+	for _, q := range services {
+		note(q, down[q.ID])
+	}
+	beside.Wait()
+	slices.SortFunc(failures, func(a, b failure) int { return strings.Compare(a.ID, b.ID) })
+	return failures
+}
+
+func ask(ctx context.Context, asker resources.Asker, q model.Question) error {
+	spec, err := asker.Restore(q)
+	if err != nil {
+		return err
+	}
+	return verdict.Try(ctx, model.Check{Spec: spec, Tries: q.Tries, TrySleep: q.TrySleep, Passes: q.Passes})
+}
+
+// askInTime gives a question answerTime. It does not wait for a process that no signal ends, as on a dead mount.
+func askInTime(ctx context.Context, ask func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	answer := make(chan error, 1)
+	go func() { answer <- ask(ctx) }()
+	select {
+	case err := <-answer:
+		if err == nil || ctx.Err() == nil {
+			return err
+		}
+	case <-time.After(answerTime + 2*grace):
+	}
+	return errNoAnswer
+}
+
+// shorten returns a text as one line without secrets.
+func shorten(text string, secrets questions.Sums) string {
+	const margin = 64 // a secret that begins before the cut has to be seen, and is then hidden to its end
+	isLong := len(text) > maxText+margin
+	if isLong {
+		text = text[:maxText+margin]
+	}
+	text = secrets.Redact(text)
+	if isLong {
+		text = text[:max(0, len(text)-margin)] + "…"
+	}
+	return strings.Join(strings.Fields(strings.ToValidUTF8(text, "")), " ")
+}

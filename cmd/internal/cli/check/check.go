@@ -1,0 +1,84 @@
+// Package check is the work of settle check: it asks the questions that the last apply has stored, and turns
+// their answers into faults. It loads no manifest, takes no lock, and writes only its own answers.
+package check
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources"
+)
+
+// Read asks this machine about one manifest. The result lacks the name of the host. It calls warn when the answers
+// cannot be saved, which is to be expected on a full disk.
+func Read(ctx context.Context, store journal.Store, w resources.World, now time.Time, warn func(error)) render.HostFaults {
+	h := render.HostFaults{Manifest: store.Identity, Time: now, Faults: []model.Fault{}}
+	if err := store.FindUntrusted(); err != nil { // its questions are commands
+		h.ExitCode, h.Error = exit.Failed, err.Error()
+		return h
+	}
+	stored := questions.Decode(store.ReadQuestions())
+	runs := readRuns(store, stored, now)
+	h.IsApplying, h.IsPaused = runs.isApplying, runs.isPaused
+	if stored == nil {
+		h.Faults = append(runs.faults, NewUnapplied(now, "no apply has stored what to ask"))
+		h.ExitCode = exit.Failed
+		return h
+	}
+	last := questions.DecodeAnswers(store.ReadAnswers())
+	next := questions.Answers{Time: now, Failing: map[string]time.Time{}}
+	access := newAccessTest(store, last.AccessPassed, runs.changed, now)
+	failures := askAll(ctx, w, stored.Questions, access)
+	if ctx.Err() != nil {
+		return h
+	}
+	for i := range failures {
+		f := &failures[i]
+		f.text = shorten(f.text, stored.Secrets)
+		f.since = cmp.Or(last.Failing[f.ID], now)
+		next.Failing[f.ID] = f.since
+	}
+	h.Questions, h.NotAsked = count(stored.Questions)
+	h.Questions += access.count()
+	next.Faults, h.Pending = runs.judge(failures, now)
+	next.AccessPassed = access.passed
+	if h.Faults = append(h.Faults, slices.Concat(runs.faults, next.Faults)...); len(h.Faults) > 0 {
+		h.ExitCode = exit.Failed
+	}
+	if err := store.SaveAnswers(next.Encode()); err != nil {
+		warn(err)
+	}
+	return h
+}
+
+// NewUnapplied returns the fault of a machine that has no questions.
+func NewUnapplied(now time.Time, why string) model.Fault {
+	return model.Fault{ID: idQuestions, Since: now, Text: why + ": settle check needs one apply of the whole manifest, by settle 0.6 or later"}
+}
+
+// FindDeclaring returns the identity of the manifest that has stored a question with an id, or "".
+// Of several, it is the one that was applied last.
+func FindDeclaring(dir, id string) string {
+	for _, text := range (journal.Store{Dir: dir}).ReadAllQuestions() {
+		if stored := questions.Decode(text); stored.Has(id) {
+			return stored.Name
+		}
+	}
+	return ""
+}
+
+func count(all []model.Question) (asked int, notAsked []string) {
+	for _, q := range all {
+		if q.Form == nil {
+			notAsked = append(notAsked, q.ID)
+		}
+	}
+	return len(all) - len(notAsked), notAsked
+}

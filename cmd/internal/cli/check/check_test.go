@@ -1,0 +1,84 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/model"
+)
+
+func newResult(id string, status model.Status) (r model.ResourceReport) {
+	r.ID, r.Status = id, status
+	return r
+}
+
+func TestOneCauseGivesOneFault(t *testing.T) {
+	now := time.Now()
+	down := failure{Question: model.Question{ID: "service#web", Kind: model.AskService}, since: now}
+	longDown := failure{Question: down.Question, since: now.Add(-time.Hour)}
+	covering := func(id string, causes ...string) failure {
+		return failure{Question: model.Question{ID: id, Kind: model.AskCheck, Causes: causes}, since: now}
+	}
+	aged := func(age time.Duration) failure {
+		return failure{Question: model.Question{ID: "alert:a", Kind: model.AskCheck, For: time.Hour}, since: now.Add(-age)}
+	}
+	failed := []model.ResourceReport{newResult("package#web", model.Failed), newResult(down.ID, model.Skipped), newResult("exec#optional", model.Failed)}
+	failed[1].RootCause, failed[2].Ignored = "package#web", true
+	for _, c := range []struct {
+		situation string
+		applied   []model.ResourceReport
+		failures  []failure
+		want      string
+	}{
+		{"a service explains the check that covers it", nil, []failure{covering("check:a", "service#web"), down}, "service#web[check:a]"},
+		{"unless that has begun to fail much later", nil, []failure{covering("check:a", down.ID), longDown}, "service#web[] check:a[]"},
+		{"an alert may follow later", nil, []failure{covering("alert:a", down.ID), longDown}, "service#web[alert:a]"},
+		{"a service explains no other check", nil, []failure{covering("check:a"), down}, "service#web[] check:a[]"},
+		{"a failed resource explains what it has skipped", failed, []failure{covering("check:a", "service#web"), down}, "package#web[service#web check:a]"},
+		{"a service that has failed and is down counts once", []model.ResourceReport{newResult(down.ID, model.Failed)}, []failure{down}, "service#web[]"},
+		{"an alert waits for its time", nil, []failure{aged(time.Hour - time.Second)}, "pending"},
+		{"and no longer", nil, []failure{aged(time.Hour)}, "alert:a[]"},
+	} {
+		r := &runs{causes: map[string]string{}}
+		r.addFailed(&model.Report{Resources: c.applied}, nil, now)
+		faults, pending := r.judge(c.failures, now)
+		var got []string
+		for _, f := range append(r.faults, faults...) {
+			got = append(got, fmt.Sprintf("%s%v", f.ID, f.Also))
+		}
+		if len(pending) > 0 {
+			got = append(got, "pending")
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
+		}
+	}
+}
+
+func TestAQuestionThatHangsHasFailed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := make(chan struct{})
+		defer close(stuck)
+		for name, ask := range map[string]func(context.Context) error{
+			"until its context ends": func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
+			"for ever":               func(context.Context) error { <-stuck; return nil },
+		} {
+			if err := askInTime(t.Context(), ask); !errors.Is(err, errNoAnswer) {
+				t.Errorf("%s: got %v", name, err)
+			}
+		}
+	})
+}
+
+func TestATextIsOneShortLine(t *testing.T) {
+	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), questions.Sums{})
+	if !strings.HasPrefix(got, "a b é") || !strings.HasSuffix(got, "é…") || len(got) > maxText+len("…") {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,140 @@
+package check
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/status"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// The ids of the faults of the runs. A resource that has failed has its own id.
+const (
+	idHeld      = "run:held"
+	idManifest  = "run:manifest"
+	idStuck     = "run:stuck"
+	idPaused    = "run:paused"
+	idState     = "run:state"
+	idQuestions = "run:questions"
+)
+
+const (
+	maxApply = time.Hour
+	maxPause = 24 * time.Hour // without an end
+	// maxLag is how long after a fault a check may begin to fail because of it. An alert may follow days later.
+	maxLag = 10 * time.Minute
+)
+
+// runs is what the state says of the applies.
+type runs struct {
+	faults               []model.Fault
+	causes               map[string]string // the id of the fault that explains a resource, by the id of the resource
+	isApplying, isPaused bool
+	changed              time.Time // the end of the last run that has changed something
+}
+
+func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *runs {
+	h, report, changed := status.ReadRuns(store, now)
+	r := &runs{causes: map[string]string{}, isApplying: h.Running != nil, isPaused: h.Pause != nil, changed: changed}
+	if h.State == render.HostUnknown {
+		r.add(idState, now, h.Error)
+		return r
+	}
+	if h.IsRefused {
+		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+render.DescribeRefusal(h.Error, h.Problem))
+	}
+	if h.State == render.HostHeld {
+		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), render.DescribeHold(&h)+"; correct the manifest and apply, or run settle apply --again")
+		for _, id := range h.Held.Resources {
+			r.causes[id] = idHeld
+		}
+	}
+	if report != nil {
+		r.addFailed(report, stored, h.Last.Ended())
+	}
+	if r.isApplying && now.Sub(h.Running.Started) >= maxApply {
+		r.add(idStuck, h.Running.Started, "an apply has run for over an hour; settle history shows it")
+	}
+	if r.isPaused && h.Pause.Until.IsZero() && now.Sub(h.Pause.Since) >= maxPause {
+		r.add(idPaused, h.Pause.Since, h.Pause.Error())
+	}
+	return r
+}
+
+func (r *runs) add(id string, since time.Time, text string) {
+	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, questions.Sums{})}) // the state has it redacted
+}
+
+// addFailed adds the resources that have failed in the last apply, and such checks as are not asked again.
+// A hold tells of a run that was undone.
+func (r *runs) addFailed(report *model.Report, stored *questions.Stored, ended time.Time) {
+	if report.Undo != nil && len(r.causes) > 0 {
+		return
+	}
+	for i := range report.Resources {
+		switch o := &report.Resources[i]; {
+		case r.causes[o.ID] != "":
+		case o.Status == model.Failed && !o.Ignored:
+			r.causes[o.ID] = o.ID
+			r.add(o.ID, ended, "it has failed in the last apply: "+o.Reason)
+		case o.Status == model.Skipped:
+			r.causes[o.ID] = cmp.Or(r.causes[o.RootCause], o.RootCause)
+		}
+	}
+	for _, c := range report.Checks {
+		if c.Status == model.CheckFailed && stored.Has(c.ID) && !stored.Asks(c.ID) {
+			r.causes[c.ID] = c.ID
+			r.add(c.ID, ended, "it has failed in the last apply: "+c.Reason)
+		}
+	}
+}
+
+// judge turns the failures of questions into faults, one for each cause. An alert is pending until its time is up.
+// A failure that a fault of the runs explains is added to that fault.
+func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model.Fault) {
+	isOfCheck := func(f failure) bool { return f.Kind == model.AskCheck }
+	ofResources := slices.DeleteFunc(slices.Clone(failures), isOfCheck)
+	ofChecks := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !isOfCheck(f) })
+	for _, f := range slices.Concat(ofResources, ofChecks) {
+		fault := model.Fault{ID: f.ID, Text: f.text, Since: f.since}
+		switch cause := r.findCause(f, faults); {
+		case cause != nil && cause.ID != f.ID:
+			cause.Also = append(cause.Also, f.ID)
+		case cause != nil:
+		case now.Sub(f.since) < f.For:
+			pending = append(pending, fault)
+		default:
+			faults = append(faults, fault)
+			r.causes[f.ID] = f.ID
+		}
+	}
+	return faults, pending
+}
+
+// findCause returns the fault that explains a failure, or nil.
+func (r *runs) findCause(f failure, faults []model.Fault) *model.Fault {
+	for _, id := range append([]string{f.ID}, f.Causes...) {
+		cause := r.causes[id]
+		if cause == "" && status.IsPullTimer(id) { // each pull of a manifest that does not load fails
+			cause = idManifest
+		}
+		if cause == "" || cause == idHeld { // a machine has to work after an undo
+			continue
+		}
+		explains := func(fault model.Fault) bool {
+			isLateCheck := strings.HasPrefix(f.ID, model.CheckPrefix) && f.ID != cause && f.since.Sub(fault.Since) > maxLag
+			return fault.ID == cause && !isLateCheck
+		}
+		for _, list := range [][]model.Fault{r.faults, faults} {
+			if at := slices.IndexFunc(list, explains); at >= 0 {
+				return &list[at]
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,130 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// HostFaults is what settle check has found on one host, and its JSON object.
+type HostFaults struct {
+	Host     string    `json:"host"`
+	Manifest string    `json:"manifest"` // its name, or without one its path
+	ExitCode int       `json:"exit_code"`
+	Error    string    `json:"error"`         // why the host was not asked
+	Time     time.Time `json:"time,omitzero"` // by the clock of the host
+
+	Questions int           `json:"questions"` // that were asked
+	Faults    []model.Fault `json:"faults"`
+	Pending   []model.Fault `json:"pending,omitempty"`   // alerts that have not failed for their time yet
+	NotAsked  []string      `json:"not_asked,omitempty"` // ids
+
+	IsApplying bool `json:"applying,omitempty"`
+	IsPaused   bool `json:"paused,omitempty"`
+}
+
+// FaultsText returns a line for each host, and below it one for each fault. Quiet leaves out all that is no fault.
+func FaultsText(hosts []HostFaults, o Options) (text []byte) {
+	width := 0
+	for i := range hosts {
+		width = max(width, columns.Cells(escape.Text(hosts[i].Host)))
+	}
+	for i := range hosts {
+		h := &hosts[i]
+		if o.Quiet && h.ExitCode == exit.OK {
+			continue
+		}
+		text = fmt.Appendf(text, "%s  %s\n", padCell(escape.Text(h.Host), width), h.sumUp(o))
+		text = append(text, formatRows(h.listRows(o.Quiet))...)
+	}
+	return text
+}
+
+func (h *HostFaults) sumUp(o Options) string {
+	var line string
+	switch {
+	case h.ExitCode == exit.Later:
+		return o.paint(yellow, string(HostUnreachable)) + "  " + escape.Text(h.Error)
+	case h.Error != "":
+		return o.paint(red, string(HostUnknown)) + "  " + escape.Text(h.Error)
+	case len(h.Faults) > 0:
+		line = o.paint(red, model.CountNoun(len(h.Faults), "fault"))
+	default:
+		line = o.paint(green, string(HostOK)) + "  " + model.CountNoun(h.Questions, "question")
+	}
+	return line + textIf(h.IsApplying, "; an apply is running") + textIf(h.IsPaused, "; paused")
+}
+
+// faultRow has an id, an age and a text.
+type faultRow [3]string
+
+func (h *HostFaults) listRows(isQuiet bool) (rows []faultRow) {
+	for _, f := range h.Faults {
+		also := textIf(len(f.Also) > 0, " (also fails: "+listSome(f.Also)+")")
+		rows = append(rows, faultRow{f.ID, describeSpan(h.Time.Sub(f.Since)), f.Text + also})
+	}
+	if isQuiet {
+		return rows
+	}
+	for _, f := range h.Pending {
+		rows = append(rows, faultRow{f.ID, describeSpan(h.Time.Sub(f.Since)), "no fault yet: " + f.Text})
+	}
+	for _, id := range h.NotAsked {
+		rows = append(rows, faultRow{id, "not asked", ""})
+	}
+	return rows
+}
+
+func formatRows(rows []faultRow) (text []byte) {
+	var idWidth, ageWidth int
+	for _, row := range rows {
+		idWidth, ageWidth = max(idWidth, columns.Cells(escape.Text(row[0]))), max(ageWidth, len(row[1]))
+	}
+	for _, row := range rows {
+		line := "  " + padCell(escape.Text(row[0]), idWidth) + "  " + padCell(row[1], ageWidth) + "  " + escape.Text(row[2])
+		text = append(text, strings.TrimRight(line, " ")+"\n"...)
+	}
+	return text
+}
+
+func padCell(text string, width int) string {
+	return text + strings.Repeat(" ", width-columns.Cells(text))
+}
+
+// describeSpan says for how long a fault is known.
+func describeSpan(age time.Duration) string {
+	if span, isPast := strings.CutSuffix(describeAge(age), " ago"); isPast {
+		return "for " + span
+	}
+	return "new"
+}
+
+// FaultMetrics returns the hosts for the textfile collector of node_exporter. byHost adds the label host.
+func FaultMetrics(hosts []HostFaults, manifest string, byHost bool) []byte {
+	code := Family{Name: "settle_check_exit_code", Type: "gauge", Help: "Exit code of the last settle check."}
+	asked := Family{Name: "settle_check_timestamp_seconds", Type: "gauge", Help: "When settle check has last asked, in seconds since 1970."}
+	count := Family{Name: "settle_faults", Type: "gauge", Help: "Faults that the last settle check has found."}
+	since := Family{Name: "settle_fault_since_timestamp_seconds", Type: "gauge", Help: "Since when each fault is known, in seconds since 1970."}
+	for i := range hosts {
+		h, labels := &hosts[i], []Label{{"manifest", manifest}}
+		if byHost {
+			labels = append(labels, Label{"host", h.Host})
+		}
+		code.Samples = append(code.Samples, Sample{Labels: labels, Value: float64(h.ExitCode)})
+		if h.Error != "" { // no count would be true
+			continue
+		}
+		asked.Samples = append(asked.Samples, Sample{Labels: labels, Value: float64(h.Time.Unix())})
+		count.Samples = append(count.Samples, Sample{Labels: labels, Value: float64(len(h.Faults))})
+		for _, f := range h.Faults {
+			since.Samples = append(since.Samples, Sample{Labels: append(slices.Clip(labels), Label{"id", f.ID}), Value: float64(f.Since.Unix())})
+		}
+	}
+	return exposeFamilies([]Family{code, asked, count, since})
+}

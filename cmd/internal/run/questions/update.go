@@ -1,0 +1,167 @@
+package questions
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Apply is what an apply knows at its end.
+type Apply struct {
+	Manifest *model.Manifest // the whole one
+	Types    []model.Type
+	Report   *model.Report
+	Secrets  []string
+
+	IsWhole bool // it has no selection, and has come to its end
+	IsHeld  bool // it skips a change that was undone, so the machine is not meant to be as the manifest says
+}
+
+// Update returns the questions after an apply. former and the result are nil until a whole apply has stored some.
+func (a *Apply) Update(former *Stored) *Stored {
+	u := update{Apply: *a, former: map[string]model.Question{}, results: map[string]*model.ResourceReport{}, answers: map[string]model.CheckStatus{}}
+	switch {
+	case a.Report.IsUndone(), former == nil && !a.IsWhole:
+		return former
+	case former == nil:
+		former = &Stored{Name: a.Manifest.Identity}
+	case a.IsHeld:
+		u.IsWhole = false
+	}
+	for _, q := range former.Questions {
+		u.former[q.ID] = q
+	}
+	for i := range a.Report.Resources {
+		u.results[a.Report.Resources[i].ID] = &a.Report.Resources[i]
+	}
+	for _, c := range a.Report.Checks {
+		u.answers[c.ID] = c.Status
+	}
+	u.addResources()
+	u.addChecks()
+	u.keepUnreached()
+	slices.SortFunc(u.next, func(p, q model.Question) int { return strings.Compare(p.ID, q.ID) })
+	next := &Stored{Name: a.Manifest.Identity, Questions: u.next}
+	if slices.ContainsFunc(u.next, mayPrint) {
+		next.Secrets = former.Secrets.next(a.Secrets, u.keepsFormer)
+	}
+	return next
+}
+
+func mayPrint(q model.Question) bool { return q.Kind != model.AskService && q.Form != nil }
+
+// update is the work of one Update.
+type update struct {
+	Apply
+	former  map[string]model.Question // those that are not decided yet
+	results map[string]*model.ResourceReport
+	answers map[string]model.CheckStatus
+
+	next        []model.Question
+	keepsFormer bool
+}
+
+func (u *update) add(q model.Question) {
+	u.next = append(u.next, q)
+	delete(u.former, q.ID)
+}
+
+func (u *update) keep(id string) {
+	if q, ok := u.former[id]; ok {
+		u.add(q)
+		u.keepsFormer = true
+	}
+}
+
+// isAsDeclared reports whether the apply has left a resource as the manifest says, or a guard has kept it from that.
+func (u *update) isAsDeclared(id string) bool {
+	r := u.results[id]
+	return r != nil && (r.Status == model.Stable || r.Status == model.Changed)
+}
+
+// addResources adds the services and the objects with health. One that a guard has left alone need not work.
+func (u *update) addResources() {
+	for _, t := range u.Types {
+		if t.ListQuestions == nil {
+			continue
+		}
+		for _, q := range t.ListQuestions() {
+			switch {
+			case !u.isAsDeclared(q.ID):
+				u.keep(q.ID)
+			case !u.results[q.ID].Has(model.CauseGuard):
+				u.add(q)
+			}
+		}
+	}
+}
+
+// addChecks adds the checks that have passed or are new, and the alerts.
+func (u *update) addChecks() {
+	upstream := u.listAskedUpstream()
+	for _, c := range u.Manifest.Checks {
+		q := newQuestion(model.Alert{Check: c}, upstream)
+		former, isKnown := u.former[c.ID]
+		if u.answers[c.ID] == model.CheckPassed || u.IsWhole && !isKnown {
+			u.add(q)
+			continue
+		}
+		if isKnown && u.answers[c.ID] == model.CheckFailed {
+			former.IsFormer = !bytes.Equal(former.Form, q.Form)
+			u.former[c.ID] = former
+		}
+		u.keep(c.ID)
+	}
+	for _, alert := range u.Manifest.Alerts {
+		if _, isKnown := u.former[alert.ID]; u.IsWhole && (alert.Spec != nil || !isKnown) {
+			u.add(newQuestion(alert, upstream))
+		} else {
+			u.keep(alert.ID)
+		}
+	}
+}
+
+// listAskedUpstream returns the resources with a question that each resource waits for directly.
+func (u *update) listAskedUpstream() map[string][]string {
+	isAsked, upstream := map[string]bool{}, map[string][]string{}
+	for _, q := range u.next {
+		isAsked[q.ID] = true
+	}
+	if len(isAsked) == 0 || len(u.Manifest.Checks)+len(u.Manifest.Alerts) == 0 {
+		return nil
+	}
+	all := u.Manifest.Resources
+	for i := range all {
+		for _, e := range all[i].Upstream {
+			if id := all[e.On].ID(); isAsked[id] {
+				upstream[all[i].ID()] = append(upstream[all[i].ID()], id)
+			}
+		}
+	}
+	return upstream
+}
+
+func newQuestion(a model.Alert, upstream map[string][]string) model.Question {
+	q := model.Question{ID: a.ID, Kind: model.AskCheck, For: a.For, Tries: a.Tries, TrySleep: a.TrySleep, Passes: a.Passes}
+	if storable, ok := a.Spec.(model.StorableCheck); ok {
+		q.Form = storable.Form()
+	}
+	for _, id := range a.Covers {
+		q.Causes = append(append(q.Causes, id), upstream[id]...)
+	}
+	slices.Sort(q.Causes)
+	q.Causes = slices.Compact(q.Causes)
+	return q
+}
+
+// keepUnreached keeps the former questions of which the apply has learned nothing.
+func (u *update) keepUnreached() {
+	for id := range u.former {
+		hasLeft := u.IsWhole && u.results[id] == nil
+		if !hasLeft && !u.isAsDeclared(id) {
+			u.keep(id)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package questions_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/model"
+)
+
+// form is the Spec of a check.
+type form struct {
+	model.FactReader
+	text string
+}
+
+func (f form) Form() []byte { return []byte(f.text) }
+
+// newApply reads words such as "service#a=2:failed": an id, the form of its question, and what the apply has made of it.
+// Without a form, the manifest has no question of that id.
+func newApply(text string) *questions.Apply {
+	a := &questions.Apply{Manifest: &model.Manifest{}, Report: &model.Report{}, IsWhole: !strings.Contains(text, "part"), IsHeld: strings.Contains(text, "held")}
+	var services []model.Question
+	for word := range strings.FieldsSeq(text) {
+		id, rest, _ := strings.Cut(word, "=")
+		version, outcome, _ := strings.Cut(rest, ":")
+		c := model.Check{ID: id, Spec: form{text: version}}
+		switch {
+		case id == "undone":
+			a.Report.Undo = &model.UndoReport{Worse: []string{"check:a"}}
+		case strings.HasPrefix(id, model.AlertPrefix):
+			a.Manifest.Alerts = append(a.Manifest.Alerts, model.Alert{Check: c})
+		case strings.HasPrefix(id, model.CheckPrefix):
+			a.Manifest.Checks = append(a.Manifest.Checks, c)
+			a.Report.Checks = append(a.Report.Checks, model.CheckReport{ID: id, Status: model.CheckStatus(outcome)})
+		case strings.HasPrefix(id, "service#"):
+			if version != "" {
+				services = append(services, model.Question{ID: id, Kind: model.AskService, Form: []byte(version)})
+			}
+			a.Report.Resources = append(a.Report.Resources, newResult(id, outcome)...)
+		}
+	}
+	a.Types = []model.Type{{ListQuestions: func() []model.Question { return services }}}
+	return a
+}
+
+func newResult(id, outcome string) []model.ResourceReport {
+	var r model.ResourceReport
+	r.ID, r.Status = id, model.Stable
+	switch outcome {
+	case "unselected":
+		return nil
+	case "failed":
+		r.Status = model.Failed
+	case "guarded":
+		r.Causes = []model.Cause{{Kind: model.CauseGuard}}
+	}
+	return []model.ResourceReport{r}
+}
+
+func TestWhatAnApplyStores(t *testing.T) {
+	for _, c := range []struct{ situation, applies, want string }{
+		{"a new check is stored although it fails", "check:a=1:failed", "check:a=1"},
+		{"an edit that passes replaces it", "check:a=1:passed > check:a=2:passed", "check:a=2"},
+		{"one that fails does not", "check:a=1:passed > check:a=2:failed", "check:a=1"},
+		{"an alert is always replaced", "alert:a=1 > alert:a=2", "alert:a=2"},
+		{"what has left the manifest is dropped", "alert:a=1 check:a=1:passed service#a=1 > alert:b=1", "alert:b=1"},
+		{"a service waits for its first success", "service#a=1:failed", ""},
+		{"a later failure keeps it", "service#a=1 > service#a=2:failed", "service#a=1"},
+		{"a guard drops it", "service#a=1 > service#a=1:guarded", ""},
+		{"so does ensure: stopped, also in a part", "service#a=1 > part service#a=", ""},
+		{"a removal that fails keeps it", "service#a=1 > service#a=:failed", "service#a=1"},
+		{"a first apply of a part stores nothing", "part service#a=1", "nothing"},
+		{"a part keeps the others", "service#a=1 service#b=1 alert:a=1 > part service#a=2 service#b=2:unselected", "alert:a=1 service#a=2 service#b=1"},
+		{"a part adds only checks that pass", "> part check:a=1:passed check:b=1:not_asked alert:a=1", "check:a=1"},
+		{"a hold makes an apply a part", "alert:a=1 > held alert:a=2 check:a=1:passed", "alert:a=1 check:a=1"},
+		{"unless it is the first", "held alert:a=1", "alert:a=1"},
+		{"an undone apply stores nothing", "check:a=1:passed > undone check:a=2:passed service#a=1", "check:a=1"},
+	} {
+		var stored *questions.Stored
+		for text := range strings.SplitSeq(c.applies, ">") {
+			stored = questions.Decode(newApply(text).Update(stored).Encode())
+		}
+		if got := spell(stored); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
+		}
+	}
+}
+
+func spell(stored *questions.Stored) string {
+	if stored == nil {
+		return "nothing"
+	}
+	var words []string
+	for _, q := range stored.Questions {
+		words = append(words, q.ID+"="+string(q.Form))
+	}
+	return strings.Join(words, " ")
+}
+
+func TestSumsHideSecrets(t *testing.T) {
+	long := "token-" + strings.Repeat("0123456789", 8)
+	a := newApply("alert:a=1")
+	a.Secrets = []string{"hunter 2&x", long, "first line\nsecond line", "abcd", "cdef"}
+	text := a.Update(nil).Encode()
+	stored := questions.Decode(text)
+	if again := a.Update(stored).Encode(); !slices.Equal(again, text) || strings.Contains(string(text), "hunter") {
+		t.Errorf("the second apply stores:\n%s\nthe first:\n%s", again, text)
+	}
+	for said, want := range map[string]string{
+		"no secret here":              "no secret here",
+		"a hunter 2&x, hunter 2&x":    "a ***, ***",
+		"https://a:hunter%202%26x@db": "https://a:***@db",
+		"<" + long + ">":              "<***>",
+		"cut " + long[:40]:            "cut ***",
+		"a second line.":              "a ***.",
+		"-abcdef-":                    "-***-",
+	} {
+		if got := stored.Secrets.Redact(said); got != want {
+			t.Errorf("%q: got %q, want %q", said, got, want)
+		}
+	}
+}

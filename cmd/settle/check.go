@@ -1,0 +1,129 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/check"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/model"
+)
+
+type checkCommand struct {
+	manifestArg
+	valueFlags
+	stateFlags
+	Name      string         `xor:"name" placeholder:"NAME" help:"The name of the manifest, on a machine that does not have its file."`
+	Declaring string         `xor:"name" placeholder:"ID" help:"In place of --name: the manifest that has this service, check or alert."`
+	Output    string         `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+	Report    []publish.File `sep:"none" placeholder:"FORMAT=FILE" help:"Write the faults to a file for Prometheus: metrics=FILE."`
+	hostFlags
+}
+
+// Help is shown by settle check --help.
+func (*checkCommand) Help() string {
+	return `Asks the checks, the alerts, the services and access as the last apply has stored them, and looks at the runs. It prints a line for each fault. It takes no lock, and changes nothing. Without hosts it asks this machine. To find mistakes in a manifest, use settle validate or settle plan.
+
+Examples:
+
+    settle check
+    settle check -q --limit web         only the faults
+    sudo settle check --name shop       on a host, without the project
+    settle check --report metrics=/var/lib/prometheus/node-exporter/faults.prom
+
+Exits 1 when a host has a fault, and else 75 when a host is unreachable.`
+}
+
+func (c *checkCommand) run(a *app) []exit.Ending {
+	path := cmp.Or(c.Manifest, argfiles.DefaultManifest)
+	c.Remote.AllowBroken()
+	if err := cmp.Or(c.Remote.Resolve(path), c.checkReports(path)); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	ask := c.askMachine
+	if c.Remote.IsRemote() {
+		ask = c.askHosts
+	}
+	site, end := ask(a, path)
+	switch {
+	case len(site.Hosts) == 0 || end.Cause != nil:
+		return []exit.Ending{end}
+	case a.guest != nil: // the operator chooses the format and the exit code
+		a.print(render.Document(site.Hosts[0]))
+		return nil
+	case c.Output == "json":
+		a.print(escape.Invisible(render.Document(site)))
+	default:
+		a.print(render.FaultsText(site.Hosts, render.Options{Quiet: a.Quiet, Color: a.color}))
+	}
+	for _, file := range c.Report {
+		name := cmp.Or(c.Name, operator.PeekName(path), site.Hosts[0].Manifest, path)
+		if err := publish.ReplaceFile(file.Path, render.FaultMetrics(site.Hosts, name, c.Remote.IsRemote())); err != nil {
+			return a.printRefusal(exit.Refuse(exit.Unwritten, "%w", err))
+		}
+	}
+	return []exit.Ending{site.Ending()}
+}
+
+func (c *checkCommand) checkReports(path string) error {
+	for _, file := range c.Report {
+		if file.Format != "metrics" {
+			return errors.New("--report: settle check writes only metrics; for JSON, use -o json")
+		}
+	}
+	files := reportFlags{CI: "none", Report: c.Report}
+	return cmp.Or(files.checkFiles([]string{path}), files.checkOutsideState(c.StateDir))
+}
+
+// askHosts collects the faults of each host. The manifest is loaded and sent only if its name depends on the host.
+func (c *checkCommand) askHosts(a *app, path string) (site check.Site, end exit.Ending) {
+	name := cmp.Or(c.Name, operator.PeekName(path))
+	r := relayed{mode: "check", manifest: path, values: c.valueFlags, format: c.Output, noManifest: name != "" || c.Declaring != ""}
+	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
+		remote.Collect = site.Receive
+		if c.Name == "" && c.Declaring == "" {
+			remote.Payload.Args = append(remote.Payload.Args, "--name="+name)
+		}
+	})
+	return site, end
+}
+
+// askMachine asks this machine. The site has no host after a refusal.
+func (c *checkCommand) askMachine(a *app, path string) (check.Site, exit.Ending) {
+	world, name := (&run.Request{StateDir: c.StateDir}).World(), c.Name
+	if c.Declaring != "" {
+		name = check.FindDeclaring(world.StateDir, c.Declaring)
+	}
+	if c.Declaring != "" && name == "" {
+		report := newReport("check", path)
+		fault := check.NewUnapplied(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
+		h := render.HostFaults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
+		return check.Site{Hosts: []render.HostFaults{h}}, exit.Ending{}
+	}
+	o := a.openByName(stateQuery{mode: "check", path: path, name: name, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	if o.end.Refused != nil {
+		return check.Site{}, o.end
+	}
+	ctx, stop := a.signals.Watch(context.Background(), 0)
+	defer stop()
+	world.Run = o.Report.Run
+	h := check.Read(ctx, o.store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
+	if ctx.Err() != nil {
+		return check.Site{}, exit.Ending{Cause: context.Cause(ctx)}
+	}
+	if !o.store.Exists() { // perhaps only sudo is missing
+		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
+			a.err.Warn(message)
+		}
+	}
+	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
+	return check.Site{Hosts: []render.HostFaults{h}}, o.end
+}
