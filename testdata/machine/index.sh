@@ -9,6 +9,7 @@ wanted=(
   policycoreutils-python-utils postgresql postgresql-client python3-pip python3-venv rpm sudo tzdata ufw
   fail2ban python3-systemd restic unattended-upgrades
   certbot pebble
+  apprise python3-aiosmtpd
   apparmor wireguard-go wireguard-tools
 )
 mkdir -p "$1/partial"

@@ -30,6 +30,9 @@ func (r rental) failDump(t *testing.T) {
 	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "the dump postgres-shop.dump has failed")
 	r.server.expect(t, "/usr/local/sbin/restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
 	r.server.expect(t, "mv /mnt/backup/restic /mnt/backup/away; systemctl start job-backup-main", 1)
+	r.server.expect(t, round+"round; round; touch /var/lib/settle-job/backup-main/success", 0, "server.example.org: 1 new fault",
+		"alert:job#backup#main/backup-main/due: the job has failed (exit-code), and last succeeded on", "sudo /var/lib/settle-ssh/settle check --name server")
+	r.laptop.expect(t, "settle status", 0, "faulty", "systemd reports job-backup-main.service as failed")
 	r.server.expect(t, "test ! -e /mnt/backup/restic; mv /mnt/backup/away /mnt/backup/restic", 0)
 }
 

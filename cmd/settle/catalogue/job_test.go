@@ -13,10 +13,24 @@ func (r rental) runJobs(t *testing.T) {
 	p.converge(t)
 	p.expect(t, "systemctl start job-old", 1)
 	p.expect(t, "settle apply --detailed-exitcode; systemctl --failed", 0, "job-old.service")
+	p.declare(t, "job: [old: {command: exit 1, schedule: monthly}]") // a new schedule repairs nothing
+	p.expect(t, "settle apply; settle check", 1, "the job has failed (exit-code), and has never succeeded")
 
 	p.declare(t, "job: [old: {command: exit 1, schedule: nightly}]")
 	p.expect(t, "settle apply", 1, "nightly")
-	p.expect(t, "systemctl is-active job-old.timer; systemctl cat job-old.timer", 0, "yearly")
+	p.expect(t, "systemctl is-active job-old.timer; systemctl cat job-old.timer", 0, "monthly")
+
+	// The timer has started a moment ago, so the job has a minute for a run that it has missed.
+	const later = `printf '#!/bin/sh\n[ "$*" != +%%s ] || exec /bin/date -d "+$LATER" +%%s; exec /bin/date "$@"\n' >/usr/sbin/date; chmod +x /usr/sbin/date
+trap 'rm /usr/sbin/date' EXIT
+`
+	const overdue = "touch -d '2 years ago' /etc/systemd/system/job-old.*; rm -rf /var/lib/settle-job/old; settle check\n" + later + "LATER=2min settle check"
+	p.declare(t, "job: [old: {command: exit 1, schedule: yearly}]")
+	p.expect(t, "settle apply\n"+overdue, 1, "ok  2 questions", "the job has not run, and has never succeeded")
+
+	p.declare(t, "job: [old: {command: sleep infinity, schedule: daily}]")
+	p.expect(t, "settle apply; systemctl start --no-block job-old\n"+overdue, 0)
+	p.expect(t, later+"LATER=2days settle check || systemctl stop job-old", 0, "the job does not end")
 
 	p.declare(t, "job: [new: {command: exit 1, schedule: yearly}]")
 	p.converge(t)

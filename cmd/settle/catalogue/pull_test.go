@@ -30,6 +30,12 @@ END
 	p.expect(t, "echo '  - file: [/etc/pushed]' >>settle.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "an apply was rejected")
 	p.expect(t, push+pull("shop")+status, 0, "\n0 changed", "!rejected", "!failed")
 
+	// An apply that fails is a fault of its own, and a success for the alert of the job.
+	p.db1.Shell(t, "rm -r /var/lib/settle-job/settle-pull-shop")
+	p.expect(t, "echo '  - exec: [bad: {command: /bin/false}]' >>settle.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 1, "1 fault", "exec#bad")
+	p.db1.Shell(t, "test -e /var/lib/settle-job/settle-pull-shop/success")
+	p.expect(t, "sed -i '$d' settle.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 0)
+
 	// A pull changes its own timer and script, and then replaces its own units.
 	p.expect(t, `sed -i 's/00:00/01:00\n          arguments: [--parallel, 2]/' settle.yaml;`+commit+push+pull("shop"), 0, "\n3 changed", "!failed")
 	p.expect(t, "sed -i 's/- shop:/- site:/' settle.yaml\n"+commit+push+pull("shop")+status, 0, "  ok  ", "!failed", "!silent")
@@ -38,6 +44,7 @@ END
 	// The first fetch of the new timer fails, so no run names that timer.
 	p.expect(t, "git push -q origin :deployed\n"+pull("site")+status+" -q", 0,
 		"couldn't find remote ref", "the last run of job-settle-pull-site.service has failed")
+	p.db1.Shell(t, "test -e /var/lib/settle-job/settle-pull-site/exit-code -a ! -e /var/lib/settle-job/settle-pull-site/success")
 
 	p.expect(t, "sed -i '/- pull:/,/host_key/d' settle.yaml\n"+commit+push+pull("site")+status, 0, "  ok  ", "!failed")
 	p.db1.Shell(t, `test ! -e /etc/settle-pull; ! find /etc/systemd/system | grep settle-pull`)

@@ -24,6 +24,9 @@ func TestRentedServer(t *testing.T) {
 		{"job", r.runJobs},
 		{"new-server.md", r.secure},
 		{"backups.md", r.backUpAndRestore},
+		{"alerts.md", r.watch},
+		{"alerts of baseline", r.breakBaseline},
+		{"alerts of access", r.addOutsider},
 		{"failing dump", r.failDump},
 		{"shared repository", r.shareRepository},
 		{"another port", r.moveSshd},
@@ -41,10 +44,10 @@ func TestRentedServer(t *testing.T) {
 func rentServer(t *testing.T) rental {
 	t.Helper()
 	r := rental{
-		server: newProject(t, boot(t, "openssh-server iproute2 postgresql"), "local", "job", "backup", "baseline"),
+		server: newProject(t, boot(t, "openssh-server iproute2 postgresql python3-aiosmtpd"), "local", "job", "backup", "baseline"),
 		laptop: newProject(t, boot(t, "openssh-client iproute2"), "server"),
 	}
-	r.server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic ca-certificates")
+	r.server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic ca-certificates apprise")
 	r.laptop.Download(t, "restic ca-certificates")
 	r.server.Connect(t, "eth0", r.laptop.Machine)
 	key := r.laptop.expect(t, `for last in 10 11; do ip address add 203.0.113.$last/24 dev eth0; done; ip link set eth0 up
@@ -65,13 +68,19 @@ echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; sy
 // It calls before with each command.
 func (r rental) typeGuide(t *testing.T, name string, before func(command string)) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/" + name)
+	r.typeGuideUpTo(t, name, "\x00", before)
+}
+
+func (r rental) typeGuideUpTo(t *testing.T, name, heading string, before func(command string)) {
+	t.Helper()
+	whole, err := os.ReadFile("../docs/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
+	page, _, _ := strings.Cut(string(whole), heading)
 	blocks := regexp.MustCompile("(?:<!-- file: (\\S+) -->\n(?:<!--.*\n)?)?```\\w+\n((?s).*?)```")
 	steps := regexp.MustCompile(`\$ (.*\n(?:> .*\n)*)((?:[^$].*\n)*)`)
-	for _, block := range blocks.FindAllStringSubmatch(string(page), -1) {
+	for _, block := range blocks.FindAllStringSubmatch(page, -1) {
 		if block[1] != "" {
 			r.laptop.save(t, block[1], block[2])
 			continue

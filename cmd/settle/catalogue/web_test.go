@@ -112,6 +112,9 @@ systemctl is-active certbot.timer
 certbot -q renew --force-renewal --no-random-sleep-on-renew
 served | cmp - /etc/letsencrypt/archive/shop.example.org/cert2.pem
 sed -i 's/ref: v3/ref: v1/' shop.yaml; settle apply --strict --detailed-exitcode`, 0)
+	w.guide.expect(t, "settle check", 0, "!no fault yet")
+	const challenge = "/var/lib/acme-challenge/.well-known"
+	w.guide.expect(t, "chmod 700 "+challenge+"; settle check || chmod 755 "+challenge, 0, "1 fault", "alert:letsencrypt#shop.example.org/challenge")
 }
 
 // blog declares a static site with further properties.
@@ -174,6 +177,17 @@ func (w web) useOwnCertificate(t *testing.T) {
 		"certificate: [own: {names: blog.example.org, key_type: ec}]")
 	w.expect(t, "settle apply --strict; curl -fs --cacert /etc/ssl/certs/own.crt https://blog.example.org", 0)
 	w.expect(t, "cat /etc/nginx/conf.d/site-blog.example.org.conf", 0, "listen 443", "![::]")
+	// The certificate is near its end. Then a new one is in the file, which nginx has not read.
+	w.expect(t, `cp /etc/ssl/certs/own.crt fresh.crt; mkdir -p demoCA/newcerts; : >demoCA/index.txt
+openssl req -new -key /etc/ssl/private/own.key -subj /CN=blog.example.org -addext subjectAltName=DNS:blog.example.org >request
+printf '[ca]\ndefault_ca=a\n[a]\ndatabase=demoCA/index.txt\nnew_certs_dir=demoCA/newcerts\nserial=demoCA/serial\npolicy=p\ncopy_extensions=copy\n[p]\ncommonName=supplied\n' >ca.cnf
+openssl ca -config ca.cnf -batch -notext -selfsign -rand_serial -md sha256 -keyfile /etc/ssl/private/own.key -in request \
+  -startdate "$(date -ud '85 days ago' +%y%m%d%H%M%SZ)" -days 5 -out /etc/ssl/certs/own.crt
+systemctl reload nginx; settle check`, 1, "1 fault", "nginx serves a certificate that ends on", "replace /etc/ssl/certs/own.crt")
+	w.expect(t, "cp fresh.crt /etc/ssl/certs/own.crt; settle check", 1, "run systemctl reload nginx")
+	w.expect(t, "systemctl reload nginx; settle check", 0)
+	w.expect(t, `cd /etc/letsencrypt/live; mkdir ends.example.org; cp /share/web/demoCA/newcerts/* ends.example.org/cert.pem
+sh /share/web/types/letsencrypt/expires.sh ends.example.org || rm -r ends.example.org`, 0, "the certificate was not renewed")
 	w.expect(t, "test -f /etc/letsencrypt/renewal/old.example.org.conf", 0) // it was made by hand
 }
 

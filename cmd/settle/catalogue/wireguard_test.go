@@ -22,6 +22,7 @@ func (p pair) testWireguard(t *testing.T) {
 printf '  app1:\n    wireguard#wg0/public_key: "%s"\n' "$(wg genkey | wg pubkey)" >>hosts.facts.yaml
 sed -i 's/db1: 10.8.0.2}/db1: 10.8.0.2, app1: 10.8.0.3}\n          endpoints: {app1: "2001:db8::3"}/' settle.yaml
 settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "[2001:db8::3]:51820", "database")
+	p.expect(t, "settle check --limit web1", 0, "no fault yet: no answer through the tunnel from app1; see")
 	p.expect(t, "git checkout -q .; settle apply --limit web1; "+query, 0, "reloaded")
 	if after := p.Shell(t, show); after != before {
 		t.Errorf("after a host has joined and left:\n%s\nbefore:\n%s", after, before)

@@ -2,8 +2,8 @@ edition: 3
 description: |
   a backup of files and databases with restic, on a timer
 
-  "systemctl start job-backup-NAME" makes a backup now, and the first backup creates the repository. A failure shows in
-  that unit, and fails no apply. The command restic-NAME is restic with the repository and its password.
+  "systemctl start job-backup-NAME" makes a backup now, and the first backup creates the repository. A failure fails no
+  apply, and is a fault for "settle check". The command restic-NAME is restic with the repository and its password.
   "settle help backups" is the guide.
 
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
@@ -42,6 +42,7 @@ vars:
     description: databases of the local MariaDB. Each is saved as mysql-DATABASE.sql
   dumps: {type: map, default: {}, description: "further dumps: the name of each file, with a command of bash that runs as root and prints the dump"}
   schedule: {default: "02:00", description: "when the backup starts, as OnCalendar of systemd takes it. Each start waits for up to 30 minutes"}
+  for: {default: 0s, description: "as for job: how long the backup may fail or be overdue before that is a fault"}
   keep_daily: {default: 7, description: the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too}
   keep_weekly: {default: 4, description: the number of weeks whose last snapshot is kept}
   keep_monthly: {default: 12, description: the number of months whose last snapshot is kept}
@@ -83,5 +84,6 @@ resources:
           command: [nice, "/usr/local/sbin/job-backup-${var.name}"]
           schedule: ${var.schedule}
           random_delay: 30m
+          for: ${var.for}
           time_limit: 23h # a backup that hangs would keep all later ones from starting
           require: file#script

@@ -9,6 +9,9 @@ description: |
   The apply exits 1 when it tries to remove your own account. To keep the accounts, declare each admin as a user
   with ssh_keys in the same edit. The settings of sshd and sudo are kept, and the firewall remains on.
 
+  "settle check" finds a fault when the firewall is off; when for three days a security update waits, the index is not updated or
+  automatic updates are off; and when a reboot is due for a week. If only the source of security updates is out of reach, that shows once its index expires, after about eight days.
+
   The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
   - baseline:
@@ -56,9 +59,29 @@ check:
   - {that: len(var.ssh_from) > 0, message: "nobody could reach sshd; name an address, or any"}
 checks:
   keys_only:
-    command: [sh, -c, '/usr/sbin/sshd -T | grep -qix "passwordauthentication no" || ! echo sshd does not refuse passwords']
-    covers: file#sshd
+    command:
+      - sh
+      - -ec
+      - settings=$(/usr/sbin/sshd -T -C "lport=$0"); echo "$settings" | grep -qix "passwordauthentication no" || ! echo sshd does not refuse passwords
+      - ${var.ssh_port}
+    covers: [file#sshd, service#ssh]
   fail2ban: {command: fail2ban-client status sshd, patience: 30s, covers: service#fail2ban}
+alerts:
+  firewall:
+    command: [sh, -c, 'LC_ALL=C /usr/sbin/ufw status | grep -qx "Status: active" || ! echo "ufw is off; run settle apply"']
+    covers: []
+  index:
+    command: [/usr/local/lib/settle-alert-baseline, index]
+    for: 36h # the script fails when the index is that old
+    covers: service#apt-daily.timer
+  updates:
+    command: [/usr/local/lib/settle-alert-baseline, updates]
+    for: 3d
+    covers: service#apt-daily-upgrade.timer
+  reboot:
+    command: [sh, -c, 'test ! -e /run/reboot-required || ! echo an update needs a reboot']
+    for: 7d
+    covers: []
 resources:
   - package:
       - defaults: {recommends: false}
@@ -97,6 +120,7 @@ resources:
       - firewall: {incoming: deny}
 
   - file:
+      - alert: {path: /usr/local/lib/settle-alert-baseline, source: updates.sh, mode: "0755"}
       - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
       - updates: {path: /etc/apt/apt.conf.d/90baseline, jinja: updates.j2, mode: "0644", require: package#unattended-upgrades}
   - service:

@@ -30,6 +30,15 @@
         timeout 60 sh -c 'until test -e 7; do sleep 0.1; done'
         ls '$HOME %h' ';'
     - resources: |
+        - job: [report: {schedule: "*:*:0/4", command: test ! -e /srv/broken}]
+      verify: systemctl start job-report
+    - do: |
+        touch /srv/broken
+        timeout 60 sh -c 'until test -e /var/lib/settle-job/report/exit-code; do sleep 0.1; done'
+      faults: [alert:job#report/due]
+    - do: rm /srv/broken; systemctl reset-failed; systemctl start job-report
+      faults: []
+    - resources: |
         - job: [report: {schedule: yearly, command: "true"}]
       verify: systemctl show -p TimersCalendar job-report.timer | grep -F -e -01-01
   pruned: |

@@ -4,7 +4,10 @@ description: |
 
   The units are job-NAME.timer and job-NAME.service. "systemctl start job-NAME" runs the command now, and
   "journalctl -u job-NAME" shows its output. A job never runs twice at once, and a start that the machine has
-  missed while it was off follows after the boot. A failure shows in "systemctl --failed", and fails no apply.
+  missed while it was off follows after the boot. A failure fails no apply.
+
+  "settle check" finds a fault when the last run has failed, or when a run that was due has brought no success.
+  While the job is running, that success may come until the following run is due, and at least for an hour.
 
   The role runs on Debian 12 and 13. It needs only systemd, but it has not been tested on the RHEL family.
 example: |
@@ -33,6 +36,11 @@ vars:
     default: infinity
     pattern: '^([1-9][0-9]*(s|m|min|h|d)|infinity)$'
     description: the time after which the command is stopped and counts as failed, such as 2h
+  for:
+    type: string
+    default: 0s
+    pattern: '^[0-9]+(s|m|min|h|d)$'
+    description: how long the job may fail or be overdue before that is a fault, such as 2h for a job that may fail now and then
   ensure: {enum: [present], description: "to remove a job, delete it from the manifest and prune"}
 check:
   - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
@@ -44,6 +52,10 @@ check:
   - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
     message: the name of a variable has only letters, digits and "_", and does not begin with a digit
 after: ["user#${var.user}"]
+alerts:
+  due:
+    command: [/usr/local/lib/settle-alert-job, "${var.name}"]
+    for: ${var.for}
 resources:
   - file:
       - environment:
@@ -52,6 +64,7 @@ resources:
           jinja: environment.j2
           mode: "0600"
           before: file#service
+      - alert: {path: /usr/local/lib/settle-alert-job, source: due.sh, mode: "0755"}
       - service: {path: "/etc/systemd/system/job-${var.name}.service", jinja: service.j2, mode: "0644"}
       - timer:
           path: /etc/systemd/system/job-${var.name}.timer

@@ -6,6 +6,8 @@ description: |
   authority. The role site declares it for you. Each domain has to lead to port 80 of this machine.
   Authorities limit failures, so a failed request is not repeated for an hour, unless the request or its addresses in DNS change.
 
+  "settle check" finds a fault when less than a sixth of the certificate's life is left, or when a site does not serve the path of the challenge.
+
   Pruning ends the renewal, and keeps the files. A certificate that certbot has under this name already is taken over,
   unless it would lose a domain.
 
@@ -40,6 +42,17 @@ check:
 outputs:
   certificate: {value: "/etc/letsencrypt/live/${var.name}/fullchain.pem", require: "letsencrypt#${var.name}", description: the certificate with its chain}
   key: {value: "/etc/letsencrypt/live/${var.name}/privkey.pem", require: "letsencrypt#${var.name}", description: "the private key, which only root can read"}
+alerts:
+  renewed:
+    command: [/usr/local/lib/settle-alert-letsencrypt, "${var.name}"]
+    covers: [service#certbot.timer, "letsencrypt#${var.name}"]
+  challenge:
+    # This is the webroot of the role site. A deployment may empty any other.
+    when: var.webroot == "/var/lib/acme-challenge"
+    url: http://${var.name}/.well-known/acme-challenge/settle-${var.name}
+    address: 127.0.0.1
+    contains: settle-${var.name}
+    covers: file#challenge
 resources:
   - package: [certbot: {recommends: false}, ufw: {recommends: false, keep: true, when: var.webroot == "none"}]
   - ufw_rule:
@@ -47,6 +60,13 @@ resources:
   - service:
       - certbot.timer: {enable: true, steady: 0, require: package#certbot}
   - file:
+      - alert: {path: /usr/local/lib/settle-alert-letsencrypt, source: expires.sh, mode: "0755"}
+      - challenge:
+          when: var.webroot == "/var/lib/acme-challenge"
+          path: ${var.webroot}/.well-known/acme-challenge/settle-${var.name}
+          content: "settle-${var.name}\n"
+          mode: "0644"
+          parents: true
       - hooks: {path: /etc/letsencrypt/renewal-hooks/deploy, ensure: directory, parents: true, keep: true, require: package#certbot}
       - hook:
           path: /etc/letsencrypt/renewal-hooks/deploy/reload-${var.name}

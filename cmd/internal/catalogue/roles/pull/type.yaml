@@ -6,7 +6,8 @@ description: |
   "name" and "hosts". Commit the file of facts, and encrypt secrets for the host's key, /etc/ssh/ssh_host_ed25519_key.pub.
 
   "systemctl start job-settle-pull-NAME" pulls now, and "journalctl -u job-settle-pull-NAME" shows the runs. When the fetch fails,
-  nothing is applied, and "settle status" says so. The checkout is /var/lib/settle-pull/NAME. Each pull discards
+  nothing is applied. "settle status" says so at once, and after two hours it is a fault for "settle check".
+  The checkout is /var/lib/settle-pull/NAME. Each pull discards
   edits of its files, and pruning keeps it.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
@@ -72,6 +73,8 @@ resources:
             SuccessExitStatus=75
             # As over ssh, a process that a command leaves running outlives the run.
             KillMode=process
+            # settle check tells of an apply that has failed. So for the alert of the job, the pull has worked.
+            ExecStopPost=-/bin/sh -c 'test "$$EXIT_STATUS" != 1 || touch /var/lib/settle-job/settle-pull-${var.name}/success'
   - job:
       # By the prefix of its name, settle status knows the timer before its first run.
       - settle-pull-${var.name}:
@@ -79,4 +82,5 @@ resources:
           schedule: ${var.schedule}
           random_delay: ${var.random_delay}
           time_limit: 1h
+          for: 2h # a short outage, or the wait between an apply and its push
           require: [file#script, file#options]

@@ -6,6 +6,8 @@ description: |
   The role opens ports 80 and 443 in ufw, but does not turn the firewall on. It also makes "systemctl reload nginx"
   fail when nginx keeps its former configuration, as it does when a port is taken.
 
+  "settle check" finds a fault when the certificate that nginx serves has less than a sixth of its life left.
+
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
   - site:
@@ -57,6 +59,14 @@ checks:
       systemctl show -p ReloadResult nginx | grep -q =success && exit
       echo 'the last reload of nginx has failed: correct the cause, and run systemctl reload nginx'; exit 1
     patience: 0
+alerts:
+  served:
+    when: var.https
+    command:
+      - /usr/local/lib/settle-alert-site
+      - ${var.name}
+      - ${var.certificate ?? ("/etc/letsencrypt/live/" + var.name + "/cert.pem")}
+      - ${var.certificate == nil}
 resources:
   # Debian's default site listens on [::]:80, so the package cannot start on a kernel without IPv6.
   - file:
@@ -67,13 +77,14 @@ resources:
           unless: test -e /proc/net/if_inet6 -o -e /etc/nginx/nginx.conf
           keep: true
           before: package#nginx
-  - package: [nginx: {recommends: false}, ufw: {recommends: false, keep: true}]
+  - package: [nginx: {recommends: false}, ufw: {recommends: false, keep: true}, openssl: {keep: true, when: var.https}]
   - ufw_rule:
       - http: {port: 80, protocol: tcp}
       - https: {port: 443, protocol: tcp, when: var.https}
   - file:
       - defaults: {mode: "0644", parents: true, require: package#nginx}
       - reload: {path: /usr/local/sbin/reload-nginx, source: reload-nginx, mode: "0755"}
+      - alert: {path: /usr/local/lib/settle-alert-site, source: served.sh, mode: "0755", when: var.https}
       - unit:
           path: /etc/systemd/system/nginx.service.d/reload.conf
           content: "[Service]\nExecReload=\nExecReload=/usr/local/sbin/reload-nginx\n"

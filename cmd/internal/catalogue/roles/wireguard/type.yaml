@@ -6,7 +6,7 @@ description: |
   for a new host: the first round makes the key, and the second gives it to the other hosts. Pruning and undo keep the key.
 
   The role opens the port of the tunnels. A service inside the network needs a ufw_rule with this interface.
-  The unit is wireguard-NAME.service, and "wg show" lists the tunnels.
+  The unit is wireguard-NAME.service, and "wg show" lists the tunnels. "settle check" finds a fault when a peer has not answered for ten minutes.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
@@ -55,6 +55,10 @@ outputs:
   addresses: {value: "${var.addresses}", require: service#tunnels, description: the address of each host}
 checks:
   interface: [wg, show, "${var.name}", listen-port] # it asks no other host, whose outage says nothing about this run
+alerts:
+  peers:
+    command: [/usr/local/lib/settle-alert-wireguard, "${var.name}"]
+    for: 5m # a peer may reboot
 resources:
   - package:
       - wireguard-tools: {recommends: false} # it recommends a kernel
@@ -99,6 +103,7 @@ resources:
             peers: >-
               ${inventory.groups[var.group] | filter(# != inventory.name) | sort()
               | map([#, inventory.hosts[#].facts.public_key, var.endpoints[#] ?? inventory.hosts[#].facts.ipv4])}
+      - alert: {path: /usr/local/lib/settle-alert-wireguard, source: peers.sh, mode: "0755"}
       - unit: {path: "/etc/systemd/system/wireguard-${var.name}.service", jinja: service.j2, mode: "0644"}
   - service:
       - tunnels:

@@ -1,0 +1,104 @@
+edition: 3
+description: |
+  a timer that runs "settle check" every five minutes, and tells a person of faults
+
+  It sends one message when faults have lasted two rounds, a reminder after a day and then each week, and one message when they are gone.
+  A file system that is over 90 % full is a fault too. An apply that changes "to" sends a test message, and fails if that cannot be delivered.
+  "settle help alerts" is the guide.
+
+  "systemctl start settle-monitor-NAME" makes a round now, and "journalctl -u settle-monitor-NAME" shows the messages.
+
+  The role runs on Debian 12 and 13. It does not support the RHEL family.
+example: |
+  - monitor:
+      - main:
+          to: ${var.alert_url}   # a secret of the project: see settle help alerts
+vars:
+  to:
+    type: string
+    required: true
+    secret: true
+    description: the receiver, as a URL of apprise, such as ntfys://ntfy.sh/TOPIC or mailtos://USER:PASSWORD@example.org. For a second one, declare a second monitor
+  heartbeat:
+    type: string
+    secret: true
+    description: a URL that is requested after each round in which nothing is undelivered, so that a service notices a dead host
+  ignore: {type: list, default: [], description: 'the ids of faults to leave out, as settle check prints them. "*" stands for any text'}
+  program:
+    type: string
+    pattern: '^/.+$'
+    description: the settle program. By default it is the copy that runs over ssh upload, and without that settle in PATH
+  arguments: {type: list, default: [], description: "more words for settle check, such as [--state-dir, /srv/state]"}
+  ensure: {enum: [present], description: "to remove the monitor, delete it from the manifest and prune"}
+check:
+  - {that: 'host.family not in ["rhel", "suse"]', message: the role monitor supports only Debian}
+  - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
+    message: the name becomes part of a unit's name, so use only letters, digits, "_", "." and "-"
+  - that: trim(var.to) matches "^[a-z0-9]+://[^[:space:]]*$"
+    message: to is one URL of apprise, such as ntfys://ntfy.sh/TOPIC; for mail, write mailtos://USER:PASSWORD@DOMAIN
+  - that: var.heartbeat == nil || trim(var.heartbeat) matches "^https?://[^[:space:]]+$"
+    message: heartbeat is a URL that begins with https:// or http://
+checks:
+  program:
+    command: [/usr/local/sbin/settle-monitor, program, "${var.name}"]
+    undo: false
+alerts:
+  # These are two, so that a data disk which is known to be full does not hide the root file system.
+  root_disk: {command: /usr/local/lib/settle-alert-disks root, covers: []}
+  other_disks: {command: /usr/local/lib/settle-alert-disks, covers: []}
+resources:
+  - package:
+      - defaults: {recommends: false}
+      - apprise: {}
+      - ca-certificates: {keep: true}
+  - file:
+      - script: {path: /usr/local/sbin/settle-monitor, source: monitor.py, mode: "0755", require: package#apprise}
+      - alert: {path: /usr/local/lib/settle-alert-disks, source: disks.sh, mode: "0755"}
+      - /etc/settle-monitor: {ensure: directory, mode: "0700"}
+      - to: {path: "/etc/settle-monitor/${var.name}.to", content: "${var.to}", mode: "0600"}
+      - heartbeat: {when: var.heartbeat != nil, path: "/etc/settle-monitor/${var.name}.heartbeat", content: "${var.heartbeat}", mode: "0600"}
+      - settings:
+          path: /etc/settle-monitor/${var.name}.json
+          mode: "0600"
+          content: |
+            ${toJSON({"host": inventory.name, "program": var.program ?? "", "arguments": var.arguments, "ignore": var.ignore, "heartbeat": var.heartbeat != nil})}
+      - service:
+          path: /etc/systemd/system/settle-monitor-${var.name}.service
+          mode: "0644"
+          content: |
+            [Unit]
+            Description=Tell a person of the faults that settle check finds
+            Wants=network-online.target
+            After=network-online.target
+            StartLimitIntervalSec=0
+
+            [Service]
+            Type=oneshot
+            ExecStart=/usr/local/sbin/settle-monitor round ${var.name}
+            TimeoutStartSec=15min
+          require: [file#script, file#to, file#heartbeat, file#settings]
+      - timer:
+          path: /etc/systemd/system/settle-monitor-${var.name}.timer
+          mode: "0644"
+          content: |
+            [Unit]
+            Description=Rounds of the monitor ${var.name}
+
+            [Timer]
+            # After a boot, the services have five minutes to start.
+            OnActiveSec=5min
+            OnUnitActiveSec=5min
+            AccuracySec=5s
+
+            [Install]
+            WantedBy=timers.target
+  - service:
+      - timer: {unit: "settle-monitor-${var.name}.timer", enable: true, steady: 0, require: file#service, subscribe: file#timer}
+  - exec:
+      - test:
+          command: [/usr/local/sbin/settle-monitor, test, "${var.name}"]
+          cwd: /
+          refreshonly: true
+          subscribe: file#to
+          require: [file#script, file#settings]
+          undo: skip

@@ -1,0 +1,9 @@
+#!/bin/sh
+# Fails when a peer of the interface $1 does not answer. With PersistentKeepalive, a tunnel has a handshake every two minutes.
+set -eu
+handshakes=$(wg show "$1" latest-handshakes 2>/dev/null) || exit 0 # the check of the interface tells of that
+silent=$(echo "$handshakes" | awk -v now="$(date +%s)" '
+  FILENAME == "-" { if (NF && now - $2 > 300) is_silent[$1] = 1; next }
+  $1 == "#" { name = $2 }
+  $1 == "PublicKey" && $3 in is_silent { print name }' - "/etc/wireguard/mesh/$1.peers" | xargs)
+[ -z "$silent" ] || ! echo "no answer through the tunnel from $silent; see wg show $1"
