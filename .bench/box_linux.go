@@ -21,6 +21,7 @@ func machineCases() []benchCase {
 		appCases(),
 		[]benchCase{libraryCase(), captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		accessCases(),
+		checkCases(),
 		transactionCases(),
 		sshCases(),
 		siteCases(),

@@ -13,7 +13,7 @@ import (
 const released = "settle, last release"
 
 // unreleased lists the cases that need a command or a key which the last release lacks.
-var unreleased []string
+var unreleased = []string{"access-others", "check-server", "check-services"}
 
 // releaseLimits has the targets against the last release that differ from noSlower.
 var releaseLimits map[string]float64

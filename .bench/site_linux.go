@@ -13,7 +13,7 @@ func siteCases() []benchCase {
 	return []benchCase{
 		{"site-plain", "hosts over ssh whose manifest reads no other host: nothing to do", sizes, s.plain},
 		{"site-facts", "hosts over ssh that each list a shared fact of all: nothing to do", sizes, s.facts},
-		{"site-ask", "hosts over ssh, asked for their status and for their facts", sizes, s.ask},
+		{"site-ask", "hosts over ssh, asked for their status, their faults and their facts", sizes, s.ask},
 	}
 }
 
@@ -43,6 +43,7 @@ func (s *site) ask(l *lab, n int) ([]program, error) {
 	return []program{
 		s.program(l, n, sshLogins, loginToAll, ""),
 		s.program(l, n, askingStatus, "/share/settle status shared/settle.yaml", "host0  ok"),
+		s.program(l, n, checking, "/share/settle check shared/settle.yaml", "host0  ok"),
 		s.program(l, n, gathering, "/share/settle gather shared/settle.yaml", "no change"),
 	}, nil
 }

@@ -158,6 +158,7 @@ const withoutAccess, withoutOthers = "settle, without the key", "settle, without
 const (
 	withoutFacts = "settle, values written out"
 	askingStatus = "settle status"
+	checking     = "settle check"
 	gathering    = "settle gather"
 )
 
@@ -183,6 +184,10 @@ var bars = []bar{
 		return with.median(wall) - without.median(wall)
 	}, 1, false},
 	against("access-converged", settled, withoutAccess, 1.03),
+	most("check-server", "seconds", wall, 1),
+	{"check-services: 200, times 20", func(rs results) float64 {
+		return ratio(rs.find("check-services", 200, settled), rs.find("check-services", 20, settled), wall)
+	}, 10, false},
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.1),
 	against("server-converged", settled, "puppet", 0.01),
@@ -197,6 +202,7 @@ var bars = []bar{
 	}, 10, false},
 	against("site-facts", settled, withoutFacts, 1.1),
 	against("site-ask", askingStatus, sshLogins, 1.3),
+	against("site-ask", checking, sshLogins, 1.3),
 	against("site-ask", gathering, sshLogins, 1.3),
 	{"site-load: 2,000, times 200", func(rs results) float64 {
 		return ratio(rs.find("site-load", 2000, settled), rs.find("site-load", 200, settled), wall)
