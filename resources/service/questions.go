@@ -75,7 +75,7 @@ func (s *service) explainFault(ctx context.Context, m Manager, u units.Unit) err
 		return nil
 	case u.Load == "not-found":
 		return errors.New("there is no such unit")
-	case u.Active == "activating" && u.Restarts > 0:
+	case u.Active == "activating" && u.Restarts > 1:
 		return fmt.Errorf("restarts again and again (NRestarts %d)", u.Restarts)
 	case units.Suffix(u.ID) == ".timer" && u.Sub == "elapsed":
 		return errors.New("no further start is scheduled")

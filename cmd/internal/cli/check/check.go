@@ -48,6 +48,9 @@ func Read(ctx context.Context, store journal.Store, w resources.World, now time.
 	h.Questions, h.NotAsked = count(stored.Questions)
 	h.Questions += access.count()
 	next.Faults, h.Pending = runs.judge(failures, now)
+	for _, id := range runs.listWaiting() {
+		delete(next.Failing, id)
+	}
 	next.AccessPassed = access.passed
 	if h.Faults = append(h.Faults, slices.Concat(runs.faults, next.Faults)...); len(h.Faults) > 0 {
 		h.ExitCode = exit.Failed

@@ -61,6 +61,17 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 	}
 }
 
+func TestAManifestThatDoesNotLoadExplainsOnlyTheAlertOfAPull(t *testing.T) {
+	const timer = "service#job-settle-pull-site.timer"
+	r := &runs{causes: map[string]string{}}
+	r.add(idManifest, time.Time{}, "")
+	r.judge([]failure{{Question: model.Question{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}}, time.Time{})
+	faults, _ := r.judge([]failure{{Question: model.Question{ID: timer, Kind: model.AskService}}}, time.Time{})
+	if waiting := r.listWaiting(); len(faults) != 1 || fmt.Sprint(waiting) != "[alert:due]" {
+		t.Errorf("got the faults %v, and %v waits", faults, waiting)
+	}
+}
+
 func TestAQuestionThatHangsHasFailed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stuck := make(chan struct{})

@@ -116,11 +116,20 @@ func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model
 	return faults, pending
 }
 
+// listWaiting returns the ids of the alerts that fail because the manifest does not load. Their time begins anew
+// when it loads again, so that a pull has its two hours for the next try.
+func (r *runs) listWaiting() []string {
+	if at := slices.IndexFunc(r.faults, func(f model.Fault) bool { return f.ID == idManifest }); at >= 0 {
+		return r.faults[at].Also
+	}
+	return nil
+}
+
 // findCause returns the fault that explains a failure, or nil.
 func (r *runs) findCause(f failure, faults []model.Fault) *model.Fault {
 	for _, id := range append([]string{f.ID}, f.Causes...) {
 		cause := r.causes[id]
-		if cause == "" && status.IsPullTimer(id) { // each pull of a manifest that does not load fails
+		if cause == "" && id != f.ID && status.IsPullTimer(id) { // each pull of a manifest that does not load fails
 			cause = idManifest
 		}
 		if cause == "" || cause == idHeld { // a machine has to work after an undo

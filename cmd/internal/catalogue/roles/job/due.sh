@@ -17,7 +17,7 @@ due_after() {
 fail() {
   last="has never succeeded"
   [ "$success" = 0 ] || last="last succeeded on $(date -d "@$success" '+%F at %R UTC')"
-  echo "$1, and $last; see journalctl -u $unit"
+  echo "$1, and $last; see journalctl -u $unit, and after the repair run systemctl start $unit"
   exit 1
 }
 
