@@ -36,7 +36,7 @@ func (o Opening) IsOpen() bool { return o.Result == AccessOpen }
 func (all Openings) Redact(redact func(string) string) {
 	for i := range all {
 		o := &all[i]
-		redactTexts(redact, &o.Account, &o.From, &o.Reason, &o.Suggestion)
+		redactTexts(redact, &o.Account, &o.Key, &o.From, &o.Reason, &o.Suggestion)
 	}
 }
 

@@ -21,6 +21,7 @@ var clearFields = map[string][]string{
 		"Report.Schema", "Report.Version", "Report.Mode", "ResourceReport.Action", "ResourceReport.Signal",
 		"Verb.Future", "Verb.Past", "Presentation.Expects", "GuardResult.Property", "Cause.Kind", "Cause.Property",
 		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo", "AccessRow.Result",
+		"Opening.Result",
 	},
 	"it is the id of a run": {
 		"Report.Run", "Report.Continues", "ResourceReport.OutsideSince", "UndoReport.Run", "Held.Run",

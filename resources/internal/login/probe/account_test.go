@@ -173,7 +173,8 @@ func TestWhichKeysAreRead(t *testing.T) {
 	line := strings.TrimSpace(string(ssh.MarshalAuthorizedKey(key)))
 	for _, c := range []struct{ name, setting, text, want string }{
 		{"each key among other lines", "keys", "# old\nKEY a\nrubbish\nno-pty KEY b\n", "[a b] false"},
-		{"a forced command gives no shell", "keys", `Command="backup" KEY a` + "\nKEY b", "[b] false"},
+		{"a forced command gives no shell, also by a later line", "keys", `Command="backup" KEY a` + "\nKEY b", "[] false"},
+		{"unless it is only for some addresses", "keys", `from="192.0.2.1",command="backup" KEY a` + "\nKEY b", "[b] false"},
 		{"an authority is no key", "keys", "cert-authority KEY a", "[] true"},
 		{"a key is limited to addresses", "keys", `from="192.0.2.1" KEY a`, "[a from] false"},
 		{"sshd reads another file", "other", "KEY a", "[] false"},
