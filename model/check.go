@@ -22,10 +22,21 @@ type Check struct {
 	Covers   []string // ids of the resources that go back when it has become worse; nil for all
 	Undoes   bool     // false: it only fails the run
 
+	// CoversAll says that the whole run goes back. Covers then names only the resources that the check is about.
+	CoversAll bool
+
 	Passes      int  // how many good answers in a row it needs; 0 counts as 1
 	HasPatience bool // Patience is written out, so it also applies to a check that has not passed before the run
 	// Sum is a digest of the check as it is written, and of its patience, tries and passes. It is "" while it waits for a fact.
 	Sum string
+}
+
+// ListUndone returns the ids of the resources that go back when the check has become worse, or nil for all.
+func (c *Check) ListUndone() []string {
+	if c.CoversAll {
+		return nil
+	}
+	return c.Covers
 }
 
 // StorableCheck is the Spec of a check that a later run can ask without this manifest.
@@ -42,6 +53,8 @@ type Sign struct {
 	IsYoung bool   // it has passed for too short a time to count as having passed
 	IsFinal bool   // its failure does not pass by itself, so it is not asked again
 	Account string // the user who is locked out when it fails
+	// Started is when the process of a service began. It is zero where that is not known.
+	Started time.Time
 }
 
 // LockOut says how an object keeps everybody from logging in: now, or after the next start of sshd. Both may be nil.

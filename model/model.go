@@ -477,6 +477,7 @@ func (m *Measures) Add(other Measures) {
 type Effect struct {
 	Began     bool     // a process started or something was replaced: the run had an effect
 	Again     bool     // after a failure another attempt is worthwhile although nothing began
+	Holds     bool     // after a failure: later runs must not try the same change again
 	Measures  Measures // values that its type counts
 	Unchanged bool     // it succeeded and changed nothing
 	Ended     Status   // Deferred or Shutdown; else the zero value

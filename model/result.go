@@ -26,6 +26,7 @@ type Result struct {
 	Measures     Measures  // summed over its attempts
 	Acted        bool      // its Run was called
 	Began        bool      // its Run had an effect, also when it failed
+	Holds        bool      // as in Effect
 	Missing      bool      // creates was missing before it acted
 	Settles      bool      // a refresh was due and Check decided not to act: nothing is owed any more
 	Owes         bool      // an earlier attempt may have changed something: its subscribers are owed a refresh

@@ -3,6 +3,7 @@ package model
 import (
 	"context"
 	"path"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,6 +24,8 @@ type Reversal struct {
 	Subjects []Subject // each is described before the resource acts
 	Lasting  string    // the part of the change that cannot be undone, such as "it upgrades nginx"
 	Advice   string    // how to change that
+	// Remainder is a part of the change that an undo leaves, such as a migration. Unlike Lasting, it pins nothing.
+	Remainder string
 	// Goal is a sum of what the resource declares, for a diff that does not show all of it. By it a later
 	// run tells a correction from the change that was undone. "" where it is not known.
 	Goal string
@@ -128,7 +131,9 @@ type UndoReport struct {
 	// Resources are the steps of an automatic undo. Those of settle undo are the resources of the report.
 	Resources []ResourceReport `json:"resources,omitempty"`
 	Stayed    []Stayed         `json:"stayed,omitempty"`
-	Secrets   []string         `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
+	// Outside are the ids of the changed resources that an automatic undo has left, because no failure covers them.
+	Outside []string `json:"outside,omitempty"`
+	Secrets []string `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
 	// Readmitted are the ids of the resources whose account, keys or rules of sudo are back after a lock-out.
 	Readmitted []string  `json:"readmitted,omitempty"`
 	Rollout    time.Time `json:"rollout,omitzero"` // when the apply over ssh began that the run was part of
@@ -136,6 +141,14 @@ type UndoReport struct {
 
 // IsUndone reports whether the run has taken itself back.
 func (r *Report) IsUndone() bool { return r.Undo != nil && len(r.Undo.Worse) > 0 }
+
+// ListLeft returns the ids of the resources of which the undo has left a change.
+func (u *UndoReport) ListLeft() (ids []string) {
+	for _, s := range u.Stayed {
+		ids = addNew(ids, []string{s.ID})
+	}
+	return addNew(ids, u.Outside)
+}
 
 // Stayed is a change that an undo has left.
 type Stayed struct {
@@ -154,6 +167,41 @@ type Held struct {
 	// settle undo and after a lock-out.
 	Worse []string `json:"worse,omitempty"`
 	Again int      `json:"again,omitempty"` // with Worse: the value of the key again that would end the hold
+	// HasFailed says that nothing was undone: the change has failed in that run, and its type has asked for the hold.
+	HasFailed bool `json:"failed,omitempty"`
+	// Holds are the single holds, if there are several. The other fields then join them, under the newest run.
+	Holds []Held `json:"holds,omitempty"`
+}
+
+// ListHolds returns the single holds.
+func (h *Held) ListHolds() []Held {
+	if len(h.Holds) == 0 {
+		return []Held{*h}
+	}
+	return h.Holds
+}
+
+// JoinHeld returns one Held for some holds, or nil without any.
+func JoinHeld(holds []Held) *Held {
+	switch len(holds) {
+	case 0:
+		return nil
+	case 1:
+		return &holds[0]
+	}
+	joined := &Held{Holds: holds}
+	for _, h := range holds {
+		joined.Run, joined.Again = max(joined.Run, h.Run), max(joined.Again, h.Again)
+		joined.Resources, joined.Worse = addNew(joined.Resources, h.Resources), addNew(joined.Worse, h.Worse)
+	}
+	if slices.ContainsFunc(holds, func(h Held) bool { return len(h.Worse) == 0 }) { // the key again does not end all
+		joined.Worse, joined.Again = nil, 0
+	}
+	return joined
+}
+
+func addNew(list, more []string) []string {
+	return append(list, slices.DeleteFunc(slices.Clone(more), func(id string) bool { return slices.Contains(list, id) })...)
 }
 
 // AgeOfRun returns how long ago a run began, by the time in its id. An id without one is very old.

@@ -116,6 +116,9 @@ func newCheck(id string, body *model.Body) entry.Check {
 	if c.HasPatience {
 		c.Patience = body.Duration("patience")
 	}
+	if !c.IsAlert() && len(c.References) == 1 && c.References[0].Text == "all" {
+		c.References, c.HasCovers, c.CoversAll = nil, false, true
+	}
 	return c
 }
 

@@ -30,7 +30,7 @@ func renderChecks(in Input, name string) *yaml.Node {
 			continue
 		}
 		body, covers := c.Body, model.Value{Shape: model.List}
-		for _, id := range c.Covers {
+		for _, id := range c.ListUndone() {
 			if isRendered[id] {
 				covers.Items = append(covers.Items, model.Value{Text: id, Quoted: true})
 			}
@@ -39,7 +39,7 @@ func renderChecks(in Input, name string) *yaml.Node {
 		delete(body.Values, "covers")
 		if len(covers.Items) > 0 {
 			body.Values["covers"] = covers
-		} else if c.HasCovers && !c.IsAlert() {
+		} else if c.HasCovers && !c.CoversAll && !c.IsAlert() {
 			body.Values["undo"] = model.Value{Text: "false"}
 		}
 		startsBesideItsFile := body.Has("command") && !body.Has("cwd") && !body.Has("user")

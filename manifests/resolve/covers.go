@@ -19,7 +19,7 @@ func resolveCovers(in *entry.Entries, names *names, opts Options, sink *entry.Si
 			continue
 		}
 		c.Covers = names.listIDs(entry.Subject{ID: c.ID, Property: "covers"}, c.References, opts, sink)
-		c.Undoes = c.Undoes && len(c.Covers) > 0
+		c.Undoes = c.Undoes && (len(c.Covers) > 0 || c.CoversAll)
 	}
 }
 

@@ -21,7 +21,7 @@ var CheckProperties = slices.Concat([]model.Property{
 	{Name: "try_sleep", Kind: model.Duration, Default: "1s", Meaning: "pause between attempts", Example: "5s"},
 	{Name: "passes", Kind: model.Count, Default: "1", Meaning: "how many good answers in a row the check needs, at most 100", Example: "5"},
 	{Name: "when", Kind: model.Condition, Meaning: "a condition that says which machines the check is for", Example: `host.family == "debian"`},
-	{Name: "covers", Kind: model.Refs, Default: "the run, or the instance", Meaning: "what goes back when the check has become worse, with what that requires or subscribes to", Example: "service#nginx"},
+	{Name: "covers", Kind: model.Refs, Default: "the run, or the instance", Meaning: "what goes back when the check has become worse, with what that requires or subscribes to; all is the whole run", Example: "service#nginx"},
 	{Name: "undo", Kind: model.Bool, Default: "true", Meaning: "with false, the check undoes nothing; it still fails the run and holds removals back. Use that for a check of another host", Example: "false"},
 	{Name: "patience", Kind: model.Duration, Default: "30s", Meaning: "how long settle keeps asking a check that has become worse, before it undoes; if written out, after each run with a change", Example: "2m"},
 	{Name: "sensitive", Kind: model.Bool, Default: "false", Meaning: "show neither the command, its output nor the URL", Example: "true"},
@@ -82,6 +82,9 @@ func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 func describeChecks(table []model.Property) object {
 	without := func(other string, its []string) object {
 		properties := describeKeys(table)
+		if Find(table, "undo") != nil { // an alert undoes nothing
+			properties["covers"] = withText(object{"anyOf": list(object{"const": "all"}, oneOrList("ref"))}, Find(table, "covers").Meaning)
+		}
 		for _, name := range append([]string{other}, its...) {
 			delete(properties, name)
 		}

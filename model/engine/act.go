@@ -202,6 +202,7 @@ func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Ef
 		endWith(&o, model.Interrupted, context.Cause(ctx))
 	} else {
 		o = failed(t.Resource, o, err)
+		o.Holds = effect.Holds
 		o.Causes = appendProcessEnd(o.Causes, effect)
 	}
 	if !o.Began { // nothing has changed since the last state

@@ -49,6 +49,9 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
 	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}
 	sign.IsFinal = u.Sub == "failed" && !u.IsTriggered // systemd has given up, so waiting only prolongs the outage
+	if u.IsRunning() && u.Up > 0 {
+		sign.Started = time.Now().Add(-u.Up)
+	}
 	var sockets []units.Unit
 	if s.isBehindSocket(u) {
 		sockets, _ = m.Show(ctx, showTimeout, s.machine.SSHD.findSocket(u))

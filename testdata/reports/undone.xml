@@ -30,7 +30,7 @@
 undone: file#/etc/shop.conf; check:site passes again; check:mail still fails
 stays: exec#migrate: it has no undo
 stays: package#tools (package jq), package#curl: a new package stays
-former secrets are in force again: file#/etc/shop.conf]]></system-out>
+restored with the secrets from before the run: file#/etc/shop.conf]]></system-out>
     </testcase>
   </testsuite>
   <testsuite name="web (2)" tests="2" failures="1" errors="0" skipped="1" time="1.900" timestamp="2026-01-02T03:04:05Z" hostname="db1">

@@ -5,7 +5,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/questions"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
-	"github.com/settle-cm/settle/model"
 )
 
 // saveQuestions saves what settle check has to ask after this apply.
@@ -14,10 +13,9 @@ func (r *run) saveQuestions() error {
 		return nil
 	}
 	store := r.l.locateState()
-	hold := undo.DecodeHold(store.ReadHold())
 	apply := questions.Apply{
 		Manifest: cmp.Or(r.withFacts, r.l.Whole), Types: r.l.types, Report: &r.l.Report, Secrets: r.l.Secrets,
-		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: hold != nil && hold.HoldsFor(model.Selection{}),
+		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).HoldWholeRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(questions.Decode(store.ReadQuestions())).Encode())
 }

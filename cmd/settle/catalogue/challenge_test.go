@@ -25,6 +25,8 @@ settle apply -q; rm /etc/letsencrypt/renewal-hooks/pre/stop`, 0, "renewal-hooks/
 	w.expect(t, "settle check || rm /etc/letsencrypt/renewal/by-hand.conf", 0, "1 fault", "certbot cannot renew by-hand")
 	w.expect(t, `cert=/etc/letsencrypt/live/mail.example.org/cert.pem; mv $cert $cert.link; cp $cert.link $cert
 settle check || mv $cert.link $cert`, 0, "no links into archive")
+	w.expect(t, `conf=/etc/letsencrypt/renewal/mail.example.org.conf; mv $conf sound.conf; : >$conf
+settle apply || mv sound.conf $conf; ls /etc/letsencrypt/live`, 0, "mail.example.org.conf is damaged", "!-0001")
 }
 
 func (w web) keepChallengeOpen(t *testing.T) {

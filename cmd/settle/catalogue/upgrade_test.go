@@ -86,6 +86,7 @@ func rentMinimalServer(t *testing.T) upgrade {
 		laptop: newProject(t, boot(t, "openssh-client iproute2 git curl openssl pebble python3-aiosmtpd"), "server"),
 	}}
 	u.laptop.share(t, "testdata/shop.py")
+	u.laptop.share(t, "testdata/shop.sh")
 	u.laptop.share(t, "testdata/receivers.py")
 	u.laptop.Shell(t, "sh "+u.laptop.share(t, "../../../testdata/machine/pebble.sh")+"; sh "+u.laptop.share(t, "testdata/upgrade/laptop.sh")+"; "+receive)
 	if out, err := exec.CommandContext(t.Context(), "cp", "-a", u.laptop.Share+"/files", u.server.Share).CombinedOutput(); err != nil {
@@ -130,6 +131,7 @@ settle type add docker wireguard pull
 sed -i -e 's|url: https://download.docker.com.*|url: file:/srv/docker|' -e 's|key: https://download.docker.com.*|options: {Trusted: "yes"}|' \
   -e /fingerprint:/d types/docker/type.yaml
 echo ntfy://127.0.0.1:8025/topic | settle secret set --force monitor.yaml.age alert_url
+echo correct-horse | settle secret set --force shop-secrets.yaml.age database_password
 printf '          sqlite: [/var/lib/notes.db]\n          schedule: 2199-01-01 00:00\n' >>backup.yaml
 echo 'include: [file: shop.yaml, file: backup.yaml, file: monitor.yaml, file: more.yaml]' >>settle.yaml`, 0)
 	u.laptop.expect(t, "settle apply", 0)

@@ -27,6 +27,9 @@ func TestWebServer(t *testing.T) {
 		{"application.md", w.deploy},
 		{"proxy", w.forwardRequests},
 		{"renewal", w.renew},
+		{"a worker and pins", w.extendGuide},
+		{"failed releases", w.failReleases},
+		{"swapped ports", w.swapPorts},
 		{"DNS", w.awaitDNS},
 		{"authority and aliases", w.changeCertificate},
 		{"config and the challenge", w.keepChallengeOpen},
@@ -34,6 +37,7 @@ func TestWebServer(t *testing.T) {
 		{"certificate by hand", w.takeCertificateOver},
 		{"own certificate without IPv6", w.useOwnCertificate},
 		{"socket", w.proxyToSocket},
+		{"PHP", w.servePHP},
 		{"renamed application", w.renameApp},
 		{"cases", w.runAllCases},
 	} {
@@ -45,10 +49,10 @@ func TestWebServer(t *testing.T) {
 
 func startWeb(t *testing.T) web {
 	t.Helper()
-	m := boot(t, "pebble curl git openssl openssh-server")
-	m.Download(t, "nginx certbot ufw")
-	w := web{newProject(t, m, "web", "app", "site", "letsencrypt", "backup", "job"), newProject(t, m, "guide")}
-	for _, path := range []string{"testdata/shop.py", "../../../testdata/machine/pebble.sh"} {
+	m := boot(t, "pebble curl git openssl openssh-server postgresql python3-venv iproute2")
+	m.Download(t, "nginx certbot ufw php-fpm libfcgi-bin")
+	w := web{newProject(t, m, "web", "app", "app_version", "site", "letsencrypt", "backup", "job", "postgres", "php"), newProject(t, m, "guide")}
+	for _, path := range []string{"testdata/shop.py", "testdata/shop.sh", "../../../testdata/machine/pebble.sh"} {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -63,10 +67,7 @@ printf 'StrictHostKeyChecking accept-new\nLogLevel error\nKexAlgorithms curve255
 ssh-keygen -qN '' -t ed25519 -f /root/.ssh/id_ed25519; cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
 systemctl start ssh
 git config --system url./srv/git/.insteadOf https://git.example.org/
-git init -q /srv/git/shop.git; cp shop.py /srv/git/shop.git; cd /srv/git/shop.git
-for v in v1 v2 v3; do
-  echo $v >version; git add .; git -c user.name=ana -c user.email=ana@example.org commit -qm $v; git tag $v
-done`, 0)
+sh shop.sh /srv/git/shop.git shop.py`, 0)
 	return w
 }
 
@@ -78,6 +79,16 @@ func (w web) refuseWrongValues(t *testing.T) {
 		{`app: [a: {command: a, cwd: /home/ana/a}]`, "", "cannot see /home"},
 		{`app: [a: {command: a, environment: {a b: c}}]`, "", "name of a variable"},
 		{`app: [a: {command: a, environment: {a: [b]}}]`, "", "no list or map"},
+		{`app: [a: {command: a, migrate: b}]`, "", "need code"},
+		{`app: [a: {command: a, cwd: b}]`, "", "an absolute path"},
+		{`app: [a: {command: a, code: {url: /a, branch: b}}]`, "", "the keys of code"},
+		{`app: [a: {command: a, code: {url: /a}, cwd: /srv/a}]`, "", "a directory of the repository"},
+		{`app: [a: {command: a, code: {url: /a}, shared: [../b]}]`, "", "shared: "},
+		{`app: [a: {command: a, code: {url: "https://token@a.org/a"}}]`, "", "username and password"},
+		{`postgres: [a: {password: long-enough, from: [office]}]`, "", "from: "},
+		{`php: [www: {}]`, "", "neither www"},
+		{`php: [a: {environment: {A: $b}}]`, "", "dollar sign"},
+		{`site: [a.org: {proxy: "http://a", php: /a}]`, "", "php needs root"},
 		{`site: [a.org: {}]`, "", "either proxy"},
 		{`site: [a.org: {proxy: "http://a; b"}]`, "", "proxy: "},
 		{`site: [a.org: {root: /srv/$a}]`, "", "root: "},
@@ -220,6 +231,9 @@ resources: [backup: [main: {repository: /r, password: long-enough, paths: ["${ou
 func (w web) runAllCases(t *testing.T) {
 	t.Helper()
 	w.runCases(t, "app")
+	w.runCases(t, "app_version")
+	w.runCases(t, "postgres")
+	w.runCases(t, "php")
 	w.runCases(t, "site")
 	w.expect(t, "systemctl stop nginx; rm -rf /etc/nginx/conf.d/site-* /etc/letsencrypt/*/mail.example.org*", 0)
 	w.runCases(t, "letsencrypt")

@@ -28,5 +28,6 @@ settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "
 		t.Errorf("after a host has joined and left:\n%s\nbefore:\n%s", after, before)
 	}
 	p.expect(t, "systemctl restart wireguard-wg0; "+query, 0, "database")
+	p.expect(t, "ip route del 10.8.0.0/24; settle check --limit web1; settle apply --limit web1; "+query, 0, "no route leads into the tunnels", "database")
 	p.expect(t, "wg-quick down /etc/wireguard/mesh/wg0.conf; settle apply --limit web1; "+query, 0, "started", "database")
 }

@@ -41,7 +41,7 @@ const (
 var systemPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
 
 // get asks the program for the state of the object.
-func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
+func (r *resource) get(ctx context.Context, ask model.Ask, env ...string) (state, error) {
 	if ask.SkipGuards {
 		return nil, &kit.UnreadError{What: verbGet, Err: errors.New("get counts as a guard")}
 	}
@@ -52,7 +52,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd.Env = append(cmd.Env, r.tellMoment(ask)...)
+	cmd.Env = slices.Concat(cmd.Env, r.tellMoment(ask), env)
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {
@@ -88,21 +88,32 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 	if err != nil {
 		return err
 	}
-	cmd.Timeout = r.timeout
+	cmd.Timeout, cmd.Env = r.timeout, append(cmd.Env, c.tellChosen()...)
+	isUnchanged, holds := false, false
 	cmd.Output = func(line []byte) { // Exit.Output may lack the middle
-		if text, isNote := bytes.CutPrefix(line, []byte(saysNote+"=")); isNote {
+		switch text, isNote := bytes.CutPrefix(line, []byte(saysNote+"=")); {
+		case isNote:
 			effect.Notes = r.addNotes(effect.Notes, c.Notes, string(text))
-		} else if stage.Output != nil {
+		case string(line) == saysUnchanged+"=":
+			isUnchanged = true
+		case string(line) == saysHold+"=":
+			holds = true
+		case stage.Output != nil:
 			stage.Output([]byte(r.hide(string(line))))
 		}
 	}
 	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	if err = r.explainExit(verb, exit, err); err != nil {
+		effect.Holds, effect.Again = holds, isUnchanged
+		exit.Began = exit.Began && !isUnchanged
+		exit.Output = strings.NewReplacer(saysUnchanged+"=\n", "", saysHold+"=\n", "").Replace(exit.Output)
+	}
 	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
 	effect.Output, effect.Signal = effect.Output+r.hide(exit.Output), exit.Signal
 	if exit.Signal == "" && exit.Code != 0 {
 		effect.Exit = &exit.Code
 	}
-	return r.explainExit(verb, exit, err)
+	return err
 }
 
 // explainExit returns the error of a call that failed, with the last line of its messages.

@@ -27,7 +27,16 @@ type change struct {
 	drift   []string
 	losses  []string // the paths to back up first
 	lost    string   // the words of the reason about @loses
+	chosen  []string // the lines of @chosen
 	loader  string   // the command of @dump, if a dump has to be made first
+}
+
+// tellChosen returns the variable by which set, and the get after it, keep to what the first get has chosen.
+func (c *change) tellChosen() []string {
+	if len(c.chosen) == 0 {
+		return nil
+	}
+	return []string{"SETTLE_CHOSEN=" + strings.Join(c.chosen, "\n")}
 }
 
 // compare returns the work that makes the object as declared, and in a plan the missing programs.
@@ -94,6 +103,8 @@ func (r *resource) compareAnswer(have state, ask model.Ask) (*kit.Change, error)
 
 // complete adds to a change what get has said beside the values, and what earlier runs have left.
 func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, error) {
+	c.chosen = have[saysChosen]
+	c.Binds += strings.Join(c.chosen, "\n")
 	c.LastState, c.Notes = r.listSecrets(), r.addNotes(nil, nil, have[saysNote]...)
 	if r.recordsCredentials() && !r.Absent && r.hasCredentials() {
 		c.Notes = append(c.Notes, "the state keeps the credentials of its URL for pruning; edition 3 does not")
@@ -362,7 +373,7 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	if err != nil && c.Action != model.ActionCreate {
 		return err
 	}
-	have, getErr := r.get(ctx, model.Ask{})
+	have, getErr := r.get(ctx, model.Ask{}, c.tellChosen()...)
 	effect.Notes = r.addNotes(effect.Notes, c.Notes, have[saysNote]...)
 	if getErr == nil && c.Action == model.ActionCreate && !have.isPresent() {
 		effect.Traces = r.traceUncreated(c)

@@ -71,7 +71,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	if c.lost != "" {
 		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}
-	return &model.Reversal{Subjects: []model.Subject{s}, Goal: r.sumGoal(c, have)}
+	return &model.Reversal{Subjects: []model.Subject{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
 }
 
 // sumGoal returns Reversal.Goal for a change that does not show the declared values, because get cannot print them.
@@ -79,10 +79,10 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 func (r *resource) sumGoal(c *change, have state) string {
 	_, recalled := splitFormer(have[saysFormer])
 	isPlainCreation := c.Action == model.ActionCreate && len(have[saysDrift]) == 0 // a drift may name a newer commit
-	if len(recalled) == 0 && !isPlainCreation {
+	if len(recalled) == 0 && !isPlainCreation && len(c.chosen) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+sortJSON(value.JSON(r.Values)))))
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+sortJSON(value.JSON(r.Values))+strings.Join(c.chosen, "\n"))))
 }
 
 // replacesSecret reports whether a change ends one of the former values that is a secret.

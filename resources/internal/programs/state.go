@@ -35,6 +35,8 @@ const (
 	saysMetric  = "@metric"
 	saysUnknown = "@unknown"
 	saysDump    = "@dump"
+	saysChosen  = "@chosen"
+	saysStays   = "@stays"
 
 	// These are notes too.
 	saysAlert        = "@alert"
@@ -46,8 +48,14 @@ const (
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
 	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached,
-	saysAlert, saysMetric, saysUnknown, saysDump,
+	saysAlert, saysMetric, saysUnknown, saysDump, saysChosen, saysStays,
 }
+
+// The names by which a set that fails says what follows.
+const (
+	saysUnchanged = "@unchanged"
+	saysHold      = "@hold"
+)
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the

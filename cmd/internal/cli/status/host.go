@@ -4,7 +4,6 @@ package status
 
 import (
 	"context"
-	"maps"
 	"os"
 	"slices"
 	"time"
@@ -68,7 +67,7 @@ func readRuns(store journal.Store, now time.Time) (render.HostStatus, *past) {
 	p := &past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
 	p.addLastApply(&h)
 	p.addLaterRun(&h)
-	addHold(&h, undo.DecodeHold(store.ReadHold()))
+	addHolds(&h, undo.DecodeHolds(store.ReadHold()))
 	return h, p
 }
 
@@ -167,19 +166,19 @@ func (p *past) addLaterRun(h *render.HostStatus) {
 	}
 }
 
-// addHold adds what an undo has taken back. The host is held if the next whole apply would skip that.
-func addHold(h *render.HostStatus, hold *undo.Hold) {
-	if hold == nil {
-		return
+// addHolds adds what undos have taken back. The host is held if the next whole apply would skip that.
+func addHolds(h *render.HostStatus, holds undo.Holds) {
+	var all []model.Held
+	for _, hold := range holds {
+		held := hold.Describe(hold.ListHeld())
+		held.Again = 0 // the status does not tell how a hold ends
+		if hold.IsOfLockOut {
+			held.Worse = []string{model.CheckLogin}
+		}
+		all = append(all, held)
 	}
-	h.Held = &model.Held{Run: hold.Run, Resources: append(hold.ListChanged(), slices.Sorted(maps.Keys(hold.Removals))...)}
-	if hold.Cause != nil {
-		h.Held.Worse = hold.Cause.Worse
-	}
-	if hold.IsOfLockOut {
-		h.Held.Worse = []string{model.CheckLogin}
-	}
-	if hold.HoldsFor(model.Selection{}) && !h.IsRefused {
+	h.Held = model.JoinHeld(all)
+	if holds.HoldWholeRuns() && !h.IsRefused {
 		h.State = render.HostHeld
 	}
 }

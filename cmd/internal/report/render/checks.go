@@ -69,7 +69,7 @@ func checkCounts(r *model.Report) (text string) {
 		}
 	}
 	if r.IsUndone() {
-		text += ", " + undoVerb(r)
+		text += ", " + undoVerb(r) + nameLeft(r)
 	}
 	if r.Held != nil {
 		text += ", " + countHeld(len(r.Held.Resources))

@@ -14,10 +14,15 @@ import (
 // History returns a list of runs for people, in the order given. It wraps the lines at
 // the columns of a terminal, and not at all with 0.
 func History(records []model.RunRecord, columns int) []byte {
-	return listHistory(records, nil, columns, func(r *model.RunRecord) string { return model.DescribeUser(r.User, r.Admin) })
+	return listHistory(records, nil, columns, func(r *model.RunRecord) string {
+		if r.Timer != "" {
+			return describeRunUser(r)
+		}
+		return model.DescribeUser(r.User, r.Admin)
+	})
 }
 
-// VerboseHistory is History with timers and operators, and with the runs that AddRefused adds.
+// VerboseHistory is History with operators, and with the runs that AddRefused adds.
 func VerboseHistory(records []model.RunRecord, refused []model.RefusedRun, columns int) []byte {
 	return listHistory(records, refused, columns, describeRunUser)
 }
@@ -60,7 +65,10 @@ func outcomeText(o model.RunOutcome) (text string) {
 	if o.FailedChecks > 0 {
 		text += ", " + model.CountNoun(o.FailedChecks, "check") + " failed"
 	}
-	if o.IsUndone {
+	switch {
+	case o.IsInVain:
+		text += ", nothing could be undone"
+	case o.IsUndone:
 		text += ", automatic undo"
 	}
 	if o.UndoOf != "" {

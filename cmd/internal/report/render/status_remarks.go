@@ -43,12 +43,23 @@ func DescribeHold(h *HostStatus) string {
 	if h.Held == nil {
 		return ""
 	}
-	text := listSome(h.Held.Resources) + " were undone"
-	if len(h.Held.Resources) == 1 {
-		text = h.Held.Resources[0] + " was undone"
+	var texts []string
+	for _, held := range h.Held.ListHolds() {
+		texts = append(texts, describeUndone(&held))
 	}
-	if len(h.Held.Worse) > 0 {
-		text += ": " + listSome(h.Held.Worse) + " failed"
+	return strings.Join(texts, "; ")
+}
+
+func describeUndone(h *model.Held) string {
+	if h.HasFailed {
+		return listSome(h.Resources) + " has failed, and is held"
+	}
+	text := listSome(h.Resources) + " were undone"
+	if len(h.Resources) == 1 {
+		text = h.Resources[0] + " was undone"
+	}
+	if len(h.Worse) > 0 {
+		text += ": " + listSome(h.Worse) + " failed"
 	}
 	return text
 }

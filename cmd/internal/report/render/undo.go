@@ -44,12 +44,20 @@ func listUndone(r *model.Report) (ids []string, isComplete bool) {
 func undoVerb(r *model.Report) string {
 	ids, isComplete := listUndone(r)
 	switch {
-	case isComplete && len(r.Undo.Stayed) == 0:
+	case isComplete && len(r.Undo.ListLeft()) == 0:
 		return "undone"
 	case len(ids) == 0:
 		return "not undone"
 	}
 	return "partly undone"
+}
+
+// nameLeft returns what follows undoVerb in a summary.
+func nameLeft(r *model.Report) string {
+	if left := r.Undo.ListLeft(); len(left) > 0 && undoVerb(r) == "partly undone" {
+		return " (stays: " + escape.Text(model.ListPaths(left)) + ")"
+	}
+	return ""
 }
 
 // undoHeading returns the line above the steps of an undo within an apply.
@@ -94,17 +102,22 @@ func undoLines(r *model.Report) (lines []string) {
 			lines = append(lines, "the rest of the run went back too, because "+model.ListPaths(u.Broken)+" failed after the first part of the undo")
 		}
 		lines = append(lines, listStayed(r)...)
+		if len(u.Outside) > 0 {
+			lines = append(lines, "stays: "+strings.Join(u.Outside, ", ")+": "+model.ListPaths(u.Worse)+" did not cover it")
+		}
 		if len(u.Readmitted) > 0 {
 			lines = append(lines, "former accounts, keys or rules of sudo are in force again: "+strings.Join(u.Readmitted, ", "))
 		}
 		if len(u.Secrets) > 0 {
-			verb := map[bool]string{false: "are", true: "would be"}[r.Mode == "plan"]
-			lines = append(lines, "former secrets "+verb+" in force again: "+strings.Join(u.Secrets, ", "))
+			verb := map[bool]string{false: "restored", true: "would restore"}[r.Mode == "plan"]
+			lines = append(lines, verb+" with the secrets from before the run: "+strings.Join(u.Secrets, ", "))
 		}
 		lines = append(lines, listWaysOn(r)...)
 	}
-	if h := r.Held; h != nil {
-		lines = append(lines, describeHold(h))
+	if r.Held != nil {
+		for _, h := range r.Held.ListHolds() {
+			lines = append(lines, describeHold(&h))
+		}
 	}
 	for i := range lines {
 		lines[i] = escape.Text(lines[i])
@@ -115,6 +128,10 @@ func undoLines(r *model.Report) (lines []string) {
 // describeHold says what a run has skipped, and how that ends.
 func describeHold(h *model.Held) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
+	if h.HasFailed {
+		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; correct the change, or try once more with again: %d in the manifest or with apply --again",
+			model.ListPaths(h.Resources), h.Run, h.Again)
+	}
 	if len(h.Worse) == 0 {
 		return held + "; correct the manifest, or use apply --again"
 	}

@@ -4,18 +4,25 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
 
 // refreshLog has what has come of the refreshes of a run. A service whose refresh has failed may still run,
-// with its former configuration.
+// with its former configuration. Only a process that has started since has the new configuration.
 type refreshLog struct {
 	mu     sync.Mutex
-	failed map[string]error // by id; also those that a guard has refused
+	failed map[string]failedRefresh // by id; also those that a guard has refused
 	taken  map[string]bool
+}
+
+type failedRefresh struct {
+	err   error
+	began time.Time
 }
 
 // WatchRefreshes extends a watch so that the verdict learns of the refreshes.
@@ -35,12 +42,12 @@ func (l *refreshLog) note(o *model.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.failed == nil {
-		l.failed, l.taken = map[string]error{}, map[string]bool{}
+		l.failed, l.taken = map[string]failedRefresh{}, map[string]bool{}
 	}
 	isRefreshed := model.HasCause(o.Causes, model.CauseRefresh)
 	hasFailed := isRefreshed && o.Status == model.Failed && !o.Ignored
 	if hasFailed || model.HasCause(o.Causes, model.CauseOwed) {
-		l.failed[o.ID] = errors.New("its refresh has failed: " + o.Reason)
+		l.failed[o.ID] = failedRefresh{errors.New("its refresh has failed: " + o.Reason), time.Now().Add(-o.Duration)}
 	} else {
 		delete(l.failed, o.ID)
 	}
@@ -55,16 +62,69 @@ func (l *refreshLog) isTaken(id string) bool {
 	return l.taken[id]
 }
 
-// addFailures lets the sign of a service fail whose refresh has failed.
+// addFailures lets the sign of a service fail that still has the process from before its failed refresh.
 func (l *refreshLog) addFailures(answers []verdict.Answer) []verdict.Answer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range answers {
-		if a := &answers[i]; a.IsSign && a.Err == nil {
-			a.Err = l.failed[a.ID]
+		a := &answers[i]
+		if failed := l.failed[a.ID]; a.IsSign && a.Err == nil && !a.Started.After(failed.began) {
+			a.Err = failed.err
 		}
 	}
 	return answers
+}
+
+// noteRecovered names the services that run although their resource has failed.
+func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
+	s.refreshes.mu.Lock()
+	defer s.refreshes.mu.Unlock()
+	for _, a := range answers {
+		if _, hasFailed := s.refreshes.failed[a.ID]; hasFailed && a.IsSign && a.Status() == model.CheckPassed && !a.Started.IsZero() {
+			s.opts.Note(a.ID+" has failed, but its manager has started it again with the new configuration",
+				"the next apply repeats the refresh, and applies what depends on it")
+		}
+	}
+}
+
+// noteOwedRestarts names the changed objects that a service has not taken up, because a failure has kept it from its refresh.
+func (s *Supervisor) noteOwedRestarts() {
+	if s.opts.Journal == nil || !slices.ContainsFunc(s.walked.Results, func(o model.Result) bool { return o.Status == model.Failed }) {
+		return
+	}
+	declared, owed := s.opts.Project().Selected.Resources, s.opts.Journal.Memory().Owed
+	changed := s.listChangedObjects()
+	for n := range declared {
+		o := &s.walked.Results[n]
+		if o.Status != model.Skipped || o.RootCause == "" || !prune.OwnsKind(&declared[n], model.ObjectUnit) {
+			continue
+		}
+		var publishers []string
+		for _, refresh := range owed {
+			if refresh.ID == o.ID && changed[refresh.By] {
+				publishers = append(publishers, refresh.By)
+			}
+		}
+		if len(publishers) > 0 {
+			s.opts.Note(o.ID+" was not refreshed, because "+o.RootCause+" has failed; its next start, as after a reboot, takes the new "+model.ListPaths(publishers),
+				"correct the failure, or revert that change, and apply")
+		}
+	}
+}
+
+// listChangedObjects returns the ids of the resources, other than commands, that the run has changed and not undone.
+func (s *Supervisor) listChangedObjects() map[string]bool {
+	changed := map[string]bool{}
+	for n := range s.opts.Project().Selected.Resources {
+		o := &s.walked.Results[n]
+		changed[o.ID] = o.Status == model.Changed && len(s.walked.Manifest.Resources[n].Objects) > 0
+	}
+	if undone := s.opts.Report.Undo; undone != nil {
+		for i := range undone.Resources {
+			delete(changed, undone.Resources[i].ID)
+		}
+	}
+	return changed
 }
 
 // listPostponed returns the resources that the recorded changes owe a refresh, and that the run has not tried.

@@ -65,7 +65,7 @@ type Supervisor struct {
 	judge    *verdict.Judge
 	logins   *lockout.Policy
 
-	hold      holdState
+	holds     holdStates
 	refreshes refreshLog
 	objection objectionCache
 	walked    Walked // zero until JudgeAndUndo
@@ -95,7 +95,7 @@ func (s *Supervisor) serveLogins() lockout.Supervisor {
 		Creations: func() []*model.Creation { return s.opts.Memory.Creations },
 		Judge:     func() *verdict.Judge { return s.judge },
 		Record:    func() *undo.Record { return s.recorder.Record() },
-		Reversers: s.newReversers, Undoes: s.undoes, NeedsVerdict: s.NeedsVerdict, FollowsLockOut: s.hold.isOfLockOut,
+		Reversers: s.newReversers, Undoes: s.undoes, NeedsVerdict: s.NeedsVerdict, FollowsLockOut: s.holds.hasLockOut,
 		ListPostponed: s.listPostponed, IsRefreshed: s.refreshes.isTaken,
 	}
 }
@@ -112,7 +112,7 @@ func (s *Supervisor) Start(ctx context.Context) error {
 	}
 	unopened := s.openRecord(ctx)
 	s.logins.Start(unopened != nil)
-	s.findHold(ctx)
+	s.findHolds(ctx)
 	unrepeated := s.repeatRefreshes(ctx)
 	s.judge = s.newJudge(s.opts.State.ReadChecks())
 	return cmp.Or(unopened, unrepeated)

@@ -58,14 +58,14 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 	return err
 }
 
-// repeatRefreshes gives the refreshes that have failed in the undo of the hold, before the walk. Their
+// repeatRefreshes gives the refreshes that have failed in the undo of a hold, before the walk. Their
 // subscribers are skipped while the hold lasts.
 func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	hasJustUndone := s.opts.Report.Undo != nil
-	if !s.hold.isInForce || s.opts.HasSavedPlan || hasJustUndone {
+	if s.opts.HasSavedPlan || hasJustUndone {
 		return nil
 	}
-	record, order := undo.Locate(s.opts.State).FindOwing(s.hold.stored, s.opts.Memory.Owed)
+	record, order := s.findOwing()
 	if record == nil {
 		return nil
 	}
@@ -77,6 +77,16 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	err := s.takeBack(ctx, record, order)
 	*s.opts.Memory = s.opts.Journal.Memory()
 	return err
+}
+
+// findOwing returns the record of a hold in force whose undo still owes a refresh, or nil.
+func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
+	for _, h := range slices.Backward(s.holds) {
+		if record, order := undo.Locate(s.opts.State).FindOwing(h.stored, s.opts.Memory.Owed); h.isInForce && record != nil {
+			return record, order
+		}
+	}
+	return nil, undo.Order{}
 }
 
 // takeBack runs one undo within an apply, and adds it to Report.Undo.

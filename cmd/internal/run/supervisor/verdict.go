@@ -28,16 +28,19 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	answers := s.askAtEnd(ctx)
 	s.logins.NoteLogin()
 	s.reportAnswers(answers)
+	s.noteRecovered(answers)
 	s.logins.Judge(ctx, walked.Manifest.Resources, walked.Decisions, answers)
 	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
 		s.reportAfterUndo(answers)
 	}
 	s.reportLasting()
-	s.reportHold()
-	unsaved := s.saveHold()
+	s.reportHolds()
+	unsaved := s.saveHolds()
 	err := s.giveVerdict(ctx, answers)
+	unheld := s.holdFailures()
+	s.noteOwedRestarts()
 	s.logins.Finish(ctx)
-	return errors.Join(unsaved, err)
+	return errors.Join(unsaved, err, unheld)
 }
 
 // askAtEnd returns the answers of the checks, the services and the login.
@@ -110,14 +113,14 @@ func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 		return postponesVerdict
 	case s.awaitsRefresh(a, postponed): // the change is not complete yet
 		return postponesVerdict
-	case !s.mayUndo(a.Covers):
+	case !s.mayUndo(a.ListUndone()):
 		return coversNoChange
 	}
 	return causesUndo
 }
 
 func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
-	scope := s.listScope(a.Covers)
+	scope := s.listScope(a.ListUndone())
 	return slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
 }
 
@@ -131,7 +134,7 @@ func (s *Supervisor) mayUndo(covers []string) bool {
 
 // listScope returns some resources with all that they require or subscribe to. nil stands for the run.
 func (s *Supervisor) listScope(covers []string) []string {
-	if s.hold.isInForce { // the run may have done the other half of a held change
+	if s.holds.isInForce() { // the run may have done the other half of a held change
 		return nil
 	}
 	if len(covers) == 0 {
@@ -148,7 +151,7 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 	for _, a := range causes {
 		order.Worse = append(order.Worse, a.ID)
 		order.Login = cmp.Or(a.Account, order.Login)
-		scope := s.listScope(a.Covers)
+		scope := s.listScope(a.ListUndone())
 		only = append(only, scope...)
 		coversRun = coversRun || scope == nil
 	}

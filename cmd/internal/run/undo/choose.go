@@ -40,6 +40,7 @@ type choice struct {
 	chosen  []int        // without refreshes
 	foreign map[int]bool // those of chosen that something else may have changed since the run
 	stayed  []model.Stayed
+	outside []string // as in model.UndoReport
 }
 
 // candidate is an item that goes back unless a rule keeps it.
@@ -74,6 +75,8 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	for _, s := range steps {
 		if order.names(s) {
 			c.noteLasting(s)
+		} else if c.leavesOutside(s) {
+			c.outside = append(c.outside, s.ID)
 		}
 	}
 	for n, it := range r.items {
@@ -91,7 +94,20 @@ func (c *choice) noteLasting(s *step) {
 		c.leave(model.Stayed{ID: s.ID, Reason: lasting})
 	case s.Stays && len(s.Items) == 0:
 		c.leave(model.Stayed{ID: s.ID, Reason: hasUndoFalse})
+	case s.Remainder != "" && slices.ContainsFunc(s.Items, c.canReturn):
+		c.leave(model.Stayed{ID: s.ID, Reason: s.Remainder})
 	}
+}
+
+func (c *choice) canReturn(n int) bool { return c.record.items[n].canReturn() }
+
+// leavesOutside reports whether an automatic undo leaves a change of a step that its order does not name.
+func (c *choice) leavesOutside(s *step) bool {
+	if !c.order.IsAutomatic || c.order.OnlyRefreshes {
+		return false
+	}
+	isLeft := func(n int) bool { return c.canReturn(n) && !slices.ContainsFunc(c.owners[n], c.order.names) }
+	return c.record.findLasting(s) != "" || slices.ContainsFunc(s.Items, isLeft)
 }
 
 // decide chooses an item, or lists it among those that stay.

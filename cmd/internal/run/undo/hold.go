@@ -1,7 +1,6 @@
 package undo
 
 import (
-	"encoding/json"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -30,6 +29,11 @@ type Hold struct {
 	Gates []model.Object `json:"gates,omitempty"`
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
 	Selection model.Selection `json:"selection,omitzero"`
+
+	// IsOlder says that a later run was undone before this one. Hash is then that of the later run.
+	IsOlder bool `json:"is_older,omitempty"`
+	// IsOfFailure says that nothing was undone: the change has failed, and must not be tried again. Record is then "".
+	IsOfFailure bool `json:"is_of_failure,omitempty"`
 }
 
 // Sight says how much of a lock-out a run can notice.
@@ -71,6 +75,17 @@ func (a *attempt) newHold() *Hold {
 	return h
 }
 
+// NewFailureHold returns the hold of a change that has failed in a run of a manifest.
+func NewFailureHold(run string, whole *model.Manifest, r *model.Resource, failed *model.Result) *Hold {
+	id, sum := r.ID(), sumChange(r, failed)
+	h := &Hold{
+		Run: run, Hash: whole.Hash, Changes: map[string]string{id: sum}, Undone: map[string]string{id: sum}, IsOfFailure: true,
+		Cause: &Cause{Worse: []string{id}, Again: whole.Again},
+	}
+	h.Cause.Connected = h.listConnected(whole)
+	return h
+}
+
 // addChange holds the change of a declared resource. isAsBefore says that its objects are as its check found them.
 func (h *Hold) addChange(s *step, isAsBefore bool) {
 	_, hasActedTwice := h.Changes[s.ID]
@@ -106,8 +121,8 @@ func (a *attempt) listGates() (gates []model.Object) {
 	return gates
 }
 
-// add returns a hold together with that of a further undo. h may be nil.
-func (h *Hold) add(further *Hold) *Hold {
+// join returns a hold together with that of a further undo, which it changes. h may be nil.
+func (h *Hold) join(further *Hold) *Hold {
 	if h == nil {
 		return further
 	}
@@ -143,28 +158,24 @@ func (h *Hold) add(further *Hold) *Hold {
 	return further
 }
 
-// DecodeHold returns the hold of Encode, or nil.
-func DecodeHold(text []byte) *Hold {
-	var h Hold
-	if json.Unmarshal(text, &h) != nil {
-		return nil
-	}
-	return &h
-}
-
-// Encode returns nil for a hold of nothing.
-func (h *Hold) Encode() []byte {
-	if h == nil || h.isEmpty() {
-		return nil
-	}
-	text, _ := json.Marshal(h) // it has only texts and booleans
-	return text
-}
-
 func (h *Hold) isEmpty() bool { return len(h.Changes)+len(h.Removals) == 0 }
 
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
+
+// Describe returns the hold as a report has it, with the ids of the resources that it keeps back.
+func (h *Hold) Describe(ids []string) model.Held {
+	held := model.Held{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure}
+	if h.Cause != nil {
+		held.Worse, held.Again = h.Cause.Worse, h.Cause.Again+1
+	}
+	return held
+}
+
+// ListHeld returns the ids of the declared resources, and then those of the removals.
+func (h *Hold) ListHeld() []string {
+	return append(h.ListChanged(), slices.Sorted(maps.Keys(h.Removals))...)
+}
 
 // HasChange reports whether the change of a declared resource is held.
 func (h *Hold) HasChange(id string) bool {

@@ -15,11 +15,12 @@ type Outlook struct {
 	Planned    []model.Result  // the plan of Part
 	IsComplete bool            // no resource waits for a fact
 	Sight      Sight
+	Holds      Holds // all of the state
 }
 
 // Review brings Changes up to date with a later manifest, and reports whether that lifts the hold: the manifest asks
 // for something else than what was undone. apply --again lifts it too, or with a selection the selected changes.
-// After the run, saveHold in ../supervisor/hold.go deletes a lifted hold, unless that of a lock-out is still needed.
+// After the run, saveHolds in ../supervisor/hold.go deletes a lifted hold, unless that of a lock-out is still needed.
 func (h *Hold) Review(o Outlook) (isLifted bool) {
 	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
 		return true
@@ -101,7 +102,7 @@ func (h *Hold) dropOlder(o Outlook) {
 		return
 	}
 	for _, id := range h.listUndeclared(o) {
-		if h.Changes[id] == "" {
+		if h.Changes[id] == "" || h.IsOlder {
 			delete(h.Changes, id)
 		}
 	}
@@ -123,9 +124,9 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 }
 
 // isOtherHalf reports whether an edit changes an object that is connected with a held one. That may complete
-// the undone change, as the application's copy of a password does.
+// the undone change, as the application's copy of a password does. A resource of another hold completes nothing.
 func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) bool {
-	if h.HasChange(planned.ID) || !h.isEdited(o.Whole) {
+	if h.HasChange(planned.ID) || o.Holds.HasChange(planned.ID) || !h.isEdited(o.Whole) {
 		return false
 	}
 	return len(r.Objects) > 0 && planned.Status == model.WouldRun

@@ -3,6 +3,7 @@ package undo_test
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -312,7 +313,13 @@ func (m *machine) undo(order undo.Order) undo.Result {
 	return result
 }
 
-func (m *machine) readHold() *undo.Hold { return undo.DecodeHold(m.state.ReadHold()) }
+// readHold returns all holds joined, as settle 0.5 reads them, or nil.
+func (m *machine) readHold() (joined *undo.Hold) {
+	if text := m.state.ReadHold(); text != nil {
+		m.must(json.Unmarshal(text, &joined))
+	}
+	return joined
+}
 
 // tell returns the steps that have acted, in their order, and then what has stayed.
 func tell(result undo.Result) string {

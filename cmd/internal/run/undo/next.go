@@ -3,7 +3,6 @@ package undo
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -79,10 +78,10 @@ func isWork(s *step, it *item) bool {
 // FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it.
 // Else it returns nil.
 func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
-	if len(owed) == 0 {
+	if len(owed) == 0 || h.IsOfFailure {
 		return nil, Order{}
 	}
-	r, err := s.read(strings.TrimSuffix(h.Record, openSuffix))
+	r, err := s.read(h.nameRecord())
 	isOwed := func(n int) bool {
 		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.ID == r.items[n].ID })
 	}

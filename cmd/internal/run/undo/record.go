@@ -62,8 +62,9 @@ type step struct {
 	Hidden      []int          `json:"hidden,omitempty"`  // the items that may show a secret, although it replaces none
 	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change; see resolver
 	Lasting     string         `json:"lasting,omitempty"`
-	Pins        []string       `json:"pins,omitempty"` // as in model.Resource
-	Sum         string         `json:"sum,omitempty"`  // see sumChange
+	Remainder   string         `json:"remainder,omitempty"` // as in model.Reversal
+	Pins        []string       `json:"pins,omitempty"`      // as in model.Resource
+	Sum         string         `json:"sum,omitempty"`       // see sumChange
 	Stays       bool           `json:"stays,omitempty"`
 	IsSensitive bool           `json:"sensitive,omitempty"`
 	Removes     bool           `json:"removes,omitempty"`

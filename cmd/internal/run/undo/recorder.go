@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -139,11 +138,11 @@ func (c *Recorder) begin() error {
 	if c.hasBegun {
 		return nil
 	}
-	held := strings.TrimSuffix(cmp.Or(DecodeHold(c.ReadHold()), &Hold{}).Record, openSuffix)
+	held := DecodeHolds(c.ReadHold()).listRecords()
 	c.spares = c.Store.listSpares(held)
 	c.makeRoom()
 	if c.record == nil {
-		created, err := c.Store.create(c.Run, held)
+		created, err := c.Store.create(c.Run, slices.Max(append(held, "")))
 		if err != nil {
 			return fmt.Errorf("create the record for undo in %s: %w", c.Store, model.WithoutPath(err))
 		}
@@ -187,7 +186,8 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 	return &step{
 		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers, Pins: r.Pins,
 		Lasting: explainLasting(r, checked), Sum: sumChange(r, checked), Stays: r.Stays, IsSensitive: r.Sensitive,
-		Removes: r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
+		Remainder: cmp.Or(checked.Reversal, &model.Reversal{}).Remainder,
+		Removes:   r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
 	}
 }
 

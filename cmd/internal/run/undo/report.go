@@ -64,6 +64,7 @@ func (a *attempt) report() *model.UndoReport {
 		s.Object.Name = a.opts.Redact(s.Object.Name)
 		s.Reason = a.opts.Redact(s.Reason)
 	}
+	report.Outside = slices.Compact(slices.Sorted(slices.Values(a.choice.outside)))
 	report.Secrets = slices.Compact(slices.Sorted(slices.Values(report.Secrets)))
 	report.Readmitted = slices.Compact(slices.Sorted(slices.Values(report.Readmitted)))
 	return report

@@ -122,11 +122,11 @@ func (a *attempt) newWatch() engine.Watch {
 // finish puts the records of creation back, saves what must not be repeated, and ends the undo.
 func (a *attempt) finish() error {
 	unrestored := a.opts.Journal.Append(a.restoreCreations(), true)
-	hold := DecodeHold(a.opts.State.ReadHold()).add(a.newHold())
-	if hold.Cause != nil && a.opts.Whole != nil {
+	holds := DecodeHolds(a.opts.State.ReadHold()).add(a.newHold())
+	if hold := holds[len(holds)-1]; hold.Cause != nil && a.opts.Whole != nil {
 		hold.Cause.Connected = hold.listConnected(a.opts.Whole)
 	}
-	unsaved := a.opts.Journal.SaveHold(hold.Encode())
+	unsaved := a.opts.Journal.SaveHold(holds.Encode())
 	if err := errors.Join(unrestored, unsaved, a.restoreQuestions()); err != nil {
 		return err
 	}

@@ -23,10 +23,10 @@ type spare struct {
 }
 
 // listSpares returns the records that neither a hold, a verdict nor an unfinished undo needs, the oldest first.
-func (s Store) listSpares(held string) (spares []spare) {
+func (s Store) listSpares(held []string) (spares []spare) {
 	names, _ := s.list() // creating the record reports an error
 	for _, name := range slices.Backward(names) {
-		if name == held || strings.HasSuffix(name, openSuffix) {
+		if slices.Contains(held, name) || strings.HasSuffix(name, openSuffix) {
 			continue
 		}
 		if size := s.measure(name); size > 0 { // a stray file is no record

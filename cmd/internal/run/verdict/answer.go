@@ -16,7 +16,8 @@ type Answer struct {
 	IsAsked  bool
 	IsSign   bool
 	IsYoung  bool
-	Account  string // as in model.Sign
+	Account  string    // as in model.Sign
+	Started  time.Time // as in model.Sign
 	Duration time.Duration
 
 	Former       model.CheckStatus // the answer of the former form of an edited check that fails
@@ -28,7 +29,7 @@ type Answer struct {
 func NewSign(ctx context.Context, s model.Sign) Answer {
 	a := Answer{
 		Check: model.Check{ID: s.ID, Patience: model.DefaultPatience, Undoes: true},
-		Err:   s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account,
+		Err:   s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account, Started: s.Started,
 	}
 	if s.IsFinal {
 		a.Patience = 0

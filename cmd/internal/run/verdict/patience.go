@@ -82,7 +82,7 @@ func (j *Judge) isDecisive(a Answer) bool {
 	if !j.opts.Undoes || !a.Undoes || !j.IsWorse(a) {
 		return false
 	}
-	return j.isUndone || j.opts.MayUndo(a.Covers)
+	return j.isUndone || j.opts.MayUndo(a.ListUndone())
 }
 
 // hasOwnPatience reports whether a check with a patience that is written out fails after a change. That may
@@ -100,7 +100,7 @@ func (a *Answer) coversFailed(other Answer) bool {
 	if a.IsSign || !isFailedService {
 		return false
 	}
-	return a.Covers == nil || slices.Contains(a.Covers, other.ID)
+	return a.ListUndone() == nil || slices.Contains(a.Covers, other.ID)
 }
 
 // askFailed asks again for what is worse, or has a patience of its own.

@@ -338,6 +338,8 @@ func (h *handover) resumeUnit(ctx context.Context, u model.Suspension, force boo
 		report.Notes = append(report.Notes, left+", and settle has started it again")
 	case started && force:
 		report.Notes = append(report.Notes, "stopped "+u.Unit+" first, and started it again")
+	case started:
+		report.Notes = append(report.Notes, u.Unit+" was stopped for a successor, and was started again because it is not removed yet")
 	}
 	u.Ended = true
 	_ = w.opts.Engine.Journal.Append([]model.Record{u.Record()}, false) // else the next run looks at the unit once more

@@ -163,3 +163,9 @@ func (w *Walk) noteRun(message, suggestion string) {
 	advice := model.Advice{Message: message, Suggestion: suggestion}
 	w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true})
 }
+
+// alertRun adds a note that --quiet prints too.
+func (w *Walk) alertRun(message, suggestion string) {
+	w.noteRun(message, suggestion)
+	w.Notes[len(w.Notes)-1].IsAlert = true
+}

@@ -1,10 +1,13 @@
 edition: 3
 description: |
-  a program as a hardened systemd service, with its user, its environment and a check
+  a program as a hardened systemd service, with its code, its user, its environment and checks
+
+  With code, the role deploys from git. A version is a commit with its environment and command. It is fetched, built and migrated
+  in a directory of its own, and only then one switch makes it the running one. Without code, name the resources that bring the code in restart_on.
+  settle undoes a run after which the program no longer answers, or does not run for five seconds.
 
   The unit is app-NAME.service. The program can write only to /var/lib/app-NAME, which is its HOME, to a /tmp of its own,
-  and to the paths under writable. Name the resources that bring the code in restart_on:
-  a new version then restarts the program, and is undone if the program no longer answers.
+  and to the paths under writable.
 
   The program gains no rights from a setuid or setgid program, so sudo and sendmail do not work. Let it send mail over SMTP.
 
@@ -21,7 +24,45 @@ vars:
     required: true
     verbatim: true
     description: text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
-  cwd: {type: string, default: "/var/lib/app-${var.name}", pattern: '^/[^\x00-\x1f\\]*$', description: the working directory}
+  code:
+    type: map
+    verbatim: true
+    description: |
+      the repository, as {url: URL, ref: TAG}. ref can also be a branch or a commit, and is by default the default branch
+
+      The logins are those of the type git: username and password, or key_file with host_key or accept_host_key. Submodules are fetched too.
+      Every user can read the code, which is below /opt/settle-app/NAME. The last five commits are kept there for an undo.
+  build:
+    type: string
+    verbatim: true
+    description: |
+      text for "bash -eo pipefail" that builds the code. It runs as user with environment, once for each new commit, after you edit it, and after an upgrade of Debian
+
+      The program's limits on writing do not apply to build and migrate. A new environment alone runs neither of them.
+  migrate:
+    type: string
+    verbatim: true
+    description: |
+      like build, for the migration of a database. The former version runs meanwhile, and after an undo, so it has to work with the new schema
+
+      A failed migration is held: no later apply repeats it until the commit or the application changes, or you give --again.
+  shared:
+    type: list
+    default: []
+    verbatim: true
+    pattern: '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*$'
+    description: |
+      the directories of the repository to which the program writes, such as media. The rest of the code is read-only
+
+      Each becomes a link into /var/lib/app-NAME, and starts with what the commit has there. A file has to exist in one of these two places.
+  cwd:
+    type: string
+    default: '${var.code == nil ? "/var/lib/app-" + var.name : "."}'
+    pattern: '^[^\x00-\x1f\\]+$'
+    description: |
+      the working directory; by default /var/lib/app-NAME. With code it is a directory of the repository, by default its top
+
+      A program whose cwd is in the output current of another application restarts with each version of that application.
   user:
     type: string
     default: ${var.name}
@@ -49,6 +90,12 @@ check:
   - {that: 'all(values(var.environment), toJSON(#) startsWith "\"")', message: "the value of a variable is text, and no list or map"}
   - that: var.port == nil || var.port >= 1024 && var.port <= 65535
     message: the program has no privileges, so choose a port from 1024 to 65535; the role site serves ports 80 and 443
+  - {that: 'var.code != nil || var.build == nil && var.migrate == nil && len(var.shared) == 0', message: "build, migrate and shared need code"}
+  - {that: 'var.code == nil || (var.code?.url ?? "") != ""', message: code needs url}
+  - that: 'all(keys(var.code ?? {}), # in ["url", "ref", "username", "password", "key_file", "host_key", "accept_host_key"])'
+    message: the keys of code are url, ref, username, password, key_file, host_key and accept_host_key
+  - {that: 'var.code != nil || var.cwd startsWith "/"', message: cwd has to be an absolute path}
+  - {that: 'var.code == nil || not (var.cwd matches "^/|(^|/)[.][.](/|$)")', message: "with code, cwd is a directory of the repository, such as backend"}
   - that: var.health == nil || var.port != nil
     message: health needs port
   - that: 'none(concat([var.cwd], var.writable), # matches "^/(home|root|tmp|var/tmp)(/|$)")'
@@ -56,13 +103,36 @@ check:
 outputs:
   url: {value: '${var.port == nil ? nil : "http://127.0.0.1:" + string(var.port)}', description: "where the program answers, for the property proxy of a site"}
   data: {value: "/var/lib/app-${var.name}", description: "the directory of its data, for a backup"}
+  current:
+    value: '${var.code == nil ? nil : "/opt/settle-app/" + var.name + "/current"}'
+    description: "with code: the directory of the running version, for the cwd of a worker or a job"
 checks:
+  runs:
+    command:
+      - sh
+      - -ec
+      - |
+        show() { systemctl show --value -p "$1" "$0"; }
+        first=$(show InvocationID)
+        [ "$(show SubState)" = running ] || { echo "$0 is $(show SubState); see journalctl -u $0"; exit 1; }
+        age=$(($(date +%s) - $(date -d "$(TZ=UTC show ActiveEnterTimestamp)" +%s)))
+        [ "$age" -gt 5 ] || sleep $((age < 0 ? 5 : 5 - age))
+        [ "$(show InvocationID) $(show SubState)" = "$first running" ] || { echo "$0 has ended within five seconds; see journalctl -u $0"; exit 1; }
+      - app-${var.name}
+    covers: all
   answers:
     when: var.port != nil
     url: http://127.0.0.1:${var.port}${var.health ?? "/"}
     status: "${var.health == nil ? [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426] : nil}"
     patience: 30s
+    covers: all
 resources:
+  - package:
+      - defaults: {when: var.code != nil, recommends: false, keep: true, before: "app_version#${var.name}"}
+      - git: {}
+      - ca-certificates: {}
+      - openssh-client: {}
+      - python3: {}
   # The account may be a person's, so its shell and its home are left alone.
   - user:
       - app-account: {user: "${var.user}", system: true}
@@ -70,7 +140,29 @@ resources:
       # Declared so that pruning names the data that is left. It has no owner here, because systemd hands
       # the files to a changed user only while the directory itself belongs to another account.
       - app-data: {path: "/var/lib/app-${var.name}", ensure: directory, undo: false}
-      - app-environment: {path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+      - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+  - app_version:
+      - ${var.name}:
+          when: var.code != nil
+          url: ${var.code?.url ?? "none"}
+          ref: ${var.code?.ref ?? nil}
+          username: ${var.code?.username ?? nil}
+          password: ${var.code?.password ?? nil}
+          key_file: ${var.code?.key_file ?? nil}
+          host_key: ${var.code?.host_key ?? nil}
+          accept_host_key: ${var.code?.accept_host_key ?? nil}
+          user: ${var.user}
+          command: '${toJSON(var.command) startsWith "[" ? "exec " + join(map(var.command, jinja.quote(#)), " ") : var.command}'
+          cwd: ${var.cwd}
+          environment: ${var.environment}
+          port: ${var.port ?? nil}
+          build: ${var.build ?? nil}
+          migrate: ${var.migrate ?? nil}
+          shared: ${var.shared}
+          require: file#app-data
+          before: file#app-unit
+          notify: service#program
+  - file:
       - app-unit: {path: "/etc/systemd/system/app-${var.name}.service", jinja: service.j2, mode: "0644"}
   - service:
       - program:
@@ -78,4 +170,5 @@ resources:
           enable: true
           require: [user#app-account, file#app-data]
           subscribe: [file#app-environment, file#app-unit]
-          restart_on: ${var.restart_on}
+          restart_on: >-
+            ${concat(var.restart_on, var.cwd matches "^/opt/settle-app/[^/]+/current(/|$)" ? ["app_version#" + split(var.cwd, "/")[3]] : [])}

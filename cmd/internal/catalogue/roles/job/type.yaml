@@ -6,6 +6,7 @@ description: |
   "journalctl -u job-NAME" shows its output. A job never runs twice at once, and a start that the machine has
   missed while it was off follows after the boot. A new schedule counts from the apply, and so does not start the job.
   A schedule that never comes, such as *-02-30, is accepted. A failure fails no apply.
+  When the command ends, systemd ends what it has left running, such as the delivery of a mail in the background; let the command wait for that.
 
   "settle check" finds a fault when the last run has failed, or when a run that was due has brought no success.
   While the job is running, that success may come until the following run is due, and at least for an hour.
@@ -19,7 +20,10 @@ vars:
     type: any
     required: true
     verbatim: true
-    description: text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
+    description: |
+      text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
+
+      Of a pipe, sh heeds only the last command. To heed each, write [bash, -eo, pipefail, -c, TEXT].
   schedule:
     type: string
     required: true

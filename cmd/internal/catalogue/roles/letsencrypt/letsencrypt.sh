@@ -52,6 +52,8 @@ choose_server() {
 
 describe() {
   echo ensure=present
+  # certbot would store each new certificate under another name.
+  [ -n "$(read_setting authenticator "$renewal")" ] || { echo "@refuse=$(find_obstacle)" && return; }
   if [ "$(list_domains)" = "$domains" ]; then echo @same=aliases; else
     echo aliases= && list_domains | grep -vxF "$name" | sed s/^/aliases=/
   fi

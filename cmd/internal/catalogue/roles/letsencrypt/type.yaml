@@ -8,7 +8,7 @@ description: |
 
   "settle check" finds a fault when less than a sixth of the certificate's life is left, or when something is in the way of its renewal.
   It knows a site that does not serve the challenge, another program on port 80 unless a hook may stop it,
-  a hook of certbot that stops nginx, and files in live that are no links.
+  a hook of certbot that stops nginx, a damaged file in renewal, and files in live that are no links.
 
   Pruning ends the renewal, and keeps the files. A certificate that certbot has under this name already is taken over,
   unless it would lose a domain.

@@ -1,6 +1,6 @@
 edition: 3
 description: |
-  a domain that nginx serves over HTTPS, from an application, from static files or as a redirect
+  a domain that nginx serves over HTTPS, from an application, from static files or PHP, or as a redirect
 
   The name is the domain. The role letsencrypt gets its certificate, and accepts the terms of Let's Encrypt for you.
   The role opens ports 80 and 443 in ufw, but does not turn the firewall on. It also makes "systemctl reload nginx"
@@ -31,6 +31,13 @@ vars:
     type: path
     pattern: '^/[^\x00-\x1f"\\$]+$'
     description: a directory of static files that www-data can read. Names that begin with a dot are not served, except /.well-known
+  php:
+    type: string
+    pattern: '^(/[\w.@+-]+)+$'
+    description: |
+      the socket of a pool that runs the .php files under root, such as the output socket of the role php
+
+      A path without a file goes to /index.php. Without this property, nginx sends the text of a .php file.
   https: {default: true, description: "whether the site has HTTPS, to which HTTP then redirects"}
   authority: {type: string, description: "as for letsencrypt: staging, or the URL of another authority than Let's Encrypt"}
   email: {type: string, description: "as for letsencrypt: the contact of a new account at the authority"}
@@ -47,7 +54,7 @@ vars:
       With config, which may ask for a password, a second check then asks an http application directly. No check tests the file of passwords,
       or a socket or an https application behind a password.
   contains: {type: string, pattern: '^.+$', description: "a text that the answer to the check has to contain, with a status of 2xx"}
-  patience: {type: string, description: "how long the check may fail after a change before the run is undone. By default 30s with proxy, and otherwise 0s"}
+  patience: {type: string, description: "how long the check may fail after a change before the whole run is undone. By default 30s with proxy, and otherwise 0s"}
   config: {default: "", verbatim: true, description: "further directives of nginx for the server block. They do not apply to the challenge of the authority"}
   ensure: {enum: [present], description: "to remove a site, delete it from the manifest and prune"}
 check:
@@ -57,6 +64,7 @@ check:
     message: the name of a site is its domain in lower case, such as shop.example.org
   - that: 'count([var.proxy != nil, var.root != nil, var.redirect != nil], #) == 1'
     message: give either proxy for an application, or root for static files, or redirect
+  - {that: var.php == nil || var.root != nil, message: php needs root}
   - that: var.redirect == nil || var.health == nil && var.contains == nil
     message: a redirect has no content of its own, so leave out health and contains
   - that: 'var.redirect == nil || regexReplace(var.redirect, "^https?://([^/]*).*", "$1") not in concat([var.name], var.aliases)'
@@ -74,12 +82,14 @@ checks:
       var.proxy != nil ? [403, 404, 405, 426] : var.config != "" ? [403] : [])}
     contains: ${var.contains ?? nil}
     patience: '${var.patience ?? (var.proxy == nil ? "0s" : "30s")}' # an application needs time to start
+    covers: all
   application:
     when: var.config != "" && var.health == nil && var.contains == nil && (var.proxy ?? "") startsWith "http:"
     url: '${(var.proxy ?? "") startsWith "http:" ? trimSuffix(var.proxy, "/") : "http://localhost"}/'
     header: {Host: "${var.name}", X-Forwarded-Proto: '${var.https ? "https" : "http"}'}
     status: [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426]
     patience: ${var.patience ?? "30s"}
+    covers: all
   # After a failed reload the site still answers, but nginx would not survive a restart.
   reloaded:
     provider: shell
@@ -89,6 +99,7 @@ checks:
       systemctl show -p ReloadResult nginx | grep -q =success && exit
       echo 'the last reload of nginx has failed: correct the cause, and run systemctl reload nginx'; exit 1
     patience: 0
+    covers: all
 alerts:
   served:
     when: var.https

@@ -7,7 +7,7 @@ description: |
 
   The peers are the hosts of the group: the role cannot add a laptop, and an apply restores this list of peers.
   The role opens the port of the tunnels. A service inside the network needs a ufw_rule with this interface.
-  The unit is wireguard-NAME.service, and "wg show" lists the tunnels. "settle check" finds a fault when a peer has not answered for ten minutes.
+  The unit is wireguard-NAME.service, and "wg show" lists the tunnels. "settle check" finds a fault when a peer has not answered for ten minutes, or the route is missing.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
@@ -76,10 +76,10 @@ resources:
           creates: /etc/wireguard/mesh.key
           undo: skip
           require: package#wireguard-tools
-      # The unit remains active when someone removes the interface. Once it is stopped, the service below starts it again.
+      # The unit remains active when someone removes the interface or its route. Once it is stopped, the service below starts it again.
       - lost-interface:
           command: systemctl stop wireguard-${var.name}
-          onlyif: systemctl -q is-active wireguard-${var.name} && ! wg show ${var.name} listen-port
+          onlyif: systemctl -q is-active wireguard-${var.name} && test -z "$(ip -4 route show dev ${var.name})"
           provider: shell
           undo: skip
           before: service#tunnels

@@ -13,6 +13,10 @@ program: program.sh
 prune: true  # settle apply --prune removes what settle has created
 undo: true  # settle undo sets again what get has printed
 
+# A check says whether an instance works. With covers: all, settle undoes the whole run that breaks it.
+# checks:
+#   answers: {url: "http://localhost/${var.name}", covers: all}
+
 # A type can also, or instead, consist of resources:
 # resources:
 #   - file:

@@ -18,12 +18,7 @@ cat /root/.ssh/id_ed25519.pub /root/deploy-key.pub >srv/git/authorized_keys
 cp /etc/pebble/cert.pem usr/local/share/ca-certificates/pebble.crt
 cp /root/.config/letsencrypt/cli.ini root/.config/letsencrypt
 
-git init -q srv/git/shop.git
-cp /share/shop.py srv/git/shop.git
-echo v1 >srv/git/shop.git/version
-git -C srv/git/shop.git add .
-git -C srv/git/shop.git commit -qm v1
-git -C srv/git/shop.git tag v1
+sh /share/shop.sh srv/git/shop.git /share/shop.py
 git config -f etc/gitconfig url./srv/git/.insteadOf https://git.example.org/
 
 python3 - <<'END'

@@ -1,17 +1,13 @@
 # What the server has beside the files of the guides.
 edition: 3
-vars:
-  password: {secret: true, default: correct-horse}
 resources:
-  - package: [locales, tzdata, cron, python3-venv, busybox-static, wireguard-go, postgresql]
+  - package: [locales, tzdata, cron, python3-venv, busybox-static, wireguard-go]
   - locale: [en_US.UTF-8: {default: true, require: package#locales}]
   - timezone: [Europe/Berlin: {require: package#tzdata}]
   - cron: [clean: {schedule: "30 2 * * *", command: /bin/true, require: package#cron}]
   - service: [postgresql: {subscribe: locale#en_US.UTF-8}] # a running server does not see a new locale
-  - postgres_role:
-      - shop: {password: "${var.password}"}
   - postgres_database:
-      - shop: {owner: shop, encoding: UTF8, locale: en_US.UTF-8, extensions: [pg_trgm]}
+      - shop: {locale: en_US.UTF-8, extensions: [pg_trgm]}
   - pip:
       - /srv/venv: {packages: [prices], options: [--no-index, --find-links, /srv/wheels]}
   - app:

@@ -1,0 +1,16 @@
+- name: the code gets its user, its settings and its text unchanged
+  edition: 3
+  offline: true
+  packages: php-fpm libfcgi-bin
+  setup: |
+    echo '<?php echo exec("id -un"), "|", getenv("TEXT"), "|", getenv("DEBUG"), "|", ini_get("memory_limit"), "|", error_reporting();' >/srv/case.php
+  resources: |
+    - php:
+        - notes:
+            environment: {TEXT: 'a "b" \n $c $${d} ; é', DEBUG: off}
+            settings: {memory_limit: 256M, error_reporting: E_ERROR | E_PARSE}
+  may_run: ["*"]
+  verify: |
+    REQUEST_METHOD=GET SCRIPT_FILENAME=/srv/case.php cgi-fcgi -bind -connect /run/php/php*-pool-notes.sock |
+      grep -Fx 'notes|a "b" \n $c ${d} ; é|off|256M|5'
+  pruned: test -z "$(find /etc/php -name notes.conf)"

@@ -1,0 +1,67 @@
+edition: 3
+description: |
+  a pool of php-fpm with a user of its own, which the role site can serve
+
+  Give a site the directory of the code as root, and php: ${output.php.NAME.socket}. www-data and the pool's user have to be able to read the code.
+  Let the user own only the directories to which the code writes.
+
+  The pool tests at each request whether a file has changed, so a check never sees former code. PHP's errors are in /var/log/nginx/error.log.
+  All pools share one process of Debian's PHP, whose reload ends the requests that are running.
+
+  The role runs on Debian 12 and 13. It does not support the RHEL family.
+example: |
+  - php:
+      - blog: {extensions: [pgsql, mbstring]}
+vars:
+  user: {type: string, default: "${var.name}", pattern: '^[a-z_][a-z0-9_-]{0,31}$', description: the account that runs the code. A missing account is created}
+  extensions: {type: list, default: [], pattern: '^[a-z0-9+-]+$', description: "the packages of extensions without their prefix php-, such as mysql, gd or xml"}
+  environment: {type: map, default: {}, verbatim: true, description: variables for the code. Only root can read their file}
+  settings: {type: map, default: {}, verbatim: true, description: "settings of php.ini, such as {memory_limit: 256M}. Uploads may have 10 MB by default, as for a site"}
+  workers: {default: 5, description: how many requests the pool handles at once}
+  reload_on:
+    type: list
+    default: []
+    description: the resources that bring the code, such as git#/srv/blog. Their change reloads PHP, which also empties its caches of paths and of APCu
+  ensure: {enum: [present], description: "to remove a pool, delete it from the manifest and prune"}
+check:
+  - {that: 'host.family not in ["rhel", "suse"]', message: the role php supports only Debian}
+  - that: var.name matches "^[a-z][a-z0-9_-]*$" && var.name not in ["www", "global"]
+    message: the name of a pool has only lower-case letters, digits, "_" and "-", and is neither www nor global
+  - {that: var.workers >= 1, message: a pool has at least one worker}
+  - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
+    message: the name of a variable has only letters, digits and "_", and does not begin with a digit
+  - {that: 'all(keys(var.settings), # matches "^[A-Za-z_][A-Za-z0-9_.]*$")', message: "a setting has a name such as date.timezone"}
+  - that: 'all(concat(values(var.environment), values(var.settings)), toJSON(#) startsWith "\"" && not (string(#) contains "\n"))'
+    message: the value of a variable or a setting is one line of text
+  - {that: 'all(values(var.environment), string(#) matches "^[^$]")', message: php-fpm takes no variable that is empty or begins with a dollar sign}
+facts:
+  php:
+    command: [sh, -c, 'expr "$(dpkg-query --status php-fpm)" : ".*Depends: php\([0-9.]*\)-fpm"']
+    require: package#php-fpm
+outputs:
+  # With the version in its name, the socket is free for the next PHP while the former one still runs.
+  socket: {value: "/run/php/php${host.php}-pool-${var.name}.sock", require: service#fpm, description: "the socket of the pool, for the property php of a site"}
+checks:
+  listens: {command: [test, -S, "/run/php/php${host.php}-pool-${var.name}.sock"], patience: 10s}
+resources:
+  - package:
+      - php-fpm: {}
+      - php-${each.value}: {for_each: "${var.extensions}", require: package#php-fpm, notify: service#fpm}
+  - user:
+      - account: {user: "${var.user}", system: true}
+  - file:
+      - pool:
+          path: /etc/php/${host.php}/fpm/pool.d/${var.name}.conf
+          jinja: pool.j2
+          with: {socket: "/run/php/php${host.php}-pool-${var.name}.sock"}
+          mode: "0600"
+          require: user#account
+          # A reload with a wrong file would end all pools.
+          validate:
+            - sh
+            - -c
+            - 'test=$(mktemp); { printf "[global]\nerror_log = /dev/null\n"; cat "$1"; } >"$test"; "$0" -ty "$test"; code=$?; rm "$test"; exit $code'
+            - /usr/sbin/php-fpm${host.php}
+            - "%s"
+  - service:
+      - fpm: {unit: "php${host.php}-fpm", enable: true, refresh: reload, subscribe: "${concat(['file#pool'], var.reload_on)}"}

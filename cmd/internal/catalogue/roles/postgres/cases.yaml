@@ -1,0 +1,30 @@
+- name: the URL leads to the database, also from another address
+  edition: 3
+  offline: true
+  packages: postgresql ufw
+  resources: |
+    - postgres:
+        - my-notes: {password: "a/b c:d@e%41", extensions: [pg_trgm], from: [192.0.2.0/24, "2001:db8::1"]}
+    - file:
+        - url: {path: url, content: "${output.postgres.my-notes.url}", mode: "0600"}
+  may_run: ["*"]
+  verify: |
+    psql -Atc "SELECT similarity('a', 'a')" "$(cat url)" | grep -x 1
+    ip address replace 192.0.2.7/32 dev lo
+    psql -c "SELECT 1" "$(sed s/127.0.0.1/192.0.2.7/ url)"
+    ufw show added | grep 'from 192.0.2.0/24 to any port 5432'
+  pruned: |
+    ! PGPASSWORD='a/b c:d@e%41' psql -h 192.0.2.7 -U my-notes -c "SELECT 1" || exit 1
+    PGPASSWORD='a/b c:d@e%41' psql -h 127.0.0.1 -U my-notes -c "SELECT 1"
+
+- name: another host gets only the URL
+  edition: 3
+  as: web1
+  files:
+    hosts.yaml: "hosts: [web1, db1]\n"
+  resources: |
+    - postgres:
+        - shop: {password: correct-horse, server: db1, address: "2001:db8::2", from: ["2001:db8::1"]}
+    - file:
+        - url: {path: url, content: "${output.postgres.shop.url}", mode: "0600"}
+  verify: grep -Fx 'postgresql://shop:correct-horse@[2001:db8::2]:5432/shop' url

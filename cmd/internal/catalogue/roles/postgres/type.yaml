@@ -1,0 +1,87 @@
+edition: 3
+description: |
+  a PostgreSQL server with a database, and an account of the same name that owns it
+
+  The output url is what an application needs, as in DATABASE_URL: ${output.postgres.shop.url}. Several instances share the server on port 5432.
+  For a database on another host, declare the instance for all hosts, with server, address and from. Apply to that host first.
+  The role makes no backup: list the database under postgres of the role backup.
+
+  Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
+
+  The role runs on Debian 12 and 13. It does not support the RHEL family.
+example: |
+  - postgres:
+      - shop:
+          password: ${var.database_password}   # a secret of the project: see settle help secrets
+vars:
+  password: {type: string, required: true, secret: true, verbatim: true, description: the password of the account}
+  extensions: {type: list, default: [], description: "the extensions of the database, such as pg_trgm"}
+  server: {type: string, description: "the host of the inventory that runs the server. Other hosts get only the outputs. By default each host runs a server"}
+  address: {default: 127.0.0.1, pattern: '^[\w.:-]+$', description: the IP address or name at which other hosts reach server}
+  from:
+    type: list
+    default: []
+    verbatim: true
+    pattern: '^([0-9]+(\.[0-9]+){3}|[0-9a-f:]*:[0-9a-f:]*)(/[0-9]+)?$'
+    description: |
+      the addresses and networks of other hosts that may log in, such as 10.8.0.0/24
+
+      The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart.
+      It does not enforce TLS, so use a private network, as of the role wireguard.
+  ensure: {enum: [present], description: "to stop managing the database, delete it from the manifest"}
+check:
+  - {that: 'host.family not in ["rhel", "suse"]', message: the role postgres supports only Debian}
+  - that: var.name matches "^[a-z][a-z0-9_-]*$" && var.name not in ["postgres", "template0", "template1"]
+    message: the name is that of a new database and account, so use only lower-case letters, digits, "_" and "-"
+  - {that: var.password != "", message: "the password is empty; settle secret set --generate makes one"}
+  - {that: var.server == nil || var.server in keys(inventory.hosts), message: "server names no host of the inventory; settle plan --list-hosts shows them"}
+  - that: var.server == nil || var.server == inventory.name || var.address != "127.0.0.1" && len(var.from) > 0
+    message: the server is another host, so give address and from
+facts:
+  cluster:
+    command: pg_lsclusters --no-header | awk '$3 == 5432 { print $1 "/" $2 }' | grep -m1 . || ! echo PostgreSQL has no cluster on port 5432 >&2
+    provider: shell
+    shell: [/bin/bash, -euo, pipefail, -c]
+    require: package#postgresql
+outputs:
+  url:
+    value: >-
+      postgresql://${var.name}:${urlencode(var.password)}@${var.server == nil || var.server == inventory.name ? "127.0.0.1"
+      : var.address contains ":" ? "[" + var.address + "]" : var.address}:5432/${var.name}
+    secret: true
+    require: postgres_database#${var.name}
+    description: the URL of the database, with the password
+  host:
+    value: '${var.server == nil || var.server == inventory.name ? "127.0.0.1" : var.address}'
+    require: postgres_database#${var.name}
+    description: the address of the server, for a program that takes no URL
+checks:
+  login:
+    when: &here var.server == nil || var.server == inventory.name
+    command: [psql, -Xwh, 127.0.0.1, -U, "${var.name}", -c, SELECT 1, "${var.name}"]
+    environment: {PGPASSWORD: "${var.password}", PGCONNECT_TIMEOUT: 10}
+resources:
+  - package:
+      - postgresql: {when: *here, keep: true}
+      - ufw: {when: &open "(var.server == nil || var.server == inventory.name) && len(var.from) > 0", recommends: false, keep: true}
+  # Listening on one address would fail at boot, when a tunnel comes up after the server.
+  - file:
+      - listen: {when: *open, path: "/etc/postgresql/${host.cluster}/conf.d/listen.conf", content: "listen_addresses = '*'\n", mode: "0644"}
+  - block:
+      - access:
+          when: *open
+          path: /etc/postgresql/${host.cluster}/pg_hba.conf
+          content: |
+            ${join(map(var.from, 'host "' + var.name + '" "' + var.name + '" ' + # + (# contains "/" ? "" : # contains ":" ? "/128" : "/32") + " scram-sha-256"), "\n")}
+  - ufw_rule:
+      - clients: {when: *open, port: 5432, protocol: tcp, from: "${len(var.from) > 0 ? var.from : nil}"}
+  - service:
+      - defaults: {when: *here}
+      - postgresql: {enable: true, steady: 0, keep: true, require: package#postgresql}
+      # The unit postgresql remains active while its cluster is down.
+      - cluster: {unit: 'postgresql@${replace(host.cluster, "/", "-")}', steady: 0, keep: true, refresh: reload, subscribe: block#access, restart_on: file#listen}
+  - postgres_role:
+      - ${var.name}: {when: *here, password: "${var.password}", require: service#cluster}
+  - postgres_database:
+      # An undo cannot take an extension back, and would then keep the applications too.
+      - ${var.name}: {when: *here, owner: "${var.name}", encoding: UTF8, extensions: "${var.extensions}", undo: false, require: "postgres_role#${var.name}"}

@@ -1,0 +1,104 @@
+package supervisor
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// holdStates are the holds of the state. A whole apply with --again has none.
+type holdStates []*holdState
+
+func (hs *holdStates) isInForce() bool {
+	return slices.ContainsFunc(*hs, func(h *holdState) bool { return h.isInForce })
+}
+
+func (hs *holdStates) hasLockOut() bool {
+	return slices.ContainsFunc(*hs, func(h *holdState) bool { return h.stored.IsOfLockOut })
+}
+
+// findHolds reads the holds, and decides which are in force.
+func (s *Supervisor) findHolds(ctx context.Context) {
+	if liftsAll := s.opts.Again && s.opts.Selection.SelectsAll(); liftsAll {
+		return
+	}
+	all := undo.DecodeHolds(s.opts.State.ReadHold())
+	for _, found := range all {
+		s.holds = append(s.holds, s.review(ctx, found, all))
+	}
+}
+
+// NoteRemoval remembers which holds concern a due removal.
+func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked *model.Result) {
+	for _, h := range s.holds {
+		h.noteRemoval(ctx, left, checked)
+	}
+}
+
+// Hold returns why a resource or a removal is skipped, or "".
+func (s *Supervisor) Hold(r *model.Resource) (reason string) {
+	for _, h := range s.holds { // each notes what it skips
+		if own := h.skip(r); own != "" && (reason == "" || h.isHeld(r)) {
+			reason = own
+		}
+	}
+	return reason
+}
+
+// WasUndone reports whether a removal is held.
+func (s *Supervisor) WasUndone(id string) bool {
+	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.wasUndone(id) })
+}
+
+// AwaitsSight reports whether a resource is skipped until a run sees more.
+func (s *Supervisor) AwaitsSight(id string) bool {
+	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.unseen != nil && h.isInForce && h.stored.HasChange(id) })
+}
+
+// reportHolds reports the skipped resources, and what ends a hold that this run cannot end.
+func (s *Supervisor) reportHolds() {
+	var held []model.Held
+	isExplained := false
+	for _, h := range s.holds {
+		if len(h.skipped) == 0 {
+			continue
+		}
+		held = append(held, h.stored.Describe(h.skipped))
+		if h.unseen != nil && !isExplained {
+			s.opts.Note(h.unseen.Explain())
+			isExplained = true
+		}
+	}
+	s.opts.Report.Held = model.JoinHeld(held)
+}
+
+// saveHolds saves the holds that later runs still need.
+func (s *Supervisor) saveHolds() error {
+	if hasJustUndone := s.opts.Report.Undo != nil; s.opts.Journal == nil || hasJustUndone { // that undo has saved them
+		return nil
+	}
+	var kept undo.Holds
+	for _, h := range s.holds {
+		if hold := s.keep(h); hold != nil {
+			kept = append(kept, hold)
+		}
+	}
+	return s.opts.Journal.SaveHold(kept.Encode())
+}
+
+// holdFailures adds a hold for each failed change whose type has asked for that.
+func (s *Supervisor) holdFailures() error {
+	var added undo.Holds
+	for n := range s.opts.Project().Selected.Resources {
+		if o := &s.walked.Decisions[n]; o.Holds && s.opts.Journal != nil {
+			added = append(added, undo.NewFailureHold(s.opts.Report.Run, s.findWhole(), &s.walked.Manifest.Resources[n], o))
+			s.opts.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the change, or try once more with apply --again")
+		}
+	}
+	if len(added) == 0 {
+		return nil
+	}
+	return s.opts.Journal.SaveHold(append(undo.DecodeHolds(s.opts.State.ReadHold()), added...).Encode())
+}

@@ -1,0 +1,97 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+// readExample returns the first block of YAML after a text of a page.
+func readExample(t *testing.T, name, after string) string {
+	t.Helper()
+	page, err := os.ReadFile("../docs/" + name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(page), after)
+	_, rest, _ = strings.Cut(rest, "```yaml\n")
+	block, _, isThere := strings.Cut(rest, "```")
+	if !isThere {
+		t.Fatalf("%s has no YAML after %q", name, after)
+	}
+	return block
+}
+
+func (w web) extendGuide(t *testing.T) {
+	t.Helper()
+	const query = "runuser -u postgres -- psql -Atc "
+	w.guide.save(t, "worker", readExample(t, "application.md", "## Workers"))
+	w.guide.save(t, "pins", readExample(t, "undo.md", "`pins` lists"))
+	w.guide.expect(t, "cp shop.yaml first; cat worker >>shop.yaml; settle apply --strict; cat /var/lib/app-shop/media/worker", 0, "v1")
+	w.guide.expect(t, query+`'CREATE TABLE orders (note text)' shop; cat pins >>shop.yaml; sed -i 's/ref: v1/ref: v2/' shop.yaml
+settle apply --strict; cat /var/lib/app-shop/media/worker`, 0, "\nv2", "!with a build")
+	w.guide.expect(t, "settle undo --yes", 1, "exec#drop-column has run, and pins it")
+	w.guide.expect(t, "cd /; "+query+`"SELECT string_agg(version, ' ') FROM migrated" shop`, 0, "v1 v2 v3\n")
+	w.guide.expect(t, "mv first shop.yaml; settle apply; rm worker pins", 0)
+}
+
+// Each failure before the switch leaves the process, its code and its environment alone.
+func (w web) failReleases(t *testing.T) {
+	t.Helper()
+	const commit = `commit() { echo "$1" >/srv/git/wiki/build; echo "$2" >/srv/git/wiki/migrate; git -C /srv/git/wiki add .
+git -C /srv/git/wiki -c user.name=ana -c user.email=ana@example.org commit -qm "$1 $2"; }
+`
+	const show = "systemctl show -p MainPID app-wiki; cd /opt/settle-app/wiki; cat version/environment current/build"
+	declare := func(text string) {
+		w.declare(t, `app: [wiki: {code: {url: /srv/git/wiki}, command: exec sleep infinity, build: sh build, migrate: "echo >>~/runs; sh migrate",`+
+			" environment: {TEXT: "+text+"}}]")
+	}
+	declare("first")
+	w.expect(t, commit+"git init -q -b main /srv/git/wiki; commit true true; settle apply --strict", 0)
+	before := w.Shell(t, show)
+	declare("second")
+	w.expect(t, commit+"commit 'exit 3' true; settle apply", 1, "build has failed (exit 3)", "remains the running version", "!owed")
+	w.expect(t, commit+"commit : 'test -e ~/ready'; settle apply", 1, "migrate has failed", "is now held")
+	w.expect(t, "settle apply || settle status || wc -l </var/lib/app-wiki/runs", 0, "held: app_version#wiki has failed", "and is held", "\n2\n")
+	if after := w.Shell(t, show); after != before {
+		t.Errorf("after the failures:\n%s\nbefore:\n%s", after, before)
+	}
+	w.expect(t, commit+"commit ': 2' true; settle plan --out plan.json; commit ': 3' true; settle apply --plan plan.json", 69)
+
+	// A push during the build is work for the next apply.
+	w.expect(t, commit+`commit 'touch ~/building; until [ -e ~/pushed ]; do sleep 0.1; done' true
+{ timeout 60 sh -c 'until [ -e /var/lib/app-wiki/building ]; do sleep 0.1; done'; commit ': 4' true; touch /var/lib/app-wiki/pushed; } &
+settle apply --strict; `+show, 0, `TEXT="second"`, "touch ~/building")
+	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "the schema")
+}
+
+// The first restart finds its port taken. systemd's second try succeeds.
+func (w web) swapPorts(t *testing.T) {
+	t.Helper()
+	declare := func(first, second string) {
+		const command = "command: 'exec python3 -m http.server --bind 127.0.0.1 $PORT', port: "
+		w.declare(t, "app: [left: {"+command+first+"}, right: {"+command+second+"}]")
+	}
+	declare("8101", "8102")
+	// A service counts only once it has run for ten seconds.
+	w.expect(t, `settle apply --strict
+timeout 60 sh -c 'until [ "$(ps -o etimes= -p "$(systemctl show --value -p MainPID app-left)")" -gt 10 ]; do sleep 0.5; done'`, 0)
+	declare("8102", "8101")
+	w.expect(t, "settle apply || settle apply --strict", 0, "!undo of", "!held")
+
+	w.declare(t, "file: [/etc/left.conf: {content: new}]", "exec: [migrate: {command: 'false', require: file#/etc/left.conf}]",
+		"service: [app-left: {subscribe: file#/etc/left.conf, require: exec#migrate}]")
+	w.expect(t, "settle apply", 1, "because exec#migrate has failed; its next start, as after a reboot, takes the new file#/etc/left.conf")
+}
+
+func (w web) servePHP(t *testing.T) {
+	t.Helper()
+	example := strings.Replace(readExample(t, "sites.md", "## PHP"), "{root:", "{https: false, root:", 1)
+	w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n"+example)
+	const ask = "curl -s http://blog.example.org"
+	w.expect(t, `mkdir blog; echo '<?php echo exec("id -un"), " ", $_SERVER["REQUEST_URI"];' >blog/index.php
+settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php", 0, "blog /a/b", "404 Not Found")
+	w.expect(t, "echo '<?php echo (' >blog/index.php; settle apply || "+ask, 0, "answers passes again", "blog /")
+}
