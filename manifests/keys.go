@@ -73,6 +73,7 @@ func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink 
 	}
 	r.checkSecrets(k)
 	r.checkAccessEdition(k)
+	r.checkFormerName(k)
 	if again := k.values["again"]; again.Int < 0 {
 		sink.Refuse(entry.Subject{Property: "again"}.Problem(again.Pos, "the number cannot be negative", "write 0 or more"))
 	}
@@ -192,6 +193,14 @@ func (r keyReader) refuseUnknown(k *keys, key, value *yaml.Node) {
 	}
 }
 
+// checkFormerName refuses renamed_from without another name beside it.
+func (r keyReader) checkFormerName(k keys) {
+	former, name := k.values["renamed_from"], k.values["name"].Text
+	if former.Text != "" && (name == "" || name == former.Text) {
+		r.sink.Refuse(entry.Subject{Property: "renamed_from"}.Problem(former.Pos, "the manifest has no new name", "write the new one under name"))
+	}
+}
+
 // checkSecrets refuses NAME=VALUE: the value of a secret must not be written down.
 func (r keyReader) checkSecrets(k keys) {
 	for _, v := range k.secrets() {
@@ -207,6 +216,7 @@ func (k keys) apply(m *model.Manifest) {
 	if name := k.values["name"].Text; name != "" {
 		m.Name, m.Identity = name, name
 	}
+	m.FormerName = k.values["renamed_from"].Text
 	m.Edition = max(1, k.values["edition"].Int)
 	m.Undo = model.UndoMode(k.values["undo"].Text)
 	switch {

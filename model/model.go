@@ -49,6 +49,7 @@ type Manifest struct {
 	Path           string // as the user gave it; "-" is standard input
 	Dir            string // absolute; the base of relative paths
 	Name           string // the name key, "" when not given
+	FormerName     string // the key renamed_from, "" when not given
 	Identity       string // of the journal: Name, else the absolute path, "" for a nameless "-"
 	Hash           string // of the files' bytes and of all inserted values, for saved plans
 	Description    string

@@ -24,13 +24,13 @@ var clearFields = map[string][]string{
 		"Opening.Result",
 	},
 	"it is the id of a run": {
-		"Report.Run", "Report.Continues", "ResourceReport.OutsideSince", "UndoReport.Run", "Held.Run",
+		"Report.Run", "Report.Continues", "ResourceReport.OutsideSince", "UndoReport.Run", "Held.Run", "SingleHold.Run",
 	},
 	"it identifies a resource, and settle warns of a secret in a name": {
 		"Declaration.ID", "Declaration.Type", "Declaration.Name", "Declaration.Alias", "Declaration.Tags",
 		"Declaration.Instances", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
-		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted",
+		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted", "UndoReport.Outside", "SingleHold.Resources", "SingleHold.Worse",
 	},
 	"it says where the manifest, the host or the state is": {
 		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir",

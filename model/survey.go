@@ -86,8 +86,15 @@ type Capture struct {
 	Edits   []HandEdit
 	Refused []Remark // what was asked for, and cannot be written
 	Admins  []string // the users who can log in and become root
+	Sites   []Site   // that answer; only for a new project
 	// Ownable has the ids of the declared resources whose objects an admin has made, by the name of their file in captured/.
 	Ownable map[string][]string
+}
+
+// Site is a URL for which a web server of the machine answers on loopback.
+type Site struct {
+	URL    string
+	Status int // 0 for any 2xx, after redirects
 }
 
 // Draft is a resource that a capture writes.

@@ -150,6 +150,8 @@ type LeftBehind struct {
 	WaitsFor string `json:"waits_for,omitempty"`
 	// IsGate says that its type has refused a removal that can close a login, as that of a firewall rule.
 	IsGate bool `json:"gate,omitempty"`
+	// IsOfOther says that another manifest of the machine declares the object.
+	IsOfOther bool `json:"other_manifest,omitempty"`
 	// IsNew says that this apply is the first to keep such an object.
 	IsNew bool `json:"new,omitempty"`
 }

@@ -170,32 +170,41 @@ type Held struct {
 	// HasFailed says that nothing was undone: the change has failed in that run, and its type has asked for the hold.
 	HasFailed bool `json:"failed,omitempty"`
 	// Holds are the single holds, if there are several. The other fields then join them, under the newest run.
-	Holds []Held `json:"holds,omitempty"`
+	Holds []SingleHold `json:"holds,omitempty"`
+}
+
+// SingleHold is one hold of a Held, with the same fields.
+type SingleHold struct {
+	Run       string   `json:"run"`
+	Resources []string `json:"resources"`
+	Worse     []string `json:"worse,omitempty"`
+	Again     int      `json:"again,omitempty"`
+	HasFailed bool     `json:"failed,omitempty"`
 }
 
 // ListHolds returns the single holds.
-func (h *Held) ListHolds() []Held {
+func (h *Held) ListHolds() []SingleHold {
 	if len(h.Holds) == 0 {
-		return []Held{*h}
+		return []SingleHold{{Run: h.Run, Resources: h.Resources, Worse: h.Worse, Again: h.Again, HasFailed: h.HasFailed}}
 	}
 	return h.Holds
 }
 
-// JoinHeld returns one Held for some holds, or nil without any.
-func JoinHeld(holds []Held) *Held {
-	switch len(holds) {
-	case 0:
+// JoinHolds returns one Held for some holds, or nil without any.
+func JoinHolds(holds []SingleHold) *Held {
+	if len(holds) == 0 {
 		return nil
-	case 1:
-		return &holds[0]
 	}
-	joined := &Held{Holds: holds}
+	joined := &Held{HasFailed: true}
 	for _, h := range holds {
-		joined.Run, joined.Again = max(joined.Run, h.Run), max(joined.Again, h.Again)
+		joined.Run, joined.Again, joined.HasFailed = max(joined.Run, h.Run), max(joined.Again, h.Again), joined.HasFailed && h.HasFailed
 		joined.Resources, joined.Worse = addNew(joined.Resources, h.Resources), addNew(joined.Worse, h.Worse)
 	}
-	if slices.ContainsFunc(holds, func(h Held) bool { return len(h.Worse) == 0 }) { // the key again does not end all
+	if slices.ContainsFunc(holds, func(h SingleHold) bool { return len(h.Worse) == 0 }) { // the key again does not end all
 		joined.Worse, joined.Again = nil, 0
+	}
+	if len(holds) > 1 {
+		joined.Holds = holds
 	}
 	return joined
 }

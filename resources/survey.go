@@ -17,6 +17,9 @@ func Survey(ctx context.Context, w World, ask model.SurveyAsk) (model.Capture, e
 	found, err := survey.Run(ctx, newReadingEnv(w), ask)
 	if ask.Manifest == nil && len(found.Drafts) > 0 { // only a new manifest names them
 		found.Admins = listAdmins(ctx, ask.Types)
+		if ask.All { // a project of a few files does not make the sites
+			found.Sites = survey.ListSites(ctx, newReadingEnv(w))
+		}
 	}
 	return found, err
 }

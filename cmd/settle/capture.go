@@ -20,6 +20,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/system"
 )
 
 type captureCommand struct {
@@ -50,7 +51,7 @@ Examples:
     settle capture /etc/nginx/nginx.conf    take a hand edit back into its source
     settle capture --ignore '/opt/old*'
 
-Exits 1 when something that was asked for is not written.`
+Exits 1 when something that was asked for is not written, and 75 instead of writing while dpkg runs.`
 }
 
 // date is a day or a moment, in UTC unless it has a zone.
@@ -169,11 +170,26 @@ func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []
 	if l.Refused != nil {
 		return nil, []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
+	if refused := c.refuseDuringDpkg(); refused != nil {
+		return nil, a.printRefusal(refused)
+	}
 	found, err := j.Survey(ctx, l, ask)
 	if err != nil {
 		return nil, a.printRefusal(&exit.Refusal{Code: exit.Failed, Err: err})
 	}
+	if refused := c.refuseDuringDpkg(); refused != nil { // it may have begun during the survey
+		return nil, a.printRefusal(refused)
+	}
 	return &found, nil
+}
+
+// refuseDuringDpkg keeps half-installed packages out of a project: their files would look edited.
+func (c *captureCommand) refuseDuringDpkg() *exit.Refusal {
+	holder, _ := system.LockHolder("/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock") // root can read the locks
+	if holder == "" || !c.writes() {
+		return nil
+	}
+	return exit.Refuse(exit.Later, "nothing is written while packages are being changed by %s: capture again when that has ended", holder)
 }
 
 // list prints the survey of this machine. For an operator who writes, it prints the whole capture.

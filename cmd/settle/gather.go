@@ -8,8 +8,12 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
 )
 
 type gatherCommand struct {
@@ -59,10 +63,26 @@ func (c *gatherCommand) findHosts() error {
 	return nil
 }
 
+// refuseWrongMachine keeps the facts of one machine from being filed under the name of another.
+func refuseWrongMachine(g *server.Guest) *exit.Refusal {
+	store, err := state.LocateRenamed("", g.Project.Name, g.Project.FormerName)
+	if err != nil || !model.GuardsHostIdentity.In(g.Project.Edition) {
+		return nil
+	}
+	visit := identity.DecodeVisit(store.ReadVisit())
+	if !visit.IsMistaken(g.Host, g.LeadsElsewhere) {
+		return nil
+	}
+	return identity.NewWrongMachine(g.Host, visit.OwnName()).Refuse(g.Project.Name)
+}
+
 // answer is the part of one host. A host outside of the manifest's limit gets no manifest, and has only its built-in facts.
 func (c *gatherCommand) answer(a *app) exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
+	if refused := refuseWrongMachine(a.guest); refused != nil {
+		return a.printRefusal(refused)[0]
+	}
 	o := run.LoadOptions{Mode: "gather", World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
 	l := &run.Loaded{}
 	l.Source.Inputs = o.Inputs

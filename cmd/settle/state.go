@@ -61,7 +61,11 @@ func (a *app) openByName(q stateQuery, values valueFlags) *manifestState {
 	if identity != "" && !hasBrokenHosts {
 		l.Manifest, l.Refused = &model.Manifest{Identity: identity}, nil
 	}
-	return a.open(l, q.format, q.dir)
+	o := a.open(l, q.format, q.dir)
+	if a.guest != nil && q.name != "" && o.end.Refused == nil { // the operator has sent no manifest
+		o.store, _ = state.LocateRenamed(q.dir, identity, a.guest.Project.FormerName) // open has reported the error
+	}
+	return o
 }
 
 // findStore returns where the state of a manifest is.
@@ -69,7 +73,7 @@ func findStore(l *run.Loaded, dir string) (journal.Store, *exit.Refusal) {
 	if l.Manifest.Identity == "" {
 		return journal.Store{}, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.Report.Manifest)
 	}
-	store, err := state.Locate(dir, l.Manifest.Identity)
+	store, err := l.LocateByName(dir, l.Manifest.Identity)
 	return store, state.Refuse(err)
 }
 
@@ -107,7 +111,7 @@ func (a *app) refuseState(o *manifestState, r *exit.Refusal) []exit.Ending {
 // warnOfNameConflict warns, before a result, that the state belongs to another manifest with the
 // same name.
 func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
-	if other, _ := run.DescribeNameConflict(o.Loaded, m, nil); other != "" && !run.IsOtherCheckout(context.Background(), o.Loaded, m) {
+	if other := run.DescribeNameConflict(context.Background(), o.Loaded, o.store, m); other != "" {
 		a.err.Warn(other)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
 )
 
 type statusCommand struct {
@@ -91,6 +92,9 @@ func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Endin
 	h := status.Read(context.Background(), o.store, status.Options{
 		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
+	if visit := identity.DecodeVisit(o.store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
+		h.KnownAs, h.IsMistaken = visit.OwnName(), visit.IsMistaken(a.guest.Host, a.guest.LeadsElsewhere)
+	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == render.HostNew { // perhaps only sudo is missing
 		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {

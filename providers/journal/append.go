@@ -3,6 +3,7 @@ package journal
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
@@ -94,7 +95,7 @@ func (j *Journal) checkInPlace() error {
 		if file == nil {
 			continue
 		}
-		same, err := isCurrent(file)
+		same, err := isCurrent(file, j.store.file(filepath.Base(file.Name()))) // the state may have been renamed
 		if err == nil && (!same || file == j.file && !hasSize(file, j.size)) {
 			err = errRemoved
 		}

@@ -14,6 +14,7 @@
 //	<state>/<identity, escaped>/runs/<run>.json
 //	<state>/<identity, escaped>/refused/…       runs that ended before their first resource; written without the lock
 //	<state>/.paused                             for every identity
+//	<state>/.renamed/<identity, escaped>        the new name of a manifest that had this one
 //	<state>/.key                                of every identity, the key of sums, so that a text cannot be guessed from its sum
 //	<state>/.backup/<run>/…                     files that the run has replaced, kept as long as its report
 package journal

@@ -86,7 +86,7 @@ func (s Store) tryLock() (*os.File, error) {
 		}
 		if err = lockFile(file); err == nil {
 			var same bool
-			if same, err = isCurrent(file); same {
+			if same, err = isCurrent(file, file.Name()); same {
 				return file, nil
 			}
 		}
@@ -97,13 +97,13 @@ func (s Store) tryLock() (*os.File, error) {
 	}
 }
 
-// isCurrent reports whether an open file is still the one at its path.
-func isCurrent(file *os.File) (bool, error) {
+// isCurrent reports whether an open file is still the one at a path.
+func isCurrent(file *os.File, path string) (bool, error) {
 	mine, err := file.Stat()
 	if err != nil {
 		return false, err
 	}
-	there, err := os.Stat(file.Name())
+	there, err := os.Stat(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return false, nil
 	}

@@ -79,7 +79,7 @@ func (s Store) prepareDir() error {
 // The entries that settle relies on, in the state directory and in that of an identity.
 // Directories end with a slash.
 var (
-	sharedEntries = []string{".key", ".paused", ".backup/", ".provision/"}
+	sharedEntries = []string{".key", ".paused", ".backup/", ".provision/", renamedDir + "/"}
 	ownEntries    = []string{"journal", "lock", "paused", "inputs", "objects", "runs/", "refused/"}
 )
 

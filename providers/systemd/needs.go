@@ -16,7 +16,7 @@ import (
 // startedProgram matches the program of each command in the property ExecStart.
 var startedProgram = model.Pattern(`\{ path=(/[^;]*) ;`)
 
-// ListNeeds returns the objects without which each of the units cannot run: its file, its programs and its
+// ListNeeds returns the objects without which each of the units cannot run: its file, its programs, its accounts and its
 // environment files, and the same of the units that it requires, with those units.
 func (m Manager) ListNeeds(ctx context.Context, timeout time.Duration, names []string) (map[string][]model.Object, error) {
 	return m.ListNeedsAfter(ctx, timeout, names, model.ComingFiles{})
@@ -53,7 +53,7 @@ func (m Manager) ListNeedsAfter(ctx context.Context, timeout time.Duration, name
 	return needs, nil
 }
 
-// listNeeded returns the programs and environment files of a unit, and for a timer those of the unit that it starts.
+// listNeeded returns the programs, accounts and environment files of a unit, and for a timer those of the unit that it starts.
 // It reads the files, because systemd has not loaded their changes yet. loaded is the property ExecStart.
 func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 	if name, isTimer := strings.CutSuffix(unit, ".timer"); isTimer {
@@ -72,6 +72,11 @@ func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 			case path != "":
 				list = append(list, model.PathObject(filepath.Clean(path)))
 			}
+		}
+	}
+	for key, kind := range map[string]string{"User": model.ObjectUser, "Group": model.ObjectGroup} {
+		if names := settings[key]; len(names) > 0 { // the last one counts
+			list = append(list, model.Object{Kind: kind, Name: newSpecifiers(unit).Replace(names[len(names)-1])})
 		}
 	}
 	if !isKnown { // a generator has made the unit, or only systemd knows a specifier

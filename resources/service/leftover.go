@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"os/user"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
 // The parts of a unit that settle undoes when its resource leaves the manifest.
@@ -119,10 +121,29 @@ func (m *machine) listNeedsAfter(ctx context.Context, files model.ComingFiles) (
 	found, err := manager.listNeeds(ctx, names, files)
 	for _, name := range slices.Backward(names) {
 		for _, o := range found[name] {
-			needs[o] = ids[name]
+			if !isOfPerson(o) {
+				needs[o] = ids[name]
+			}
 		}
 	}
 	return needs, err
+}
+
+// isOfPerson reports whether an object is the account or the group of a person. A leaver loses those, whichever unit names them.
+func isOfPerson(o model.Object) bool {
+	text := ""
+	switch o.Kind {
+	case model.ObjectUser:
+		if u, err := user.Lookup(o.Name); err == nil {
+			text = u.Uid
+		}
+	case model.ObjectGroup:
+		if g, err := user.LookupGroup(o.Name); err == nil {
+			text = g.Gid
+		}
+	}
+	id, isKnown := passwd.ParseID(text)
+	return isKnown && !passwd.IsSystemUID(id)
 }
 
 func (m Manager) listNeeds(ctx context.Context, names []string, files model.ComingFiles) (map[string][]model.Object, error) {

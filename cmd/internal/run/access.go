@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
-	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
@@ -41,7 +40,7 @@ func (j *Request) TestAccess(ctx context.Context, l *Loaded) (rows model.AccessR
 // findViolations reads from the state which keys and addresses have gone.
 func (j *Request) findViolations(ctx context.Context, l *Loaded) model.Openings {
 	var former tested.Memory
-	if store, err := state.Locate(j.StateDir, l.Whole.Identity); err == nil && l.Whole.Identity != "" {
+	if store, err := j.findState(l); err == nil && l.Whole.Identity != "" {
 		former = tested.DecodeMemory(store.ReadAccess())
 	}
 	machine := j.describeMachine()

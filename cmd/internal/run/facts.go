@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -42,7 +41,7 @@ func (j *Request) lookAhead(ctx context.Context, l *Loaded) {
 
 // peekState reads the state without its lock. ok is false when an apply cannot go on from it at once.
 func (j *Request) peekState(l *Loaded) (memory model.Memory, ok bool) {
-	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	store, err := j.findState(l)
 	if err != nil || j.NoState || l.Manifest.Identity == "" {
 		return model.Replay(nil), true
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/secret"
 	inputfiles "github.com/settle-cm/settle/providers/inputs"
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
 	"github.com/settle-cm/settle/resources/exec"
 )
@@ -48,6 +49,7 @@ type Loaded struct {
 	shared   map[string]manifests.SharedFact
 	lookedAt string        // the position of the journal at the look-ahead
 	checkout *checkout.Dir // see readCheckout
+	store    journal.Store // see locateState
 
 	testsAccess func() bool                              // as in resources.World; nil until the state is open
 	handOver    func(context.Context, bool) (bool, bool) // the same
@@ -86,6 +88,8 @@ type Guest interface {
 	Visitor() (name string, checkout model.Checkout)
 	// HasCommit asks the operator whether that checkout has a commit.
 	HasCommit(commit string) model.Certainty
+	// LeadsElsewhere asks the operator whether a host of the inventory is another machine than this one.
+	LeadsElsewhere(host string) bool
 }
 
 // Load reads and decodes one manifest. The result holds its problems.

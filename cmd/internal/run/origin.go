@@ -2,11 +2,10 @@ package run
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
@@ -71,6 +70,15 @@ func (l *Loaded) FindIdentity() string {
 	return l.Source.Identity
 }
 
+// LocateByName returns the state of a manifest with an identity, also if the manifest does not load.
+func (l *Loaded) LocateByName(dir, identity string) (journal.Store, error) {
+	former := argfiles.ReadPlainFormerName(l.Source.Bytes)
+	if l.Whole != nil {
+		former = cmp.Or(l.Whole.FormerName, former)
+	}
+	return state.LocateRenamed(dir, identity, former)
+}
+
 // recoverSource reads the manifest of a run that was refused before it read that file, as for a missing --var-file.
 func (l *Loaded) recoverSource(ctx context.Context) {
 	info, err := os.Stat(l.Report.Manifest)
@@ -86,7 +94,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 		return
 	}
 	r.l.recoverSource(ctx)
-	store, err := state.Locate(r.StateDir, r.l.FindIdentity())
+	store, err := r.l.LocateByName(r.StateDir, r.l.FindIdentity())
 	if err != nil || store.Identity == "" {
 		return
 	}
@@ -99,7 +107,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 		Run: h.Run, Started: h.Since, DurationMS: report.DurationMS, User: h.User, Admin: h.Admin,
 		Mode: r.Mode, ExitCode: &report.ExitCode, RunOrigin: h.RunOrigin,
 	}}
-	refused.WaitsSince = r.visit.waitsSince
+	refused.WaitsSince = r.waitsSince
 	if len(report.Problems) > 0 {
 		refused.Problem = &report.Problems[0].Pos
 	}
@@ -118,15 +126,4 @@ func (r *run) findRefusedLine() *model.Pos {
 		return &problems[0].Pos
 	}
 	return nil
-}
-
-// IsOtherCheckout reports whether the state was last applied from another checkout of the same manifest, such as
-// that of a timer. An apply compares their commits too. A command that only reads may be behind.
-func IsOtherCheckout(ctx context.Context, l *Loaded, m *model.Memory) bool {
-	var v visit
-	if json.Unmarshal(l.locateState().ReadVisit(), &v) != nil || !model.JoinsCheckouts.In(v.Edition) {
-		return false
-	}
-	project := l.findCheckout(ctx)
-	return project.Commit != "" && v.Path == m.Manifest && v.File == project.Prefix+filepath.Base(manifestPath(l))
 }

@@ -6,9 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
-	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -129,37 +127,4 @@ func (r *run) compareGathered(ctx context.Context) {
 		r.visit.Differing = differing
 		_ = r.saveVisit() // only settle status reads it, and the report has the warnings
 	}
-}
-
-// rememberInventory notes what the inventory gives this host, for a later run without it.
-func (r *run) rememberInventory() {
-	if inv := r.l.inventory(); inv.IsListed {
-		r.visit.HasGroups, r.visit.ReadsPeers = inv.HasGroups, len(r.l.peers.Reads) > 0
-	}
-}
-
-// compareGroups tells a local run without --as that it lacks the groups which earlier applies had.
-func (r *run) compareGroups() *exit.Refusal {
-	v := &r.visit
-	if !v.HasGroups || !r.l.peers.ReadsGroups || r.l.inventory().IsListed {
-		return nil
-	}
-	advice := "give --as " + r.visit.ownName() + ", or set SETTLE_AS for a timer"
-	if v.ReadsPeers {
-		return exit.Refuse(exit.Invalid, "%s: the last apply has read facts of other hosts, which this run lacks: %s", r.l.Report.Manifest, advice).See("hosts-together")
-	}
-	r.note("over ssh, the inventory gives this host groups that this run lacks", advice)
-	if v.WasTold {
-		return nil
-	}
-	r.show.Insist(r.l.Report.Warnings[len(r.l.Report.Warnings)-1])
-	v.WasTold = true
-	return state.Refuse(r.saveVisit())
-}
-
-func (v *visit) ownName() string {
-	if len(v.Names) == 0 {
-		return "NAME"
-	}
-	return v.Names[0]
 }

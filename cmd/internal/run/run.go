@@ -1,6 +1,7 @@
 // Package run is one run of a manifest, from the request to the report. Request.Run has its stages in order.
 // The packages below it decide:
 //
+//	identity    whose state, machine and commit this is
 //	prune       which objects have left the manifest, and which of them stay
 //	schedule    what waits for what
 //	walk        what happens at the turn of a resource or a removal
@@ -16,6 +17,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -57,11 +59,15 @@ type run struct {
 	done       map[string]model.Result // of earlier passes, by id
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
-	visit      visit
+	visit      identity.Visit
 	last       *walk.Walk
 	withFacts  *model.Manifest // see readFactsOfChecks
 	results    []model.Result  // of the last walk, with those of done
 	err        error           // that has stopped the run
+
+	isSameProject bool      // as in identity.Admission
+	otherName     string    // the same
+	waitsSince    time.Time // as in model.RefusedRun
 }
 
 // Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
@@ -136,10 +142,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if refused := r.admitAccess(ctx); refused != nil {
 		return refused
 	}
-	if refused := r.admitVisit(ctx); refused != nil {
-		return refused
-	}
-	if refused := r.state.takeState(r.l, r.together, r.Adopt || r.visit.isSameProject); refused != nil {
+	if refused := r.admitIdentity(ctx); refused != nil {
 		return refused
 	}
 	if err := r.state.Append(r.state.followed, false); err != nil {
@@ -278,7 +281,7 @@ func (r *run) saveState() error {
 	history := r.saveHistory()
 	tally := r.l.count(r.results[:len(r.l.Manifest.Resources)])
 	inputs := r.state.saveInputs(r.l)
-	name := r.saveOtherName()
+	name := r.finishVisit()
 	kept := r.saveKeptGates()
 	records := r.supervisor.Close()
 	questions := r.saveQuestions()

@@ -20,7 +20,7 @@ func (r *run) describe() schedule.Input {
 		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 	}
-	if r.visit.isSameProject {
+	if r.isSameProject {
 		opts.SameName = ""
 	}
 	if model.ComparesFacts.In(l.Whole.Edition) {
@@ -40,7 +40,7 @@ func (r *run) describe() schedule.Input {
 		Review: opts, Selected: l.Manifest, Done: r.done,
 		Unread: l.facts.Unread, Blocked: l.facts.Blocked, Waited: l.facts.Waited, LastStates: r.state.LastStates,
 		IsPlan: r.Mode == "plan", IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
-		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.visit.otherName,
+		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.otherName,
 	}
 }
 
@@ -85,9 +85,9 @@ func findSameName(recorded string, l *Loaded) string {
 
 // listOtherClaims returns the claims of the other manifests of the state directory, and of those
 // that this command is going to apply.
-func (j *Request) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
-	lists := l.locateState().ReadOtherObjects()
-	for _, other := range j.loaded {
+func (r *run) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
+	lists := slices.DeleteFunc(l.locateState().ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameOwner(list)) })
+	for _, other := range r.loaded {
 		if other != l && other.Whole != nil {
 			lists = append(lists, prune.ListClaims(other.Whole, sum, other.Redactor.Redact))
 		}

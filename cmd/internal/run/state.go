@@ -31,8 +31,11 @@ type memory struct {
 }
 
 // locateState returns the store that openState has found, for reading.
-func (l *Loaded) locateState() journal.Store {
-	return journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}
+func (l *Loaded) locateState() journal.Store { return l.store }
+
+// findState returns where the state of a loaded manifest is. Until an apply has taken it over, that is under its former name.
+func (j *Request) findState(l *Loaded) (journal.Store, error) {
+	return l.LocateByName(j.StateDir, l.Manifest.Identity)
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -45,18 +48,25 @@ func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*mem
 		show.Inform("without state: " + reason)
 		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
-	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	store, err := j.findState(l)
 	if err != nil {
 		return nil, state.Refuse(err)
 	}
-	l.Report.State.Dir = store.Dir
-	l.read.Load = store.ReadInputs
+	l.Report.State.Dir, l.store = store.Dir, store
+	l.read.Load = func() []byte { return l.store.ReadInputs() }
 	var m *memory
 	var refused *exit.Refusal
 	if j.Mode == "plan" {
 		m, refused = j.readPlanState(l, store, show)
 	} else {
 		m, refused = lockState(ctx, j, l, store, true)
+	}
+	if now, _ := j.findState(l); now.Identity != store.Identity { // the apply that had the lock has renamed the state
+		if m != nil {
+			_ = m.abandon() // nothing was written
+		}
+		l.Report.Causes = nil
+		return j.openState(ctx, l, show)
 	}
 	if refused != nil {
 		return nil, refused
@@ -226,7 +236,7 @@ func (j *Request) RecordLateError(ctx context.Context, l *Loaded, e exit.Ending)
 	if j.NoState || l.Manifest.Identity == "" {
 		return
 	}
-	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	store, err := j.findState(l)
 	if err != nil {
 		return
 	}

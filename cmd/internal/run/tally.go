@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -99,7 +100,7 @@ func (l *Loaded) FinishTally() *Tally {
 func (l *Loaded) readTally() *Tally {
 	file := ""
 	if l.Manifest != nil && l.Report.State.Dir != "" {
-		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: l.Manifest.Identity}.Path(), "helpers.json")
+		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.store.Identity, l.Manifest.Identity)}.Path(), "helpers.json")
 	}
 	return readTally(l.Report.Manifest, l.Manifest, file)
 }

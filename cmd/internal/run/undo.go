@@ -14,7 +14,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/model/secret"
-	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -46,7 +45,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
-		RunID: l.Report.Run, State: journal.Store{Dir: l.Report.State.Dir, Identity: l.Manifest.Identity},
+		RunID: l.Report.Run, State: l.locateState(),
 		Journal: r.state.locked, Memory: r.state.Memory,
 		Reversers: r.newReversers(l.Redactor), Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
@@ -73,8 +72,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 // noteUnaskedChecks says that nothing has judged what settle undo has changed. It has not loaded the checks.
 func (r *run) noteUnaskedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
-	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
-	if hasChanged && store.ReadChecks() != nil {
+	if hasChanged && r.l.locateState().ReadChecks() != nil {
 		r.note("settle undo asks no checks", "settle plan does, and apply --again brings the run back")
 	}
 }
@@ -105,11 +103,11 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 	if l.Manifest.Identity == "" {
 		return nil, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.Report.Manifest)
 	}
-	store, err := state.Locate(r.StateDir, l.Manifest.Identity)
+	store, err := r.findState(l)
 	if err != nil {
 		return nil, state.Refuse(err)
 	}
-	l.Report.State.Dir = store.Dir
+	l.Report.State.Dir, l.store = store.Dir, store
 	var refused *exit.Refusal
 	if r.Mode == "plan" {
 		snap, err := store.Read()

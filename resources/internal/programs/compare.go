@@ -69,10 +69,19 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 			r.declared.LoadOrStore(object, r)
 		}
 	}
+	if ask.Preview && len(have[saysRefuse]) > 0 && !have.isPresent() && r.isCleared(ask) {
+		have[saysUnknown] = append(have[saysUnknown], "known once the former files have left its directory")
+	}
 	if ask.Preview && len(have[saysUnknown]) > 0 {
 		return r.showUnknown(have, ask), nil
 	}
 	return r.compareAnswer(have, ask)
+}
+
+// isCleared reports whether a plan has removed an entry from a directory that the object owns. That may end a refusal.
+func (r *resource) isCleared(ask model.Ask) bool {
+	isRemoved := func(o model.Outcome) bool { return o.Absent }
+	return slices.ContainsFunc(r.Owns, func(dir string) bool { return slices.ContainsFunc(ask.Ahead.ListBelow(dir), isRemoved) })
 }
 
 // showUnknown returns the plan of an object whose state only the apply can find out.

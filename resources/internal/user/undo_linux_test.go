@@ -25,7 +25,7 @@ var undoCases = []undoCase{
 	{name: "a misspelled user", manifest: band + "- user: [{bae: {}}]", shows: []string{"the home /home/bae stays"}},
 	{name: "with the same uid", manifest: band + "- user: [{baa: " + bea + "}]", shows: []string{"the user baa with its id", "the home /home/baa stays"}},
 	{name: "a misspelled group", manifest: "- group: [{bnad: {gid: 4800}}]\n- user: [{bea: " + strings.Replace(bea, "band", "bnad", 1) + "}]"},
-	{name: "a first password", manifest: band + "- user: [{bea: {comment: B}}, {cal: {password: '" + hashOne + "'}}]", shows: []string{"!former secrets"}},
+	{name: "a first password", manifest: band + "- user: [{bea: {comment: B}}, {cal: {password: '" + hashOne + "'}}]", shows: []string{"!with the secrets"}},
 	{name: "an absent group", manifest: "- group: [{band: {ensure: absent}}, {hand: {ensure: absent}}]\n- user: [{bea: {}}]"},
 	{
 		name: "each property", manifest: "- group: [{band: {gid: 4900}}]\n" + `- user: [{bea: {uid: 4750, group: band, shell: /bin/sh, comment: "", groups: [adm], only_groups: true, ` +

@@ -24,7 +24,7 @@ func (w *writer) include(names []string) error {
 		}
 	}
 	if w.IsNew() {
-		keys := proposeAccess(w.admins)
+		keys := proposeAccess(w.admins) + proposeChecks(w.sites)
 		if w.Own {
 			keys = pruneKey + "\n" + keys
 		}
@@ -140,6 +140,26 @@ func proposeIncludes(text, item string, o outline) iter.Seq[string] {
 			}
 		}
 	}
+}
+
+// proposeChecks returns the key checks, with a check for each site.
+func proposeChecks(sites []model.Site) string {
+	if len(sites) == 0 {
+		return ""
+	}
+	text := "# These sites have answered during the capture. settle undoes a run that breaks one of them.\nchecks:\n"
+	isTaken := map[string]bool{}
+	for _, site := range sites {
+		_, host, _ := strings.Cut(site.URL, "://")
+		name := findFree("site-"+toName(host, "-"), "-", func(name string) bool { return isTaken[name] })
+		isTaken[name] = true
+		text += fmt.Sprintf("  %s: {url: %q, address: 127.0.0.1", name, site.URL)
+		if site.Status != 0 {
+			text += ", status: " + strconv.Itoa(site.Status)
+		}
+		text += "}\n"
+	}
+	return text
 }
 
 // proposeAccess returns the key access as a comment. Only a person knows who has to stay an admin, and from where.

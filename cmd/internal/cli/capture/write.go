@@ -41,6 +41,7 @@ type writer struct {
 	batch   string   // names the file of a later capture
 	created []string // files and directories, in their order
 	admins  []string // as in model.Capture
+	sites   []model.Site
 }
 
 // Write adds the drafts to the project, all or none, and then takes the hand edits back.
@@ -51,7 +52,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	}
 	defer root.Close()
 	isNew := p.IsNew()
-	w := &writer{Project: p, root: root, admins: c.Admins, batch: time.Now().Format(time.DateOnly), Written: Written{
+	w := &writer{Project: p, root: root, admins: c.Admins, sites: c.Sites, batch: time.Now().Format(time.DateOnly), Written: Written{
 		Resources: []string{}, Manifests: []string{}, Clear: []string{}, Notes: []string{}, Owned: []string{},
 		Encrypted: []model.Remark{}, Replaced: []model.Remark{}, LeftOut: append([]model.Remark{}, c.Refused...),
 	}}

@@ -4,20 +4,20 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 // addDeviations adds where a host differs from the project, although its apply may have ended well.
 func (p *past) addDeviations(h *render.HostStatus, store journal.Store) {
-	h.DifferingFacts = run.ListDifferingFacts(store)
+	h.DifferingFacts = identity.DecodeVisit(store.ReadVisit()).Differing
 	h.Kept = p.listKept(store)
 }
 
 // listKept returns the firewall rules that the last apply has kept, without those that settle has forgotten since.
 func (p *past) listKept(store journal.Store) []model.LeftBehind {
 	return slices.DeleteFunc(store.ReadKeptGates(), func(l model.LeftBehind) bool {
-		return !slices.ContainsFunc(p.snap.Memory().Creations, func(c *model.Creation) bool { return c.ID == l.ID })
+		return l.IsOfOther || !slices.ContainsFunc(p.snap.Memory().Creations, func(c *model.Creation) bool { return c.ID == l.ID })
 	})
 }

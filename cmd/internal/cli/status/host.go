@@ -168,7 +168,7 @@ func (p *past) addLaterRun(h *render.HostStatus) {
 
 // addHolds adds what undos have taken back. The host is held if the next whole apply would skip that.
 func addHolds(h *render.HostStatus, holds undo.Holds) {
-	var all []model.Held
+	var all []model.SingleHold
 	for _, hold := range holds {
 		held := hold.Describe(hold.ListHeld())
 		held.Again = 0 // the status does not tell how a hold ends
@@ -177,7 +177,7 @@ func addHolds(h *render.HostStatus, holds undo.Holds) {
 		}
 		all = append(all, held)
 	}
-	h.Held = model.JoinHeld(all)
+	h.Held = model.JoinHolds(all)
 	if holds.HoldWholeRuns() && !h.IsRefused {
 		h.State = render.HostHeld
 	}

@@ -54,7 +54,8 @@ type File struct {
 	Path     string // "" when no file lists the hosts
 	Values   Values // of the manifest
 	Problems model.Problems
-	IsOurs   bool // settle has written it; a project may have another use for the name
+	Former   string // the name under which the file has Values, if that is not the present one
+	IsOurs   bool   // settle has written it; a project may have another use for the name
 
 	section  string
 	sections map[string]Values
@@ -78,6 +79,15 @@ func Open(sources []string, manifest, name string) *File {
 		f.IsOurs = hosts.IsGathered(text)
 		f.sections, f.Problems = decode(f.Path, text)
 		maps.Copy(f.Values, f.sections[f.section])
+	}
+	return f
+}
+
+// Inherit takes the values of the manifest's former name, unless it has its own. Encode then leaves that name out.
+func (f *File) Inherit(former string) *File {
+	if values := f.sections[former]; len(values) > 0 && len(f.Values) == 0 {
+		maps.Copy(f.Values, values)
+		f.Former = former
 	}
 	return f
 }
@@ -131,6 +141,7 @@ func relate(dir, file string) string {
 // Encode returns the text of the file with other values for the manifest.
 func (f *File) Encode(values Values) ([]byte, error) {
 	sections := maps.Clone(f.sections)
+	delete(sections, f.Former)
 	sections[f.section] = values
 	var all value.Map
 	for _, section := range slices.Sorted(maps.Keys(sections)) {

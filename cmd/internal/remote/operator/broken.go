@@ -1,7 +1,9 @@
 package operator
 
 import (
+	"cmp"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 )
@@ -26,4 +28,12 @@ func (t *Targets) peek(path string) manifests.Source {
 func PeekName(path string) string {
 	name, _ := argfiles.ReadPlainName(peek(path).Bytes)
 	return name
+}
+
+// peekProject returns the names of a manifest that are the same for every host.
+func peekProject(path string) wire.Project {
+	src := peek(cmp.Or(path, argfiles.DefaultManifest))
+	name, _ := argfiles.ReadPlainName(src.Bytes)
+	src.Bytes, src.Path = argfiles.KeepKeys(src.Bytes, "edition", "renamed_from"), ""
+	return wire.Project{Name: name, FormerName: argfiles.ReadPlainFormerName(src.Bytes), Edition: site.ReadHead(src).Edition}
 }

@@ -136,6 +136,7 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 		g.names = append(g.names, due[i].Name)
 	}
 	round := &rollout.Run{Hosts: due, Dialer: g.base.Dialer, Show: g.newUnheardShow(), Blank: g.base.Blank, Locate: g.base.Locate}
+	round.Project, round.FindLogin = g.base.Project, g.base.FindLogin
 	g.base.Show = round.Show // a question hides its progress
 	round.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 		if !g.Gather.inventory.isInLimit(h) { // it gets neither files nor values

@@ -42,7 +42,8 @@ func (g *gathering) conclude() exit.Ending {
 	changes := g.Compare(values)
 	report := gatherReport{File: g.load.Facts().Path, Changes: []factChange{}, Failures: g.ListFailures(values), Hosts: []relayed{}}
 	e := rollout.Ending(g.reportHosts(&report))
-	if len(changes) > 0 && !g.Gather.Check {
+	isDue := len(changes) > 0 || g.load.Facts().Former != ""
+	if isDue && !g.Gather.Check {
 		e.Unwritten = g.write(values)
 		report.IsWritten = e.Unwritten == nil
 	}
@@ -53,7 +54,7 @@ func (g *gathering) conclude() exit.Ending {
 	case len(report.Failures) > 0:
 		e.Refused.Code, e.Refused.Topic = exit.Failed, "hosts-together"
 	}
-	e.IsPending = g.Gather.Check && len(changes) > 0
+	e.IsPending = g.Gather.Check && isDue
 	switch {
 	case g.Format == "json":
 		for _, c := range changes {
@@ -119,6 +120,8 @@ func describeChanges(changes []factsfile.Change) string {
 
 func (r *gatherReport) summarize(changes, values int) string {
 	switch {
+	case r.IsWritten && changes == 0:
+		return r.File + ": written with the new name of the manifest; commit it"
 	case r.IsWritten:
 		return r.File + ": " + model.CountNoun(changes, "change") + " written; review the file, and commit it"
 	case changes > 0:

@@ -11,6 +11,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 
@@ -55,6 +56,8 @@ type Command struct {
 	Blank   func() model.Report // returns a report of which nothing is known yet
 
 	names   []string // of the selected hosts
+	known   inventory
+	finding sync.Mutex // held by findLogin
 	batches rollout.Batches
 	hooks   rollout.Hooks
 	pace    rollout.Batches // of the apply, also in a plan
@@ -82,6 +85,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	dialer.Password = c.Flags.password
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
 	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
+	run.Project, run.FindLogin = peekProject(c.Payload.Path), c.findLogin
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {
@@ -109,6 +113,23 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	return c.drive(ctx, run)
 }
 
+// findLogin returns the login of a host of the inventory, also of one that is not selected, or nil.
+func (c *Command) findLogin(id string) *hosts.Login {
+	c.finding.Lock()
+	defer c.finding.Unlock()
+	at := slices.IndexFunc(c.known.Hosts, func(h hosts.Host) bool { return h.ID == id })
+	if at < 0 {
+		return nil
+	}
+	found := []hosts.Host{c.known.Hosts[at]}
+	c.known.FindLogins(found)
+	c.known.FindSudo(found, c.Flags.Sudo, c.Flags.AskSudo)
+	if found[0].Stopped != nil {
+		return nil
+	}
+	return &found[0].Login
+}
+
 // prepareBare returns the request of a command that takes no manifest.
 func (c *Command) prepareBare(context.Context, *hosts.Host, *client.Session) (*wire.Request, client.Partner, error) {
 	return &wire.Request{Args: c.Payload.Args, Words: c.Payload.Words}, client.Partner{}, nil
@@ -123,6 +144,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		return nil, nil, exit.Refuse(exit.Usage, "--ask-sudo reads the password from standard input, so no file can be -: name the file")
 	}
 	inv, refused := c.arrangeHosts(ctx)
+	c.known = inv
 	for i := range inv.selected {
 		c.names = append(c.names, inv.selected[i].Name)
 		if c.Flags.NextLogin != nil {

@@ -34,7 +34,7 @@ func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue 
 // CheckWithoutHosts refuses a manifest for which facts have been gathered, in a run without its file of hosts.
 // A load cannot tell: without the groups, a template never comes to another host.
 func CheckWithoutHosts(manifest string, head site.Head) model.Problems {
-	f := factsfile.Open(head.Hosts, manifest, head.Name)
+	f := factsfile.Open(head.Hosts, manifest, head.Name).Inherit(head.FormerName)
 	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0) {
 		return model.Problems{manifests.RefuseWithoutHosts(model.Pos{File: manifest})}
 	}

@@ -95,7 +95,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	head := site.ReadHead(i.src)
-	i.peers.facts = factsfile.Open(o.Sources, o.Path, head.Name)
+	i.peers.facts = factsfile.Open(o.Sources, o.Path, head.Name).Inherit(head.FormerName)
 	given, passwords := o.Vault.Files()
 	kept := site.Options{Head: head, Private: slices.Concat(o.Private, listHostFiles(head), given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
 	if i.peers.facts.IsOurs {
@@ -258,6 +258,9 @@ func (p *Payload) Prepare(ctx context.Context, h *hosts.Host, s *client.Session)
 		return nil, client.Partner{}, err
 	}
 	request.Site = wire.Site{Name: name, Manifest: filepath.Base(p.Path), Digest: pack.Digest, Origin: p.site.Origin(), Entries: pack.Entries, Held: map[string]string{}}
+	if found.Manifest != nil { // its names may have expressions
+		request.Project = wire.Project{Name: found.Manifest.Name, FormerName: found.Manifest.FormerName, Edition: found.Manifest.Edition}
+	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
 	for name, fate := range pack.Held {
 		request.Site.Held[name] = fate.Explain()

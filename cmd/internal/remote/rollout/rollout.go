@@ -3,6 +3,7 @@
 package rollout
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -38,6 +39,10 @@ type Run struct {
 	Blank func() model.Report
 	// Locate returns the path that the operator has for a file that a host names.
 	Locate func(file string) string
+
+	Project wire.Project // for the requests that have none
+	// FindLogin returns the login of any host of the inventory, or nil. It may be nil.
+	FindLogin func(id string) *hosts.Login
 
 	Hooks         Hooks
 	RebootTimeout time.Duration // 0: no host is waited for
@@ -202,6 +207,8 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 		r.Show.Event(n, r.adoptEvent(e))
 	}
 	partner.Login = func(q wire.LoginQuestion) *wire.LoginAnswer { return r.judge(ctx, n, q) }
+	partner.Answer = r.answerMarks(ctx, partner.Answer)
+	request.Host, request.Project = r.Hosts[n].ID, cmp.Or(request.Project, r.Project)
 	request.Beat = r.Dialer.Beat
 	request.HasNextLogin = r.Hosts[n].Next != ""
 	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }

@@ -32,6 +32,8 @@ type Guest struct {
 	site      *Site
 	login     *Login
 	boot      string // the id of this boot
+	mark      string // as in wire.Machine
+	newName   string // of the site, while the host has to learn that it keeps its directory under a former name
 	inventory *manifests.Inventory
 	loader    site.Loader
 	inputs    manifests.Inputs
@@ -47,7 +49,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	for err == nil && order.Describe {
 		found, _ := gather()           // the run reports the error, if it needs them
 		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
-		machine := &wire.Machine{Facts: text, Ansible: map[string]wire.AnsibleFact{}, Environ: os.Environ(), Boot: boot}
+		machine := &wire.Machine{Facts: text, Ansible: map[string]wire.AnsibleFact{}, Environ: os.Environ(), Boot: boot, Mark: readMark(boot)}
 		for _, name := range order.Ansible {
 			machine.Ansible[name] = wire.NewAnsibleFact(facts.ForAnsible(ctx, name))
 		}
@@ -59,7 +61,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	if order.Request == nil {
 		return nil, errors.Join(errors.New("the operator has sent no request"), err)
 	}
-	g := &Guest{Request: order.Request, link: link, boot: boot, signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
+	g := &Guest{Request: order.Request, link: link, boot: boot, mark: readMark(boot), signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
 	for _, pair := range g.Environ {
 		name, text, _ := strings.Cut(pair, "=")
 		_ = os.Setenv(name, text) // it was in an environment before
@@ -68,6 +70,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	home, err := os.Getwd()
 	g.login = &Login{link: link, home: home, watched: wire.Watched{Boot: boot, Beat: g.Beat}, rejoined: make(chan struct{}, 1)}
 	if err == nil && g.Site.Name != "" {
+		g.followRename(home)
 		g.site, err = OpenSite(home, g.Site, link)
 	}
 	return g, err
@@ -109,6 +112,9 @@ func (g *Guest) withInputs(src manifests.Source) manifests.Source {
 func (g *Guest) enter() {
 	err := g.site.Enter(g.signals, g.Applies, g.Wait)
 	g.link.Rename(g.site.Root, g.site.Dir)
+	if err == nil && g.Applies {
+		err = g.saveRename()
+	}
 	switch {
 	case errors.Is(err, ErrBusy):
 		g.refused = exit.Refuse(exit.Later, "%w: try again later", err)

@@ -3,6 +3,7 @@
 package server
 
 import (
+	"fmt"
 	"io/fs"
 	"syscall"
 )
@@ -13,4 +14,11 @@ func readOwner(info fs.FileInfo) (uid, gid int, ok bool) {
 		return 0, 0, false
 	}
 	return int(stat.Uid), int(stat.Gid), true
+}
+
+// describeInode returns a text that tells a file from all others of the running kernel.
+func describeInode(path string) string {
+	var stat syscall.Stat_t
+	_ = syscall.Stat(path, &stat) // all missing files are alike
+	return fmt.Sprint(stat.Dev, stat.Ino)
 }

@@ -15,13 +15,14 @@ import (
 
 // Head holds the keys of a manifest that count before it is loaded. Loading reports their mistakes.
 type Head struct {
-	Edition  int
-	Ansible  outside.Ansible
-	Name     string   // as it is written
-	HasHosts bool     // also when the key is wrong: the manifest is not meant for this machine
-	Hosts    []string // the paths under the key, from the working directory
-	Rollout  Rollout
-	Types    []string // the directories of types, from the manifest's directory
+	Edition    int
+	Ansible    outside.Ansible
+	Name       string   // as it is written
+	FormerName string   // as it is written
+	HasHosts   bool     // also when the key is wrong: the manifest is not meant for this machine
+	Hosts      []string // the paths under the key, from the working directory
+	Rollout    Rollout
+	Types      []string // the directories of types, from the manifest's directory
 }
 
 // ReadHead reads the head of a manifest.
@@ -41,6 +42,9 @@ func ReadHead(src manifests.Source) Head {
 	head.Ansible = outside.ReadAnsible(f.Root)
 	if n := parse.Lookup(f.Root, "name"); n != nil {
 		head.Name = n.Value
+	}
+	if n := parse.Lookup(f.Root, "renamed_from"); n != nil {
+		head.FormerName = n.Value
 	}
 	n := parse.Lookup(f.Root, "hosts")
 	head.HasHosts, head.Types = n != nil, append(listPaths(parse.Lookup(f.Root, "types_from")), "types")

@@ -27,10 +27,12 @@ type Inventory struct {
 }
 
 // Question asks for a variable of some hosts, or without a name for the groups. With Commit it asks whether the checkout has that.
+// With Mark it asks whether the first of Hosts is another machine than that with the mark.
 type Question struct {
 	Name   string   `json:"name"`
 	Hosts  []string `json:"hosts"`
 	Commit string   `json:"commit,omitempty"`
+	Mark   string   `json:"mark,omitempty"` // as in Machine
 }
 
 // Answer is the answer to a Question.
@@ -39,7 +41,8 @@ type Answer struct {
 	Groups []manifests.InventoryGroup `json:"groups,omitempty"`
 	Values []manifests.InventoryValue `json:"values,omitempty"`
 
-	HasCommit model.Certainty `json:"has_commit,omitempty"`
+	HasCommit   model.Certainty `json:"has_commit,omitempty"`
+	IsElsewhere bool            `json:"elsewhere,omitempty"`
 }
 
 // Open returns the inventory for the loads of one goroutine at a time. It asks each question once.

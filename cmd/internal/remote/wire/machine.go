@@ -8,6 +8,7 @@ type Machine struct {
 	Ansible map[string]AnsibleFact `json:"ansible"` // those that the order has named
 	Environ []string               `json:"environ"`
 	Boot    string                 `json:"boot"` // the id of its boot
+	Mark    string                 `json:"mark"` // equal for two logins that reach the same state at the same time
 
 	NewName string `json:"-"` // set by the operator, to foresee the facts after a change of the hostname
 }

@@ -51,6 +51,8 @@ type Request struct {
 	FactFiles []manifests.ValueFile `json:"fact_files"`
 	Site      Site                  `json:"site"` // without a name for a command that takes no manifest
 	Inventory Inventory             `json:"inventory"`
+	Host      string                `json:"host"` // by which the operator has reached this machine
+	Project   Project               `json:"project"`
 	Words     []string              `json:"words"`             // the arguments before the manifest
 	Gathers   []string              `json:"gathers,omitempty"` // the facts that settle gather asks for
 
@@ -66,6 +68,13 @@ type Request struct {
 	HasNextLogin  bool `json:"has_next_login"`
 
 	Saved *Saved `json:"saved,omitempty"` // with --out and --plan
+}
+
+// Project is what the manifest says of itself, also in a request without the manifest. A name with an expression is "".
+type Project struct {
+	Name       string `json:"name"`
+	FormerName string `json:"former_name"`
+	Edition    int    `json:"edition"`
 }
 
 // Saved is the part of a saved plan that belongs to one host.

@@ -2,7 +2,7 @@ package render
 
 import "github.com/settle-cm/settle/model"
 
-// listQuietNotes returns the notes that --quiet prints too: alerts, and the notes of the firewall rules that a run is the first to keep.
+// listQuietNotes returns the notes that --quiet prints too: alerts, and the notes of the objects that are marked as new.
 func listQuietNotes(r *model.Report, o Options) (texts []string) {
 	texts = listAlerts(r, o)
 	var news model.Report

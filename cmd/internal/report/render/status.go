@@ -23,8 +23,9 @@ const (
 	HostDeferred    HostState = "deferred" // a helper has put its work off
 	HostNew         HostState = "new"      // there is no such apply
 	HostUnreachable HostState = "unreachable"
-	HostUnknown     HostState = "unknown" // its state could not be read
-	hostFaulty      HostState = "faulty"  // shown in place of ok
+	HostUnknown     HostState = "unknown"  // its state could not be read
+	hostFaulty      HostState = "faulty"   // shown in place of ok
+	hostMistaken    HostState = "mistaken" // shown in place of any other state
 )
 
 // HostStatus is the line of one host in settle status, and its JSON object.
@@ -41,6 +42,9 @@ type HostStatus struct {
 	Failed    []string         `json:"failed,omitempty"`  // ids of its resources and checks
 
 	Rejected *model.RefusedRun `json:"rejected,omitempty"` // an apply that was refused for a mistake of its caller
+
+	KnownAs    string `json:"known_as,omitempty"` // the other name under which the machine was applied
+	IsMistaken bool   `json:"mistaken,omitempty"` // that name now leads to a different machine
 
 	Behind      int  `json:"behind,omitempty"`          // commits of this checkout after that of Last
 	LacksCommit bool `json:"not_in_checkout,omitempty"` // this checkout does not descend from it
@@ -67,11 +71,14 @@ type HostStatus struct {
 
 func (h *HostStatus) needsAttention() bool {
 	hasBadTimer := h.Timer != nil && h.Timer.State != TimerOK
-	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0 || h.showState() == hostFaulty
+	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0 || h.KnownAs != "" || h.showState() == hostFaulty
 }
 
 // showState returns the word for a person. The JSON keeps the result of the apply.
 func (h *HostStatus) showState() HostState {
+	if h.IsMistaken {
+		return hostMistaken
+	}
 	if h.State == HostOK && len(h.Faults)+len(h.FailedUnits) > 0 {
 		return hostFaulty
 	}
@@ -158,7 +165,7 @@ func styleState(s HostState) stateStyle {
 	switch s {
 	case HostOK:
 		return stateStyle{green, "run"}
-	case HostFailed, HostHeld, HostUnknown, hostFaulty:
+	case HostFailed, HostHeld, HostUnknown, hostFaulty, hostMistaken:
 		return stateStyle{red, "bad"}
 	}
 	return stateStyle{yellow, "change"}

@@ -12,8 +12,15 @@ import (
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
-	remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnName, remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+}
+
+func remarkOnName(h *HostStatus) string {
+	if h.IsMistaken {
+		return "this is the machine of " + h.KnownAs + ", whose name now leads elsewhere: correct the addresses, or apply with --adopt"
+	}
+	return textIf(h.KnownAs != "", "it was applied as "+h.KnownAs+": apply with --adopt to rename it")
 }
 
 func remarkOnFailure(h *HostStatus) string {
@@ -50,7 +57,7 @@ func DescribeHold(h *HostStatus) string {
 	return strings.Join(texts, "; ")
 }
 
-func describeUndone(h *model.Held) string {
+func describeUndone(h *model.SingleHold) string {
 	if h.HasFailed {
 		return listSome(h.Resources) + " has failed, and is held"
 	}

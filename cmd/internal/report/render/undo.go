@@ -55,7 +55,7 @@ func undoVerb(r *model.Report) string {
 // nameLeft returns what follows undoVerb in a summary.
 func nameLeft(r *model.Report) string {
 	if left := r.Undo.ListLeft(); len(left) > 0 && undoVerb(r) == "partly undone" {
-		return " (stays: " + escape.Text(model.ListPaths(left)) + ")"
+		return " (changes stay in " + escape.Text(model.ListPaths(left)) + ")"
 	}
 	return ""
 }
@@ -126,7 +126,7 @@ func undoLines(r *model.Report) (lines []string) {
 }
 
 // describeHold says what a run has skipped, and how that ends.
-func describeHold(h *model.Held) string {
+func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
 	if h.HasFailed {
 		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; correct the change, or try once more with again: %d in the manifest or with apply --again",

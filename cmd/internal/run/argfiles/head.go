@@ -39,3 +39,12 @@ func ReadPlainName(text []byte) (name string, hasKey bool) {
 	}
 	return "", true
 }
+
+// ReadPlainFormerName returns the key renamed_from of a manifest, whose other keys may be broken. It is "" with an expression or a mistake.
+func ReadPlainFormerName(text []byte) string {
+	if !bytes.Contains(text, []byte("renamed_from")) {
+		return ""
+	}
+	name, _ := ReadPlainName(bytes.Replace(KeepKeys(text, "renamed_from"), []byte("renamed_from"), []byte("name"), 1))
+	return name
+}

@@ -1,6 +1,7 @@
 package prune
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -27,6 +28,41 @@ func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) strin
 		}
 	}
 	return text
+}
+
+// NameOwner returns the identity of the manifest whose claims are in a text of ListClaims.
+func NameOwner(text []byte) string {
+	name, _, _ := bytes.Cut(bytes.TrimPrefix(text, []byte(listHeader)), []byte{0})
+	return string(name)
+}
+
+// FindTwin returns another manifest of whose claims most are also in own, or "". All are texts of ListClaims.
+func FindTwin(own []byte, others [][]byte) string {
+	ours := listClaimed(own)
+	for _, other := range others {
+		theirs, shared := listClaimed(other), 0
+		for claim := range theirs {
+			if ours[claim] {
+				shared++
+			}
+		}
+		if 2*shared > len(theirs) {
+			return NameOwner(other)
+		}
+	}
+	return ""
+}
+
+// listClaimed returns the role with the kind, the part and the name of each object that a manifest owns.
+func listClaimed(text []byte) map[[3]string]bool {
+	claims := map[[3]string]bool{}
+	fields := strings.Split(strings.TrimPrefix(string(text), listHeader), "\x00")
+	for rest := fields[1:]; len(rest) >= 3; rest = rest[3:] {
+		if strings.HasPrefix(rest[0], string('0'+rune(model.RoleOwns))) {
+			claims[[3]string(rest)] = true
+		}
+	}
+	return claims
 }
 
 // addList adds the claims in a text of ListClaims. It stops where the text is damaged.

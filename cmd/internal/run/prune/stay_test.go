@@ -290,7 +290,7 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 		},
 		{
 			name: "another manifest declares the file too", recorded: recorded{old}, run: changes{beside(file("a", "/srv/old"))},
-			want: prune.OtherManifest, text: "it belongs to the manifest other",
+			want: prune.OtherManifest, text: "it belongs to the manifest other; if that is the former name of this one, write renamed_from: other",
 		},
 		{
 			name: "another manifest declares the file through a link", recorded: recorded{old},

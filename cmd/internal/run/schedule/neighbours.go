@@ -233,12 +233,17 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
-			if t.resources[n].Footprint.Leaf {
+			if t.resources[n].Footprint.Leaf || t.isNewCheckout(&t.resources[n]) {
 				list = append(list, n)
 			}
 		}
 	}
 	return list
+}
+
+// isNewCheckout reports whether a resource needs its directory to be empty.
+func (t *neighbours) isNewCheckout(r *model.Resource) bool {
+	return r.Type == "git" && !slices.ContainsFunc(r.Spec.About().Paths, func(dir string) bool { return t.records.Options.Exists(dir + "/.git") })
 }
 
 // listIDs returns the ids that an account has. Its proof begins with the id, and a comma follows

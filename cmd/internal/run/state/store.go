@@ -12,10 +12,26 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Locate returns where the state of an identity is.
+// Locate returns where the state of an identity is. For a name that a manifest has given up, that is under the new name.
 func Locate(dir, identity string) (journal.Store, error) {
 	dir, err := journal.Dir(dir, os.Getenv, os.Geteuid())
-	return journal.Store{Dir: dir, Identity: identity, Alive: proc.Alive, Boot: proc.BootID()}, err
+	store := journal.Store{Dir: dir, Identity: identity, Alive: proc.Alive, Boot: proc.BootID()}
+	if err != nil || identity == "" {
+		return store, err
+	}
+	return store.FollowRenames(), nil
+}
+
+// LocateRenamed is Locate for a manifest that may have a former name. The state stays under that name until an apply takes it over.
+func LocateRenamed(dir, identity, former string) (journal.Store, error) {
+	store, err := Locate(dir, identity)
+	if err != nil || former == "" || store.HasState() {
+		return store, err
+	}
+	if old := store.Named(former); old.MayGoTo(identity) {
+		return old, nil
+	}
+	return store, nil
 }
 
 // DescribeProcess returns this process as the holder of the lock.

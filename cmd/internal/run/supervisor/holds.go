@@ -59,7 +59,7 @@ func (s *Supervisor) AwaitsSight(id string) bool {
 
 // reportHolds reports the skipped resources, and what ends a hold that this run cannot end.
 func (s *Supervisor) reportHolds() {
-	var held []model.Held
+	var held []model.SingleHold
 	isExplained := false
 	for _, h := range s.holds {
 		if len(h.skipped) == 0 {
@@ -71,7 +71,7 @@ func (s *Supervisor) reportHolds() {
 			isExplained = true
 		}
 	}
-	s.opts.Report.Held = model.JoinHeld(held)
+	s.opts.Report.Held = model.JoinHolds(held)
 }
 
 // saveHolds saves the holds that later runs still need.

@@ -164,8 +164,8 @@ func (h *Hold) isEmpty() bool { return len(h.Changes)+len(h.Removals) == 0 }
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
 
 // Describe returns the hold as a report has it, with the ids of the resources that it keeps back.
-func (h *Hold) Describe(ids []string) model.Held {
-	held := model.Held{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure}
+func (h *Hold) Describe(ids []string) model.SingleHold {
+	held := model.SingleHold{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure}
 	if h.Cause != nil {
 		held.Worse, held.Again = h.Cause.Worse, h.Cause.Again+1
 	}

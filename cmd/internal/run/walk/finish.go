@@ -156,7 +156,7 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 		}
 		if item.waitsFor == "" {
 			entry.Kept = redact(item.kept)
-			entry.IsGate = item.isGate
+			entry.IsGate, entry.IsOfOther = item.isGate, l.Stay.Why == prune.OtherManifest
 			entry.InvalidType = l.Stay.Why == prune.InvalidType
 		}
 		if !listed[entry] {

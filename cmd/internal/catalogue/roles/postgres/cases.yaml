@@ -14,7 +14,8 @@
     psql -c "SELECT 1" "$(sed s/127.0.0.1/192.0.2.7/ url)"
     ufw show added | grep 'from 192.0.2.0/24 to any port 5432'
   pruned: |
-    ! PGPASSWORD='a/b c:d@e%41' psql -h 192.0.2.7 -U my-notes -c "SELECT 1" || exit 1
+    ufw show added | grep 5432 && exit 1
+    grep 192.0.2 /etc/postgresql/*/main/pg_hba.conf && exit 1
     PGPASSWORD='a/b c:d@e%41' psql -h 127.0.0.1 -U my-notes -c "SELECT 1"
 
 - name: another host gets only the URL

@@ -6,7 +6,8 @@ description: |
   For a database on another host, declare the instance for all hosts, with server, address and from. Apply to that host first.
   The role makes no backup: list the database under postgres of the role backup.
 
-  Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
+  Pruning and undo keep the database and its account. Pruning the last instance closes ufw at once, and the server itself at its next reload.
+  "settle help databases" shows how to drop them, and how to add accounts.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |

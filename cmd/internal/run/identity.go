@@ -1,0 +1,174 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// This file gives package identity its facts, and does what its rules have decided.
+
+// admitIdentity compares a run with the earlier ones. An apply that is admitted is recorded before it changes anything.
+func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
+	if r.l.Report.State.Dir == "" {
+		return nil
+	}
+	described := r.describeIdentity(ctx)
+	admission := described.Admit()
+	for _, f := range admission.Findings {
+		if f.IsRefusal() {
+			if f.IsWaiting {
+				r.waitsSince = described.Visit.At
+			}
+			return f.Refuse(r.l.Report.Manifest)
+		}
+		r.tell(&f)
+	}
+	r.visit, r.isSameProject, r.otherName = admission.Visit, admission.IsSameProject, admission.OtherName
+	if err := r.saveVisit(); err != nil {
+		return state.Refuse(err)
+	}
+	if path := manifestPath(r.l); r.state.locked != nil && path != "" && path != r.state.Manifest {
+		r.state.locked.Precede(model.Record{Kind: model.RecordManifest, Path: path})
+	}
+	return state.Refuse(r.takeFormerName(ctx, &described.State))
+}
+
+func (r *run) tell(f *identity.Finding) {
+	switch f.Level {
+	case identity.Alerts:
+		r.alert(f.Message, f.Suggestion)
+	case identity.Warns:
+		r.l.warn(f.Message, f.Suggestion)
+	case identity.WarnsOfRefusal:
+		r.l.warn(willRefuse+f.Message, f.Suggestion)
+	default:
+		r.note(f.Message, f.Suggestion)
+	}
+}
+
+func (r *run) describeIdentity(ctx context.Context) *identity.Run {
+	m := r.l.Whole
+	described := &identity.Run{
+		IsPlan: r.state.locked == nil, IsPartial: !r.Selection.SelectsAll(), Adopt: r.Adopt, Older: r.Older, Follow: r.Follow, Started: r.l.Report.Started,
+		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: manifestPath(r.l), Edition: m.Edition},
+		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.locateState().ReadVisit()),
+	}
+	described.Commit = r.describeCommit(ctx, described)
+	return described
+}
+
+func (r *run) describeState() identity.State {
+	m, opened := r.l.Whole, r.l.locateState()
+	s := identity.State{
+		IsOfFormerName: opened.Identity == m.FormerName, NewName: opened.Named(m.Identity).ReadNewName(),
+		IsTwofold: opened.Identity == m.Identity && m.FormerName != "" && opened.Named(m.FormerName).MayGoTo(m.Identity),
+		LastPath:  r.state.Manifest, HasWork: hasWork(&r.state.Memory),
+	}
+	if rival := journal.FindRival(s.LastPath, manifestPath(r.l)); !slices.Contains(r.together, rival) {
+		s.Rival = rival
+	}
+	if !opened.HasState() && m.Name != "" {
+		s.FindTwin = func() string {
+			return prune.FindTwin(prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.ReadOtherObjects())
+		}
+	}
+	return s
+}
+
+func hasWork(m *model.Memory) bool { return len(m.Owed)+len(m.Unfinished) > 0 }
+
+func (r *run) describeHost() identity.Host {
+	inv := r.l.inventory()
+	h := identity.Host{
+		IsListed: inv.IsListed, HasGroups: inv.HasGroups, Values: inv.Names, ListLacking: r.l.listLacking,
+		ReadsGroups: r.l.peers.ReadsGroups, ReadsPeers: len(r.l.peers.Reads) > 0,
+	}
+	if guest := r.l.options.Guest; guest != nil {
+		h.Name, _ = guest.Visitor()
+		h.IsOverSSH, h.LeadsElsewhere = true, guest.LeadsElsewhere
+	} else if inv.FactsFile != "" { // with --as
+		h.Name = inv.Name
+	}
+	return h
+}
+
+// listLacking is identity.Host.ListLacking. A file of values, or an inventory, stands for all of them.
+func (l *Loaded) listLacking(names []string) []string {
+	in := &l.Source
+	if len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil {
+		return nil
+	}
+	lacking := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return slices.ContainsFunc(in.Vars, func(g manifests.Given) bool { return g.Key == name }) ||
+			slices.ContainsFunc(in.Environ, func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_"+name+"=") })
+	})
+	if len(lacking) == 0 {
+		return nil
+	}
+	declared := manifests.Variables(*in)
+	return slices.DeleteFunc(lacking, func(name string) bool { return !slices.Contains(declared, name) })
+}
+
+// describeCommit returns the checkout of the operator, or one on the host itself. Only a host of an inventory asks git for that.
+func (r *run) describeCommit(ctx context.Context, described *identity.Run) *identity.Commit {
+	if guest := r.l.options.Guest; guest != nil {
+		_, project := guest.Visitor()
+		return &identity.Commit{Checkout: project, Has: guest.HasCommit}
+	}
+	isOfInventory := described.Visit.Commit != "" || described.Host.Name != ""
+	if !isOfInventory || described.Manifest.Path == "" {
+		return nil
+	}
+	dir := r.l.readCheckout(ctx)
+	if dir.Commit == "" {
+		return nil
+	}
+	if dir.Commit != described.Visit.Commit {
+		dir.ReadAuthorship(ctx)
+	}
+	return &identity.Commit{
+		Checkout: dir.Checkout,
+		Has:      func(commit string) model.Certainty { return dir.Has(ctx, commit) },
+		HasCopy:  func(a model.Authorship) bool { return dir.HasCopy(ctx, a) },
+	}
+}
+
+func (r *run) saveVisit() error {
+	if r.state.locked == nil {
+		return nil
+	}
+	return r.state.locked.SaveVisit(r.visit.Encode())
+}
+
+// finishVisit saves what is known only at the end of an apply.
+func (r *run) finishVisit() error {
+	if r.otherName != "" && r.l.Report.Summary.Count[model.Changed] > 0 {
+		r.visit.AddName(r.l.inventory().Name)
+	}
+	r.visit.IsRenamed = false
+	return r.saveVisit()
+}
+
+// DescribeNameConflict returns the warning of a command that only reads about another manifest with the same name, or "".
+// Such a command may be behind the checkout from which the state was last applied.
+func DescribeNameConflict(ctx context.Context, l *Loaded, store journal.Store, m *model.Memory) string {
+	rival := journal.FindRival(m.Manifest, manifestPath(l))
+	if rival == "" || store.Identity != l.Manifest.Identity {
+		return ""
+	}
+	if v := identity.DecodeVisit(store.ReadVisit()); model.JoinsCheckouts.In(v.Edition) {
+		if project := l.findCheckout(ctx); project.Commit != "" && v.IsOfFile(identity.NameFile(project, manifestPath(l)), m.Manifest) {
+			return ""
+		}
+	}
+	return identity.NewSameName(l.Manifest.Name, rival, hasWork(m)).Message
+}

@@ -1,0 +1,255 @@
+package identity
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// rules are asked in their order. Each returns nil unless it applies.
+var rules = []struct {
+	name string
+	find func(*judgement) *Finding
+}{
+	// Whose name is it?
+	{"former name", (*judgement).findFormerName},
+	{"two states", (*judgement).findTwoStates},
+
+	// Whose machine is it?
+	{"wrong machine", (*judgement).findWrongMachine},
+	{"wrong --as", (*judgement).findWrongAs},
+	{"missing values", (*judgement).findMissingValues},
+	{"missing groups", (*judgement).findMissingGroups},
+
+	// Which commit is it?
+	{"--follow over ssh", (*judgement).findFollowOverSSH},
+	{"unknown commit", (*judgement).findUnknownCommit},
+	{"waiting pull", (*judgement).findWaitingPull},
+	{"older checkout", (*judgement).findOlderCheckout},
+
+	// Whose objects are they?
+	{"other host name", (*judgement).findOtherHostName},
+	{"same name", (*judgement).findSameName},
+	{"renamed", (*judgement).findRenamed},
+	{"twin", (*judgement).findTwin},
+}
+
+// Finding is the answer of a rule that applies.
+type Finding struct {
+	Rule  string
+	Level Level
+	Code  int // the exit code of a refusal
+	model.Advice
+	IsWaiting bool // the run waits for the commit of a person
+}
+
+// Level says what a finding does to its run.
+type Level int
+
+// The levels of a finding.
+const (
+	Notes          Level = iota
+	Alerts               // a note that --quiet prints too
+	Warns                // it fails --strict
+	WarnsOfRefusal       // what RefusesApply is in a plan
+	RefusesApply
+	Refuses // also a plan
+)
+
+// Topic is the page of the rules.
+const Topic = "identity"
+
+// IsRefusal reports whether the run ends.
+func (f *Finding) IsRefusal() bool { return f.Level >= RefusesApply }
+
+// Refuse returns a finding as the refusal of a manifest.
+func (f *Finding) Refuse(manifest string) *exit.Refusal {
+	return exit.Refuse(f.Code, "%s: %s", manifest, f.Advice.String()).See(Topic)
+}
+
+func newFinding(level Level, code int, message, suggestion string) *Finding {
+	return &Finding{Level: level, Code: code, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+}
+
+func newNote(message, suggestion string) *Finding {
+	return newFinding(Notes, exit.OK, message, suggestion)
+}
+
+// findFormerName does not yield to --adopt, which a timer may always give.
+func (j *judgement) findFormerName() *Finding {
+	name := j.State.NewName
+	if name == "" || j.State.IsOfFormerName {
+		return nil
+	}
+	return newFinding(RefusesApply, exit.Stale, "this manifest has been renamed to "+name+" on this machine",
+		"pull or push the commit with the new name; to take the former name back, write renamed_from: "+name)
+}
+
+func (j *judgement) findTwoStates() *Finding {
+	former := j.Manifest.FormerName
+	switch {
+	case !j.State.IsTwofold:
+		return nil
+	case j.Adopt:
+		return newNote("the objects and the owed refreshes of "+former+" go to "+j.Manifest.Name, "its history, holds and pause do not")
+	}
+	return newFinding(RefusesApply, exit.Stale, "both "+former+" and "+j.Manifest.Name+" have a state on this machine",
+		"apply --adopt gives the objects of "+former+" to "+j.Manifest.Name+"; if "+former+" is another project, remove renamed_from")
+}
+
+func (j *judgement) findWrongMachine() *Finding {
+	if !j.Host.IsOverSSH || j.Adopt || !model.GuardsHostIdentity.In(j.Manifest.Edition) {
+		return nil
+	}
+	if !j.Visit.IsMistaken(j.Host.Name, j.Host.LeadsElsewhere) {
+		return nil
+	}
+	return NewWrongMachine(j.Host.Name, j.Visit.OwnName())
+}
+
+// NewWrongMachine returns the finding of Visit.IsMistaken.
+func NewWrongMachine(reachedAs, own string) *Finding {
+	return newFinding(RefusesApply, exit.Stale, reachedAs+" leads to the machine that was applied as "+own+", and "+own+" leads to another machine",
+		"correct the addresses in the inventory; if the machine is meant to be "+reachedAs+" from now on, apply with --adopt")
+}
+
+// findWrongAs finds --as with the name of another host, as from a copied file.
+func (j *judgement) findWrongAs() *Finding {
+	own := j.Visit.OwnName()
+	isOther := j.Host.Name != "" && own != "" && j.Host.Name != own
+	if !isOther || j.Host.IsOverSSH || j.Adopt {
+		return nil
+	}
+	return newFinding(RefusesApply, exit.Usage, "this machine is "+own+", not "+j.Host.Name, "correct --as or SETTLE_AS, or give it the new name with apply --adopt")
+}
+
+// findMissingValues finds a local run without the values of the inventory: a default may take an admin's keys away.
+func (j *judgement) findMissingValues() *Finding {
+	if j.Host.IsOverSSH || len(j.Visit.Values) == 0 {
+		return nil
+	}
+	lacking := j.Host.ListLacking(j.Visit.Values)
+	if len(lacking) == 0 {
+		return nil
+	}
+	f := newFinding(RefusesApply, exit.Usage, "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking),
+		"give them with --var-file, or with --as "+j.nameHost())
+	if !model.RefusesMissingHostValues.In(j.Manifest.Edition) {
+		f.Level = Notes
+	}
+	return f
+}
+
+func (j *judgement) nameHost() string { return cmp.Or(j.Visit.OwnName(), "NAME") }
+
+func (j *judgement) lacksGroups() bool {
+	return j.Visit.HasGroups && j.Host.ReadsGroups && !j.Host.IsListed && !j.Host.IsOverSSH
+}
+
+func (j *judgement) findMissingGroups() *Finding {
+	const message = "over ssh, the inventory gives this host groups that this run lacks"
+	advice := "give --as " + j.nameHost() + ", or set SETTLE_AS for a timer"
+	switch {
+	case !j.lacksGroups():
+		return nil
+	case j.Visit.ReadsPeers:
+		return newFinding(Refuses, exit.Invalid, "the last apply has read facts of other hosts, which this run lacks", advice)
+	case j.Visit.WasTold:
+		return newNote(message, advice)
+	}
+	return newFinding(Alerts, exit.OK, message, advice)
+}
+
+func (j *judgement) findFollowOverSSH() *Finding {
+	if !j.Follow || !j.Host.IsOverSSH {
+		return nil
+	}
+	return newFinding(Refuses, exit.Usage, "--follow is for a checkout on the host itself", "leave it out, or add --as NAME there")
+}
+
+func (j *judgement) describeLastCommit() string {
+	return fmt.Sprintf("the commit %.12s, which %s applied here at %s", j.Visit.Commit, j.Visit.By, j.Visit.At.Format("2006-01-02 15:04 UTC"))
+}
+
+func (j *judgement) lacksLastCommit() bool { return j.hasLast == model.No && !j.Older }
+
+func (j *judgement) findUnknownCommit() *Finding {
+	if j.hasLast != model.Maybe {
+		return nil
+	}
+	return newNote("settle cannot tell whether this project has "+j.describeLastCommit(), cmp.Or(j.Commit.Doubt, "git gave no answer"))
+}
+
+func (j *judgement) findWaitingPull() *Finding {
+	if !j.lacksLastCommit() || !j.Follow {
+		return nil
+	}
+	f := newFinding(RefusesApply, exit.Later, "the pull waits for "+j.describeLastCommit(), "push that commit; or to give it up, apply the commit of the branch with --older")
+	f.IsWaiting = true
+	return f
+}
+
+// findOlderCheckout is a note if both commits are of earlier editions.
+func (j *judgement) findOlderCheckout() *Finding {
+	if !j.lacksLastCommit() || j.Follow {
+		return nil
+	}
+	message := "this checkout lacks " + j.describeLastCommit()
+	if !model.RefusesOlderCheckouts.In(max(j.Manifest.Edition, j.Visit.Edition)) {
+		return newNote(message, "edition 3 stops such an apply")
+	}
+	return newFinding(RefusesApply, exit.Stale, message, "pull it first (it may not be pushed yet); --older goes on, for a way back or after a rebase")
+}
+
+func (j *judgement) findOtherHostName() *Finding {
+	other := j.findOtherName()
+	switch {
+	case other == "":
+		return nil
+	case !model.GuardsHostIdentity.In(j.Manifest.Edition):
+		return newNote("this host is "+j.Host.Name+" now, and was last applied as "+other, "in edition 3 it removes nothing until --adopt")
+	}
+	return newFinding(Alerts, exit.OK, "this host is "+j.Host.Name+" now, and has been applied as "+other+", so nothing is pruned",
+		"correct the address, or give it its present name with apply --adopt")
+}
+
+func (j *judgement) findSameName() *Finding {
+	if j.State.Rival == "" || j.Adopt || j.isSameProject() {
+		return nil
+	}
+	return NewSameName(j.Manifest.Name, j.State.Rival, j.State.HasWork)
+}
+
+// NewSameName returns the finding of another file with the name of a manifest. With hasWork, this run would pay for changes that it has not made.
+func NewSameName(name, rival string, hasWork bool) *Finding {
+	message := fmt.Sprintf("this state is that of %s, which has the same name %q", rival, name)
+	if !hasWork {
+		return newFinding(Warns, exit.OK, message+": give one of them another name", "")
+	}
+	return newFinding(RefusesApply, exit.Unwritten, message+", and refreshes or unfinished work are left from its last run: "+
+		"apply that one first, give one of them another name, or take the state over with settle apply --adopt", "")
+}
+
+func (j *judgement) findRenamed() *Finding {
+	switch {
+	case !j.State.IsOfFormerName:
+		return nil
+	case j.IsPlan:
+		return newNote("the apply gives the state of "+j.Manifest.FormerName+" to "+j.Manifest.Name, "")
+	}
+	return newNote("the state of "+j.Manifest.FormerName+" is now that of "+j.Manifest.Name, "keep renamed_from until each host has applied it")
+}
+
+func (j *judgement) findTwin() *Finding {
+	if j.State.FindTwin == nil || j.Manifest.FormerName != "" {
+		return nil
+	}
+	twin := j.State.FindTwin()
+	if twin == "" {
+		return nil
+	}
+	return newNote("this manifest is new on this machine, and declares most objects of the manifest "+twin,
+		"if that is its former name, write renamed_from: "+twin)
+}

@@ -1,0 +1,137 @@
+package identity
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// newRun returns an apply over ssh to which no rule applies: web1 gets the commit after its last one.
+func newRun() *Run {
+	return &Run{
+		Manifest: Manifest{Name: "shop", Path: "/sites/shop/settle.yaml", Edition: 3},
+		State:    State{LastPath: "/pulled/settle.yaml"},
+		Host:     Host{Name: "web1", IsOverSSH: true, IsListed: true, LeadsElsewhere: func(string) bool { return false }},
+		Commit:   &Commit{Checkout: model.Checkout{Commit: "new"}, Has: answer(model.Yes), HasCopy: func(model.Authorship) bool { return false }},
+		Visit:    Visit{Names: []string{"web1"}, Commit: "old", Edition: 3, File: "settle.yaml", Path: "/pulled/settle.yaml"},
+	}
+}
+
+func answer(c model.Certainty) func(string) model.Certainty {
+	return func(string) model.Certainty { return c }
+}
+
+type edit func(*Run)
+
+var (
+	plan     edit = func(r *Run) { r.IsPlan = true }
+	adopt    edit = func(r *Run) { r.Adopt = true }
+	older    edit = func(r *Run) { r.Older = true }
+	follow   edit = func(r *Run) { r.Follow = true }
+	edition2 edit = func(r *Run) { r.Manifest.Edition, r.Visit.Edition = 2, 2 }
+	onHost   edit = func(r *Run) { r.Host.IsOverSSH = false }
+	local    edit = func(r *Run) { r.Host = Host{ReadsGroups: true, ListLacking: slices.Clone[[]string]} }
+	lacking  edit = func(r *Run) { r.Commit.Has = answer(model.No) }
+	renamed  edit = func(r *Run) { r.Host.Name = "db1" }
+	swapped  edit = func(r *Run) {
+		r.Host.Name, r.Host.LeadsElsewhere = "db1", func(host string) bool { return host == "web1" }
+	}
+	givenUp edit = func(r *Run) { r.State.NewName = "store" }
+	twofold edit = func(r *Run) { r.State.IsTwofold = true }
+	rival   edit = func(r *Run) { r.State.Rival, r.Visit.File = r.State.LastPath, "other.yaml" }
+	owing   edit = func(r *Run) { r.State.HasWork = true }
+	former  edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
+	grouped edit = func(r *Run) { r.Visit.HasGroups = true }
+	valued  edit = func(r *Run) { r.Visit.Values = []string{"port"} }
+	twin    edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
+)
+
+var rows = []struct {
+	name  string
+	edits []edit
+	want  string // each rule that applies, with its level, or the exit code of a refusal
+}{
+	{"the next commit", nil, ""},
+	{"a name that was given up", []edit{givenUp}, "former name: 69"},
+	{"a timer always has --adopt", []edit{givenUp, adopt}, "former name: 69"},
+	{"a plan only warns", []edit{givenUp, plan}, "former name: will refuse"},
+	{"the way back to a former name", []edit{givenUp, former}, "renamed: note"},
+	{"an older commit renames nothing", []edit{former, lacking}, "older checkout: 69"},
+	{"both names have a state", []edit{twofold}, "two states: 69"},
+	{"until --adopt", []edit{twofold, adopt}, "two states: note"},
+	{"swapped addresses", []edit{swapped}, "wrong machine: 69"},
+	{"a swap on purpose", []edit{swapped, adopt}, ""},
+	{"edition 2 has always followed a swap", []edit{swapped, edition2}, "other host name: note"},
+	{"a renamed host, or two names of one machine", []edit{renamed}, "other host name: alert"},
+	{"the right name after a mistake", []edit{swapped, func(r *Run) { r.Visit.Names = []string{"db1", "web1"} }}, "other host name: alert"},
+	{"a new machine", []edit{swapped, func(r *Run) { r.Visit = Visit{} }}, ""},
+	{"a timer with the name of another host", []edit{renamed, onHost}, "wrong --as: 64"},
+	{"a local run without the values", []edit{local, valued}, "missing values: 64"},
+	{"the same in edition 2", []edit{local, valued, edition2}, "missing values: note"},
+	{"a local run without the groups", []edit{local, grouped}, "missing groups: alert"},
+	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasTold = true }}, "missing groups: note"},
+	{"and without facts of other hosts", []edit{local, grouped, plan, func(r *Run) { r.Visit.ReadsPeers = true }}, "missing groups: 65"},
+	{"the operator follows no branch", []edit{follow, plan}, "--follow over ssh: 64"},
+	{"a shallow clone", []edit{func(r *Run) { r.Commit.Has = answer(model.Maybe) }}, "unknown commit: note"},
+	{"a commit that is not pushed", []edit{onHost, follow, lacking}, "waiting pull: 75"},
+	{"a rebased commit", []edit{onHost, follow, lacking, func(r *Run) { r.Commit.HasCopy = func(model.Authorship) bool { return true } }}, ""},
+	{"a branch that has moved back", []edit{onHost, follow, lacking, func(r *Run) { r.Visit.IsPulled = true }}, ""},
+	{"a checkout that is behind", []edit{lacking}, "older checkout: 69"},
+	{"on purpose", []edit{lacking, older}, ""},
+	{"before edition 3", []edit{lacking, edition2}, "older checkout: note"},
+	{"another file with the name", []edit{rival}, "same name: warning"},
+	{"that has left work", []edit{rival, owing}, "same name: 73"},
+	{"the checkout of a timer", []edit{owing, func(r *Run) { r.State.Rival = r.State.LastPath }}, ""},
+	{"the file of the former name", []edit{rival, owing, former}, "renamed: note"},
+	{"the same after a kill", []edit{rival, owing, func(r *Run) { r.Visit.IsRenamed = true }}, ""},
+	{"a new name without the key", []edit{twin}, "twin: note"},
+}
+
+func TestRules(t *testing.T) {
+	levels := map[Level]string{Notes: "note", Alerts: "alert", Warns: "warning", WarnsOfRefusal: "will refuse"}
+	isTested := map[string]bool{}
+	for _, row := range rows {
+		r := newRun()
+		for _, edit := range row.edits {
+			edit(r)
+		}
+		var got []string
+		for _, f := range r.Admit().Findings {
+			result := levels[f.Level]
+			if f.IsRefusal() {
+				result = fmt.Sprint(f.Code)
+			}
+			got, isTested[f.Rule] = append(got, f.Rule+": "+result), true
+		}
+		if got := strings.Join(got, ", "); got != row.want {
+			t.Errorf("%s: got %q, want %q", row.name, got, row.want)
+		}
+	}
+	for _, rule := range rules {
+		if !isTested[rule.name] {
+			t.Errorf("no row has the rule %q", rule.name)
+		}
+	}
+}
+
+func TestTheManualHasTheRulesInTheirOrder(t *testing.T) {
+	page, err := os.ReadFile("../../../settle/docs/identity.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, got := []string{"rule"}, []string{}
+	for _, rule := range rules {
+		want = append(want, rule.name)
+	}
+	for _, row := range regexp.MustCompile(`(?m)^\| (.*?) \|`).FindAllSubmatch(page, -1) {
+		got = append(got, string(row[1]))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the table has %q, want %q", got, want)
+	}
+}

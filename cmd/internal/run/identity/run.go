@@ -1,0 +1,183 @@
+package identity
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Run is a plan or an apply, with what the state knows of earlier runs.
+type Run struct {
+	IsPlan, IsPartial    bool
+	Adopt, Older, Follow bool // the flags
+	Started              time.Time
+
+	Manifest Manifest
+	State    State
+	Host     Host
+	Commit   *Commit // nil if the run has no commit to compare
+	Visit    Visit
+}
+
+// Manifest is the manifest of a run.
+type Manifest struct {
+	Name, FormerName string
+	Path             string // absolute; "" without a name, and for standard input
+	Edition          int
+}
+
+// State is what the state directory has for a manifest.
+type State struct {
+	IsOfFormerName bool   // the run has opened the state of the former name
+	IsTwofold      bool   // the former name has a state beside that of the present name
+	NewName        string // for which a manifest has given up the name of this one
+
+	LastPath string // of the manifest from which the state was last applied
+	Rival    string // LastPath, if that is another file which still exists, and which the command does not name
+	HasWork  bool   // refreshes are owed, or work is unfinished
+	// FindTwin returns another manifest of the machine whose objects this one mostly declares, or "". It is nil unless the state is new.
+	FindTwin func() string
+}
+
+// Host is what the inventory says of the machine.
+type Host struct {
+	Name      string // "" for a local run without --as
+	IsOverSSH bool
+	IsListed  bool // the run has a file of hosts
+	HasGroups bool
+	Values    []string // the names of its variables
+
+	ReadsGroups, ReadsPeers bool // the manifest does
+	// ListLacking returns those of some variables that the manifest declares, and for which a local run has no value.
+	ListLacking func(names []string) []string
+	// LeadsElsewhere reports whether a host of the inventory is known to be another machine. It is set over ssh.
+	LeadsElsewhere func(host string) bool
+}
+
+// Commit is the checkout from which a run applies.
+type Commit struct {
+	model.Checkout
+	Has     func(commit string) model.Certainty
+	HasCopy func(model.Authorship) bool // it is asked only with --follow
+}
+
+// Admission is the result of the rules.
+type Admission struct {
+	Findings []Finding // in the order of the rules. A refusal is the last
+	Visit    Visit     // to save before the first change, unless the run is refused
+
+	// IsSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
+	IsSameProject bool
+	OtherName     string // under which the host has been applied too. Nothing is pruned then
+}
+
+// judgement is a run while the rules are asked.
+type judgement struct {
+	*Run
+	hasLast model.Certainty // whether the checkout has the commit that was last applied; Yes without one
+}
+
+// Admit asks the rules, up to the first that refuses the run.
+func (r *Run) Admit() Admission {
+	j := &judgement{Run: r, hasLast: r.findLastCommit()}
+	a := Admission{Visit: r.Visit, IsSameProject: j.isSameProject()}
+	for _, rule := range rules {
+		f := rule.find(j)
+		if f == nil {
+			continue
+		}
+		f.Rule = rule.name
+		if f.Level == RefusesApply && r.IsPlan {
+			f.Level = WarnsOfRefusal
+		}
+		if a.Findings = append(a.Findings, *f); f.IsRefusal() {
+			return a
+		}
+	}
+	a.rememberCommit(r)
+	a.rememberHost(r)
+	a.Visit.WasTold = a.Visit.WasTold || j.lacksGroups()
+	a.Visit.IsRenamed = j.takesOver()
+	return a
+}
+
+// findLastCommit reports whether the checkout has the commit that was last applied. With --follow, a commit
+// that a person has applied stands only until a pull has found it, or a copy of it.
+func (r *Run) findLastCommit() model.Certainty {
+	last := r.Visit.Commit
+	switch {
+	case r.Commit == nil, last == "", last == r.Commit.Commit:
+		return model.Yes
+	case r.Older:
+		return model.No
+	case r.Follow && r.Visit.IsPulled:
+		return model.Yes
+	}
+	has := r.Commit.Has(last)
+	if has != model.Yes && r.Follow && !r.Host.IsOverSSH && r.Commit.HasCopy(r.Visit.Authorship) {
+		return model.Yes
+	}
+	return has
+}
+
+// NameFile returns the path of a manifest in the repository of its checkout.
+func NameFile(project model.Checkout, path string) string {
+	return project.Prefix + filepath.Base(path)
+}
+
+func (j *judgement) isSameProject() bool {
+	if j.takesOver() {
+		return true
+	}
+	if j.Commit == nil || j.Commit.Commit == "" || j.hasLast != model.Yes {
+		return false
+	}
+	return model.JoinsCheckouts.In(j.Manifest.Edition) && j.Visit.IsOfFile(NameFile(j.Commit.Checkout, j.Manifest.Path), j.State.LastPath)
+}
+
+// takesOver reports whether the run takes over the state of the former name, or a killed run has begun to.
+func (j *judgement) takesOver() bool { return j.State.IsOfFormerName || j.Visit.IsRenamed }
+
+// rememberCommit makes the commit of a run the last one. A part of an older commit leaves the rest of the newer one in place.
+func (a *Admission) rememberCommit(r *Run) {
+	if r.Commit == nil || r.Commit.Commit == "" || r.Older && r.IsPartial {
+		return
+	}
+	v, project := &a.Visit, r.Commit.Checkout
+	if project.Commit != v.Commit {
+		v.Commit, v.By, v.At = project.Commit, project.By, r.Started.UTC()
+		v.Authorship, v.IsPulled = project.Authorship, false
+	}
+	v.IsPulled = v.IsPulled || r.Follow
+	v.Edition, v.File, v.Path = r.Manifest.Edition, NameFile(project, r.Manifest.Path), r.Manifest.Path
+}
+
+// rememberHost notes the name of the host, and what the inventory gives it, for a later run without the inventory.
+func (a *Admission) rememberHost(r *Run) {
+	if r.Host.Name == "" {
+		return
+	}
+	v := &a.Visit
+	if model.GuardsHostIdentity.In(r.Manifest.Edition) {
+		a.OtherName = r.findOtherName()
+	}
+	if a.OtherName == "" {
+		v.Names = []string{r.Host.Name}
+	}
+	if r.Host.IsListed {
+		v.HasGroups, v.ReadsPeers = r.Host.HasGroups, r.Host.ReadsPeers
+	}
+	v.Values = slices.DeleteFunc(slices.Clone(r.Host.Values), func(name string) bool { return strings.HasPrefix(name, "ansible_") })
+}
+
+// findOtherName returns another name under which the host has been applied, or "".
+func (r *Run) findOtherName() string {
+	if r.Host.Name == "" || r.Adopt {
+		return ""
+	}
+	return cmp.Or(slices.DeleteFunc(slices.Clone(r.Visit.Names), func(name string) bool { return name == r.Host.Name })...)
+}

@@ -1,0 +1,73 @@
+package identity
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Visit is what a host remembers since its first apply over ssh or with --as. Only new keys may be added.
+type Visit struct {
+	Names   []string  `json:"names"` // in the inventory; the first is its own
+	Commit  string    `json:"commit,omitempty"`
+	By      string    `json:"by,omitempty"` // who has applied that commit first, and when
+	At      time.Time `json:"at,omitzero"`
+	Edition int       `json:"edition,omitempty"` // of the manifest at that commit
+	File    string    `json:"file,omitempty"`    // the manifest in the repository
+	Path    string    `json:"path,omitempty"`    // the manifest on this host, at the last apply with a commit
+	Values  []string  `json:"values,omitempty"`  // the names of the variables that the inventory has for the host
+
+	Authorship model.Authorship `json:"authorship,omitzero"` // of Commit
+	IsPulled   bool             `json:"pulled,omitempty"`    // a run with --follow has had Commit
+
+	HasGroups  bool `json:"groups,omitempty"` // as in manifests.Inventory
+	ReadsPeers bool `json:"peers,omitempty"`  // the manifest has read facts of other hosts
+	WasTold    bool `json:"told,omitempty"`   // a run without the groups has named --as
+	// Differing are the facts of this host that had another value at the last apply than other hosts read.
+	Differing []string `json:"differing,omitempty"`
+	// IsRenamed says that the apply which has taken this state over from a former name has not ended.
+	IsRenamed bool `json:"renamed,omitempty"`
+}
+
+// DecodeVisit returns the visit of Encode. Without one, the next apply is the first.
+func DecodeVisit(text []byte) (v Visit) {
+	_ = json.Unmarshal(text, &v) // a damaged file counts as none
+	return v
+}
+
+// Encode returns nil while there is nothing to remember.
+func (v *Visit) Encode() []byte {
+	text, _ := json.Marshal(v) // it has only texts, numbers and a time
+	if blank, _ := json.Marshal(Visit{}); slices.Equal(text, blank) {
+		return nil
+	}
+	return text
+}
+
+// OwnName returns the name of the host in the inventory, or "".
+func (v *Visit) OwnName() string {
+	if len(v.Names) == 0 {
+		return ""
+	}
+	return v.Names[0]
+}
+
+// IsMistaken reports whether a host is known under another name than the one by which the operator has reached it,
+// and that other name now leads to a different machine.
+func (v *Visit) IsMistaken(reachedAs string, leadsElsewhere func(host string) bool) bool {
+	own := v.OwnName()
+	return own != "" && own != reachedAs && leadsElsewhere(own)
+}
+
+// AddName remembers a further name under which a run has changed the host. The objects of that name are there now.
+func (v *Visit) AddName(name string) {
+	if !slices.Contains(v.Names, name) {
+		v.Names = append(v.Names, name)
+	}
+}
+
+// IsOfFile reports whether the last apply with a commit was of the same file of the repository, and no apply of another
+// file has followed. lastPath is the manifest from which the state was last applied.
+func (v *Visit) IsOfFile(file, lastPath string) bool { return v.File == file && v.Path == lastPath }

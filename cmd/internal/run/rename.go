@@ -1,0 +1,59 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// takeFormerName does what the key renamed_from says, for a run that has been admitted.
+func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
+	m := r.l.Whole
+	if m.FormerName == "" {
+		return nil
+	}
+	former := r.l.locateState().Named(m.FormerName)
+	switch {
+	case s.IsTwofold && r.Adopt:
+		return r.adoptState(ctx, former)
+	case r.state.locked == nil:
+		return nil
+	case s.IsOfFormerName:
+		err := r.state.locked.Rename(m.Identity)
+		if err == nil {
+			r.l.store.Identity = m.Identity
+		}
+		return err
+	case former.ReadNewName() == "": // a host that never had the former name must not get it from an older checkout either
+		return former.MarkRenamed(m.Identity)
+	}
+	return nil
+}
+
+// adoptState gives the objects and the owed refreshes of another state to that of the run. A plan only pretends to.
+func (r *run) adoptState(ctx context.Context, former journal.Store) error {
+	if r.state.locked == nil {
+		snap, err := former.Read()
+		if err == nil {
+			r.state.Adopt(snap.Memory())
+		}
+		return err
+	}
+	locked, err := former.Lock(ctx, r.LockTimeout, state.DescribeProcess("", time.Now(), nil))
+	if err != nil {
+		return err
+	}
+	if err = r.state.Append(r.state.Adopt(locked.Memory()), true); err == nil {
+		err = locked.Retire(r.l.Whole.Identity, r.l.Report.Run)
+	}
+	return errors.Join(err, locked.Close())
+}
+
+// isOfAdoptedName reports whether a list of claims is that of the former name, which a plan with --adopt still finds.
+func (r *run) isOfAdoptedName(manifest string) bool {
+	return r.Adopt && manifest == r.l.Whole.FormerName
+}

@@ -1,0 +1,30 @@
+package model
+
+import "slices"
+
+// Adopt adds the objects and the owed refreshes of the state of a former name, and returns the records that say so.
+// The former state wins where it has created an object that this one has only found.
+func (m *Memory) Adopt(former Memory) (records []Record) {
+	at := map[CreationKey]int{}
+	m.Creations = slices.Clone(m.Creations)
+	for n, c := range m.Creations {
+		at[c.Key()] = n
+	}
+	for _, c := range former.Creations {
+		switch n, isKnown := at[c.Key()]; {
+		case !isKnown:
+			m.Creations = append(m.Creations, c)
+		case m.Creations[n].IsForeign() && !c.Found:
+			m.Creations[n] = c
+		default:
+			continue
+		}
+		records = append(records, c.Record())
+	}
+	var owed []Record
+	for _, o := range former.Owed {
+		owed = append(owed, Record{Kind: RecordOwed, Run: o.Since, ID: o.ID, By: o.By})
+	}
+	m.Owe(owed)
+	return append(records, owed...)
+}
