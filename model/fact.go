@@ -36,6 +36,7 @@ type Reading struct {
 	Text      string
 	Err       error
 	IsMissing bool // Err says that the file or the program does not exist
+	MayPrune  bool // the fact has prune: true
 }
 
 // Waiting is the Spec of a resource that uses a fact without a value. It stands in for the

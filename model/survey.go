@@ -94,7 +94,8 @@ type Capture struct {
 // Site is a URL for which a web server of the machine answers on loopback.
 type Site struct {
 	URL    string
-	Status int // 0 for any 2xx, after redirects
+	Status int    // 0 for any 2xx, after redirects
+	Title  string // of its page, with the tags; "" for none
 }
 
 // Draft is a resource that a capture writes.

@@ -133,7 +133,7 @@ type UndoReport struct {
 	Stayed    []Stayed         `json:"stayed,omitempty"`
 	// Outside are the ids of the changed resources that an automatic undo has left, because no failure covers them.
 	Outside []string `json:"outside,omitempty"`
-	Secrets []string `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
+	Secrets []string `json:"secrets,omitempty"` // ids of the restored resources that hold a secret
 	// Readmitted are the ids of the resources whose account, keys or rules of sudo are back after a lock-out.
 	Readmitted []string  `json:"readmitted,omitempty"`
 	Rollout    time.Time `json:"rollout,omitzero"` // when the apply over ssh began that the run was part of

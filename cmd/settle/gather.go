@@ -65,8 +65,8 @@ func (c *gatherCommand) findHosts() error {
 
 // refuseWrongMachine keeps the facts of one machine from being filed under the name of another.
 func refuseWrongMachine(g *server.Guest) *exit.Refusal {
-	store, err := state.LocateRenamed("", g.Project.Name, g.Project.FormerName)
-	if err != nil || !model.GuardsHostIdentity.In(g.Project.Edition) {
+	store, _ := state.LocateRenamed("", g.Project.Name, g.Project.FormerName) // a host without a state directory remembers no name
+	if store.Dir == "" || !model.GuardsHostIdentity.In(g.Project.Edition) {
 		return nil
 	}
 	visit := identity.DecodeVisit(store.ReadVisit())

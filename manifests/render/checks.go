@@ -29,17 +29,12 @@ func renderChecks(in Input, name string) *yaml.Node {
 		if c.Spec == nil || !isOfKey(*c) {
 			continue
 		}
-		body, covers := c.Body, model.Value{Shape: model.List}
-		for _, id := range c.ListUndone() {
-			if isRendered[id] {
-				covers.Items = append(covers.Items, model.Value{Text: id, Quoted: true})
-			}
-		}
+		body, covers := c.Body, renderCovers(c, isRendered)
 		delete(body.Values, "when")
 		delete(body.Values, "covers")
 		if len(covers.Items) > 0 {
 			body.Values["covers"] = covers
-		} else if c.HasCovers && !c.CoversAll && !c.IsAlert() {
+		} else if c.HasCovers && !c.IsAlert() {
 			body.Values["undo"] = model.Value{Text: "false"}
 		}
 		startsBesideItsFile := body.Has("command") && !body.Has("cwd") && !body.Has("user")
@@ -50,4 +45,17 @@ func renderChecks(in Input, name string) *yaml.Node {
 		all.Content = append(all.Content, name, renderProperties(v, body, in.Dir))
 	}
 	return flowIfEmpty(all)
+}
+
+func renderCovers(c *entry.Check, isRendered map[string]bool) model.Value {
+	covers := model.Value{Shape: model.List}
+	if c.CoversAll {
+		covers.Items = []model.Value{{Text: "all"}}
+	}
+	for _, id := range c.ListUndone() {
+		if isRendered[id] {
+			covers.Items = append(covers.Items, model.Value{Text: id, Quoted: true})
+		}
+	}
+	return covers
 }

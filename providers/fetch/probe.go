@@ -27,6 +27,8 @@ type Probe struct {
 	Statuses []int  // that pass; nil for any 2xx
 	Contains string
 	Timeout  time.Duration
+	// Read gets the start of an answer that passes, and the host that has given it. It may be nil.
+	Read func(host string, body []byte)
 }
 
 // CheckProbeURL returns an error when a text is no URL that a probe accepts. The error never holds the text.
@@ -163,6 +165,9 @@ func (v *visit) judge(ctx context.Context, response *http.Response) error {
 	case err != nil:
 		return v.describeFailure(ctx, err)
 	case strings.Contains(string(body), v.probe.Contains):
+		if v.probe.Read != nil {
+			v.probe.Read(v.last.Hostname(), body)
+		}
 		return nil
 	case len(body) == maxProbed:
 		return fmt.Errorf("the first MiB of the answer from %s lacks the text of contains", v.describePlace())

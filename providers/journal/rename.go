@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/providers/replace"
@@ -12,6 +13,10 @@ import (
 
 // renamedDir has a marker for each name that a manifest has given up. The marker holds the new name.
 const renamedDir = ".renamed"
+
+// finalMark follows in the marker of a name that was given up on the way back to a former one. Its checkouts
+// all have renamed_from, and must not take the state again.
+const finalMark = "\nfinal"
 
 // Named returns the store of another identity in the same state directory.
 func (s Store) Named(identity string) Store {
@@ -25,12 +30,24 @@ func (s Store) HasState() bool {
 	return err == nil && info.Size() > 0 || s.hasReports()
 }
 
+// IsIdleSince reports whether the identity has a journal to which nothing has been written since a time.
+func (s Store) IsIdleSince(since time.Time) bool {
+	info, err := os.Lstat(s.file("journal"))
+	return err == nil && info.ModTime().Before(since)
+}
+
 func (s Store) markerFile() string { return filepath.Join(s.Dir, renamedDir, escape(s.Identity)) }
 
 // ReadNewName returns the name for which the identity was given up, or "".
 func (s Store) ReadNewName() string {
 	text, _ := readFile(s.markerFile()) // most names have none
-	return string(text)
+	return strings.TrimSuffix(string(text), finalMark)
+}
+
+// IsGivenUpForGood reports whether the identity was given up on the way back to its own former name.
+func (s Store) IsGivenUpForGood() bool {
+	text, _ := readFile(s.markerFile()) // as above
+	return strings.HasSuffix(string(text), finalMark)
 }
 
 // FollowRenames returns the store that has the state of the identity by now.
@@ -50,8 +67,25 @@ func (s Store) MayGoTo(identity string) bool {
 	return s.HasState() && (name == "" || name == identity)
 }
 
-// MarkRenamed says that the identity is given up for another one.
-func (s Store) MarkRenamed(identity string) error {
+// GiveUp says that an identity without a state is given up for another one, unless it has been given up for a third.
+func (s Store) GiveUp(identity string) error {
+	if name := s.ReadNewName(); name != "" && name != identity || s.HasState() {
+		return nil
+	}
+	err := s.markRenamed(identity)
+	if err == nil {
+		s.leavePause(identity)
+	}
+	return err
+}
+
+func (s Store) markRenamed(identity string) error {
+	if s.ReadNewName() == identity {
+		return nil
+	}
+	if s.Named(identity).ReadNewName() == s.Identity {
+		identity += finalMark
+	}
 	path := s.markerFile()
 	err := makeDir(filepath.Dir(path))
 	if err == nil {
@@ -69,7 +103,7 @@ func (j *Journal) Rename(identity string) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	from, to := j.store, j.store.Named(identity)
-	if err := from.MarkRenamed(identity); err != nil {
+	if err := from.markRenamed(identity); err != nil {
 		return err
 	}
 	if err := to.makeRoom(from); err != nil {
@@ -97,13 +131,13 @@ func (s Store) makeRoom(coming Store) error {
 
 // Retire ends a state whose objects another identity has adopted. It stays beside its marker, under the id of that run.
 func (j *Journal) Retire(identity, run string) error {
-	if err := j.store.MarkRenamed(identity); err != nil {
+	if err := j.store.markRenamed(identity); err != nil {
 		return err
 	}
 	return j.store.moveTo(j.store.markerFile()+"."+run, identity)
 }
 
-// moveTo moves the directory of a state that has got a new name. It leaves a pause behind, because settle 0.5 knows no marker.
+// moveTo moves the directory of a state that has got a new name.
 func (s Store) moveTo(path, identity string) error {
 	err := os.Rename(s.Path(), path)
 	if err == nil {
@@ -112,8 +146,13 @@ func (s Store) moveTo(path, identity string) error {
 	if err != nil {
 		return s.explain("rename state", s.Path(), err)
 	}
-	if makeDir(s.Path()) == nil {
+	s.leavePause(identity)
+	return nil
+}
+
+// leavePause stops settle 0.5, which knows no marker.
+func (s Store) leavePause(identity string) {
+	if pause, _ := s.readPause(false); pause == nil && makeDir(s.Path()) == nil {
 		_ = s.pause(Pause{By: "settle", Reason: "the manifest has been renamed to " + identity, Since: time.Now()}, false) // the marker is enough for this release
 	}
-	return nil
 }

@@ -11,9 +11,9 @@ import (
 func TestARenameIsWholeWhereverItIsKilled(t *testing.T) {
 	for name, killed := range map[string]func(from, to Store) error{
 		"before it begins": func(_, _ Store) error { return nil },
-		"after the marker": func(from, to Store) error { return from.MarkRenamed(to.Identity) },
+		"after the marker": func(from, to Store) error { return from.markRenamed(to.Identity) },
 		"after making room": func(from, to Store) error {
-			if err := from.MarkRenamed(to.Identity); err != nil {
+			if err := from.markRenamed(to.Identity); err != nil {
 				return err
 			}
 			return to.makeRoom(from)

@@ -79,6 +79,9 @@ func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 			list = append(list, model.Object{Kind: kind, Name: newSpecifiers(unit).Replace(names[len(names)-1])})
 		}
 	}
+	for _, name := range strings.Fields(strings.Join(settings["SupplementaryGroups"], " ")) {
+		list = append(list, model.GroupObject(name))
+	}
 	if !isKnown { // a generator has made the unit, or only systemd knows a specifier
 		for _, match := range startedProgram().FindAllStringSubmatch(loaded, -1) {
 			list = append(list, model.PathObject(match[1]))

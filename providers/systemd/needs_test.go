@@ -24,7 +24,7 @@ func TestNeedsOfAUnit(t *testing.T) {
 		{"a drop-in replaces the program", "x.service", files{"x.service": start, "x.service.d/a.conf": "[Service]\nExecStart=\nExecStart=/new"}, "/new"},
 		{"a pruned drop-in keeps nothing", "x.service", files{"x.service": start, "x.service.d/pruned.conf": "[Service]\nEnvironmentFile=/env"}, "/app"},
 		{"a unit's only file stays, and counts", "pruned.service", files{"pruned.service": start}, "/app"},
-		{"the last account", "x.service", files{"x.service": start + "User=a\nUser=b\nGroup=c"}, "/app b c"},
+		{"the last account", "x.service", files{"x.service": start + "User=a\nUser=b\nGroup=c\nSupplementaryGroups=d e"}, "/app b c d e"},
 		{"an instance", "x@a.service", files{"x@.service": start + "EnvironmentFile=/%p/%i.env"}, "/app /x/a.env"},
 		{"systemd knows the other specifiers", "x.service", files{"x.service": "[Service]\nExecStart=%h/app"}, "/loaded"},
 		{"a generated unit has no file", "x.service", nil, "/loaded"},

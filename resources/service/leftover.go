@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"os"
 	"os/user"
 	"slices"
 
@@ -129,21 +130,19 @@ func (m *machine) listNeedsAfter(ctx context.Context, files model.ComingFiles) (
 	return needs, err
 }
 
-// isOfPerson reports whether an object is the account or the group of a person. A leaver loses those, whichever unit names them.
+// isOfPerson reports whether an object is the account of a person, or the group of the same name. A system account with ssh keys counts as one.
+// A leaver loses those, whichever unit names them.
 func isOfPerson(o model.Object) bool {
-	text := ""
-	switch o.Kind {
-	case model.ObjectUser:
-		if u, err := user.Lookup(o.Name); err == nil {
-			text = u.Uid
-		}
-	case model.ObjectGroup:
-		if g, err := user.LookupGroup(o.Name); err == nil {
-			text = g.Gid
-		}
+	if o.Kind != model.ObjectUser && o.Kind != model.ObjectGroup {
+		return false
 	}
-	id, isKnown := passwd.ParseID(text)
-	return isKnown && !passwd.IsSystemUID(id)
+	account, err := user.Lookup(o.Name)
+	if err != nil {
+		return false
+	}
+	id, isKnown := passwd.ParseID(account.Uid)
+	keys, err := os.Stat(account.HomeDir + "/.ssh/authorized_keys")
+	return isKnown && !passwd.IsSystemUID(id) || err == nil && keys.Size() > 0
 }
 
 func (m Manager) listNeeds(ctx context.Context, names []string, files model.ComingFiles) (map[string][]model.Object, error) {

@@ -14,6 +14,21 @@
     - {do: "sed -i 's/enable: true/enable: false/' settle.yaml", verify: "! systemctl is-enabled contract"}
   waives: {edit: it reads no file of the project, secret: it has no secret property}
 
+- name: a unit keeps the system account that it names, and no person's
+  machine: true
+  setup: |
+    for name in robot person keyed; do
+      printf '[Service]\nUser=%s\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' $name >/etc/systemd/system/$name.service
+    done
+    sed -i '/User=/a Group=crew' /etc/systemd/system/robot.service
+  resources: |
+    - user: [robot: {system: true}, crew: {system: true}, person: {}, keyed: {system: true, home: /srv/keyed, create_home: true}]
+    - service: [robot: {require: [user#robot, user#crew]}, person: {ensure: any, enable: true}, keyed: {ensure: any, enable: true}]
+  then:
+    - do: "mkdir /srv/keyed/.ssh; echo key >/srv/keyed/.ssh/authorized_keys; sed -i -e '/- user:/d' -e 's/require: .*crew.//' -e '1i prune: true' settle.yaml"
+      shows: [service#robot still needs it]
+      verify: id robot && getent group crew && ! id crew && ! id person && ! id keyed
+
 - name: a unit that was there
   machine: true
   setup: printf '[Service]\nExecStart=/bin/sleep infinity\n' >/etc/systemd/system/contract.service

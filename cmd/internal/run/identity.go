@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
@@ -58,7 +59,8 @@ func (r *run) tell(f *identity.Finding) {
 func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 	m := r.l.Whole
 	described := &identity.Run{
-		IsPlan: r.state.locked == nil, IsPartial: !r.Selection.SelectsAll(), Adopt: r.Adopt, Older: r.Older, Follow: r.Follow, Started: r.l.Report.Started,
+		IsPlan: r.state.locked == nil, IsPartial: !r.Selection.SelectsAll(), Adopt: r.Adopt, Older: r.Older, Follow: r.Follow,
+		Started: r.l.Report.Started, Now: r.began,
 		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: manifestPath(r.l), Edition: m.Edition},
 		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.locateState().ReadVisit()),
 	}
@@ -69,9 +71,14 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 func (r *run) describeState() identity.State {
 	m, opened := r.l.Whole, r.l.locateState()
 	s := identity.State{
-		IsOfFormerName: opened.Identity == m.FormerName, NewName: opened.Named(m.Identity).ReadNewName(),
-		IsTwofold: opened.Identity == m.Identity && m.FormerName != "" && opened.Named(m.FormerName).MayGoTo(m.Identity),
-		LastPath:  r.state.Manifest, HasWork: hasWork(&r.state.Memory),
+		IsOfFormerName: opened.Identity == m.FormerName, LastPath: r.state.Manifest, HasWork: hasWork(&r.state.Memory),
+		IsIdle: func(name string, since time.Time) bool { return opened.Named(name).IsIdleSince(since) },
+	}
+	if own := opened.Named(m.Identity); own.ReadNewName() != "" {
+		s.NewName, s.IsGivenUpForGood = opened.Named(own.ReadNewName()).FollowRenames().Identity, own.IsGivenUpForGood() && !own.HasState()
+	}
+	if m.FormerName != "" && opened.Identity == m.Identity {
+		describeFormerName(&s, opened, opened.Named(m.FormerName))
 	}
 	if rival := journal.FindRival(s.LastPath, manifestPath(r.l)); !slices.Contains(r.together, rival) {
 		s.Rival = rival
@@ -82,6 +89,16 @@ func (r *run) describeState() identity.State {
 		}
 	}
 	return s
+}
+
+func describeFormerName(s *identity.State, own, former journal.Store) {
+	if s.IsTwofold = former.MayGoTo(own.Identity); s.IsTwofold {
+		pause, _ := former.Paused(time.Now()) // a damaged one goes with its state
+		s.IsFormerPaused = pause != nil
+	}
+	if heir := former.FollowRenames(); heir.Identity != former.Identity && heir.HasState() && !own.HasState() {
+		s.Heir = heir.Identity
+	}
 }
 
 func hasWork(m *model.Memory) bool { return len(m.Owed)+len(m.Unfinished) > 0 }

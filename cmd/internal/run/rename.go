@@ -28,10 +28,8 @@ func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
 			r.l.store.Identity = m.Identity
 		}
 		return err
-	case former.ReadNewName() == "": // a host that never had the former name must not get it from an older checkout either
-		return former.MarkRenamed(m.Identity)
 	}
-	return nil
+	return former.GiveUp(m.Identity) // a host that never had the former name must not get it from an older checkout either
 }
 
 // adoptState gives the objects and the owed refreshes of another state to that of the run. A plan only pretends to.

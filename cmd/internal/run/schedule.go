@@ -24,7 +24,7 @@ func (r *run) describe() schedule.Input {
 		opts.SameName = ""
 	}
 	if model.ComparesFacts.In(l.Whole.Edition) {
-		opts.Facts = l.facts.Sum(opts.Sum)
+		opts.Facts = l.facts.SumForPruning(opts.Sum, prune.AnyValue)
 	}
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
@@ -86,7 +86,7 @@ func findSameName(recorded string, l *Loaded) string {
 // listOtherClaims returns the claims of the other manifests of the state directory, and of those
 // that this command is going to apply.
 func (r *run) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
-	lists := slices.DeleteFunc(l.locateState().ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameOwner(list)) })
+	lists := slices.DeleteFunc(l.locateState().ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameManifest(list)) })
 	for _, other := range r.loaded {
 		if other != l && other.Whole != nil {
 			lists = append(lists, prune.ListClaims(other.Whole, sum, other.Redactor.Redact))

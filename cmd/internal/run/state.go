@@ -166,8 +166,10 @@ func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.
 			break
 		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
-			Pos: model.Pos{File: l.Report.Manifest}, ID: debt.ID, Advice: model.Advice{Message: "the manifest no longer has this resource, but a refresh is owed to it",
-				Suggestion: "settle forget " + debt.ID + " drops it"},
+			Pos: model.Pos{File: l.Report.Manifest}, ID: debt.ID, Advice: model.Advice{
+				Message:    "the manifest no longer has this resource, but a refresh is owed to it",
+				Suggestion: "settle forget " + debt.ID + " drops it",
+			},
 		})
 	}
 	if m.lost {

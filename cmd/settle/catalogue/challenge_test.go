@@ -25,6 +25,10 @@ settle apply -q; rm /etc/letsencrypt/renewal-hooks/pre/stop`, 0, "renewal-hooks/
 	w.expect(t, "settle check || rm /etc/letsencrypt/renewal/by-hand.conf", 0, "1 fault", "certbot cannot renew by-hand")
 	w.expect(t, `cert=/etc/letsencrypt/live/mail.example.org/cert.pem; mv $cert $cert.link; cp $cert.link $cert
 settle check || mv $cert.link $cert`, 0, "no links into archive")
+	w.expect(t, `conf=/etc/letsencrypt/renewal/mail.example.org.conf; cp $conf sound.conf; sed -i '/acme-challenge/d; s/^authenticator.*/authenticator = webroot/' $conf
+settle check || mv sound.conf $conf`, 0, "has lost its webroot")
+	w.expect(t, `systemd-run -q --unit sshdd -p ExecReload=/bin/false sleep infinity; systemctl reload sshdd || settle check || systemctl stop sshdd`, 0,
+		"the last reload of sshdd has failed")
 	w.expect(t, `conf=/etc/letsencrypt/renewal/mail.example.org.conf; mv $conf sound.conf; : >$conf
 settle apply || mv sound.conf $conf; ls /etc/letsencrypt/live`, 0, "mail.example.org.conf is damaged", "!-0001")
 }

@@ -30,11 +30,18 @@ func (w web) extendGuide(t *testing.T) {
 	w.guide.save(t, "worker", readExample(t, "application.md", "## Workers"))
 	w.guide.save(t, "pins", readExample(t, "undo.md", "`pins` lists"))
 	w.guide.expect(t, "cp shop.yaml first; cat worker >>shop.yaml; settle apply --strict; cat /var/lib/app-shop/media/worker", 0, "v1")
+	// The health page does not ask the database, so only the role postgres notices the former password.
+	w.guide.expect(t, `settle secret set shop-secrets.yaml.age database_password --generate --force
+sed -i 's/migrate: /&false; /' shop.yaml; settle apply`, 1, "the running version of shop cannot log in", "applications passes again")
+	w.guide.expect(t, "sed -i 's/migrate: false; /migrate: /' shop.yaml; settle apply --strict", 0, "postgres_role#shop ")
+	w.guide.save(t, "uploads", readExample(t, "sites.md", "## Uploads"))
+	w.guide.expect(t, `sed -i 's|{proxy:|{config: "location /media/ { alias ${output.app.shop.data}/media/; }", proxy:|' shop.yaml; cat uploads >>shop.yaml
+settle apply --strict; curl -sf --retry 5 --retry-all-errors https://shop.example.org/media/worker`, 0, "\nv1")
 	w.guide.expect(t, query+`'CREATE TABLE orders (note text)' shop; cat pins >>shop.yaml; sed -i 's/ref: v1/ref: v2/' shop.yaml
 settle apply --strict; cat /var/lib/app-shop/media/worker`, 0, "\nv2", "!with a build")
 	w.guide.expect(t, "settle undo --yes", 1, "exec#drop-column has run, and pins it")
 	w.guide.expect(t, "cd /; "+query+`"SELECT string_agg(version, ' ') FROM migrated" shop`, 0, "v1 v2 v3\n")
-	w.guide.expect(t, "mv first shop.yaml; settle apply; rm worker pins", 0)
+	w.guide.expect(t, "mv first shop.yaml; settle apply; rm worker uploads pins", 0)
 }
 
 // Each failure before the switch leaves the process, its code and its environment alone.
@@ -44,14 +51,18 @@ func (w web) failReleases(t *testing.T) {
 git -C /srv/git/wiki -c user.name=ana -c user.email=ana@example.org commit -qm "$1 $2"; }
 `
 	const show = "systemctl show -p MainPID app-wiki; cd /opt/settle-app/wiki; cat version/environment current/build"
-	declare := func(text string) {
+	declare := func(text, more string) {
 		w.declare(t, `app: [wiki: {code: {url: /srv/git/wiki}, command: exec sleep infinity, build: sh build, migrate: "echo >>~/runs; sh migrate",`+
-			" environment: {TEXT: "+text+"}}]")
+			" environment: {TEXT: "+text+"}, "+more+"}]")
 	}
-	declare("first")
+	declare("first", "")
 	w.expect(t, commit+"git init -q -b main /srv/git/wiki; commit true true; settle apply --strict", 0)
 	before := w.Shell(t, show)
-	declare("second")
+	declare("first", "shared: [a, a/b]")
+	w.expect(t, "settle apply", 1, "below another shared path")
+	declare("first", "shared: [a], user: daemon")
+	w.expect(t, "settle apply", 1, "change user in an apply of its own")
+	declare("second", "")
 	w.expect(t, commit+"commit 'exit 3' true; settle apply", 1, "build has failed (exit 3)", "remains the running version", "!owed")
 	w.expect(t, commit+"commit : 'test -e ~/ready'; settle apply", 1, "migrate has failed", "is now held")
 	w.expect(t, "settle apply || settle status || wc -l </var/lib/app-wiki/runs", 0, "held: app_version#wiki has failed", "and is held", "\n2\n")
@@ -65,6 +76,11 @@ git -C /srv/git/wiki -c user.name=ana -c user.email=ana@example.org commit -qm "
 { timeout 60 sh -c 'until [ -e /var/lib/app-wiki/building ]; do sleep 0.1; done'; commit ': 4' true; touch /var/lib/app-wiki/pushed; } &
 settle apply --strict; `+show, 0, `TEXT="second"`, "touch ~/building")
 	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "the schema")
+
+	// Only the last five commits stay. Another build of a commit repeats no migration.
+	w.expect(t, commit+`mv /srv/git/gone /srv/git/wiki; for n in 5 6 7 8; do commit ": $n" true; settle apply -q --only app_version#wiki; done
+rm /var/lib/app-wiki/runs; sed -i 's/sh build/sh -e build/' settle.yaml; settle apply; test ! -e /var/lib/app-wiki/runs; ls /opt/settle-app/wiki/commits | wc -l
+rm -r /opt/settle-app/wiki/migrated; settle apply; test -e /var/lib/app-wiki/runs`, 0, "with a build", "\n5\n", "with a migration")
 }
 
 // The first restart finds its port taken. systemd's second try succeeds.
@@ -79,7 +95,8 @@ func (w web) swapPorts(t *testing.T) {
 	w.expect(t, `settle apply --strict
 timeout 60 sh -c 'until [ "$(ps -o etimes= -p "$(systemctl show --value -p MainPID app-left)")" -gt 10 ]; do sleep 0.5; done'`, 0)
 	declare("8102", "8101")
-	w.expect(t, "settle apply || settle apply --strict", 0, "!undo of", "!held")
+	w.expect(t, "settle apply", 1, "its manager has started it again with the new configuration", "!undo of")
+	w.expect(t, "settle apply --strict", 0)
 
 	w.declare(t, "file: [/etc/left.conf: {content: new}]", "exec: [migrate: {command: 'false', require: file#/etc/left.conf}]",
 		"service: [app-left: {subscribe: file#/etc/left.conf, require: exec#migrate}]")
@@ -88,10 +105,10 @@ timeout 60 sh -c 'until [ "$(ps -o etimes= -p "$(systemctl show --value -p MainP
 
 func (w web) servePHP(t *testing.T) {
 	t.Helper()
-	example := strings.Replace(readExample(t, "sites.md", "## PHP"), "{root:", "{https: false, root:", 1)
+	example := strings.Replace(readExample(t, "sites.md", "## PHP"), "root:", "https: false\n          root:", 1)
 	w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n"+example)
 	const ask = "curl -s http://blog.example.org"
 	w.expect(t, `mkdir blog; echo '<?php echo exec("id -un"), " ", $_SERVER["REQUEST_URI"];' >blog/index.php
-settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php", 0, "blog /a/b", "404 Not Found")
+settle apply --strict; `+ask+"/a/b; "+ask+"/missing.php; "+ask+"/uploads/a.php", 0, "blog /a/b", "404 Not Found", "403 Forbidden")
 	w.expect(t, "echo '<?php echo (' >blog/index.php; settle apply || "+ask, 0, "answers passes again", "blog /")
 }

@@ -53,6 +53,8 @@ END
 
 	// A pull changes its own timer and script, and then replaces its own units.
 	p.expect(t, `sed -i 's/00:00/01:00\n          arguments: [--parallel, 2]/' settle.yaml;`+commit+push+pull("shop"), 0, "\n4 changed", "!failed")
+	p.expect(t, "sed -i 's/--parallel/--check/' settle.yaml\n"+commit+push+pull("shop"), 0, "arguments: settle: unknown flag --check", "undone")
+	p.expect(t, "sed -i 's/--check/--parallel/' settle.yaml\n"+commit+push+pull("shop"), 0, "\n0 changed", "!failed")
 	p.expect(t, "sed -i 's/- shop:/- site:/' settle.yaml\n"+commit+push+pull("shop")+status, 0, "  ok  ", "!failed", "!silent")
 	p.db1.Shell(t, "test ! -e /etc/settle-pull/shop.key; systemctl is-active job-settle-pull-site.timer")
 

@@ -27,7 +27,7 @@ func TestWebServer(t *testing.T) {
 		{"application.md", w.deploy},
 		{"proxy", w.forwardRequests},
 		{"renewal", w.renew},
-		{"a worker and pins", w.extendGuide},
+		{"a worker, uploads and pins", w.extendGuide},
 		{"failed releases", w.failReleases},
 		{"swapped ports", w.swapPorts},
 		{"DNS", w.awaitDNS},
@@ -117,6 +117,8 @@ func (w web) forwardRequests(t *testing.T) {
 	t.Helper()
 	w.expect(t, "curl -s -H 'X-Forwarded-For: 192.0.2.1' https://shop.example.org/headers", 0,
 		"Host: shop.example.org", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: https", "!192.0.2.1")
+	w.guide.expect(t, `cp shop.yaml first; sed -i 's|{proxy:|{config: "proxy_set_header host backend;", proxy:|' shop.yaml; sed -i 's/ref: v3/ref: v1/' shop.yaml first
+settle apply -q; curl -s https://shop.example.org/headers; mv first shop.yaml; settle apply -q`, 0, "host: backend", "X-Forwarded-Proto: https", "!\nHost: shop")
 	w.expect(t, "curl -ski https://www.example.org/", 0, "421", "!shop v1")
 	w.expect(t, `printf 'GET / HTTP/1.1\r\nHost: shop.example.org\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nping\n' |
 openssl s_client -quiet -ignore_unexpected_eof -connect shop.example.org:443`, 0, "101", "PING")
@@ -128,7 +130,7 @@ func (w web) renew(t *testing.T) {
 systemctl is-active certbot.timer
 certbot -q renew --force-renewal --no-random-sleep-on-renew
 served | cmp - /etc/letsencrypt/archive/shop.example.org/cert2.pem
-sed -i 's/ref: v3/ref: v1/' shop.yaml; settle apply --strict --detailed-exitcode`, 0)
+settle apply --strict --detailed-exitcode`, 0)
 	w.guide.expect(t, "settle check", 0, "!no fault yet")
 	const challenge = "/var/lib/acme-challenge/.well-known"
 	w.guide.expect(t, "chmod 700 "+challenge+"; settle check || chmod 755 "+challenge, 0, "1 fault", "alert:letsencrypt#shop.example.org/challenge")

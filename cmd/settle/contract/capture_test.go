@@ -90,6 +90,9 @@ func TestCapture(t *testing.T) {
 		t.Errorf("got\n%swant\n%s", got, madeByHand)
 	}
 	m.expect("settle capture /opt/job/run --manifest /tmp/keyless.yaml", 1, "file#/opt/job/run is not written: it has a secret")
+	m.expect(`python3 -c 'import fcntl, subprocess, sys
+lock = open("/var/lib/dpkg/lock-frontend", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
+sys.exit(subprocess.call(["/share/settle", "capture", "--all"]))'`, 75, "packages are being changed")
 	m.expect("ssh-keygen -q -t ed25519 -N '' -f key; settle capture --all; cat captured/relay.yaml; ! grep -r -e hunter2 -e picture .", 0,
 		"^nothing to do", "line: port 26", "notify: service#relay", "^  /opt/job/uploads ")
 	m.expect("settle capture", 0, `\Asince .*\n0 not covered, 0 unsure`)
@@ -104,6 +107,20 @@ func TestCapture(t *testing.T) {
 	m.checkDeletedResource()
 	twin.checkPendingChanges()
 	twin.checkGaps()
+}
+
+// Only a site that answers gets a check, and a run that breaks the site is undone.
+func TestCaptureProposesChecks(t *testing.T) {
+	t.Parallel()
+	m := startCaptured(t, "nginx")
+	m.Shell(t, `rm /etc/nginx/sites-enabled/default; mkdir -p /srv/shop; echo '<title>Shop</title>' >/srv/shop/index.html; echo other >/srv/index.html
+echo 'server { listen 127.0.0.1:18080; server_name shop.test; root /srv/shop; }
+server { listen 127.0.0.1:18080; server_name moved.test; return 301 http://elsewhere.test:18080/; }
+server { listen 127.0.0.1:18081; server_name down.test; return 502; }' >/etc/nginx/conf.d/sites.conf; systemctl restart nginx`)
+	m.expect("ssh-keygen -q -t ed25519 -N '' -f key; settle capture -q --all; cat settle.yaml; grep -c address: settle.yaml; settle apply --strict", 0, "^2$",
+		`"http://moved.test:18080/", address: 127.0.0.1, status: 301`,
+		`^  site-shop-test-18080: \{url: "http://shop.test:18080/", address: 127.0.0.1, contains: "<title>Shop</title>"\}`, "2 checks passed")
+	m.expect(`sed -i 's/address: 127.0.0.1/&, patience: 0/' settle.yaml; sed -i 's/srv.shop/srv/' files/etc/nginx/conf.d/sites.conf; settle apply`, 1, "passes again")
 }
 
 func (m captured) checkLaterEdits() {

@@ -25,7 +25,7 @@ type Options struct {
 // Decode returns the Spec of a fact. The loader has checked that its properties go together.
 func (o *Options) Decode(b *model.Body) model.Spec {
 	if b.Has("command") {
-		return &reader{read: o.Query(b), isCommand: true, isLate: b.Bool("late")}
+		return &reader{read: o.Query(b), isCommand: true, isLate: b.Bool("late"), mayPrune: b.Bool("prune")}
 	}
 	path, ok := b.ResolvePath("file", b.Values["file"])
 	if ok && b.Has("file") && b.Has("generate") {
@@ -42,6 +42,7 @@ type reader struct {
 	read      func(context.Context) model.Reading
 	isCommand bool
 	isLate    bool
+	mayPrune  bool
 }
 
 // IsLate reports whether the fact also waits for a required command that can change nothing.
@@ -50,7 +51,11 @@ func (r *reader) IsLate() bool { return r.isLate }
 // About says with Guarded that reading starts a process.
 func (r *reader) About() model.About { return model.About{Guarded: r.isCommand} }
 
-func (r *reader) Read(ctx context.Context) model.Reading { return r.read(ctx) }
+func (r *reader) Read(ctx context.Context) model.Reading {
+	reading := r.read(ctx)
+	reading.MayPrune = r.mayPrune
+	return reading
+}
 
 func (*reader) Check(context.Context, model.Ask) (model.Decision, error) {
 	return model.Decision{}, nil

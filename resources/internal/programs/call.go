@@ -103,10 +103,10 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 		}
 	}
 	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	exit.Output = strings.NewReplacer(saysUnchanged+"=\n", "", saysHold+"=\n", "").Replace(exit.Output)
 	if err = r.explainExit(verb, exit, err); err != nil {
 		effect.Holds, effect.Again = holds, isUnchanged
 		exit.Began = exit.Began && !isUnchanged
-		exit.Output = strings.NewReplacer(saysUnchanged+"=\n", "", saysHold+"=\n", "").Replace(exit.Output)
 	}
 	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
 	effect.Output, effect.Signal = effect.Output+r.hide(exit.Output), exit.Signal

@@ -34,7 +34,7 @@ func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	for n, h := range hosts {
 		all.Go(func() {
 			slots <- struct{}{}
-			found[n] = h.probe(ctx)
+			found[n] = h.probe(ctx, hosts)
 			<-slots
 		})
 	}
@@ -48,8 +48,8 @@ func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	return sites
 }
 
-// probe returns the first way in which a host answers, or the zero Site.
-func (h virtualHost) probe(ctx context.Context) model.Site {
+// probe returns the first way in which a host answers, or the zero Site. It follows a redirect only to one of all.
+func (h virtualHost) probe(ctx context.Context, all []virtualHost) model.Site {
 	urls := []string{"http://" + h.name + ":" + h.port + "/", "https://" + h.name + ":" + h.port + "/"}
 	switch h.port {
 	case "80":
@@ -60,8 +60,16 @@ func (h virtualHost) probe(ctx context.Context) model.Site {
 	for _, url := range urls {
 		for _, statuses := range [][]int{nil, {401}, {301}, {302}} {
 			p := fetch.Probe{URL: url, Address: "127.0.0.1", Statuses: statuses, Timeout: 5 * time.Second}
-			if new(fetch.Client).Probe(ctx, p) == nil {
-				return model.Site{URL: url, Status: cmp.Or(statuses...)}
+			site := model.Site{URL: url, Status: cmp.Or(statuses...)}
+			isServed := true
+			if statuses == nil { // once the site is gone, the server's default site answers in its place
+				p.Read = func(host string, body []byte) {
+					site.Title = string(pageTitle().Find(body))
+					isServed = slices.ContainsFunc(all, func(other virtualHost) bool { return strings.EqualFold(other.name, host) })
+				}
+			}
+			if new(fetch.Client).Probe(ctx, p) == nil && isServed {
+				return site
 			}
 		}
 	}
@@ -72,24 +80,29 @@ var (
 	nginxComment   = model.Pattern(`(?m)(^|\s)#.*`)
 	nginxServer    = model.Pattern(`(^|[\s;{}])server\s*\{`)
 	nginxDirective = model.Pattern(`(?:^|[\s;{}])(listen|server_name)\s+([^;]*)`)
-	listenPort     = model.Pattern(`^(?:\S*:)?([0-9]+)(?:\s|$)`)
+	listenPort     = model.Pattern(`^(?:(?:\*|0\.0\.0\.0|127\.0\.0\.1|localhost|\[::\]):)?([0-9]+)(?:\s|$)`)
 	apacheHost     = model.Pattern(`(?m)(?:^\S+:([0-9]+)|port ([0-9]+) namevhost)\s+(\S+) \(`)
+	pageTitle      = model.Pattern(`(?i)<title>[^<$\x00-\x1f\x{fffd}]{1,100}</title>`)
 	domainName     = model.Pattern(`^[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)*$`)
 )
 
-// readNginxHosts returns the first name of each server block with each of its ports. A block without a name counts as localhost.
+// readNginxHosts returns the first name of each server block with each of its ports on 127.0.0.1. A block without a name counts as localhost.
 func readNginxHosts(config string) (hosts []virtualHost) {
 	for _, block := range nginxServer().Split(nginxComment().ReplaceAllString(config, ""), -1)[1:] {
 		var names, ports []string
+		hasListen := false
 		for _, found := range nginxDirective().FindAllStringSubmatch(block, -1) {
 			if found[1] == "server_name" {
 				names = append(names, strings.Fields(strings.ReplaceAll(found[2], `"`, ""))...)
-			} else if port := listenPort().FindStringSubmatch(found[2]); port != nil {
+				continue
+			}
+			hasListen = true
+			if port := listenPort().FindStringSubmatch(found[2]); port != nil {
 				ports = append(ports, port[1])
 			}
 		}
 		name := cmp.Or(cmp.Or(slices.DeleteFunc(names, func(name string) bool { return !domainName().MatchString(name) })...), "localhost")
-		if ports == nil { // it listens on port 80, or an included file names the port
+		if !hasListen { // it listens on port 80, or an included file names the port
 			ports = []string{"80", "443"}
 		}
 		for _, port := range ports {

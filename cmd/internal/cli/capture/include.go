@@ -18,13 +18,15 @@ import (
 
 // include starts the manifest, or adds one item to its includes. A manifest that no longer loads gets its text back.
 func (w *writer) include(names []string) error {
+	when := ""
 	if w.IsOfSite {
+		when = ", when: '" + strings.ReplaceAll("inventory.name == "+strconv.Quote(w.Host), "'", "''") + "'"
 		for i, name := range names {
-			names[i] = fmt.Sprintf("{file: %s, when: '%s'}", name, strings.ReplaceAll("inventory.name == "+strconv.Quote(w.Host), "'", "''"))
+			names[i] = "{file: " + name + when + "}"
 		}
 	}
 	if w.IsNew() {
-		keys := proposeAccess(w.admins) + proposeChecks(w.sites)
+		keys := proposeAccess(w.admins) + proposeChecks(w.sites, when)
 		if w.Own {
 			keys = pruneKey + "\n" + keys
 		}
@@ -142,12 +144,13 @@ func proposeIncludes(text, item string, o outline) iter.Seq[string] {
 	}
 }
 
-// proposeChecks returns the key checks, with a check for each site.
-func proposeChecks(sites []model.Site) string {
+// proposeChecks returns the key checks, with a check for each site. when ends each of them.
+func proposeChecks(sites []model.Site, when string) string {
 	if len(sites) == 0 {
 		return ""
 	}
-	text := "# These sites have answered during the capture. settle undoes a run that breaks one of them.\nchecks:\n"
+	text := "# These sites have answered during the capture. settle undoes a run after which a check fails.\n" +
+		"# Without contains, the default site could pass in place of a site. Replace a text that can change, such as a date.\nchecks:\n"
 	isTaken := map[string]bool{}
 	for _, site := range sites {
 		_, host, _ := strings.Cut(site.URL, "://")
@@ -157,7 +160,10 @@ func proposeChecks(sites []model.Site) string {
 		if site.Status != 0 {
 			text += ", status: " + strconv.Itoa(site.Status)
 		}
-		text += "}\n"
+		if site.Title != "" {
+			text += ", contains: " + strconv.Quote(site.Title)
+		}
+		text += when + "}\n"
 	}
 	return text
 }

@@ -11,7 +11,11 @@ import (
 
 // addDeviations adds where a host differs from the project, although its apply may have ended well.
 func (p *past) addDeviations(h *render.HostStatus, store journal.Store) {
-	h.DifferingFacts = identity.DecodeVisit(store.ReadVisit()).Differing
+	visit := identity.DecodeVisit(store.ReadVisit())
+	h.DifferingFacts = visit.Differing
+	if visit.Twin != "" && store.Named(visit.Twin).IsIdleSince(visit.TwinSince) {
+		h.Twin = visit.Twin
+	}
 	h.Kept = p.listKept(store)
 }
 

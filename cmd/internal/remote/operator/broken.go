@@ -2,6 +2,7 @@ package operator
 
 import (
 	"cmp"
+
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"

@@ -44,7 +44,8 @@ type HostStatus struct {
 	Rejected *model.RefusedRun `json:"rejected,omitempty"` // an apply that was refused for a mistake of its caller
 
 	KnownAs    string `json:"known_as,omitempty"` // the other name under which the machine was applied
-	IsMistaken bool   `json:"mistaken,omitempty"` // that name now leads to a different machine
+	Twin       string `json:"twin,omitempty"`     // another manifest of the machine, which may be the former name of this one
+	IsMistaken bool   `json:"mistaken,omitempty"` // KnownAs now leads to a different machine
 
 	Behind      int  `json:"behind,omitempty"`          // commits of this checkout after that of Last
 	LacksCommit bool `json:"not_in_checkout,omitempty"` // this checkout does not descend from it
@@ -71,7 +72,7 @@ type HostStatus struct {
 
 func (h *HostStatus) needsAttention() bool {
 	hasBadTimer := h.Timer != nil && h.Timer.State != TimerOK
-	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0 || h.KnownAs != "" || h.showState() == hostFaulty
+	return h.ExitCode != 0 || hasBadTimer || len(h.DifferingFacts) > 0 || h.KnownAs+h.Twin != "" || h.showState() == hostFaulty
 }
 
 // showState returns the word for a person. The JSON keeps the result of the apply.

@@ -12,7 +12,7 @@ import (
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
-	remarkOnName, remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnName, remarkOnTwin, remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
@@ -21,6 +21,10 @@ func remarkOnName(h *HostStatus) string {
 		return "this is the machine of " + h.KnownAs + ", whose name now leads elsewhere: correct the addresses, or apply with --adopt"
 	}
 	return textIf(h.KnownAs != "", "it was applied as "+h.KnownAs+": apply with --adopt to rename it")
+}
+
+func remarkOnTwin(h *HostStatus) string {
+	return textIf(h.Twin != "", "the manifest "+h.Twin+" has most of these objects too: if that is the former name, write renamed_from")
 }
 
 func remarkOnFailure(h *HostStatus) string {

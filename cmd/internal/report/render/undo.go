@@ -103,7 +103,7 @@ func undoLines(r *model.Report) (lines []string) {
 		}
 		lines = append(lines, listStayed(r)...)
 		if len(u.Outside) > 0 {
-			lines = append(lines, "stays: "+strings.Join(u.Outside, ", ")+": "+model.ListPaths(u.Worse)+" did not cover it")
+			lines = append(lines, "stays: "+strings.Join(u.Outside, ", ")+": not covered by "+model.ListPaths(u.Worse))
 		}
 		if len(u.Readmitted) > 0 {
 			lines = append(lines, "former accounts, keys or rules of sudo are in force again: "+strings.Join(u.Readmitted, ", "))
@@ -117,6 +117,9 @@ func undoLines(r *model.Report) (lines []string) {
 	if r.Held != nil {
 		for _, h := range r.Held.ListHolds() {
 			lines = append(lines, describeHold(&h))
+		}
+		if len(r.Held.ListHolds()) > 1 {
+			lines = append(lines, "apply --again ends all of these holds; with --only ID it tries one resource")
 		}
 	}
 	for i := range lines {

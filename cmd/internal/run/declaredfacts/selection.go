@@ -68,6 +68,17 @@ func (f *Facts) Sum(sum model.KeyedSum) model.PlannedFiles {
 	return sums
 }
 
+// SumForPruning is Sum, with anyValue for each fact that has prune: true.
+func (f *Facts) SumForPruning(sum model.KeyedSum, anyValue string) model.PlannedFiles {
+	sums := f.Sum(sum)
+	for id, reading := range f.Readings {
+		if _, name, _ := strings.Cut(id, "#"); reading.MayPrune && reading.Err == nil {
+			sums[model.FactSetting+name] = anyValue
+		}
+	}
+	return sums
+}
+
 // DescribeChanges says which facts are not as a saved plan has read them, "" when all are. With
 // isSame, the values and conditions of the manifest are as planned, and a fact only has to be readable.
 func (f *Facts) DescribeChanges(saved *model.SavedPlan, isSame bool, sum model.KeyedSum) string {

@@ -15,6 +15,7 @@ var rules = []struct {
 }{
 	// Whose name is it?
 	{"former name", (*judgement).findFormerName},
+	{"third name", (*judgement).findThirdName},
 	{"two states", (*judgement).findTwoStates},
 
 	// Whose machine is it?
@@ -80,11 +81,23 @@ func newNote(message, suggestion string) *Finding {
 // findFormerName does not yield to --adopt, which a timer may always give.
 func (j *judgement) findFormerName() *Finding {
 	name := j.State.NewName
-	if name == "" || j.State.IsOfFormerName {
+	way := "write renamed_from: " + name
+	switch {
+	case j.State.IsGivenUpForGood:
+		way = "first delete " + j.Manifest.Name + " and .renamed/" + j.Manifest.Name + " in the state directory, and " + way
+	case name == "", j.State.IsOfFormerName:
 		return nil
 	}
 	return newFinding(RefusesApply, exit.Stale, "this manifest has been renamed to "+name+" on this machine",
-		"pull or push the commit with the new name; to take the former name back, write renamed_from: "+name)
+		"pull or push the commit with the new name; to take the former name back, "+way)
+}
+
+func (j *judgement) findThirdName() *Finding {
+	if j.State.Heir == "" {
+		return nil
+	}
+	return newFinding(RefusesApply, exit.Stale, j.Manifest.FormerName+" has been renamed to "+j.State.Heir+" on this machine",
+		"apply once with renamed_from: "+j.State.Heir+", on this machine only; if that is another project, remove the key")
 }
 
 func (j *judgement) findTwoStates() *Finding {
@@ -92,8 +105,10 @@ func (j *judgement) findTwoStates() *Finding {
 	switch {
 	case !j.State.IsTwofold:
 		return nil
+	case j.Adopt && j.State.IsFormerPaused:
+		return newFinding(RefusesApply, exit.Later, former+" is paused on this machine", "run settle resume with a manifest of that name")
 	case j.Adopt:
-		return newNote("the objects and the owed refreshes of "+former+" go to "+j.Manifest.Name, "its history, holds and pause do not")
+		return newFinding(Alerts, exit.OK, "the objects and the owed refreshes of "+former+" go to "+j.Manifest.Name, "its history and holds do not")
 	}
 	return newFinding(RefusesApply, exit.Stale, "both "+former+" and "+j.Manifest.Name+" have a state on this machine",
 		"apply --adopt gives the objects of "+former+" to "+j.Manifest.Name+"; if "+former+" is another project, remove renamed_from")
@@ -216,7 +231,7 @@ func (j *judgement) findOtherHostName() *Finding {
 }
 
 func (j *judgement) findSameName() *Finding {
-	if j.State.Rival == "" || j.Adopt || j.isSameProject() {
+	if j.State.Rival == "" || j.State.NewName != "" || j.Adopt || j.isSameProject() {
 		return nil
 	}
 	return NewSameName(j.Manifest.Name, j.State.Rival, j.State.HasWork)
@@ -243,13 +258,13 @@ func (j *judgement) findRenamed() *Finding {
 }
 
 func (j *judgement) findTwin() *Finding {
-	if j.State.FindTwin == nil || j.Manifest.FormerName != "" {
+	if j.twin == "" {
 		return nil
 	}
-	twin := j.State.FindTwin()
-	if twin == "" {
-		return nil
+	f := newNote("this manifest has most objects of the manifest "+j.twin+", and prunes none that only "+j.twin+" has had",
+		"if that is its former name, write renamed_from: "+j.twin)
+	if j.Visit.Twin == "" {
+		f.Level = Alerts
 	}
-	return newNote("this manifest is new on this machine, and declares most objects of the manifest "+twin,
-		"if that is its former name, write renamed_from: "+twin)
+	return f
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -27,6 +28,10 @@ func answer(c model.Certainty) func(string) model.Certainty {
 }
 
 type edit func(*Run)
+
+func knownTwin(isIdle bool) edit {
+	return func(r *Run) { r.Visit.Twin, r.State.IsIdle = "vm", func(string, time.Time) bool { return isIdle } }
+}
 
 var (
 	plan     edit = func(r *Run) { r.IsPlan = true }
@@ -59,11 +64,14 @@ var rows = []struct {
 	{"the next commit", nil, ""},
 	{"a name that was given up", []edit{givenUp}, "former name: 69"},
 	{"a timer always has --adopt", []edit{givenUp, adopt}, "former name: 69"},
-	{"a plan only warns", []edit{givenUp, plan}, "former name: will refuse"},
+	{"a plan only warns", []edit{givenUp, rival, plan}, "former name: will refuse"},
 	{"the way back to a former name", []edit{givenUp, former}, "renamed: note"},
+	{"an older checkout after the way back", []edit{givenUp, former, func(r *Run) { r.State.IsGivenUpForGood = true }}, "former name: 69"},
 	{"an older commit renames nothing", []edit{former, lacking}, "older checkout: 69"},
 	{"both names have a state", []edit{twofold}, "two states: 69"},
-	{"until --adopt", []edit{twofold, adopt}, "two states: note"},
+	{"until --adopt", []edit{twofold, adopt}, "two states: alert"},
+	{"which ends no pause", []edit{twofold, adopt, func(r *Run) { r.State.IsFormerPaused = true }}, "two states: 75"},
+	{"a corrected name with the first key", []edit{func(r *Run) { r.State.Heir = "shpo" }}, "third name: 69"},
 	{"swapped addresses", []edit{swapped}, "wrong machine: 69"},
 	{"a swap on purpose", []edit{swapped, adopt}, ""},
 	{"edition 2 has always followed a swap", []edit{swapped, edition2}, "other host name: note"},
@@ -89,7 +97,10 @@ var rows = []struct {
 	{"the checkout of a timer", []edit{owing, func(r *Run) { r.State.Rival = r.State.LastPath }}, ""},
 	{"the file of the former name", []edit{rival, owing, former}, "renamed: note"},
 	{"the same after a kill", []edit{rival, owing, func(r *Run) { r.Visit.IsRenamed = true }}, ""},
-	{"a new name without the key", []edit{twin}, "twin: note"},
+	{"a new name without the key", []edit{twin}, "twin: alert"},
+	{"or with a wrong one", []edit{twin, func(r *Run) { r.Manifest.FormerName = "mv" }}, "twin: alert"},
+	{"the applies after that", []edit{knownTwin(true)}, "twin: note"},
+	{"the other manifest is still in use", []edit{knownTwin(false)}, ""},
 }
 
 func TestRules(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 // Run is a plan or an apply, with what the state knows of earlier runs.
 type Run struct {
 	IsPlan, IsPartial    bool
-	Adopt, Older, Follow bool // the flags
-	Started              time.Time
+	Adopt, Older, Follow bool      // the flags
+	Started, Now         time.Time // Started is that of the report, which has whole seconds
 
 	Manifest Manifest
 	State    State
@@ -34,13 +34,19 @@ type Manifest struct {
 type State struct {
 	IsOfFormerName bool   // the run has opened the state of the former name
 	IsTwofold      bool   // the former name has a state beside that of the present name
-	NewName        string // for which a manifest has given up the name of this one
+	IsFormerPaused bool   // that state is paused
+	Heir           string // a third name that has got the state of the former name, while this one has none
+
+	NewName          string // for which a manifest has given up the name of this one
+	IsGivenUpForGood bool   // that was the way back from this name
 
 	LastPath string // of the manifest from which the state was last applied
 	Rival    string // LastPath, if that is another file which still exists, and which the command does not name
 	HasWork  bool   // refreshes are owed, or work is unfinished
 	// FindTwin returns another manifest of the machine whose objects this one mostly declares, or "". It is nil unless the state is new.
 	FindTwin func() string
+	// IsIdle reports whether another manifest has a state to which nothing has been written since a time.
+	IsIdle func(name string, since time.Time) bool
 }
 
 // Host is what the inventory says of the machine.
@@ -79,11 +85,12 @@ type Admission struct {
 type judgement struct {
 	*Run
 	hasLast model.Certainty // whether the checkout has the commit that was last applied; Yes without one
+	twin    string          // as in Visit
 }
 
 // Admit asks the rules, up to the first that refuses the run.
 func (r *Run) Admit() Admission {
-	j := &judgement{Run: r, hasLast: r.findLastCommit()}
+	j := &judgement{Run: r, hasLast: r.findLastCommit(), twin: r.nameTwin()}
 	a := Admission{Visit: r.Visit, IsSameProject: j.isSameProject()}
 	for _, rule := range rules {
 		f := rule.find(j)
@@ -102,6 +109,12 @@ func (r *Run) Admit() Admission {
 	a.rememberHost(r)
 	a.Visit.WasTold = a.Visit.WasTold || j.lacksGroups()
 	a.Visit.IsRenamed = j.takesOver()
+	switch a.Visit.Twin = j.twin; {
+	case j.twin == "":
+		a.Visit.TwinSince = time.Time{}
+	case r.Visit.Twin == "":
+		a.Visit.TwinSince = r.Now
+	}
 	return a
 }
 
@@ -122,6 +135,17 @@ func (r *Run) findLastCommit() model.Certainty {
 		return model.Yes
 	}
 	return has
+}
+
+// nameTwin returns the manifest whose objects the first apply has mostly declared, as long as that manifest is not applied again.
+func (r *Run) nameTwin() string {
+	switch known := r.Visit.Twin; {
+	case known != "" && known != r.Manifest.FormerName && r.State.IsIdle(known, r.Visit.TwinSince):
+		return known
+	case r.State.FindTwin != nil && !r.State.IsTwofold:
+		return r.State.FindTwin()
+	}
+	return ""
 }
 
 // NameFile returns the path of a manifest in the repository of its checkout.

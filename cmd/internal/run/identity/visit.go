@@ -27,6 +27,9 @@ type Visit struct {
 	WasTold    bool `json:"told,omitempty"`   // a run without the groups has named --as
 	// Differing are the facts of this host that had another value at the last apply than other hosts read.
 	Differing []string `json:"differing,omitempty"`
+	// Twin is another manifest of the machine that may be the former name of this one, and TwinSince when that was noticed.
+	Twin      string    `json:"twin,omitempty"`
+	TwinSince time.Time `json:"twin_since,omitzero"`
 	// IsRenamed says that the apply which has taken this state over from a former name has not ended.
 	IsRenamed bool `json:"renamed,omitempty"`
 }

@@ -2,6 +2,7 @@ package prune
 
 import (
 	"bytes"
+	"iter"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -30,57 +31,61 @@ func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) strin
 	return text
 }
 
-// NameOwner returns the identity of the manifest whose claims are in a text of ListClaims.
-func NameOwner(text []byte) string {
+// NameManifest returns the identity of the manifest whose claims are in a text of ListClaims.
+func NameManifest(text []byte) string {
 	name, _, _ := bytes.Cut(bytes.TrimPrefix(text, []byte(listHeader)), []byte{0})
 	return string(name)
 }
 
 // FindTwin returns another manifest of whose claims most are also in own, or "". All are texts of ListClaims.
 func FindTwin(own []byte, others [][]byte) string {
-	ours := listClaimed(own)
+	ours := listOwned(own)
 	for _, other := range others {
-		theirs, shared := listClaimed(other), 0
+		theirs, shared := listOwned(other), 0
 		for claim := range theirs {
 			if ours[claim] {
 				shared++
 			}
 		}
 		if 2*shared > len(theirs) {
-			return NameOwner(other)
+			return NameManifest(other)
 		}
 	}
 	return ""
 }
 
-// listClaimed returns the role with the kind, the part and the name of each object that a manifest owns.
-func listClaimed(text []byte) map[[3]string]bool {
+// listOwned returns the claims by which a manifest owns its objects.
+func listOwned(text []byte) map[[3]string]bool {
 	claims := map[[3]string]bool{}
-	fields := strings.Split(strings.TrimPrefix(string(text), listHeader), "\x00")
-	for rest := fields[1:]; len(rest) >= 3; rest = rest[3:] {
-		if strings.HasPrefix(rest[0], string('0'+rune(model.RoleOwns))) {
-			claims[[3]string(rest)] = true
+	for c := range readClaims(text) {
+		if c.Role == model.RoleOwns {
+			claims[[3]string{c.Kind, c.Part, c.Name}] = true
 		}
 	}
 	return claims
 }
 
-// addList adds the claims in a text of ListClaims. It stops where the text is damaged.
+// addList adds the claims in a text of ListClaims.
 func (t *owners) addList(text []byte) {
-	list, ok := strings.CutPrefix(string(text), listHeader)
-	if !ok {
-		return
+	manifest := NameManifest(text)
+	for claim := range readClaims(text) {
+		t.add(claimant{Claim: claim, manifest: manifest})
 	}
-	fields := strings.Split(list, "\x00")
-	manifest := fields[0]
-	for rest := fields[1:]; len(rest) >= 3; rest = rest[3:] {
-		roleAndKind, part, name := rest[0], rest[1], rest[2]
-		if roleAndKind == "" {
+}
+
+// readClaims yields the claims in a text of ListClaims. It stops where the text is damaged.
+func readClaims(text []byte) iter.Seq[*model.Claim] {
+	return func(yield func(*model.Claim) bool) {
+		list, ok := strings.CutPrefix(string(text), listHeader)
+		if !ok {
 			return
 		}
-		object := model.Object{Kind: roleAndKind[1:], Name: name}
-		claim := &model.Claim{Object: object, Part: part, Role: model.Role(roleAndKind[0] - '0')}
-		t.add(claimant{Claim: claim, manifest: manifest})
+		for rest := strings.Split(list, "\x00")[1:]; len(rest) >= 3 && rest[0] != ""; rest = rest[3:] {
+			roleAndKind, part, name := rest[0], rest[1], rest[2]
+			if !yield(&model.Claim{Object: model.Object{Kind: roleAndKind[1:], Name: name}, Part: part, Role: model.Role(roleAndKind[0] - '0')}) {
+				return
+			}
+		}
 	}
 }
 

@@ -24,7 +24,11 @@ func (p *Records) findNeed(l *Leftover) Stay {
 		l.IsInTheWay = true
 		return Stay{}
 	case user.IsExclusive() && user.resource == nil:
-		return Stay{Why: OtherManifest, Text: "it belongs to " + user.String() + "; if that is the former name of this one, write renamed_from: " + user.manifest}
+		stay := Stay{Why: OtherManifest, Text: "it belongs to " + user.String()}
+		if isName := !path.IsAbs(user.manifest); isName {
+			stay.Text += "; if that is the former name of this one, write renamed_from: " + user.manifest
+		}
+		return stay
 	}
 	stay := Stay{Why: Needed, ID: user.id(), Text: user.String() + " still needs it"}
 	if p.isNeededOnlyForHome(l) {

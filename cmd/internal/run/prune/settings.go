@@ -15,6 +15,9 @@ func nameOf(stamp string) string {
 	return name
 }
 
+// AnyValue stands for the sum of a fact whose change or departure keeps no object.
+const AnyValue = "000000000000000000000000"
+
 func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 
 func isEnv(setting string) bool { return strings.HasPrefix(setting, "env.") }
@@ -55,13 +58,13 @@ func (p *Records) isMovedFact(setting string, recorded []string) bool {
 	if !isOwnFact(name) {
 		return false
 	}
-	if p.Options.Facts[name] != "" {
-		return !slices.Contains(recorded, p.stamps()[name])
+	if sum := p.Options.Facts[name]; sum != "" {
+		return sum != AnyValue && !slices.Contains(recorded, p.stamps()[name])
 	}
 	if _, isUsed := p.Options.Whole.Settings[name]; isUsed { // the run does not know its value
 		return true
 	}
-	return !p.isReadElsewhere(setting)
+	return !strings.HasSuffix(setting, "="+AnyValue) && !p.isReadElsewhere(setting)
 }
 
 // instanceInFact matches the name of the instance in the stamp of its fact: host.pool#shop/php=DIGEST.
@@ -102,7 +105,7 @@ func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
 func (p *Records) findOtherSetting(l *Leftover) Stay {
 	for _, recorded := range l.Settings {
 		name := nameOf(recorded)
-		if now, isRead := p.stamps()[name]; isRead && now != recorded {
+		if now, isRead := p.stamps()[name]; isRead && now != recorded && p.Options.Facts[name] != AnyValue {
 			return p.explainOtherSetting(name)
 		}
 	}

@@ -233,7 +233,7 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
-			if t.resources[n].Footprint.Leaf || t.isNewCheckout(&t.resources[n]) {
+			if t.resources[n].Footprint.Leaf || t.isNewCheckout(n) {
 				list = append(list, n)
 			}
 		}
@@ -242,7 +242,8 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 }
 
 // isNewCheckout reports whether a resource needs its directory to be empty.
-func (t *neighbours) isNewCheckout(r *model.Resource) bool {
+func (t *neighbours) isNewCheckout(n int) bool {
+	r := &t.resources[n]
 	return r.Type == "git" && !slices.ContainsFunc(r.Spec.About().Paths, func(dir string) bool { return t.records.Options.Exists(dir + "/.git") })
 }
 

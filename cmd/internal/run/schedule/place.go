@@ -80,6 +80,7 @@ func (t *placing) placeLeftover(r *Removal) {
 	subscribers, notes := t.near.listSubscribers(l)
 	r.Notes = notes
 	r.Replacements = t.near.listReplacements(l)
+	l.IsInTheWay = l.IsInTheWay || slices.ContainsFunc(r.Replacements, t.near.isNewCheckout) // also if a service needs it: see putBackNeeded
 	r.Successors = t.near.listSuccessors(l)
 	t.connect(r, subscribers, Refreshes)
 	t.connect(r, r.Replacements, ReplacedBy)

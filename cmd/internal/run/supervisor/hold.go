@@ -131,6 +131,9 @@ func (h *holdState) skip(r *model.Resource) string {
 		}
 		return "it would repeat a change that was undone"
 	case r.Removal && h.delaysRemoval(r):
+		if h.stored.IsOfFailure {
+			return "nothing is removed while a failed change is held"
+		}
 		return "nothing is removed while an undone change is skipped"
 	}
 	return ""

@@ -74,8 +74,8 @@ func (s *Supervisor) reportHolds() {
 	s.opts.Report.Held = model.JoinHolds(held)
 }
 
-// saveHolds saves the holds that later runs still need.
-func (s *Supervisor) saveHolds() error {
+// saveHolds saves the holds that later runs still need, and those that this run has added.
+func (s *Supervisor) saveHolds(added undo.Holds) error {
 	if hasJustUndone := s.opts.Report.Undo != nil; s.opts.Journal == nil || hasJustUndone { // that undo has saved them
 		return nil
 	}
@@ -85,12 +85,11 @@ func (s *Supervisor) saveHolds() error {
 			kept = append(kept, hold)
 		}
 	}
-	return s.opts.Journal.SaveHold(kept.Encode())
+	return s.opts.Journal.SaveHold(append(kept, added...).Encode())
 }
 
 // holdFailures adds a hold for each failed change whose type has asked for that.
-func (s *Supervisor) holdFailures() error {
-	var added undo.Holds
+func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 	for n := range s.opts.Project().Selected.Resources {
 		if o := &s.walked.Decisions[n]; o.Holds && s.opts.Journal != nil {
 			added = append(added, undo.NewFailureHold(s.opts.Report.Run, s.findWhole(), &s.walked.Manifest.Resources[n], o))
@@ -98,7 +97,7 @@ func (s *Supervisor) holdFailures() error {
 		}
 	}
 	if len(added) == 0 {
-		return nil
+		return nil, nil
 	}
-	return s.opts.Journal.SaveHold(append(undo.DecodeHolds(s.opts.State.ReadHold()), added...).Encode())
+	return added, s.opts.Journal.SaveHold(append(undo.DecodeHolds(s.opts.State.ReadHold()), added...).Encode())
 }

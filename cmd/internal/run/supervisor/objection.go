@@ -60,7 +60,7 @@ func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
 	if id := s.askForObjection(ctx); id != "" {
 		return id
 	}
-	worse := s.judge.ListWorse(s.refreshes.addFailures(s.judge.Ask(ctx)))
+	worse := s.judge.ListWorse(s.addFailures(s.judge.Ask(ctx)))
 	if len(worse) > 0 && s.undoes() {
 		return worse[0].ID
 	}

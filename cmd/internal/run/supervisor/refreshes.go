@@ -25,6 +25,9 @@ type failedRefresh struct {
 	began time.Time
 }
 
+// precedes reports whether the process of a service is newer than its failed refresh.
+func (f failedRefresh) precedes(a *verdict.Answer) bool { return a.Started.After(f.began) }
+
 // WatchRefreshes extends a watch so that the verdict learns of the refreshes.
 func (s *Supervisor) WatchRefreshes(w engine.Watch) engine.Watch {
 	if !s.undoes() {
@@ -63,12 +66,16 @@ func (l *refreshLog) isTaken(id string) bool {
 }
 
 // addFailures lets the sign of a service fail that still has the process from before its failed refresh.
-func (l *refreshLog) addFailures(answers []verdict.Answer) []verdict.Answer {
+// A refresh that only earlier runs have caused makes this run no worse.
+func (s *Supervisor) addFailures(answers []verdict.Answer) []verdict.Answer {
+	l := &s.refreshes
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range answers {
 		a := &answers[i]
-		if failed := l.failed[a.ID]; a.IsSign && a.Err == nil && !a.Started.After(failed.began) {
+		failed := l.failed[a.ID]
+		isStale := failed.err != nil && !failed.precedes(a)
+		if a.IsSign && a.Err == nil && isStale && s.recorder.Record().Refreshes(a.ID) {
 			a.Err = failed.err
 		}
 	}
@@ -80,7 +87,7 @@ func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 	s.refreshes.mu.Lock()
 	defer s.refreshes.mu.Unlock()
 	for _, a := range answers {
-		if _, hasFailed := s.refreshes.failed[a.ID]; hasFailed && a.IsSign && a.Status() == model.CheckPassed && !a.Started.IsZero() {
+		if failed, hasFailed := s.refreshes.failed[a.ID]; hasFailed && a.Status() == model.CheckPassed && failed.precedes(&a) {
 			s.opts.Note(a.ID+" has failed, but its manager has started it again with the new configuration",
 				"the next apply repeats the refresh, and applies what depends on it")
 		}

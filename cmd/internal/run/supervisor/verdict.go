@@ -24,6 +24,7 @@ type Walked struct {
 // JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.walked = walked
+	failures, unheld := s.holdFailures() // the checks can take minutes, in which the run may be killed
 	s.logins.GiveOwedRefresh(ctx)
 	answers := s.askAtEnd(ctx)
 	s.logins.NoteLogin()
@@ -35,9 +36,8 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	}
 	s.reportLasting()
 	s.reportHolds()
-	unsaved := s.saveHolds()
+	unsaved := s.saveHolds(failures)
 	err := s.giveVerdict(ctx, answers)
-	unheld := s.holdFailures()
 	s.noteOwedRestarts()
 	s.logins.Finish(ctx)
 	return errors.Join(unsaved, err, unheld)
@@ -48,7 +48,7 @@ func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
 	if s.walked.WithFacts != nil {
 		s.judge.Expire()
 	}
-	answers := s.refreshes.addFailures(s.logins.AskChecks(ctx))
+	answers := s.addFailures(s.logins.AskChecks(ctx))
 	return append(answers, s.logins.AskLogin(ctx)...)
 }
 
@@ -111,7 +111,7 @@ func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 		return causesUndo
 	case !s.opts.Selection.SelectsAll(): // a part of the manifest need not work without the rest
 		return postponesVerdict
-	case s.awaitsRefresh(a, postponed): // the change is not complete yet
+	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is not complete yet
 		return postponesVerdict
 	case !s.mayUndo(a.ListUndone()):
 		return coversNoChange

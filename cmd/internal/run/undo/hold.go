@@ -30,6 +30,8 @@ type Hold struct {
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
 	Selection model.Selection `json:"selection,omitzero"`
 
+	// Apart are the ids of the resources that another hold has had beside this one.
+	Apart []string `json:"apart,omitempty"`
 	// IsOlder says that a later run was undone before this one. Hash is then that of the later run.
 	IsOlder bool `json:"is_older,omitempty"`
 	// IsOfFailure says that nothing was undone: the change has failed, and must not be tried again. Record is then "".
@@ -174,7 +176,7 @@ func (h *Hold) Describe(ids []string) model.SingleHold {
 
 // ListHeld returns the ids of the declared resources, and then those of the removals.
 func (h *Hold) ListHeld() []string {
-	return append(h.ListChanged(), slices.Sorted(maps.Keys(h.Removals))...)
+	return append(h.ListChanged(), slices.DeleteFunc(slices.Sorted(maps.Keys(h.Removals)), h.HasChange)...)
 }
 
 // HasChange reports whether the change of a declared resource is held.

@@ -97,11 +97,6 @@ func (hs Holds) listRecords() (names []string) {
 	return names
 }
 
-// HasChange reports whether one of the holds has the change of a declared resource.
-func (hs Holds) HasChange(id string) bool {
-	return slices.ContainsFunc(hs, func(h *Hold) bool { return h.HasChange(id) })
-}
-
 // HoldWholeRuns reports whether one of the holds is for a run without a selection.
 func (hs Holds) HoldWholeRuns() bool {
 	return slices.ContainsFunc(hs, func(h *Hold) bool { return h.HoldsFor(model.Selection{}) })

@@ -20,7 +20,7 @@ type Outlook struct {
 
 // Review brings Changes up to date with a later manifest, and reports whether that lifts the hold: the manifest asks
 // for something else than what was undone. apply --again lifts it too, or with a selection the selected changes.
-// After the run, saveHolds in ../supervisor/hold.go deletes a lifted hold, unless that of a lock-out is still needed.
+// After the run, saveHolds in ../supervisor/holds.go deletes a lifted hold, unless that of a lock-out is still needed.
 func (h *Hold) Review(o Outlook) (isLifted bool) {
 	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
 		return true
@@ -29,6 +29,7 @@ func (h *Hold) Review(o Outlook) (isLifted bool) {
 		return true
 	}
 	h.dropOlder(o)
+	h.noteApart(o.Holds)
 	if h.lacksResource(o) {
 		return true
 	}
@@ -98,14 +99,21 @@ func (h *Hold) hasNewNeighbour(whole *model.Manifest) bool {
 
 // dropOlder forgets the resources that only an older one of several undone runs had.
 func (h *Hold) dropOlder(o Outlook) {
-	if h.isEdited(o.Whole) {
-		return
-	}
 	for _, id := range h.listUndeclared(o) {
-		if h.Changes[id] == "" || h.IsOlder {
+		if h.IsOlder || h.Changes[id] == "" && !h.isEdited(o.Whole) {
 			delete(h.Changes, id)
 		}
 	}
+}
+
+// noteApart remembers the resources of the other holds, whose correction can take several edits.
+func (h *Hold) noteApart(all Holds) {
+	for _, other := range all {
+		if other.Run != h.Run { // a failure of the same run is part of the same change
+			h.Apart = slices.Concat(h.Apart, other.ListChanged())
+		}
+	}
+	h.Apart = slices.Compact(slices.Sorted(slices.Values(h.Apart)))
 }
 
 // lacksResource reports whether a held resource has left the manifest, or is off.
@@ -126,7 +134,7 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 // isOtherHalf reports whether an edit changes an object that is connected with a held one. That may complete
 // the undone change, as the application's copy of a password does. A resource of another hold completes nothing.
 func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) bool {
-	if h.HasChange(planned.ID) || o.Holds.HasChange(planned.ID) || !h.isEdited(o.Whole) {
+	if h.HasChange(planned.ID) || slices.Contains(h.Apart, planned.ID) || !h.isEdited(o.Whole) {
 		return false
 	}
 	return len(r.Objects) > 0 && planned.Status == model.WouldRun

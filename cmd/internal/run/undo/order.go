@@ -73,6 +73,11 @@ func (r *Record) Concerns(o Order) bool {
 	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return o.names(s) && !r.onlyRefreshes(s) })
 }
 
+// Refreshes reports whether a change of the record has a subscriber with an id. A nil record has none.
+func (r *Record) Refreshes(id string) bool {
+	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return slices.Contains(s.Subscribers, id) })
+}
+
 func (r *Record) onlyRefreshes(s *step) bool {
 	if s.Lasting != "" || s.Stays {
 		return false

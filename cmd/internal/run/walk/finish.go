@@ -3,6 +3,7 @@ package walk
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path"
 	"slices"
 
@@ -19,7 +20,7 @@ func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model
 	if len(w.records.Leftovers) > 0 {
 		remaining, gone := w.listRemaining(ctx, results)
 		list = w.describe(remaining)
-		err = w.ledger.Put(gone...)
+		err = errors.Join(w.ledger.Put(gone...), w.dropLastStates(results))
 	}
 	redact := w.records.Options.Redact
 	for _, r := range w.removals {
@@ -30,6 +31,24 @@ func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model
 		}
 	}
 	return list, err
+}
+
+// dropLastStates forgets how settle has left the pruned objects of resources that are off. Once such a
+// resource is on again, its missing object would count as changed outside.
+func (w *Walk) dropLastStates(results []model.Result) error {
+	isPruned := map[string]bool{}
+	for _, r := range w.removals {
+		if !r.isPurge() && results[r.scheduled.Index].Status == model.Changed {
+			isPruned[r.left.ID] = true
+		}
+	}
+	var records []model.Record
+	for n := range w.declared {
+		if r := &w.declared[n]; r.Off != "" && isPruned[r.ID()] && w.opts.Memory.LastStateOf(r) != "" {
+			records = append(records, model.Record{Kind: model.RecordLastState, Run: w.opts.RunID, ID: r.ID()})
+		}
+	}
+	return w.opts.Engine.Journal.Append(records, false)
 }
 
 // remainder is a leftover that is still there after the run, with what model.LeftBehind says of it.

@@ -13,6 +13,9 @@ import (
 
 // putBack brings back the objects that were removed for the node n, if its result o leaves the place empty.
 func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
+	if o.Status == model.Changed || w.pruneNow && leavesPlaceEmpty(o) {
+		w.putBackNeeded(ctx, n, o)
+	}
 	if len(w.removals) == 0 || w.pruneNow || !leavesPlaceEmpty(o) {
 		return
 	}
@@ -33,6 +36,37 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 	}
 	if len(back) > 0 {
 		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
+	}
+}
+
+// putBackNeeded brings back the paths that a declared resource uses, and that the checkout at the node n lacks.
+func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
+	hasMadeRoom := func(r *removal) bool {
+		return r != nil && !r.isPurge() && r.left.IsInTheWay && slices.Contains(r.scheduled.Replacements, n)
+	}
+	if !slices.ContainsFunc(w.removals, hasMadeRoom) {
+		return
+	}
+	w.outOfTurn.Lock()
+	defer w.outOfTurn.Unlock()
+	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
+		r := w.removalAt(earlier)
+		if !hasMadeRoom(r) || r.undo == nil || w.records.Options.Exists(r.left.Name) {
+			continue
+		}
+		user, _, _ := w.findUsers(ctx, model.Ask{}, r.left) // a service reports the error itself
+		if user == "" {
+			continue
+		}
+		if err := r.takeBack(ctx); err != nil {
+			o.Warn(user + " needs " + r.left.Name + ", which was removed to make room, and is not back: " + err.Error())
+			continue
+		}
+		note := user + " needs " + r.left.Name + ", so settle has put it back"
+		if o.Status == model.Changed {
+			note += "; the checkout lacks it, so delete it before you deploy a commit that has it"
+		}
+		o.Notes = append(o.Notes, note)
 	}
 }
 

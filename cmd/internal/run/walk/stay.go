@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -158,15 +159,17 @@ func findStayingDependent(_ context.Context, c *checkedRemoval) prune.Stay {
 // findUser passes over a line or block, whose file stays anyway, and over an entry that has to make room.
 func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
 	left := c.removal.left
-	if !c.isDue() || model.IsPiece(left.Part) || left.IsInTheWay {
+	isRefusedAccount := c.err != nil && left.Kind == model.ObjectUser // as for the processes of the unit that needs it
+	if !c.isDue() && !isRefusedAccount || model.IsPiece(left.Part) || left.IsInTheWay {
 		return prune.Stay{}
 	}
 	id, packages, err := c.removal.walk.findUsers(ctx, c.ask, left)
 	c.packages = packages
-	c.err = err
 	if id == "" {
+		c.err = cmp.Or(c.err, err)
 		return prune.Stay{}
 	}
+	c.err = err
 	return prune.Stay{Why: usedByResource, ID: id, Text: id + " still needs it"}
 }
 

@@ -169,9 +169,12 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	}
 	if r := w.removalAt(t.Index); r != nil {
 		t.Resource = &r.resource
+		if r.object().Kind == model.ObjectUser {
+			t.Ask.Owner = w.spareUsed(ctx, t.Ask, model.ObjectGroup)
+		}
 	}
 	if w.kindOf(t.Index) == schedule.KindPurge {
-		t.Ask.Owner = w.spareUsed(ctx, t.Ask)
+		t.Ask.Owner = w.spareUsed(ctx, t.Ask, model.ObjectPath)
 	}
 	if w.opts.Guards != nil {
 		t.Ask.Recall = w.opts.Guards.Recall

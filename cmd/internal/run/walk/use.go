@@ -53,16 +53,19 @@ func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) 
 	return "", nil, nil
 }
 
-// spareUsed returns the Ask.Owner of a purge, which also names the resources that use a path.
-func (w *Walk) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) string {
+// spareUsed returns the Ask.Owner of a purge or of the removal of a user, which also names the resources that use an object of a kind.
+func (w *Walk) spareUsed(ctx context.Context, ask model.Ask, kind string) func(model.Object) string {
 	return func(o model.Object) string {
-		if owner := ask.Owner(o); owner != "" {
+		if owner := ask.Owner(o); owner != "" || o.Kind != kind {
 			return owner
 		}
 		w.uses.mu.Lock()
 		defer w.uses.mu.Unlock()
 		u, _ := w.listUses(ctx, ask) // a service reports the error itself
-		return u.objects[model.PathObject(w.records.Resolve(o.Name))]
+		if o.Kind == model.ObjectPath {
+			o = model.PathObject(w.records.Resolve(o.Name))
+		}
+		return u.objects[o]
 	}
 }
 

@@ -31,20 +31,24 @@ vars:
       the repository, as {url: URL, ref: TAG}. ref can also be a branch or a commit, and is by default the default branch
 
       The logins are those of the type git: username and password, or key_file with host_key or accept_host_key. Submodules are fetched too.
+      The checkout has no history and no tags, so git describe finds no name.
       Every user can read the code, which is below /opt/settle-app/NAME. The last five commits are kept there for an undo.
   build:
     type: string
     verbatim: true
     description: |
-      text for "bash -eo pipefail" that builds the code. It runs as user with environment, once for each new commit, after you edit it, and after an upgrade of Debian
+      text for "bash -eo pipefail" that builds the code. It runs as user with environment, once for each new commit
 
+      It runs again after you edit build, cwd or shared, and after an upgrade of Debian.
       The program's limits on writing do not apply to build and migrate. A new environment alone runs neither of them.
   migrate:
     type: string
     verbatim: true
     description: |
-      like build, for the migration of a database. The former version runs meanwhile, and after an undo, so it has to work with the new schema
+      like build, for the migration of a database. It runs once for each new commit, and after you edit it
 
+      The former version runs meanwhile, and after an undo, so it has to work with the new schema. Write into the code only in build.
+      After a timeout, its last statement may run on in the database.
       A failed migration is held: no later apply repeats it until the commit or the application changes, or you give --again.
   shared:
     type: list
@@ -55,6 +59,7 @@ vars:
       the directories of the repository to which the program writes, such as media. The rest of the code is read-only
 
       Each becomes a link into /var/lib/app-NAME, and starts with what the commit has there. A file has to exist in one of these two places.
+      No path may lie below another one.
   cwd:
     type: string
     default: '${var.code == nil ? "/var/lib/app-" + var.name : "."}'

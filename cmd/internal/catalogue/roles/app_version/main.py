@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -B
 """Prepares the version of an application, and switches to it. /opt/settle-app/NAME has:
 
-    commits/ID/code     a commit, built once. Beside it are the stamps built, migrated-SUM and used
+    commits/ID/code     a commit, built once. Beside it are the stamps built and used
+    migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
     current             the link to version/code
@@ -30,6 +31,7 @@ IS_UNDOING = "SETTLE_UNDOING" in os.environ
 
 # The first version that has a shared path gives it its content.
 LINK_SHARED = """for path; do
+  case $(realpath -m -- "$(dirname -- "$path")")/ in "$(pwd -P)"/*) ;; *) echo "$path lies below a link, or below another shared path"; exit 1; esac
   mkdir -p -- "$(dirname -- "$path")" "$(dirname -- "$HOME/$path")"
   if [ -e "$HOME/$path" ]; then :; elif [ -e "$path" ]; then cp -a -- "$path" "$HOME/$path"; else mkdir -- "$HOME/$path"; fi
   rm -rf -- "$path"
@@ -67,10 +69,13 @@ class Version:
         return (self.locate() / "built").exists() and (self.locate() / "code").is_dir()
 
     def locate_migrated(self) -> Path:
-        return self.locate() / ("migrated-" + digest(self.settings.migrate))
+        return BASE / "migrated" / f"{self.commit[:12]}-{digest(self.settings.migrate)}"
 
     def needs_migration(self) -> bool:
         return bool(self.settings.migrate) and not IS_UNDOING and not self.locate_migrated().exists()
+
+    def needs_user(self) -> bool:
+        return not self.is_built() or self.needs_migration()
 
 
 def digest(*texts: str) -> str:
@@ -119,9 +124,9 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
         work.append(f"the system has gone from release {running.system} to {wanted.system}")
     elif not running.is_built():
         work.append("its code is missing")
-    if work and wanted.settings.build and not wanted.is_built():
+    if wanted.settings.build and not wanted.is_built():
         work.append("with a build")
-    if work and wanted.needs_migration():
+    if wanted.needs_migration():
         work.append("with a migration")
     return work
 
@@ -147,6 +152,8 @@ def compare(running: Version | None) -> dict[str, object]:
         return {"@refuse": str(failure), "@waits": paths or ["ref " + read_property("ref")]}
     if IS_UNDOING and read_property("commit") and not wanted.is_built():
         return {"@refuse": f"the directory of commit {wanted.commit[:7]} is gone; write that commit as ref, and apply"}
+    if running and wanted.needs_user() and DATA.exists() and not is_of_user(DATA):  # the running version would lose its data during the build
+        return {"@refuse": f"{DATA} does not belong to {read_property('user')}; change user in an apply of its own, without a new commit"}
     answer: dict[str, object] = {"@drift": describe_work(running, wanted), "@chosen": wanted.commit + (" fixed" if wanted.fixed_by else "")}
     if wanted.needs_migration():
         answer["@stays"] = "the schema, because an undo takes no migration back"
@@ -161,15 +168,23 @@ def run_as_user(step: str, script: str, directory: Path, variables: dict[str, st
     if not directory.is_dir():
         raise Failure(f"the commit has no directory {read_property('cwd')}: correct cwd")
     code = subprocess.call(
-        ["bash", "-eo", "pipefail", "-c", script, step, *arguments], cwd=directory, env={**environment, **variables}, stdin=subprocess.DEVNULL, stderr=subprocess.STDOUT,
+        ["bash", "-eo", "pipefail", "-c", script, step, *arguments], cwd=directory, env={**environment, **variables},
+        stdin=subprocess.DEVNULL, stderr=subprocess.STDOUT,
         user=account.pw_uid, group=account.pw_gid, extra_groups=os.getgrouplist(account.pw_name, account.pw_gid))
     if code != 0:
         raise Failure(f"{step} has failed (" + (f"exit {code})" if code > 0 else f"signal {-code})"))
 
 
+def is_of_user(directory: Path) -> bool:
+    try:
+        return directory.stat().st_uid == pwd.getpwnam(read_property("user")).pw_uid
+    except KeyError:
+        return False
+
+
 def hand_over(directory: Path) -> None:
     account = pwd.getpwnam(read_property("user"))
-    if directory.stat().st_uid != account.pw_uid:
+    if not is_of_user(directory):
         subprocess.run(["chown", "-hR", f"{account.pw_uid}:{account.pw_gid}", f"{directory}/"], check=True)
 
 
@@ -180,6 +195,7 @@ def sync() -> None:
 def stamp(path: Path) -> None:
     """Records a step once a power failure can no longer lose its work."""
     sync()
+    path.parent.mkdir(exist_ok=True)
     path.touch()
 
 
@@ -196,11 +212,8 @@ def build(version: Version) -> None:
 
 
 def migrate(version: Version) -> None:
-    try:
-        run_as_user("migrate", version.settings.migrate, version.locate() / "code" / version.settings.cwd, version.settings.list_variables())
-    except Failure:
-        print("\n@hold=")
-        raise
+    print("\n@hold=")  # it counts only if this call fails, which a timeout can cause without a further word
+    run_as_user("migrate", version.settings.migrate, version.locate() / "code" / version.settings.cwd, version.settings.list_variables())
     stamp(version.locate_migrated())
 
 
@@ -208,7 +221,7 @@ def prepare(version: Version) -> Path:
     """Does all that comes before the switch, and returns the directory of the version."""
     (BASE / "versions").mkdir(parents=True, exist_ok=True)
     remove_commits([home for home in list_commits() if home != version.locate() and not (home / "used").exists()])
-    if not IS_UNDOING:
+    if version.needs_user():
         DATA.mkdir(exist_ok=True)
         DATA.chmod(0o750)
         hand_over(DATA)  # as systemd does at the start of the program

@@ -47,7 +47,16 @@ vars:
     default: []
     verbatim: true
     description: the entries of paths that may give no file. Any other path makes the backup incomplete if it has lost all its files, if exclude covers them, or if its volume of /etc/fstab is not mounted
-  exclude: {type: list, default: [], verbatim: true, description: 'patterns of restic for the files to leave out, such as "*.log" or /srv/cache'}
+  exclude:
+    type: list
+    default: []
+    verbatim: true
+    description: |
+      patterns of restic for the files to leave out, such as "*.log" or /srv/cache
+
+      A leading / is the root of the machine, and not of a saved path. Where a saved path is a link, write its target.
+      A pattern with ! saves nothing below a directory that is left out:
+      to keep only cache/db, write [cache/*, "!cache/db"].
   postgres:
     type: list
     default: []

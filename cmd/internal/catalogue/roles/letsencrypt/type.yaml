@@ -8,7 +8,7 @@ description: |
 
   "settle check" finds a fault when less than a sixth of the certificate's life is left, or when something is in the way of its renewal.
   It knows a site that does not serve the challenge, another program on port 80 unless a hook may stop it,
-  a hook of certbot that stops nginx, a damaged file in renewal, and files in live that are no links.
+  a hook of certbot that stops nginx, a damaged file in renewal, and files in live that are no links. It also tells of a unit under reload whose reload has failed.
 
   Pruning ends the renewal, and keeps the files. A certificate that certbot has under this name already is taken over,
   unless it would lose a domain.
@@ -56,6 +56,17 @@ alerts:
   renewable:
     command: [/usr/local/lib/settle-alert-renewable, "${var.name}", "${var.webroot}"]
     covers: letsencrypt#${var.name}
+  reloaded:
+    when: len(var.reload) > 0
+    command:
+      - sh
+      - -c
+      - |
+        for unit in $0; do
+          [ "$(systemctl show --value -p ReloadResult "$unit" | grep -vx success)" = "" ] ||
+            { echo "the last reload of $unit has failed, so it may serve a former certificate; restart it"; exit 1; }
+        done
+      - ${join(var.reload, " ")}
   challenge:
     # This is the webroot of the role site. A deployment may empty any other.
     when: var.webroot == "/var/lib/acme-challenge"

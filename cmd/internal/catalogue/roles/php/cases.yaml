@@ -3,14 +3,14 @@
   offline: true
   packages: php-fpm libfcgi-bin
   setup: |
-    echo '<?php echo exec("id -un"), "|", getenv("TEXT"), "|", getenv("DEBUG"), "|", ini_get("memory_limit"), "|", error_reporting();' >/srv/case.php
+    echo '<?php echo exec("id -un"), "|", getenv("TEXT"), "|", getenv("DEBUG"), "|", ini_get("memory_limit"), "|", error_reporting(), "|", ini_get("post_max_size");' >/srv/case.php
   resources: |
     - php:
         - notes:
-            environment: {TEXT: 'a "b" \n $c $${d} ; é', DEBUG: off}
-            settings: {memory_limit: 256M, error_reporting: E_ERROR | E_PARSE}
+            environment: {TEXT: 'a "b" \n $c $${var.d} ; é', DEBUG: off}
+            settings: {memory_limit: 256M, error_reporting: E_ERROR | E_PARSE, upload_max_filesize: 50M}
   may_run: ["*"]
   verify: |
     REQUEST_METHOD=GET SCRIPT_FILENAME=/srv/case.php cgi-fcgi -bind -connect /run/php/php*-pool-notes.sock |
-      grep -Fx 'notes|a "b" \n $c ${d} ; é|off|256M|5'
+      grep -Fx 'notes|a "b" \n $c ${var.d} ; é|off|256M|5|50M'
   pruned: test -z "$(find /etc/php -name notes.conf)"

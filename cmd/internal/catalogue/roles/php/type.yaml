@@ -8,6 +8,8 @@ description: |
   The pool tests at each request whether a file has changed, so a check never sees former code. PHP's errors are in /var/log/nginx/error.log.
   All pools share one process of Debian's PHP, whose reload ends the requests that are running.
 
+  After you have pruned the last pool, reload php-fpm and apply again. Until then, the pool runs on.
+
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
   - php:
@@ -16,7 +18,11 @@ vars:
   user: {type: string, default: "${var.name}", pattern: '^[a-z_][a-z0-9_-]{0,31}$', description: the account that runs the code. A missing account is created}
   extensions: {type: list, default: [], pattern: '^[a-z0-9+-]+$', description: "the packages of extensions without their prefix php-, such as mysql, gd or xml"}
   environment: {type: map, default: {}, verbatim: true, description: variables for the code. Only root can read their file}
-  settings: {type: map, default: {}, verbatim: true, description: "settings of php.ini, such as {memory_limit: 256M}. Uploads may have 10 MB by default, as for a site"}
+  settings:
+    type: map
+    default: {}
+    verbatim: true
+    description: "settings of php.ini, such as {memory_limit: 256M}. upload_max_filesize is 10M by default, as max_upload of a site, and post_max_size follows it"
   workers: {default: 5, description: how many requests the pool handles at once}
   reload_on:
     type: list
@@ -38,6 +44,7 @@ facts:
   php:
     command: [sh, -c, 'expr "$(dpkg-query --status php-fpm)" : ".*Depends: php\([0-9.]*\)-fpm"']
     require: package#php-fpm
+    prune: true
 outputs:
   # With the version in its name, the socket is free for the next PHP while the former one still runs.
   socket: {value: "/run/php/php${host.php}-pool-${var.name}.sock", require: service#fpm, description: "the socket of the pool, for the property php of a site"}

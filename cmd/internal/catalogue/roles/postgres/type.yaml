@@ -4,10 +4,11 @@ description: |
 
   The output url is what an application needs, as in DATABASE_URL: ${output.postgres.shop.url}. Several instances share the server on port 5432.
   For a database on another host, declare the instance for all hosts, with server, address and from. Apply to that host first.
+  A run is undone if an application with code on the same host can no longer log in, as after a new password beside a build that fails.
   The role makes no backup: list the database under postgres of the role backup.
 
-  Pruning and undo keep the database and its account. Pruning the last instance closes ufw at once, and the server itself at its next reload.
-  "settle help databases" shows how to drop them, and how to add accounts.
+  Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
+  After you have pruned the last instance, run "systemctl restart postgresql". Until then, only ufw keeps other hosts out.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
@@ -27,8 +28,9 @@ vars:
     description: |
       the addresses and networks of other hosts that may log in, such as 10.8.0.0/24
 
-      The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart.
+      The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart. It does not turn ufw on.
       It does not enforce TLS, so use a private network, as of the role wireguard.
+      Without pruning, the last address keeps its access after you delete it.
   ensure: {enum: [present], description: "to stop managing the database, delete it from the manifest"}
 check:
   - {that: 'host.family not in ["rhel", "suse"]', message: the role postgres supports only Debian}
@@ -44,6 +46,7 @@ facts:
     provider: shell
     shell: [/bin/bash, -euo, pipefail, -c]
     require: package#postgresql
+    prune: true
 outputs:
   url:
     value: >-
@@ -61,6 +64,24 @@ checks:
     when: &here var.server == nil || var.server == inventory.name
     command: [psql, -Xwh, 127.0.0.1, -U, "${var.name}", -c, SELECT 1, "${var.name}"]
     environment: {PGPASSWORD: "${var.password}", PGCONNECT_TIMEOUT: 10}
+  # A version that fails leaves the former one running with the former password. Its health page need not notice that.
+  applications:
+    when: *here
+    command:
+      - bash
+      - -c
+      - |
+        for file in /opt/settle-app/*/version/environment; do
+          name=$(echo "$file" | cut -d/ -f4)
+          systemctl -q is-active "app-$name" || continue
+          encoded=$(grep -osE "postgresql://$0:[[:alnum:]._~%-]*@127.0.0.1:5432/$0[\"?]" "$file" | head -n 1 | cut -d: -f3 | cut -d@ -f1)
+          [ -z "$encoded" ] || PGPASSWORD=$(printf %b "$(echo "$encoded" | sed 's/%/\\x/g')") psql -Xwqh 127.0.0.1 -U "$0" -c "" "$0" ||
+            { echo "the running version of $name cannot log in"; exit 1; }
+        done
+      - ${var.name}
+    environment: {PGCONNECT_TIMEOUT: 10}
+    patience: 0
+    covers: all
 resources:
   - package:
       - postgresql: {when: *here, keep: true}

@@ -55,7 +55,13 @@ vars:
       or a socket or an https application behind a password.
   contains: {type: string, pattern: '^.+$', description: "a text that the answer to the check has to contain, with a status of 2xx"}
   patience: {type: string, description: "how long the check may fail after a change before the whole run is undone. By default 30s with proxy, and otherwise 0s"}
-  config: {default: "", verbatim: true, description: "further directives of nginx for the server block. They do not apply to the challenge of the authority"}
+  config:
+    default: ""
+    verbatim: true
+    description: |
+      further directives of nginx for the server block. They do not apply to the challenge of the authority
+
+      A proxy_set_header replaces the role's header of that name. Within a location, it makes nginx drop all of the role's headers there.
   ensure: {enum: [present], description: "to remove a site, delete it from the manifest and prune"}
 check:
   - that: host.family != "rhel"
