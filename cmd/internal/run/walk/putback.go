@@ -64,7 +64,7 @@ func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 		}
 		note := user + " needs " + r.left.Name + ", so settle has put it back"
 		if o.Status == model.Changed {
-			note += "; the checkout lacks it, so delete it before you deploy a commit that has it"
+			note += "; delete that file before you deploy a commit that adds it to the checkout"
 		}
 		o.Notes = append(o.Notes, note)
 	}

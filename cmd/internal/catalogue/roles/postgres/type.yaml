@@ -4,7 +4,7 @@ description: |
 
   The output url is what an application needs, as in DATABASE_URL: ${output.postgres.shop.url}. Several instances share the server on port 5432.
   For a database on another host, declare the instance for all hosts, with server, address and from. Apply to that host first.
-  A run is undone if an application with code on the same host can no longer log in, as after a new password beside a build that fails.
+  A run is undone if an application with code on the same host can no longer log in with url, as after a new password beside a build that fails.
   The role makes no backup: list the database under postgres of the role backup.
 
   Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
