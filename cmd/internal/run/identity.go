@@ -47,6 +47,9 @@ func (r *run) tell(f *identity.Finding) {
 	switch f.Level {
 	case identity.Alerts:
 		r.alert(f.Message, f.Suggestion)
+	case identity.Insists:
+		r.note(f.Message, f.Suggestion)
+		r.show.Insist(r.l.Report.Warnings[len(r.l.Report.Warnings)-1])
 	case identity.Warns:
 		r.l.warn(f.Message, f.Suggestion)
 	case identity.WarnsOfRefusal:

@@ -106,6 +106,13 @@ func listTerminal(text string) (lines []string) {
 		if end := strings.LastIndex(line, "  "); countColumns(line) > terminalColumns && end > 0 {
 			line, lines = "  "+line[end:], append(lines, strings.TrimRight(line[:end], " "))
 		}
+		for countColumns(line) > terminalColumns && !strings.Contains(line, "  ") { // a note
+			end := strings.LastIndexByte(line[:terminalColumns], ' ')
+			if end < 0 {
+				break
+			}
+			line, lines = line[end+1:], append(lines, line[:end])
+		}
 		lines = append(lines, line)
 	}
 	return lines[slices.IndexFunc(lines, func(line string) bool { return line != "" }):]

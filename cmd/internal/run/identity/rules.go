@@ -53,6 +53,7 @@ type Level int
 const (
 	Notes          Level = iota
 	Alerts               // a note that --quiet prints too
+	Insists              // a note that --quiet prints at once, on standard error
 	Warns                // it fails --strict
 	WarnsOfRefusal       // what RefusesApply is in a plan
 	RefusesApply
@@ -174,7 +175,7 @@ func (j *judgement) findMissingGroups() *Finding {
 	case j.Visit.WasTold:
 		return newNote(message, advice)
 	}
-	return newFinding(Alerts, exit.OK, message, advice)
+	return newFinding(Insists, exit.OK, message, advice)
 }
 
 func (j *judgement) findFollowOverSSH() *Finding {

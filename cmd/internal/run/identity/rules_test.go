@@ -81,7 +81,7 @@ var rows = []struct {
 	{"a timer with the name of another host", []edit{renamed, onHost}, "wrong --as: 64"},
 	{"a local run without the values", []edit{local, valued}, "missing values: 64"},
 	{"the same in edition 2", []edit{local, valued, edition2}, "missing values: note"},
-	{"a local run without the groups", []edit{local, grouped}, "missing groups: alert"},
+	{"a local run without the groups", []edit{local, grouped}, "missing groups: insists"},
 	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasTold = true }}, "missing groups: note"},
 	{"and without facts of other hosts", []edit{local, grouped, plan, func(r *Run) { r.Visit.ReadsPeers = true }}, "missing groups: 65"},
 	{"the operator follows no branch", []edit{follow, plan}, "--follow over ssh: 64"},
@@ -104,7 +104,7 @@ var rows = []struct {
 }
 
 func TestRules(t *testing.T) {
-	levels := map[Level]string{Notes: "note", Alerts: "alert", Warns: "warning", WarnsOfRefusal: "will refuse"}
+	levels := map[Level]string{Notes: "note", Alerts: "alert", Insists: "insists", Warns: "warning", WarnsOfRefusal: "will refuse"}
 	isTested := map[string]bool{}
 	for _, row := range rows {
 		r := newRun()
