@@ -13,4 +13,10 @@
   verify: |
     REQUEST_METHOD=GET SCRIPT_FILENAME=/srv/case.php cgi-fcgi -bind -connect /run/php/php*-pool-notes.sock |
       grep -Fx 'notes|a "b" \n $c ${var.d} ; é|off|256M|5|50M'
+  then:
+    - do: |
+        cp settle.yaml right.yaml
+        sed -i s/memory_limit/memory_limt/ settle.yaml; settle apply 2>&1 | grep 'PHP has no setting memory_limt'
+        sed 's|memory_limit: 256M|error_log: /var/log/notes.log|' right.yaml >settle.yaml; settle apply --undo never 2>&1 | grep 'cannot write /var/log/notes.log'
+        mv right.yaml settle.yaml
   pruned: test -z "$(find /etc/php -name notes.conf)"

@@ -50,6 +50,10 @@ outputs:
   socket: {value: "/run/php/php${host.php}-pool-${var.name}.sock", require: service#fpm, description: "the socket of the pool, for the property php of a site"}
 checks:
   listens: {command: [test, -S, "/run/php/php${host.php}-pool-${var.name}.sock"], patience: 10s}
+  log:
+    when: (var.settings.error_log ?? "") startsWith "/"
+    user: ${var.user}
+    command: [sh, -c, 'test -w "$0" || { test ! -e "$0" && test -w "$(dirname "$0")"; } || { echo "the pool cannot write $0"; exit 1; }', '${var.settings.error_log ?? ""}']
 resources:
   - package:
       - php-fpm: {}
@@ -63,12 +67,17 @@ resources:
           with: {socket: "/run/php/php${host.php}-pool-${var.name}.sock"}
           mode: "0600"
           require: user#account
-          # A reload with a wrong file would end all pools.
+          # A reload with a wrong file would end all pools, and PHP ignores a setting that it does not know.
           validate:
             - sh
             - -c
-            - 'test=$(mktemp); { printf "[global]\nerror_log = /dev/null\n"; cat "$1"; } >"$test"; "$0" -ty "$test"; code=$?; rm "$test"; exit $code'
+            - |
+              for name in $2; do
+                "$0" -i | cut -d" " -f1 | grep -qxF "$name" || { echo "PHP has no setting $name" >&2; exit 1; }
+              done
+              test=$(mktemp); { printf "[global]\nerror_log = /dev/null\n"; cat "$1"; } >"$test"; "$0" -ty "$test"; code=$?; rm "$test"; exit $code
             - /usr/sbin/php-fpm${host.php}
             - "%s"
+            - ${join(keys(var.settings), " ")}
   - service:
       - fpm: {unit: "php${host.php}-fpm", enable: true, refresh: reload, subscribe: "${concat(['file#pool'], var.reload_on)}"}
