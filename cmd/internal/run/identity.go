@@ -80,6 +80,9 @@ func (r *run) describeState() identity.State {
 	if own := opened.Named(m.Identity); own.ReadNewName() != "" {
 		s.NewName, s.IsGivenUpForGood = opened.Named(own.ReadNewName()).FollowRenames().Identity, own.IsGivenUpForGood() && !own.HasState()
 	}
+	if s.IsOfFormerName {
+		s.IsStrange = prune.IsStranger(m.FormerName, prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.Named(m.Identity).ReadOtherObjects())
+	}
 	if m.FormerName != "" && opened.Identity == m.Identity {
 		describeFormerName(&s, opened, opened.Named(m.FormerName))
 	}

@@ -16,6 +16,7 @@ var rules = []struct {
 	// Whose name is it?
 	{"former name", (*judgement).findFormerName},
 	{"third name", (*judgement).findThirdName},
+	{"strange state", (*judgement).findStrangeState},
 	{"two states", (*judgement).findTwoStates},
 
 	// Whose machine is it?
@@ -99,6 +100,15 @@ func (j *judgement) findThirdName() *Finding {
 	}
 	return newFinding(RefusesApply, exit.Stale, j.Manifest.FormerName+" has been renamed to "+j.State.Heir+" on this machine",
 		"apply once with renamed_from: "+j.State.Heir+", on this machine only; if that is another project, remove the key")
+}
+
+// findStrangeState finds a renamed_from that names another project, whose objects this run would prune.
+func (j *judgement) findStrangeState() *Finding {
+	if !j.State.IsStrange || j.Adopt {
+		return nil
+	}
+	return newFinding(RefusesApply, exit.Stale, "this manifest has none of the objects of "+j.Manifest.FormerName+" on this machine",
+		"if that is another project, remove renamed_from; apply --adopt takes its state, and lets this manifest prune its objects")
 }
 
 func (j *judgement) findTwoStates() *Finding {

@@ -51,6 +51,7 @@ var (
 	rival   edit = func(r *Run) { r.State.Rival, r.Visit.File = r.State.LastPath, "other.yaml" }
 	owing   edit = func(r *Run) { r.State.HasWork = true }
 	former  edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
+	strange edit = func(r *Run) { r.State.IsStrange = true }
 	grouped edit = func(r *Run) { r.Visit.HasGroups = true }
 	valued  edit = func(r *Run) { r.Visit.Values = []string{"port"} }
 	twin    edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
@@ -65,6 +66,7 @@ var rows = []struct {
 	{"a name that was given up", []edit{givenUp}, "former name: 69"},
 	{"a timer always has --adopt", []edit{givenUp, adopt}, "former name: 69"},
 	{"a plan only warns", []edit{givenUp, rival, plan}, "former name: will refuse"},
+	{"the name of another project under renamed_from", []edit{former, strange}, "strange state: 69"},
 	{"the way back to a former name", []edit{givenUp, former}, "renamed: note"},
 	{"an older checkout after the way back", []edit{givenUp, former, func(r *Run) { r.State.IsGivenUpForGood = true }}, "former name: 69"},
 	{"an older commit renames nothing", []edit{former, lacking}, "older checkout: 69"},

@@ -33,6 +33,7 @@ type Manifest struct {
 // State is what the state directory has for a manifest.
 type State struct {
 	IsOfFormerName bool   // the run has opened the state of the former name
+	IsStrange      bool   // that state has objects, and this manifest declares none of them
 	IsTwofold      bool   // the former name has a state beside that of the present name
 	IsFormerPaused bool   // that state is paused
 	Heir           string // a third name that has got the state of the former name, while this one has none

@@ -3,6 +3,7 @@ package prune
 import (
 	"bytes"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -52,6 +53,21 @@ func FindTwin(own []byte, others [][]byte) string {
 		}
 	}
 	return ""
+}
+
+// IsStranger reports whether the manifest of a name has objects, and none that another one has. The texts are those of FindTwin.
+func IsStranger(name string, own []byte, others [][]byte) bool {
+	at := slices.IndexFunc(others, func(other []byte) bool { return NameManifest(other) == name })
+	if at < 0 {
+		return false
+	}
+	ours, theirs := listOwned(own), listOwned(others[at])
+	for claim := range theirs {
+		if ours[claim] {
+			return false
+		}
+	}
+	return len(theirs) > 0
 }
 
 // listOwned returns the claims by which a manifest owns its objects.
