@@ -54,6 +54,9 @@ type Source struct {
 	Shared      []string
 	NeedsShared bool
 
+	// RefusesDecisions makes a problem of each open decision in a type, also where no condition leads to it.
+	RefusesDecisions bool
+
 	Folders Folders
 	Inputs
 }
@@ -88,6 +91,9 @@ type Inputs struct {
 	// Foreign is for a manifest that another machine will run. What depends on facts or on ${env.…}
 	// is left out without a problem, and the manifest must not be planned or applied.
 	Foreign bool
+	// LacksValues is for a load without the values of the hosts. What is undefined in Jinja is then left out
+	// without a problem, and the manifest must not be planned or applied.
+	LacksValues bool
 	// ListsEncrypted asks for Result.Encrypted. Manifest.Hash then has what Jinja makes, and not the variables that it reads.
 	ListsEncrypted bool
 
@@ -250,7 +256,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
-		ListsEncrypted: src.ListsEncrypted,
+		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues,
 	}
 	if src.AnsibleManaged != nil {
 		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })

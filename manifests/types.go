@@ -46,7 +46,7 @@ func (src *Source) readFile() func(path string) ([]byte, error) {
 // newCatalog returns the types that the manifest in a file can use. It adds those that it reads to types.
 func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.Env, sink *entry.Sink) *folders.Catalog {
 	c := &folders.Catalog{Files: src.files(), Types: types, Program: src.Folders.Program, Env: env, Sink: sink, Edition: main.Edition}
-	c.AdviseUnknown = src.Folders.AdviseUnknown
+	c.AdviseUnknown, c.RefusesDecisions = src.Folders.AdviseUnknown, src.RefusesDecisions
 	c.ReadEdition = func(f *parse.File) bool { return readTypeEdition(f, main.Edition, sink) }
 	add := func(dir string) {
 		place := folders.Place{Dir: filepath.Clean(dir), Show: dir}
@@ -81,6 +81,11 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 		c.OpenAll(s.File, s.Entries, s.Defaults)
 	}
 	c.JoinRoles(listPlay(sections))
+	defer func() { // at the end, because a problem keeps later stages from looking for theirs
+		for _, p := range c.ListDecisions() {
+			l.sink.Refuse(p)
+		}
+	}()
 	defer l.env.NoteRoles()
 	l.typeFiles, l.isIncomplete, opts.Types = c.Parsed, l.isIncomplete || c.Partial, l.types
 	l.manifest.Library = c.SumLibrary()

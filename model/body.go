@@ -76,6 +76,7 @@ type Base struct {
 	Edition int
 
 	UsesFacts bool // a fact of the machine may be among the values of the resource
+	IsTask    bool // it stands in a type with Jinja, so other tasks may be about the same object
 }
 
 // FilesOf returns the files among the words of a command that decide what it does: its

@@ -142,6 +142,9 @@ type Resource struct {
 	Values                 []ValueUse // the values that were inserted into its properties
 	Objects                []Claim    // what it owns, provides and needs; none when it is off
 	OffObjects             []Claim    // the same when it is off, as far as its type tells
+	KeepsPlace             bool       // it is a task, so it waits for no later resource by itself, and may share its object with other tasks
+	IsOfTask               bool       // it is a task, or a task has made it
+	IsHandler              bool       // it stands under the handlers of a type
 	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
 	Footprint              Footprint
 	Instances              []string // ids of the instances that it is part of, each before those within it

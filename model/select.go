@@ -22,6 +22,9 @@ func (s Selection) Select(m *Manifest) *Manifest {
 		return m
 	}
 	selected := s.markSelected(m)
+	if len(s.Tags) > 0 {
+		markHandlers(m, selected)
+	}
 	for i := range m.Resources {
 		if haveCommon(m.Resources[i].Tags, s.SkipTags) {
 			selected[i] = false
@@ -38,7 +41,7 @@ func (s Selection) markSelected(m *Manifest) []bool {
 	for i := range m.Resources {
 		r := &m.Resources[i]
 		if len(s.Only)+len(s.Tags) == 0 || slices.Contains(s.Only, r.ID()) ||
-			r.Alias != "" && slices.Contains(s.Only, r.AliasID()) || haveCommon(r.Tags, s.Tags) || haveCommon(r.Instances, s.Only) {
+			r.Alias != "" && slices.Contains(s.Only, r.AliasID()) || s.hasTagOf(r) || haveCommon(r.Instances, s.Only) {
 			selected[i] = true
 			todo = append(todo, i)
 		}
@@ -54,6 +57,9 @@ func (s Selection) markSelected(m *Manifest) []bool {
 		}
 		n := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
+		if len(s.Tags) > 0 && m.Resources[n].IsOfTask { // as in Ansible, it brings no earlier task along
+			continue
+		}
 		if m.Resources[n].Sharing != nil {
 			shared = append(shared, n)
 			continue
@@ -66,6 +72,21 @@ func (s Selection) markSelected(m *Manifest) []bool {
 		}
 	}
 	return selected
+}
+
+// hasTagOf reports whether Tags selects a resource. As in Ansible, any tag selects a task with the tag always.
+func (s Selection) hasTagOf(r *Resource) bool {
+	return haveCommon(r.Tags, s.Tags) || len(s.Tags) > 0 && r.IsOfTask && slices.Contains(r.Tags, "always")
+}
+
+// markHandlers marks the handlers that a selected resource refreshes, but not the others that notify them.
+func markHandlers(m *Manifest, selected []bool) {
+	isNotified := func(e Edge) bool { return e.Refresh && selected[e.On] }
+	for _, n := range m.Order {
+		if r := &m.Resources[n]; r.IsHandler && slices.ContainsFunc(r.Upstream, isNotified) {
+			selected[n] = true
+		}
+	}
 }
 
 // AddTypes returns the selection with references in place of names without a type.

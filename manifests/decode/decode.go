@@ -27,6 +27,8 @@ type Section struct {
 	Off      string // why the include of the file is off, "" when it is not
 	IsAbsent bool   // the include makes no resources of the file
 
+	HasHandlers bool // the entries are the handlers of a type
+
 	Settings []string // that decide the includes which lead to the file
 	Waits    []string // ids of the unread facts that decide these includes; the section is off then
 }
@@ -49,8 +51,8 @@ func newDecoder(sections []Section, env *eval.Env, opts Options, sink *entry.Sin
 
 func (d *decoder) newFile(s Section) file {
 	return file{
-		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits,
-		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: d.env.EditionOfResources(s.File)},
+		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits, hasHandlers: s.HasHandlers,
+		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: d.env.EditionOfResources(s.File), IsTask: s.File.IsJinja},
 	}
 }
 
@@ -58,7 +60,9 @@ func (d *decoder) newFile(s Section) file {
 func (d *decoder) decodeSection(s Section) {
 	f, unread := d.newFile(s), d.env.MarkReads()
 	f.defaults = d.readFileDefaults(f, s.Defaults)
-	d.decodeFacts(f)
+	if !s.HasHandlers {
+		d.decodeFacts(f)
+	}
 	if !s.Scope.IsClosed() { // see ReadChecks
 		d.decodeChecks(f, "")
 	}
@@ -76,7 +80,7 @@ func (d *decoder) decodeSection(s Section) {
 // the next list.
 func (d *decoder) decodeFile(f file, s outline.Section) {
 	var current *defaults // of the present list
-	outline.Walk(s, d.Types, d.sink, func(item outline.Item) {
+	outline.Walk(s, d.selectTypes(f), d.sink, func(item outline.Item) {
 		switch v := item.Type; item.Kind {
 		case outline.Start:
 			current = f.defaults[v.Name]
@@ -102,6 +106,10 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 	if d.sink.Count() > entry.MaxProblems || d.sink.Budget.IsExhausted() {
 		return // no further problem would be kept
+	}
+	if f.IsJinja && item.Type.Known() {
+		d.decodeTask(f, item, defs)
+		return
 	}
 	under := parse.Lookup(item.Properties, "for_each")
 	f.settings = d.env.AddSettings(f.settings, f.scope, item.Name, under)

@@ -73,6 +73,9 @@ func checkSourceOfFact(b *model.Body) {
 // decodeFact refuses properties that do not go together, and lets the program decode the rest.
 func (d *decoder) decodeFact(b *model.Body) model.Spec {
 	checkSourceOfFact(b)
+	if source := map[string]string{"result": "file", "stat": "command"}[b.Text("format")]; source != "" && b.Has(source) {
+		b.Refuse("format", b.Text("format")+" is not for a fact with "+source, "choose another format")
+	}
 	if b.Has("generate") {
 		for _, property := range []string{"default", "format", "secret"} {
 			if b.Has(property) && b.Text(property) != "text" && !b.Bool(property) {

@@ -25,6 +25,7 @@ func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *mode
 		p := item.Type.ByName[key.Value]
 		switch {
 		case key == item.Except, body.CCM && parse.IsNull(under): // to CCM, null is no property
+		case r.task.hasRead(key.Value):
 		case p == nil:
 			d.refuseProperty(frame, item.Type, key)
 			r.wrong = entry.Put(r.wrong, "", true)

@@ -26,6 +26,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	body := d.resetBody(model.Ref{Type: v.Name, Name: r.name.Text}, r.name.Pos, f.base)
 	body.Named = r.name.Value
 	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Ref: &body.Ref, Item: r.each, Subject: entry.Subject{ID: body.Ref.String(), Property: "name"}}
+	frame.With = r.task.with
 	if body.Name == schema.Reserved {
 		d.refuse(frame.Subject, body.Pos, r.found.Uses, "a resource cannot be called defaults", "give it another name")
 		if item.Properties != nil {
@@ -41,6 +42,10 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	if r.off != "" {
 		d.turnOff(body)
 	}
+	if f.IsJinja && !d.completeTask(v, body, &r) {
+		d.sink.DropComputedSince(since)
+		return
+	}
 	if d.admit(v, body, r.found.Uses) {
 		d.decide(frame, body, &r, unread)
 		if isVault {
@@ -51,6 +56,9 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 		} else {
 			d.finish(frame, v, item.Properties, &r)
 		}
+	}
+	if r.off != "" || f.IsJinja && len(r.deciding) > 0 {
+		d.sink.DropComputedSince(since)
 	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
 		d.redactSince(v, since)

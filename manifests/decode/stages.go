@@ -36,6 +36,8 @@ type Declaration struct {
 	Off        string   // why it is not for this machine, else ""
 	Settings   []string // as in model.Resource, without those of its objects
 	Serial     int      // rises in the order in which declarations are read
+	Written    string   // its name as the file has it, which is the same for all items of a loop
+	Listens    []string // the names by which a handler is notified; nil for another resource
 
 	named      model.Value
 	wrong      map[string]bool
@@ -135,6 +137,13 @@ func (c *Declaration) AsResource(v *schema.Vocabulary) *Declaration {
 	return &r
 }
 
+// Copy returns a declaration of the same resource under another name.
+func (c *Declaration) Copy(name string) *Declaration {
+	other := *c
+	other.Name, other.Values, other.wrong = name, slices.Clone(c.Values), maps.Clone(c.wrong)
+	return &other
+}
+
 // Read reads the resources of a section, and calls visit for each. It leaves out the items for which skip,
 // which may be nil, returns true.
 func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*Declaration)) {
@@ -147,6 +156,7 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting,
 		}
+		c.Written, c.Listens = item.Name.Value, r.task.listens
 		d.serial++
 		c.Serial = d.serial
 		c.Frame.Ref, c.object = new(body.Ref), d.nameWaitingObject(frame, item, &r)
@@ -186,6 +196,9 @@ func (s Stages) Add(c *Declaration) {
 	since := d.sink.Mark()
 	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting}
 	d.finish(frame, c.Vocabulary, c.properties, &r)
+	if c.Off != "" {
+		d.sink.DropComputedSince(since)
+	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
 		d.redactSince(c.Vocabulary, since)
 	}

@@ -39,6 +39,7 @@ type decoder struct {
 	taken     map[model.Ref]bool  // names and aliases that a resource which is off cannot have
 	facts     map[*yaml.Node]bool // the keys of the facts that are decoded: a file may be included both on and off
 	checks    map[string]int      // indexes of out.Checks, by id
+	ofTasks   schema.Types        // see selectTypes
 	namesOnly bool                // the decoder only fills taken
 
 	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
@@ -57,6 +58,8 @@ type file struct {
 	settings []string      // as in model.Resource, of the includes and of the present entry
 	waits    []string      // as in Section
 	after    []model.Value // as in eval.Found, of the for_each of the present entry
+
+	hasHandlers bool // see Section.HasHandlers
 }
 
 // resource is one resource while it is decoded.
@@ -70,6 +73,7 @@ type resource struct {
 
 	variables []Variable // of an instance
 	settings  []string   // as in model.Resource
+	task      task
 	waiting
 }
 

@@ -31,6 +31,12 @@ func listDeciding(f file, each *eval.Item) []string {
 // nameAsFarAsKnown returns the name of a resource with the values that are known, and with the
 // other expressions as they are written.
 func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
+	if frame.File.IsJinja {
+		frame.MayBeOff = true
+		if name, _, ok := d.env.ReadName(frame, n, false); ok {
+			return name
+		}
+	}
 	var text strings.Builder
 	parts, _ := value.Widest().Parse(n.Value)
 	for _, p := range parts {
@@ -151,8 +157,13 @@ func (d *decoder) noteUnrendered(frame eval.Frame, v *schema.Vocabulary, propert
 		return
 	}
 	if n := parse.Lookup(properties, property); n != nil && n.Kind == yaml.ScalarNode {
-		if path := d.nameAsFarAsKnown(frame.In(property), n).Text; !strings.HasPrefix(path, "${") {
+		if path := d.nameAsFarAsKnown(frame.In(property), n).Text; !beginsUnknown(frame, path) {
 			d.out.Unrendered = append(d.out.Unrendered, entry.PathOf{Resource: len(d.out.Resources), Path: path})
 		}
 	}
+}
+
+// beginsUnknown reports whether a result of nameAsFarAsKnown begins with an expression.
+func beginsUnknown(frame eval.Frame, text string) bool {
+	return strings.HasPrefix(text, "${") || frame.File.IsJinja && strings.HasPrefix(text, "{")
 }

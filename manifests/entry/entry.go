@@ -137,6 +137,19 @@ func (s *Sink) EditSince(m Mark, edit func(*model.Problem)) {
 	}
 }
 
+// DropComputedSince takes back the problems after a mark that are about the result of an expression.
+func (s *Sink) DropComputedSince(m Mark) {
+	kept := s.problems[:m.problems]
+	for _, p := range s.problems[m.problems:] {
+		if p.Values == "" {
+			kept = append(kept, p)
+		} else {
+			delete(s.reported, report{p.Pos, p.Message})
+		}
+	}
+	s.problems = kept
+}
+
 // Line returns the text of a place without its column, for use within a sentence.
 func Line(pos model.Pos) string {
 	pos.Column = 0

@@ -151,6 +151,9 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	if !e.sink.Spend(v.Pos, budget.TextBytes, len(v.Text)) {
 		return false, found, false
 	}
+	if f.File.IsJinja {
+		return e.testTask(f, v)
+	}
 	if e.ccm && ccmeval.IsCondition(f.Property, v.Text) {
 		holds, ok = e.ccmData.Condition(f.ccmPlace(), &yaml.Node{Line: v.Line, Column: v.Column}, v.Text)
 		return holds, found, ok

@@ -157,7 +157,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 		if s.secret {
 			e.hide(raw)
 		}
-		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), s.file.IsAnsible || expressions.AreIn(s.node), found.Uses)
+		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), s.file.IsAnsible || s.file.IsJinja || expressions.AreIn(s.node), found.Uses)
 		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Steps, 15*value.Weigh(result)) {
 			return nil, false
 		}
@@ -205,6 +205,8 @@ func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
 // readSource returns the value of a default or an override, nil if its Jinja leaves it undefined.
 func (e *Env) readSource(v *variable, s override, found *Found) (any, bool) {
 	switch {
+	case s.file.IsJinja:
+		return e.evaluateProperty(v, s, found)
 	case !s.file.IsAnsible:
 		return e.evaluateNode(v.frame(s.file), s.node, found)
 	case v.role.deferred == nil:

@@ -77,6 +77,10 @@ type caches struct {
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
 
+	ofTasks   map[*yaml.Node]*templates.Deferred // the values in types with Jinja
+	asTests   map[searched]*yaml.Node            // their conditions as templates
+	rendering map[*yaml.Node]bool                // the values under with that are being rendered
+
 	offCauses map[string]model.OffCause // see OffCause
 }
 
@@ -130,6 +134,7 @@ type Frame struct {
 	Ref   *model.Ref // the resource that the value belongs to; nil outside of resources
 	Item  *Item      // the item of for_each that the resource is made for; nil without
 	Scope *Scope     // where the values given at an include hold; nil for none
+	With  *yaml.Node // the map under with of a resource in a type with Jinja; nil for none
 	entry.Subject
 
 	MayBeOff   bool // the caller reports missing values, as for a resource

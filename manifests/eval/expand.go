@@ -7,6 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/internal/valuenodes"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -38,7 +39,7 @@ const omittedTag = "!omitted"
 func (e *Env) mayExpand(n *yaml.Node) bool {
 	n = parse.Target(n)
 	if n.Kind == yaml.ScalarNode {
-		return strings.Contains(n.Value, "{") && (e.ccm || strings.Contains(n.Value, "${") || strings.Contains(n.Value, "{{"))
+		return strings.Contains(n.Value, "{") && (e.ccm || strings.Contains(n.Value, "${") || jinja.IsTemplate(n.Value))
 	}
 	return slices.ContainsFunc(n.Content, e.mayExpand)
 }
@@ -67,7 +68,9 @@ func (e *Env) expandList(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		}
 		expanded, ok := e.expand(f, child, kindOfItem(kind), g)
 		all = all && ok
-		if expanded != nil && expanded.Tag != omittedTag {
+		if expanded != nil && f.File.IsJinja && kind == model.Lines && expanded.Kind == yaml.SequenceNode {
+			made = append(made, expanded.Content...)
+		} else if expanded != nil && expanded.Tag != omittedTag {
 			made = append(made, expanded)
 		}
 	}
@@ -115,6 +118,9 @@ func (e *Env) refuseVariableName(f Frame, n *yaml.Node) bool {
 func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*yaml.Node, bool) {
 	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, len(n.Value)) {
 		return nil, false
+	}
+	if f.File.IsJinja {
+		return e.expandTask(f, n, kind, g)
 	}
 	at := func(int) *yaml.Node { return n }
 	e.warnDoubleBraces(f, n.Value, at)

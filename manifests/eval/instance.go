@@ -19,6 +19,7 @@ type Declared struct {
 	scope   *Scope      // has the defaults that all instances share
 	varying []*variable // the defaults with expressions, which each instance evaluates
 	values  rolevars.Role[*variable]
+	play    map[*rolevars.Role[*variable]]*role // of a play: its roles as they see each other; nil until one of them reads a value
 }
 
 // Variable describes a variable of a type.
@@ -37,7 +38,13 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	e.vars = variables{}
 	e.declareAll(s, vars)
 	d := &Declared{scope: &Scope{isClosed: true, dir: s.Dir, files: map[*parse.File]bool{s.File: true}}}
+	if s.IsPlay {
+		d.scope.play = d
+	}
 	d.scope.role = e.readFilesOfType(s, d)
+	if s.IsJinja {
+		e.declareTasks(s, d)
+	}
 	own := e.vars.list
 	e.vars = ofManifest
 	if n := parse.Lookup(s.Root, "facts"); n != nil && !parse.IsNull(n) {
@@ -102,7 +109,7 @@ func (s *Scope) GiveName(name string) {
 // reported there. It returns false when the value is null, which leaves the default in place.
 func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, bool) {
 	v := &variable{declaration: s.outer.vars[name].declaration, scope: s, caller: caller}
-	if v.typ == value.List && n.Kind == yaml.ScalarNode && !HasExpression(n) { // as for a resource, one item needs no brackets
+	if v.typ == value.List && n.Kind == yaml.ScalarNode && !HasExpression(n) && !caller.File.IsJinja { // as for a resource, one item needs no brackets
 		n = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Column: n.Column, Content: []*yaml.Node{n}}
 	}
 	v.isNull, v.overrides = false, []override{{level: s.instance, file: caller.File, node: n}}
@@ -151,6 +158,9 @@ func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 // locateTemplate returns the path of a template that a type names: in its folder, else in templates there,
 // else beside the caller that has given the path.
 func (e *Env) locateTemplate(f Frame, path string) string {
+	if f.File.IsJinja {
+		return e.locateForTask(f, "templates", path)
+	}
 	if !f.Scope.IsClosed() || filepath.IsAbs(path) || e.files.Read == nil {
 		return path
 	}

@@ -16,7 +16,7 @@ var callOfFiles = model.Pattern(`^\$\{(?s:.*[^\w.])?files\(`)
 // its operands to be an expression: in every edition, a text is a mistake here.
 func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	var x *value.Expr
-	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm {
+	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm && !f.File.IsJinja {
 		x = value.ScanWhole(text, model.ReadsOutputs.In(e.edition))
 	}
 	if x == nil {

@@ -46,7 +46,7 @@ type jinjaValues struct {
 func (j *jinjaValues) resource(path model.Value, secrets []string) templates.Resource {
 	e, f := j.env, j.frame
 	return templates.Resource{
-		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, Edition: e.editionOf(f), Scope: f.Scope,
+		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, Edition: e.editionOf(f), Scope: f.nameValues(),
 		Values: j, Project: projectFiles{e, &j.frame}, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.files.Read, Sink: e.sink,
 	}
 }
@@ -60,6 +60,11 @@ func (j *jinjaValues) take(out templates.Output) {
 }
 
 func (j *jinjaValues) Lookup(name string) (any, bool) {
+	if j.frame.Scope.hasTasks() {
+		if v, ok := j.lookupForTask(name); v != nil || !ok || name != "self" && name != "each" {
+			return v, ok
+		}
+	}
 	switch ref, item := j.frame.Ref, j.frame.Item; {
 	case name != "self" && name != "each" || j.Declares(name):
 	case name == "self" && ref != nil:
@@ -80,7 +85,7 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 
 func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
 	r := roleOf(j.frame.Scope)
-	if !isInValue && r == nil || j.Declares(name) {
+	if !isInValue && r == nil || j.Declares(name) || j.frame.Scope.hasTasks() {
 		return nil, true
 	}
 	v := j.env.findForRole(j.frame.Scope, name)
@@ -119,7 +124,7 @@ func (j *jinjaValues) read(v *variable) (any, bool) {
 }
 
 func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
-	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.findForRole(j.frame.Scope, d.Name)); v.secret {
+	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.findForRole(j.frame.Scope, d.Name)); v != nil && v.secret {
 		j.env.hide(result)
 	}
 	return j.put(d.Name, result)

@@ -260,6 +260,8 @@ func (e *Env) Evaluate(f Frame, n *yaml.Node) (any, Found, bool) {
 func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	n = parse.Target(n)
 	switch {
+	case f.File.IsJinja:
+		return e.evaluateTask(f, n, found)
 	case len(n.Content) > 0 && !e.sink.Spend(f.File.Pos(n), budget.Steps, 5*len(n.Content)):
 		return nil, false
 	case parse.IsNull(n):

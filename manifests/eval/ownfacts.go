@@ -179,7 +179,7 @@ func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 		fact.asked = true // first, because its default may lead back to it
 		fact.value = e.readFact(fact, &e.own.values)
 		if ownfacts.IsSecret(fact.node) {
-			e.hide(fact.value)
+			e.hide(ownfacts.SelectSecret(fact.node, fact.value))
 		}
 	}
 	if fact.value == nil {

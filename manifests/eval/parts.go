@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -56,6 +57,9 @@ func (e *Env) syntax(f Frame, text string) value.Syntax {
 
 // hasExpression reports whether a text has an expression.
 func (e *Env) hasExpression(f Frame, text string) bool {
+	if f.File.IsJinja {
+		return jinja.IsTemplate(text)
+	}
 	return strings.Contains(text, "{") && (e.syntax(f, text).Has(text) || e.ccm && ccm.Has(text))
 }
 

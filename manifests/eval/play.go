@@ -66,7 +66,7 @@ func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
 	case !model.RolesSeePlay.In(e.edition):
 		rolevars.Join(listValues(types), nil)
 	default:
-		e.joined, e.typesByName = types, byName
+		e.joined, e.typesByName = slices.DeleteFunc(types, (*Declared).isPlay), byName
 	}
 }
 
@@ -75,7 +75,7 @@ func (e *Env) startPlay() {
 	if e.joined == nil {
 		return
 	}
-	rolevars.Join(listValues(e.joined), listValues(e.running))
+	rolevars.Join(listValues(e.joined), listValues(slices.DeleteFunc(e.running, (*Declared).isPlay)))
 	e.joined = nil
 	for _, r := range e.roleList {
 		e.inherit(r)
@@ -122,7 +122,7 @@ func (e *Env) findInPlay(r *role, name string) (v *variable, owner *rolevars.Rol
 // findForRole returns the variable that Jinja in a scope reads under a name which the scope does not declare, nil for none.
 func (e *Env) findForRole(s *Scope, name string) *variable {
 	if r := roleOf(s); r != nil && model.RolesSeePlay.In(e.edition) {
-		v, _ := e.findInPlay(r, name)
+		v, _ := e.findInPlay(s.placeInPlay(r), name)
 		return v
 	}
 	return e.findPassed(name)

@@ -27,7 +27,7 @@ func (e *Env) AddToPlay(typeName string, in *Scope, properties *yaml.Node, isDec
 		return
 	}
 	r.mayBeOn, r.isOn = true, r.isOn || isDecided
-	if parent == nil {
+	if parent == nil || d.scope.isJinja { // it sees the properties of the instances above it
 		return
 	}
 	for name, v := range in.vars {

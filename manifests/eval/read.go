@@ -21,6 +21,9 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 		r.RefuseNull(p, key, n)
 		return model.Value{}, Found{}, false
 	}
+	if f.File.IsJinja && p.Path && p.Purpose == model.ForContent && p.Kind == model.Line {
+		return e.readSourceOfTask(f, n)
+	}
 	switch p.Kind { // conditions contain names of values, not expressions
 	case model.Condition:
 		v, ok := e.readCondition(f, n)

@@ -108,7 +108,7 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 // WarnSource warns of a file that is copied as it stands although it names a
 // variable of the manifest: it was probably meant as a template.
 func (e *Env) WarnSource(f Frame, v model.Value) {
-	if len(e.vars.list) == 0 && f.Scope == nil || e.files.Peek == nil || v.Text == "" || strings.Contains(v.Text, "://") {
+	if len(e.vars.list) == 0 && f.Scope == nil || e.files.Peek == nil || f.File.IsJinja || v.Text == "" || strings.Contains(v.Text, "://") {
 		return
 	}
 	path := v.Text

@@ -31,6 +31,9 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 	files, ok := folder.Choose(n)
 	e.unread = e.unread || !ok
 	for _, f := range files {
+		if s.IsPlay {
+			f.Rank = max(f.Rank, rolevars.Vars)
+		}
 		switch {
 		case f.Path.Text == "":
 		case !f.IsAnsible:

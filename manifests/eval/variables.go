@@ -167,6 +167,8 @@ type Scope struct {
 	dir      string              // the folder of that type
 	caller   *Frame              // declares that instance
 	instance string              // the id of that instance
+	isJinja  bool                // that type has expressions: jinja
+	play     *Declared           // that type, if it has play: true
 	facts    map[string]*ownFact // that the type declares; an instance has its own copies of those that it has used
 
 	outer  *Scope
@@ -293,6 +295,9 @@ type Source struct {
 	Dir   string // absolute
 	Scope *Scope // where the values given at an include hold; nil for none
 	IsOff bool   // its include is: the file declares variables, and gives no values
+
+	IsPlay bool       // it is a type with play: true
+	Facts  *yaml.Node // a map of the facts among the resources of a type with Jinja; may be nil
 }
 
 // hasExpression reports whether the value of a variable depends on expressions.

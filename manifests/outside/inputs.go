@@ -23,6 +23,7 @@ type Inputs struct {
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 	Foreign bool                                           // the facts and the environment are not known
 
+	LacksValues    bool // see manifests.Inputs
 	ListsEncrypted bool // follow the uses of encrypted values
 
 	IsOfRole    func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil

@@ -27,7 +27,7 @@ func ParseFact(text, format string, spend *budget.Budget) (any, error) {
 			}
 		}
 		return lines, nil
-	case "json":
+	case "json", "result", "stat": // the reader writes the last two as JSON
 		return parseJSON(text, spend)
 	case "yaml":
 		return parseYAML(text, spend)

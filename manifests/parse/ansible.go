@@ -1,6 +1,8 @@
 package parse
 
 import (
+	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -77,4 +79,9 @@ func FlattenAsAnsible(n *yaml.Node) []*yaml.Node {
 	return slices.Concat(slices.SortedStableFunc(slices.Chunk(list, 2), func(a, b []*yaml.Node) int {
 		return ranks[Target(a[0]).Value] - ranks[Target(b[0]).Value]
 	})...)
+}
+
+// Show returns the path for messages of a relative path that the file names.
+func (f *File) Show(path string) string {
+	return filepath.Join(cmp.Or(f.Base, filepath.Dir(f.Path)), path)
 }

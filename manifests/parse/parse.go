@@ -27,6 +27,9 @@ type File struct {
 
 	IsAnsible bool // it holds variables of Ansible: Check accepts tags, and the last of repeated keys
 
+	IsJinja bool   // it is a type with expressions: jinja
+	Base    string // the directory that its relative paths start at, as messages show it; "" for its own
+
 	HoldsValues bool // it is a file of values, which may be encrypted one by one
 
 	Exceeded string // the message about a limit that the file exceeds; it quotes nothing of the file

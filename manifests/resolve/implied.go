@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -47,6 +48,7 @@ func findNearest(dir string, occupied, found map[string]int) int {
 // joinImplied adds those of the edges that close no cycle: an order that is
 // written down holds, also over several resources. by is the By of the edges.
 func joinImplied(resources []model.Resource, edges [][2]int, by model.EdgeKind) {
+	edges = slices.DeleteFunc(edges, func(e [2]int) bool { return resources[e[0]].KeepsPlace && e[1] > e[0] })
 	if len(edges) == 0 {
 		return
 	}

@@ -95,7 +95,7 @@ func refuseSecondPaths(in entry.Entries, sink *entry.Sink) {
 			continue
 		}
 		o := in.Occupied[other]
-		if o.Path == p.Path || o.Resource == p.Resource {
+		if o.Path == p.Path || o.Resource == p.Resource || areTasks(in, o.Resource, p.Resource) {
 			continue
 		}
 		r := &in.Resources[p.Resource]

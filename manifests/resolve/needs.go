@@ -39,7 +39,8 @@ func addLateNeeds(in entry.Entries, sink *entry.Sink) {
 		claimNeeds(r)
 		refuseAbsentSources(in, n, sink)
 	}
-	addWishes(in, wishes, sink)
+	isLaterTask := func(w entry.Wish) bool { return w.On > w.From && areTasks(in, w.From, w.On) }
+	addWishes(in, slices.DeleteFunc(wishes, isLaterTask), sink)
 }
 
 // refuseAbsentSources reports a resource that removes a source of another one, or a directory above it.

@@ -77,12 +77,21 @@ func refuseSecondOwners(in entry.Entries, sink *entry.Sink) {
 		if !taken || shareDirectory(in, owner{n, c}, other) || shareDirectory(in, other, owner{n, c}) {
 			continue
 		}
+		if areTasks(in, n, other.resource) { // so that a plan knows that the first one may change what the second one finds
+			in.Resources[n].Upstream = append(in.Resources[n].Upstream, model.Edge{On: other.resource, By: model.ByObject})
+			continue
+		}
 		refused = n
 		isSecondPath := other.Name != c.Name && c.Part == model.PartAttributes // see refuseSecondPaths
 		if !isSecondPath && in.IDs[n] != in.IDs[other.resource] {              // a name that is given twice has its own message
 			refuseOwner(in, owner{n, c}, other, sink)
 		}
 	}
+}
+
+// areTasks reports whether two resources are tasks, which act one after the other on whatever they find.
+func areTasks(in entry.Entries, a, b int) bool {
+	return in.Resources[a].KeepsPlace && in.Resources[b].KeepsPlace
 }
 
 // shareDirectory reports whether one resource only declares the directory that the other one provides

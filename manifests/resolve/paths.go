@@ -76,7 +76,7 @@ func addParents(in entry.Entries, sink *entry.Sink) {
 			continue
 		}
 		above := in.Occupied[at]
-		if !above.Leaf && !above.Whole {
+		if !above.Leaf && !above.Whole || areTasks(in, w.resource, above.Resource) {
 			edges = append(edges, [2]int{w.resource, above.Resource})
 			continue
 		}

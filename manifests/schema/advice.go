@@ -114,7 +114,7 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"line", "backrefs", "write replace instead of line, with $1 for a group of match"},
 	{"line", "match_for_absence", "leave it out: ensure: absent removes what match finds"},
 	{"block", "block lines", "content"},
-	{"block", "marker marker_begin marker_start marker_end", "the markers hold the name of the resource, and comment is what they start with"},
+	{"block", "marker_begin marker_start marker_end", "write marker with {mark}, which stands for BEGIN and END"},
 	{"cron", "job", "command"},
 	{"cron", "minute hour day monthday daymonth month weekday dayweek special special_time", `write all of the time as schedule, such as "30 2 * * mon" or @daily`},
 	{"cron", "cron_file", "leave it out: each job has a file of its own"},

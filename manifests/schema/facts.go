@@ -7,8 +7,9 @@ var FactProperties = []model.Property{
 	{Name: "command", Kind: model.CommandLine, Meaning: "a command that prints the value, and changes nothing", Example: "uname -n"},
 	{Name: "file", Kind: model.Line, Path: true, Meaning: "a file of the machine that holds the value", Example: "/etc/machine-id"},
 	{
-		Name: "format", Kind: model.Choice, Choices: []string{"text", "lines", "json", "yaml"}, Default: "text", Example: "lines",
-		Meaning: "text is a string without the white space around it; lines is a list of the lines that are not empty",
+		Name: "format", Kind: model.Choice, Choices: []string{"text", "lines", "json", "yaml", "result", "stat"}, Default: "text", Example: "lines",
+		Meaning: "text is a string without the white space around it; lines is a list of the lines that are not empty; " +
+			"result and stat are the maps that Ansible registers for a command and for a file",
 	},
 	{Name: "default", Kind: model.AnyValue, Meaning: "the value when the file or the program does not exist", Example: "none"},
 	{Name: "require", Kind: model.Refs, Meaning: "read the fact after these resources have run", Example: "package#php"},

@@ -57,6 +57,7 @@ type Fill struct {
 	From         []string            // the expressions as they are written
 	Raw          bool                // it is a single raw expression
 	Number       bool                // it is a single expression whose value is a number
+	IsRendered   bool                // Jinja has made it, so it counts as if it were written out
 	Template     string              // the text with a placeholder byte for each value
 	Placeholders *model.Placeholders // of a command; nil for other texts
 }
@@ -144,7 +145,7 @@ func (r Reader) Read(p *model.Property, n *yaml.Node) (model.Value, bool) {
 // ValueAt returns the text of a scalar with its place and its placeholders.
 func (r Reader) ValueAt(n *yaml.Node) model.Value {
 	v := model.Value{Pos: r.File.Pos(n), Text: n.Value, Quoted: n.Style != 0}
-	if f := r.Of(n); f != nil {
+	if f := r.Of(n); f != nil && !f.IsRendered {
 		v.Quoted = v.Quoted && !f.Number
 		if v.Placeholders = f.Placeholders; f.Placeholders == nil || n.Value != f.Template {
 			v.Placeholders = &model.Placeholders{Template: cmp.Or(f.Template, model.PlaceholderByte), Expressions: f.From, ArePlain: f.isPlain(n.Value)}

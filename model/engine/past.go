@@ -54,3 +54,13 @@ func rankMaker(r, candidate *model.Resource) int {
 
 // onlyRuns reports whether a resource makes nothing, and runs what others have made.
 func onlyRuns(r *model.Resource) bool { return len(r.Footprint.Definitions) > 0 }
+
+// findInstaller returns the id of the last candidate that installs software, or "".
+func findInstaller(candidates []*model.Resource) string {
+	for _, c := range slices.Backward(candidates) {
+		if len(c.Footprint.Installs) > 0 {
+			return c.ID()
+		}
+	}
+	return ""
+}

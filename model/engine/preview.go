@@ -118,6 +118,8 @@ func findDoubt(t *Task, d *model.Decision, err error) string {
 		return t.Ask.Ahead.Doubt()
 	case len(d.Guards) > 0: // a guard may read anything
 		return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt(), t.first)
+	case t.Resource.KeepsPlace && !d.Act && d.Action == model.ActionRemove: // a task has no edge to the package that brings its file
+		return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt(), findInstaller(t.earlier))
 	}
 	return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
 }

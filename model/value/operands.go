@@ -44,7 +44,7 @@ func scanOperands(text string, outputs bool) *Expr {
 		return nil
 	}
 	e := &Expr{}
-	if !e.scanCodeWith(text, len("${"), outputs) || len(e.Paths) == 0 && !numberRange().MatchString(head) {
+	if !e.scanCodeWith(text, len("${"), outputs) || len(e.Paths) == 0 && !numberRange().MatchString(head) && !wrapsLookup(e.Code) {
 		return nil
 	}
 	return e

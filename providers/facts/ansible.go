@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"os/user"
 	"runtime"
 	"slices"
 	"strconv"
@@ -18,18 +19,22 @@ import (
 // ListForAnsible returns the names for which ForAnsible may have a value.
 func ListForAnsible() []string {
 	return strings.Fields(`fqdn local mounts selinux machine_id service_mgr python python_version distribution_version distribution_minor_version
-		processor_count processor_cores processor_threads_per_core processor_vcpus virtualization_type virtualization_role`)
+		processor_count processor_cores processor_threads_per_core processor_vcpus virtualization_type virtualization_role
+		env fips user_id user_dir`)
 }
 
 // ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
 // does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
 // The fact python is a map[string]string of executable and version. The fact local is an error, or a
-// map[string]any from the name of each file in facts.d to its text or an error. The fact selinux is a
+// map[string]any from the name of each file in facts.d to its text or an error. The facts selinux and env are a
 // map[string]string, and mounts is a list of such maps.
 func ForAnsible(ctx context.Context, name string) any {
 	root := os.DirFS("/")
 	if name == "mounts" {
 		return describeMounts(ctx, root)
+	}
+	if name == "env" || name == "user_id" || name == "user_dir" {
+		return describeLogin(name)
 	}
 	if name != "fqdn" {
 		return readForAnsible(root, name)
@@ -39,6 +44,21 @@ func ForAnsible(ctx context.Context, name string) any {
 		return nil
 	}
 	return findFullNameForAnsible(ctx, host)
+}
+
+// describeLogin returns the facts about the user who runs settle. The environment has only the variables that
+// are the same under a timer as in a shell, so that a file does not depend on who starts the run.
+func describeLogin(name string) any {
+	me, err := user.LookupId(strconv.Itoa(os.Geteuid()))
+	switch {
+	case err != nil:
+		return nil
+	case name == "user_id":
+		return me.Username
+	case name == "user_dir":
+		return me.HomeDir
+	}
+	return map[string]string{"HOME": me.HomeDir, "USER": me.Username, "LOGNAME": me.Username, "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
 }
 
 // findFullNameForAnsible returns Ansible's fqdn for a host name, or nil.
@@ -74,6 +94,8 @@ func readForAnsible(root fs.FS, name string) any {
 		if readText(root, "proc/1/comm") == "systemd" {
 			text = "systemd"
 		}
+	case "fips":
+		text = cmp.Or(readText(root, "proc/sys/crypto/fips_enabled"), "0")
 	case "machine_id":
 		text = cmp.Or(readText(root, "var/lib/dbus/machine-id"), readText(root, "etc/machine-id"))
 	case "virtualization_type":

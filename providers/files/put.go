@@ -19,7 +19,11 @@ import (
 // path was replaced, also when err is set. Lost names the extended attributes of
 // the former file that could not be kept.
 func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
-	p, base, err := openOrMakeParent(path, n.Parents, n.Labelling.ByPolicy)
+	above := disk.NewFile{Kind: disk.Directory, Labelling: disk.Labelling{ByPolicy: n.Labelling.ByPolicy}}
+	if n.SameParents {
+		above.Mode, above.UID, above.GID = n.Mode, n.UID, n.GID
+	}
+	p, base, err := openOrMakeParent(path, n.Parents, above)
 	if err != nil {
 		return false, nil, err
 	}
@@ -275,12 +279,12 @@ func (p *parent) writeInPlace(base string, n *disk.NewFile, label chosenLabel) (
 	return true, p.set(i, base, n.Mode, n.UID, n.GID)
 }
 
-// openOrMakeParent opens the directory of a path. With parents it makes the missing ones first.
-func openOrMakeParent(path string, parents, byPolicy bool) (*parent, string, error) {
+// openOrMakeParent opens the directory of a path. With parents it makes the missing ones first, each as above.
+func openOrMakeParent(path string, parents bool, above disk.NewFile) (*parent, string, error) {
 	p, base, err := openParent(path)
 	if parents && errors.Is(err, unix.ENOENT) {
 		makingParents.Lock()
-		err = makeParents(path, byPolicy)
+		err = makeParents(path, above)
 		makingParents.Unlock()
 		if err != nil {
 			return nil, "", err
@@ -294,7 +298,7 @@ func openOrMakeParent(path string, parents, byPolicy bool) (*parent, string, err
 var makingParents sync.Mutex
 
 // makeParents creates the missing directories above a path. The caller holds makingParents.
-func makeParents(path string, byPolicy bool) error {
+func makeParents(path string, above disk.NewFile) error {
 	p, _, err := openParent(path)
 	if err == nil {
 		p.close()
@@ -303,10 +307,10 @@ func makeParents(path string, byPolicy bool) error {
 		return err
 	}
 	dir := filepath.Dir(path)
-	if err := makeParents(dir, byPolicy); err != nil {
+	if err := makeParents(dir, above); err != nil {
 		return err
 	}
-	_, _, err = Put(dir, disk.NewFile{Kind: disk.Directory, Labelling: disk.Labelling{ByPolicy: byPolicy}})
+	_, _, err = Put(dir, above)
 	if errors.Is(err, errCreatedMeanwhile) {
 		return nil // by a command, or another run
 	}

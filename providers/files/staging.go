@@ -48,7 +48,7 @@ type Placement struct {
 // directory or missing.
 func NewStaging(path string, purge bool) (*Staging, error) {
 	parents := listMissingParents(path)
-	p, base, err := openOrMakeParent(path, true, false)
+	p, base, err := openOrMakeParent(path, true, disk.NewFile{Kind: disk.Directory})
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -18,6 +19,8 @@ func Queries(opts Options) func(b *model.Body) func(context.Context) model.Readi
 	w := &world{Options: opts}
 	return func(b *model.Body) func(context.Context) model.Reading {
 		c := w.decodeQuery(b)
+		c.registers = b.Text("format") == "result"
+		c.acceptsAny = c.registers && !b.Has("returns")
 		return func(ctx context.Context) model.Reading { return c.query(ctx, model.MaxReply) }
 	}
 }
@@ -48,6 +51,9 @@ func (c *command) query(ctx context.Context, reply int) model.Reading {
 	}
 	cmd := c.process(who, c.argv, c.w.Commands.nextTag())
 	if _, err := c.w.LookPath(c.argv[0], cmd.Dir, cmd.Path); err != nil {
+		if c.acceptsAny && errors.Is(err, fs.ErrNotExist) { // the code that Ansible gives a missing program
+			return c.describeResult(int(syscall.ENOENT), "", "")
+		}
 		return model.Reading{Err: err, IsMissing: errors.Is(err, fs.ErrNotExist)}
 	}
 	cmd.Reply = reply
@@ -55,7 +61,10 @@ func (c *command) query(ctx context.Context, reply int) model.Reading {
 	switch {
 	case err != nil:
 		return model.Reading{Err: c.redactError(err)}
-	case exit.Signal == "" && slices.Contains(c.returns, exit.Code):
+	case exit.Signal == "" && (c.acceptsAny || slices.Contains(c.returns, exit.Code)):
+		if c.registers {
+			return c.describeResult(exit.Code, string(exit.Reply), exit.Output)
+		}
 		return model.Reading{Text: string(exit.Reply)}
 	case c.sensitive || strings.TrimSpace(exit.Output) == "":
 		err = errors.New(exit.String())

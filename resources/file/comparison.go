@@ -91,6 +91,9 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if c.differs() && !p.mustExist && !isShared {
 		c.rival = f.findRival(c)
 	}
+	if c.rival != nil && c.rival.base.IsTask && f.base.IsTask { // each acts at its place
+		c.rival = nil
+	}
 	if c.rival != nil && f.recurse && p.path != f.path {
 		return &comparison{desired: p, have: have}, nil // a declared resource wins over the copy
 	}

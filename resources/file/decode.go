@@ -28,6 +28,8 @@ func (w *world) decode(b *model.Body) model.Spec {
 		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), own: b.Bool("own"),
 	}
 	f.mode, f.symbolic = decodeAnyMode(b)
+	f.sameParents = b.Bool("same_parents") && f.kind == disk.Directory
+	f.parents = f.parents || f.sameParents
 	if b.Has("content") {
 		content := b.Text("content")
 		f.content = &content
@@ -193,6 +195,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		found                         bool
 		property, message, suggestion string
 	}{
+		{isOwn(b, "same_parents") && b.Bool("same_parents") && !f.sameParents, "same_parents", "same_parents is for a directory", "set ensure: directory, or write parents: true"},
 		{f.kind == disk.Link && !b.Has("target"), "target", "a link needs a target", ""},
 		{f.kind != disk.Link && isOwn(b, "target"), "target", "target is for links", "set ensure: link"},
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},

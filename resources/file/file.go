@@ -100,33 +100,34 @@ func (w *world) declaredAt(path string) *file {
 
 // file is one resource as declared.
 type file struct {
-	w          *world
-	ref        model.Ref
-	pos        model.Pos
-	base       model.Base
-	path       string // absolute
-	kind       disk.Kind
-	content    *string           // nil: not declared
-	source     string            // absolute; "": not declared
-	decrypted  map[string]string // as in model.About
-	download   *download.Request // of a source URL; nil: not declared
-	recurse    bool
-	target     string
-	owner      string
-	group      string
-	setype     string
-	mode       *uint32
-	symbolic   *symbolicMode // a mode that depends on the present one; mode is nil then
-	onlyCreate bool          // replace: false: an entry that exists keeps its content
-	inPlace    bool          // write: in_place
-	parents    bool
-	backup     bool
-	validator  kit.Validator
-	force      bool
-	spared     []string // the patterns of spare
-	timeout    time.Duration
-	sensitive  bool
-	own        bool
+	w           *world
+	ref         model.Ref
+	pos         model.Pos
+	base        model.Base
+	path        string // absolute
+	kind        disk.Kind
+	content     *string           // nil: not declared
+	source      string            // absolute; "": not declared
+	decrypted   map[string]string // as in model.About
+	download    *download.Request // of a source URL; nil: not declared
+	recurse     bool
+	target      string
+	owner       string
+	group       string
+	setype      string
+	mode        *uint32
+	symbolic    *symbolicMode // a mode that depends on the present one; mode is nil then
+	onlyCreate  bool          // replace: false: an entry that exists keeps its content
+	inPlace     bool          // write: in_place
+	parents     bool
+	sameParents bool
+	backup      bool
+	validator   kit.Validator
+	force       bool
+	spared      []string // the patterns of spare
+	timeout     time.Duration
+	sensitive   bool
+	own         bool
 
 	keepsVaults bool // decrypt: false
 

@@ -35,6 +35,7 @@ var properties = []model.Property{
 	{Name: "replace", Kind: model.Bool, Default: "true", Meaning: "false creates a missing file and never changes the content of an existing one", Example: "false"},
 	{Name: "write", Kind: model.Choice, Choices: []string{"replace", "in_place"}, Default: "replace", Meaning: "replace writes a new file and renames it over the old one; in_place writes into the existing file. Use in_place for mount points, and for files whose directory or group is not yours. A crash during in_place can leave incomplete content. A link at the path is replaced by a file in both cases", Example: "in_place"},
 	{Name: "parents", Kind: model.Bool, Default: "false", Meaning: "create missing parent directories", Example: "true"},
+	{Name: "same_parents", Kind: model.Bool, Default: "false", Meaning: "of a directory: create missing parent directories, with its owner, group and mode", Example: "true"},
 	{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the replaced or removed file in the backup of the run, for settle restore", Example: "true"},
 	{Name: "validate", Kind: model.CommandLine, Meaning: "a command that must exit 0 before the new file replaces the old one; % or %s stands for the path of the new file, and %% for a percent sign", Example: "visudo -cf %"},
 	{Name: "force", Kind: model.Bool, Default: "false", Meaning: "allow settle to replace or remove a directory with everything in it, or to replace a file by a directory", Example: "true"},

@@ -97,7 +97,7 @@ func (f *file) remove(c *comparison) (done bool, err error) {
 // directly: nothing sees the new file before its checksum was compared.
 func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
 	n := c.newFile(f.inPlace)
-	n.Force, n.Parents = f.force, f.parents
+	n.Force, n.Parents, n.SameParents = f.force, f.parents, f.sameParents
 	n.Labelling = disk.Labelling{Type: c.setype, ByPolicy: model.LabelsByPolicy.In(f.base.Edition)}
 	switch {
 	case c.showsContent && c.download != nil:

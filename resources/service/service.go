@@ -36,7 +36,7 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode: func(b *model.Body) model.Spec {
-			s := &service{machine: shared, declaration: decode(b), ref: b.Ref}
+			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, isTask: b.IsTask}
 			shared.declare(s, b)
 			return s
 		},
@@ -60,6 +60,7 @@ type service struct {
 	declaration
 	machine *machine
 	ref     model.Ref
+	isTask  bool
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -115,10 +116,15 @@ func (s *service) refuseSecondName(unit, id string) error {
 	if s.isLeftover {
 		return nil
 	}
-	if other, found := s.machine.declared.LoadOrStore(id, s); found && other.(*service).ref != s.ref {
+	if other, found := s.machine.declared.LoadOrStore(id, s); found && s.isRivalOf(other.(*service)) {
 		return fmt.Errorf("%s is another name of %s, which %s declares: declare it in one place", unit, id, other.(*service).ref)
 	}
 	return nil
+}
+
+// isRivalOf is false for two tasks, each of which acts at its place.
+func (s *service) isRivalOf(other *service) bool {
+	return other.ref != s.ref && !(other.isTask && s.isTask)
 }
 
 // Check asks the service manager for the unit's state and compares it with the

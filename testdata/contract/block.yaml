@@ -30,3 +30,16 @@
 - name: a block that was written by hand
   by_hand: "printf 'first\\n# BEGIN settle: backends\\na\\n# END settle: backends\\nlast\\n' >hosts"
   resources: "- block: [backends: {path: hosts, content: a}]"
+
+- name: a block with the marker of Ansible
+  setup: echo first >hosts
+  resources: |
+    - block: [backends: {path: hosts, content: "a\nb\n", marker: "# {mark} ANSIBLE MANAGED BLOCK"}]
+  verify: printf 'first\n# BEGIN ANSIBLE MANAGED BLOCK\na\nb\n# END ANSIBLE MANAGED BLOCK\n' | cmp - hosts
+  drift: sed -i s/^b$/other/ hosts
+  pruned: echo first | cmp - hosts
+
+- name: a block that Ansible has written
+  by_hand: "printf '<!-- BEGIN a -->\\na\\n<!-- END a -->\\n' >page"
+  resources: |
+    - block: [a: {path: page, content: a, marker: "<!-- {mark} a -->"}]

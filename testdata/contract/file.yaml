@@ -96,3 +96,10 @@
   verify: test "$(ls -A conf.d)" = site
   drift: touch conf.d/another
   pruned: test -d conf.d && test ! -e conf.d/site
+
+- name: parents that are like their directory
+  setup: mkdir -m 755 old
+  resources: |
+    - file: [deep: {path: old/new/deep, ensure: directory, mode: "0750", same_parents: true}]
+  verify: test "$(stat -c %a old old/new old/new/deep | xargs)" = '755 750 750'
+  pruned: test ! -e old/new

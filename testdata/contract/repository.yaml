@@ -35,3 +35,20 @@
     - repository: [vendor: {url: "http://127.0.0.1:9/a"}]
     - file: [/etc/apt/sources.list.d/vendor.sources: {content: ""}]
   conflict: [repository#vendor, file#/etc/apt/sources.list.d/vendor.sources]
+
+- name: lines in the places of Ansible
+  machine: true
+  setup: printf '# ours\n# deb http://127.0.0.1:9/off stable main\ndeb http://127.0.0.1:9/old  stable main\n' >/etc/apt/sources.list.d/other.list
+  resources: |
+    - repository:
+        - "deb [arch=amd64] http://127.0.0.1:9/new stable main": {ansible: true}
+        - "deb http://127.0.0.1:9/named stable main": {ansible: true, file: named}
+        - "deb http://127.0.0.1:9/off stable main": {ansible: true}
+        - "deb http://127.0.0.1:9/old stable main": {ansible: true, ensure: absent}
+  verify: |
+    cd /etc/apt/sources.list.d
+    grep -xF 'deb [arch=amd64] http://127.0.0.1:9/new stable main' 127_0_0_1_9_new.list
+    grep -xF 'deb http://127.0.0.1:9/named stable main' named.list
+    printf '# ours\ndeb http://127.0.0.1:9/off stable main\n' | cmp - other.list
+  drift: rm /etc/apt/sources.list.d/named.list
+  pruned: grep /off /etc/apt/sources.list.d/other.list && test ! -e /etc/apt/sources.list.d/named.list

@@ -113,7 +113,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	if o.Named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
 		o.AllowMissingKey()
 	}
-	src.Inputs = o.Inputs
+	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == "validate"
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, read: &inputfiles.Memory{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.read
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is

@@ -79,6 +79,8 @@ type Catalog struct {
 	Env     *eval.Env
 	Sink    *entry.Sink
 	Edition int // of the manifest
+	// RefusesDecisions makes a problem of each open decision, also of one that this machine does not reach.
+	RefusesDecisions bool
 	// ReadEdition sets the edition of a type's file. It returns false after reporting a wrong one.
 	ReadEdition func(*parse.File) bool
 	// AdviseUnknown is that of manifests.Folders, and may be nil.
@@ -92,6 +94,7 @@ type Catalog struct {
 	reading []string           // the types that are being read, each of which uses the next
 	hasAll  bool               // Types.Names has the names of all folders
 
+	decisions  model.Problems    // see ListDecisions
 	unfinished map[string]string // the folders that lack a definition or a valid name, by name
 }
 
@@ -107,7 +110,7 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 		}
 		for key := range parse.Pairs(parse.Target(n)) {
 			switch at := slices.Index(c.reading, key.Value); {
-			case c.Types.ByName[key.Value] != nil:
+			case c.Types.ByName[key.Value] != nil, f.IsJinja && slices.Contains(schema.TaskEntries, key.Value):
 			case at >= 0:
 				f.Refuse(c.Sink, key, "these types use each other: "+strings.Join(c.reading[at:], ", ")+", "+key.Value, "move what they share into a third type")
 				c.addUnread(key.Value)

@@ -26,6 +26,10 @@ type Folder struct {
 	IsShipped bool   // it is part of settle, so Dir exists for Files.Read alone
 	outline.Section
 
+	Handlers *yaml.Node // entries that run only when they are notified; nil for none
+	IsPlay   bool
+	facts    *yaml.Node // a map of the facts among the entries of a type with Jinja
+
 	Vocabulary *schema.Vocabulary // of its instances
 	Declared   *eval.Declared
 	Variables  []Variable // with name and ensure
@@ -90,6 +94,7 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	for key, under := range parse.Pairs(f.Root) {
 		r.readKey(key, under)
 	}
+	r.readTasks()
 	r.declare()
 	r.readIdentity()
 	r.describe()
@@ -100,6 +105,7 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	isValid := c.Sink.Count() == before
 	c.reading = append(c.reading, folder.Name)
 	c.OpenAll(f, folder.Entries, folder.Defaults)
+	c.OpenAll(f, folder.Handlers, nil)
 	c.reading = c.reading[:len(c.reading)-1]
 	return isValid && c.Types.ByName[folder.Name] == nil // it is there already if it uses itself
 }
@@ -147,7 +153,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 	case p == nil:
 		u := schema.UnknownTypeKey(key.Value)
 		f.File.Refuse(r.Sink, key, u.Message, u.Suggestion)
-	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks", "alerts"}, p.Name): // they have readers of their own
+	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks", "alerts", "handlers"}, p.Name): // they have readers of their own
 	case p.Name == "resources":
 		f.Entries = under
 	case p.Name == "defaults":

@@ -45,6 +45,7 @@ func (r reader) declare() {
 	}
 	for key, under := range parse.Pairs(written) {
 		switch {
+		case f.File.IsJinja: // they are values of Ansible, which Declare reads
 		case !IsName(key.Value):
 			r.refuse("vars", key, fmt.Sprintf("%q is no name of a property", key.Value), "use lower-case letters, digits and _")
 		case slices.Contains(reserved, key.Value):
@@ -59,7 +60,7 @@ func (r reader) declare() {
 			vars.Content = append(vars.Content, word(name), r.complete(name, &yaml.Node{Kind: yaml.MappingNode}))
 		}
 	}
-	f.Declared = r.Env.Declare(eval.Source{File: f.File, Dir: f.Dir}, vars)
+	f.Declared = r.Env.Declare(eval.Source{File: f.File, Dir: f.Dir, IsPlay: f.IsPlay, Facts: f.facts}, vars)
 	for _, declared := range f.Declared.Variables() {
 		if declared.IsOfRole && slices.Contains(reserved, declared.Name) { // its templates read it, but an instance cannot give it
 			continue

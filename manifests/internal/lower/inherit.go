@@ -32,7 +32,9 @@ func (r *resource) inherit() {
 	for _, way := range r.ways {
 		r.inheritOwn(way)
 		for _, u := range way {
-			r.addTags(u.Get("tags"))
+			if r.Listens == nil { // a tag would also select all that notify a handler
+				r.addTags(u.Get("tags"))
+			}
 			if keep := u.Get("keep"); keep != nil && keep.Bool {
 				r.Set("keep", *keep)
 			}

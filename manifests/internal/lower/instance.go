@@ -28,10 +28,11 @@ func (l *lowering) instantiate(uses []*use) (made []*instance) {
 			if (u.Off != "") != isOff {
 				continue
 			}
-			unread := l.env.MarkReads()
+			since, unread := l.sink.Mark(), l.env.MarkReads()
 			l.give(u)
 			if isOff {
 				l.env.TurnReadsOff(unread, l.env.MarkReads())
+				l.sink.DropComputedSince(since)
 			}
 			object, named := l.identify(u), l.instances[u.id]
 			switch same := byObject[object]; {
@@ -40,7 +41,7 @@ func (l *lowering) instantiate(uses []*use) (made []*instance) {
 				continue
 			case isOff && named != nil:
 				continue
-			case !isOff && same != nil:
+			case !isOff && same != nil && !l.areTasks(same.Declaration, u.Declaration):
 				u.instance, same.uses = same, append(same.uses, u)
 				l.unite(same, u)
 			default:

@@ -45,6 +45,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 		return entry.Entries{}
 	}
 	l.collect(parts, make([]*use, 0, len(opts.Folders)))
+	l.arrangeTasks()
 	l.merge()
 	l.add()
 	l.link()
@@ -61,17 +62,17 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 		r := &resource{Declaration: c, in: in, index: -1}
 		if in != nil {
 			l.noteRelative(c)
-			r.isPrivate = in.name(c, nameObject(c))
+			r.isPrivate = l.name(in, c, nameObject(c))
 		}
 		return part{resource: r}
 	}
 	if in != nil {
 		isPublic := folder.IsObject && (len(folder.Identity) == 0 || slices.Contains(folder.Identity, "name"))
 		public := ""
-		if isPublic {
+		if isPublic || in.folder.IsPlay && folder.File.IsJinja {
 			public = c.Name
 		}
-		in.name(c, public)
+		l.name(in, c, public)
 	}
 	u := &use{Declaration: c, id: c.Ref.String(), folder: folder, in: in}
 	l.uses[c.Type] = append(l.uses[c.Type], u)
@@ -94,12 +95,20 @@ func (l *lowering) noteRelative(c *decode.Declaration) {
 
 // open reads the resources of an instance.
 func (l *lowering) open(in *instance) {
+	f := in.folder
+	if f.File.IsJinja && in.Off != "" { // as in Ansible, nothing of it is evaluated
+		return
+	}
 	since := l.sink.Mark()
 	l.check(in)
-	f := in.folder
 	in.local = map[model.Ref]string{*in.Frame.Ref: in.id}
 	section := decode.Section{Section: f.Section, Dir: f.Dir, Scope: in.scope, Off: in.Off, Settings: in.Settings, Waits: in.ListWaits()}
 	l.readParts(in, section)
+	if f.Handlers != nil {
+		handlers := section
+		handlers.Entries, handlers.HasHandlers = f.Handlers, true
+		l.readParts(in, handlers)
+	}
 	for _, p := range in.parts {
 		in.localize(p.declaration())
 	}
@@ -119,10 +128,12 @@ func (l *lowering) open(in *instance) {
 // readParts reads the resources of an instance. One that is the same in all instances, such as the
 // package of a site, is read for the first of them and shared by the others.
 func (l *lowering) readParts(in *instance, section decode.Section) {
-	mayShare := section.Off == "" && len(section.Waits) == 0 && !strings.Contains(in.folder.File.Text.All, "defaults")
+	mayShare := section.Off == "" && len(section.Waits) == 0 && !strings.Contains(in.folder.File.Text.All, "defaults") && !section.File.IsJinja
 	var current outline.Item
 	skip := func(item outline.Item) bool {
-		current = item
+		if current = item; section.File.IsJinja {
+			in.declared = entry.Put(in.declared, model.Ref{Type: item.Type.Name, Name: item.Name.Value}, true)
+		}
 		r := l.constant[item.Name]
 		if r == nil || !mayShare {
 			return false
@@ -195,6 +206,7 @@ func (l *lowering) add() {
 		}
 		r.index = index
 		added := &out.Resources[index]
+		added.KeepsPlace, added.IsOfTask, added.IsHandler = r.Frame.File.IsJinja, r.findTask() != nil, r.Listens != nil
 		for _, in := range r.instances {
 			added.Instances, in.members = append(added.Instances, in.id), append(in.members, r)
 		}

@@ -32,6 +32,7 @@ func (l *lowering) merge() {
 		switch first := byObject[key]; {
 		case first == nil:
 			byObject[key], r.last = r, r
+		case l.areTasks(first.Declaration, r.Declaration):
 		case !haveOneOrigin(first.last.Declaration, r.Declaration):
 			l.mergeInto(first, r)
 		}
@@ -234,7 +235,8 @@ func quote(v model.Value) string {
 	return parse.Quote(v.Text)
 }
 
-// dropOff drops each resource that is off where another file or instance declares one of its name.
+// dropOff drops each resource that is off where another declaration has its id. The two have to stand
+// in different files or instances, or under different names: a name that is written twice is a mistake.
 func (l *lowering) dropOff() {
 	byRef := map[model.Ref]*resource{}
 	for _, isOff := range []bool{false, true} {
@@ -245,7 +247,8 @@ func (l *lowering) dropOff() {
 			if first := byRef[r.Ref]; first == nil {
 				byRef[r.Ref] = r
 			} else {
-				r.isDropped = isOff && len(r.Vocabulary.Identity) > 0 && !haveOneOrigin(first.Declaration, r.Declaration)
+				isRepeated := haveOneOrigin(first.Declaration, r.Declaration) && *first.Frame.Ref == *r.Frame.Ref
+				r.isDropped = isOff && len(r.Vocabulary.Identity) > 0 && !isRepeated
 			}
 		}
 	}

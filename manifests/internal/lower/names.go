@@ -101,6 +101,9 @@ func (in *instance) find(text string) (ids []string) {
 	if id, ok := in.local[ref]; ok {
 		return []string{id}
 	}
+	if in.declared[ref] {
+		return in.findItems(ref)
+	}
 	for i := 0; strings.Contains(text, "*") && i < len(in.parts); i++ {
 		if c := in.parts[i].declaration(); patterns.Matches(ref, *c.Frame.Ref) {
 			ids = append(ids, c.Ref.String())
@@ -129,9 +132,9 @@ func (l *lowering) describePlace(pos model.Pos, c *decode.Declaration, in *insta
 }
 
 // haveOneOrigin reports whether two declarations stand in one file, with the same values. To
-// declare something twice there is a mistake.
+// declare something twice there is a mistake, except among tasks.
 func haveOneOrigin(a, b *decode.Declaration) bool {
-	return a.Frame.File == b.Frame.File && a.Frame.Scope == b.Frame.Scope
+	return a.Frame.File == b.Frame.File && a.Frame.Scope == b.Frame.Scope && !a.Frame.File.IsJinja
 }
 
 // variableName matches a variable in an expression or a condition.

@@ -107,7 +107,7 @@ func (o *orderer) orderPair(waiting, first side, by model.EdgeKind) {
 	}
 	for _, w := range waiting.members {
 		for _, f := range first.members {
-			if !first.has(w) && !waiting.has(f) && w.Off == "" && f.Off == "" {
+			if !first.has(w) && !waiting.has(f) && w.Off == "" && f.Off == "" && !isLaterTask(f, w) {
 				o.wish(w, f, by)
 			}
 		}

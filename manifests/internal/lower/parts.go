@@ -31,6 +31,8 @@ type use struct {
 	scope    *eval.Scope
 	given    map[string]given
 	guard    *guard // nil without onlyif and unless
+
+	notices []model.Value // the names of handlers that its notify had
 }
 
 // given is a variable as the declaration of an instance gives it.
@@ -54,6 +56,8 @@ type instance struct {
 	added map[string][]addition // as in resource
 	ways  [][]*use              // that lead to its declarations; nil without added
 	place []int                 // the least key that locate gives its declarations; nil until it is needed
+
+	declared map[model.Ref]bool // of a type with Jinja: the names in its file, also of the resources that are off
 
 	isAbsent      bool
 	after, before []string
@@ -108,6 +112,7 @@ type lowering struct {
 	all       []*instance
 	resources []*resource              // in the order of the manifest
 	renamed   map[string]string        // the ids of merged declarations, with that of their resource
+	taskIDs   map[model.Ref]bool       // that tasks have got so far
 	constant  map[*yaml.Node]*resource // the resources that are the same in all instances of their type, by their names
 }
 

@@ -43,6 +43,21 @@ func ListUnread(missing model.Problems) (ids []string) {
 	return ids
 }
 
+// SelectSecret returns the part of the value of a secret fact that is hidden. Of a result, that is only its output.
+func SelectSecret(properties *yaml.Node, v any) any {
+	result, isMap := v.(value.Map)
+	if format := parse.Lookup(properties, "format"); !isMap || format == nil || format.Value != "result" {
+		return v
+	}
+	var output value.Map
+	for _, pair := range result {
+		if strings.HasPrefix(pair.Key, "std") {
+			output = append(output, pair)
+		}
+	}
+	return output
+}
+
 // IsSecret reports whether the properties of a fact make its value a secret.
 func IsSecret(properties *yaml.Node) bool {
 	secret := parse.Lookup(properties, "secret")

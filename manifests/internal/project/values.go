@@ -25,7 +25,7 @@ const SuggestHierarchy = "choose files by a value with hierarchy and overrides_f
 func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file outside.File, abs string, ok bool) {
 	file.Path, abs = path.Text, filepath.Clean(path.Text)
 	if !filepath.IsAbs(abs) {
-		file.Path, abs = filepath.Join(filepath.Dir(by.Path), path.Text), filepath.Join(dir, path.Text)
+		file.Path, abs = by.Show(path.Text), filepath.Join(dir, path.Text)
 	}
 	var message, suggestion string
 	switch {

@@ -140,3 +140,21 @@ func lastFirst[V any](roles []*Role[V]) (list []*Role[V]) {
 	add(roles)
 	return list
 }
+
+// JoinCopies is Join for copies of a role and of its dependencies, so that another play can have the same roles.
+// It returns the copy of each.
+func JoinCopies[V any](top *Role[V]) map[*Role[V]]*Role[V] {
+	copies := map[*Role[V]]*Role[V]{}
+	var copyOf func(r *Role[V]) *Role[V]
+	copyOf = func(r *Role[V]) *Role[V] {
+		if copies[r] == nil {
+			copies[r] = &Role[V]{values: r.values}
+			for _, used := range r.Uses {
+				copies[r].Uses = append(copies[r].Uses, copyOf(used))
+			}
+		}
+		return copies[r]
+	}
+	Join([]*Role[V]{copyOf(top)}, nil)
+	return copies
+}

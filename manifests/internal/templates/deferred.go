@@ -26,6 +26,8 @@ type Deferred struct {
 	File *parse.File
 	Node *yaml.Node
 
+	IsOfTask bool // it stands in a resource, and is no variable
+
 	parsed map[*yaml.Node]*jinja.File
 }
 
@@ -227,10 +229,15 @@ func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error)
 		panic(failure)
 	}
 	if !failure.IsMissing {
-		failure.Message = d.Name + ": " + failure.Message
+		if !d.IsOfTask {
+			failure.Message = d.Name + ": " + failure.Message
+		}
 		panic(&jinja.Error{Pos: d.File.Pos(n), Advice: failure.Advice})
 	}
 	hint := fmt.Sprintf("%s (%s) has no value: %s", d.Name, d.File.Pos(n), failure.Message)
+	if d.IsOfTask {
+		hint = failure.Message
+	}
 	if failure.Undefined != "" {
 		failure.Suggestion = r.suggest(failure.Undefined)
 		r.unknown = r.unknown || r.Values.MayBeEncrypted(failure.Undefined, true)

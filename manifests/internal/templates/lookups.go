@@ -256,3 +256,9 @@ func (r *rendering) openBeside(template, name string) (*jinja.File, error) {
 	}
 	return nil, fs.ErrNotExist
 }
+
+// Find returns the absolute path of a file that a task names, "" if Ansible would not find it in the project.
+func (s *Set) Find(res Resource, subdir, path string, exists func(path string) bool) string {
+	search, _ := s.start(res).findSearch()
+	return search.Locate(subdir, path, exists)
+}

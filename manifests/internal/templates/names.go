@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"path/filepath"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -54,8 +55,12 @@ func (r *rendering) lookupOfAnsible(name string) py.Value {
 		return r.fact(name)
 	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
 		return nil
+	case name == "ansible_role_name" || name == "role_name":
+		if _, role := r.findSearch(); role != "" {
+			return py.Str(filepath.Base(role))
+		}
 	}
-	return ansiblefacts.OfRun(name)
+	return ansiblefacts.OfThisRun(name, r.set.Rules.IsNative)
 }
 
 // take finds the value of a name, which may be missing, unknown or deferred, and converts it.

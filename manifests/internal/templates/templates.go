@@ -44,6 +44,8 @@ type Set struct {
 	encrypted  map[string]bool // by the path in messages
 	AskedNames map[string]bool // by the lookup vars
 
+	LacksValues bool // an undefined value may be one that the load was not given
+
 	Chain []string // the variables that are being evaluated, the outermost first
 
 	HostVars model.Pos // the first template that names hostvars for another host; zero for none
@@ -135,6 +137,7 @@ func (r *rendering) finish(failure *jinja.Error) Output {
 	if failure != nil && failure.Undefined != "" && r.Values.MayBeEncrypted(failure.Undefined, false) {
 		r.unknown = true
 	}
+	r.unknown = r.unknown || failure != nil && failure.IsMissing && r.set.LacksValues
 	out := Output{OK: failure == nil && !r.unknown && r.mistakes == nil, Missing: r.mistakes, Secrets: r.tracker.Derived, Sensitive: r.tracker.Short}
 	switch {
 	case failure == nil:
@@ -203,7 +206,7 @@ func Locate(by *parse.File, dir, path string) (abs, show string) {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path), path
 	}
-	return filepath.Join(dir, path), filepath.Join(filepath.Dir(by.Path), path)
+	return filepath.Join(dir, path), by.Show(path)
 }
 
 // Unread returns the problem about a template that cannot be read.

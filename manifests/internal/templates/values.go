@@ -153,3 +153,8 @@ func toValue(v py.Value) any {
 		return text
 	}
 }
+
+// WriteJSON returns a value of a manifest as Python writes it in JSON.
+func WriteJSON(v any) string {
+	return formats.JSON{Comma: ", ", Colon: ": ", ASCII: true}.Write(converter{}.convert(v))
+}

@@ -22,6 +22,11 @@ var blockProperties = []model.Property{
 		Meaning: "what the marker lines start with",
 		More:    "The markers are \"# BEGIN settle: NAME\" and \"# END settle: NAME\", with the name of the resource. The comments <!-- and /* are closed at the end of the line. After a rename, give the old name as alias.",
 	},
+	{
+		Name: "marker", Kind: model.Line, Example: `"# {mark} ANSIBLE MANAGED BLOCK"`,
+		Meaning: "instead of comment: the whole marker line, with {mark} for BEGIN and END",
+		More:    "It takes over a block of Ansible's blockinfile. As there, an empty content removes the block, and a line resource sees the lines of the block.",
+	},
 }
 
 // BlockType returns the block type.
@@ -43,6 +48,9 @@ func (e *Editor) decodeBlock(b *model.Body) model.Spec {
 		Place: place, Name: strings.TrimSpace(b.Name), Alias: strings.TrimSpace(b.Text("alias")),
 		Comment: cmp.Or(b.Text("comment"), "#"), Content: b.Text("content"), Absent: b.Text("ensure") == "absent",
 	}
+	if b.Has("marker") {
+		decodeMarker(b, block)
+	}
 	switch {
 	case !block.Absent && !b.Has("content"):
 		b.Refuse("content", "the content is not given", "set content to the lines of the block")
@@ -54,9 +62,23 @@ func (e *Editor) decodeBlock(b *model.Body) model.Spec {
 		b.Refuse("comment", "comment is only the start of a marker", `write the sign that starts a comment, such as "#"`)
 	}
 	p.apply, p.text = block.Apply, block.Text()
+	if p.marker = block.Marker; p.marker != "" {
+		return p.claim(b, "marked "+p.marker)
+	}
 	if block.Alias != "" && path.IsAbs(p.path) {
 		p.former = model.Piece("block " + block.Alias)
 		b.Owns("alias", model.PathObject(p.path), p.former)
 	}
 	return p.claim(b, "block "+block.Name)
+}
+
+func decodeMarker(b *model.Body, block *textedit.Block) {
+	block.Marker = b.Text("marker")
+	block.Absent = block.Absent || b.Has("content") && block.Content == ""
+	switch {
+	case !strings.Contains(block.Marker, textedit.Mark):
+		b.Refuse("marker", "the marker has no {mark}, so its two lines would be the same", `write it as "# {mark} NAME"`)
+	case b.Has("comment") && !b.Values["comment"].Default:
+		b.Refuse("comment", "comment is given beside marker", "drop one of them")
+	}
 }

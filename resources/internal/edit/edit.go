@@ -50,6 +50,7 @@ type piece struct {
 	dir       string // of the manifest
 	part      string // of the file, as in Body.Owns
 	former    string // the part of a block under its alias; "" without one
+	marker    string // of a block; "" for settle's own
 	apply     func(text string) (textedit.Result, error)
 	line      *textedit.Line // nil for a block
 	section   string         // of a line
@@ -235,6 +236,8 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	switch {
 	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
 		return p.await()
+	case errors.Is(err, missingError{p.path}): // an earlier package may bring the file
+		return model.Decision{}, model.UnreadyError{Err: err, Words: p.path + " does not exist"}
 	case err != nil:
 		return model.Decision{}, err
 	case r.Kind == textedit.Skipped:

@@ -3,6 +3,7 @@ package edit
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"hash/maphash"
 	"slices"
@@ -45,9 +46,9 @@ func (p *piece) noteHeader(marks string) {
 	}
 }
 
-// prove returns the proof of the piece: its marks, then a comma and its validator if it has one, and a colon and its digest.
+// prove returns the proof of the piece: its marks, its validator and its marker with commas between them, and a colon and its digest.
 func (p *piece) prove(marks string) string {
-	return strings.TrimSuffix(marks+","+p.writer.Validator.Store(), ",") + ":" + p.editor.env.Sum(p.section, p.text)
+	return strings.TrimRight(marks+","+p.writer.Validator.Store()+","+hex.EncodeToString([]byte(p.marker)), ",") + ":" + p.editor.env.Sum(p.section, p.text)
 }
 
 // listTraces returns what the journal keeps of an edit. A line that replaced another one is never
@@ -136,6 +137,9 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		marks, validator, _ = strings.Cut(marks, ",")
 		r.marks += marks
 	}
+	validator, stored, _ := strings.Cut(validator, ",")
+	marker, _ := hex.DecodeString(stored) // prove has written it
+	r.undo.Marker = string(marker)
 	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
 	if model.ValidatesPrunedEdits.In(left.Edition) {
 		e.findValidator(r, validator)

@@ -34,6 +34,9 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 	if ok && b.Has("file") {
 		b.ReadPath(path)
 	}
+	if b.Text("format") == "stat" {
+		return &reader{read: func(context.Context) model.Reading { return readStat(path) }}
+	}
 	return &reader{read: func(context.Context) model.Reading { return o.readFile(path) }}
 }
 

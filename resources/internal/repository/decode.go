@@ -27,6 +27,12 @@ var (
 
 // decode reads one resource, and records every mistake in the body.
 func (m *machine) decode(b *model.Body) model.Spec {
+	if b.Bool("ansible") {
+		return m.decodeListed(b)
+	}
+	if b.Has("file") {
+		b.Refuse("file", "file is for a repository with ansible: true", "set repository to name its files")
+	}
 	r := &repository{
 		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
 		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), labelling: kit.ChooseLabelling(b.Base),

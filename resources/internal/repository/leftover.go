@@ -16,6 +16,9 @@ type leftover struct {
 }
 
 func (m *machine) remove(l model.Leftover) model.Spec {
+	if slices.Contains(l.Proofs, listedProof) {
+		return &listed{machine: m, line: l.Name, absent: true, backsUp: m.BackupDir != ""}
+	}
 	r := &repository{machine: m, entry: entry{id: l.Name}, absent: true, backsUp: m.BackupDir != ""}
 	if len(l.Proofs) > 0 {
 		r.provider, _, _ = strings.Cut(l.Proofs[len(l.Proofs)-1], " ")

@@ -65,6 +65,15 @@ var properties = []model.Property{
 		Example: "{Types: deb deb-src}",
 	},
 	{
+		Name: "ansible", Kind: model.Bool, Default: "false", Meaning: "apt only: the name is a line of sources.list, which settle keeps where Ansible's apt_repository does",
+		More:    `The line may stand in /etc/apt/sources.list or in any file NAME.list. settle adds a missing line to the file that Ansible would choose, and writes no key. A purge of the directory does not spare that file. Only ensure and file go with it.`,
+		Example: "true",
+	},
+	{
+		Name: "file", Kind: model.Line, Default: "made of the URL", Meaning: "with ansible: the name of the file for a new line, without .list",
+		Example: "docker",
+	},
+	{
 		Name: "provider", Kind: model.Choice, Choices: []string{apt, dnf}, Default: "detected automatically", Meaning: "the package manager",
 		Example: "apt",
 	},

@@ -14,12 +14,16 @@ const (
 	markerWord = " settle: " // is in both
 )
 
+// Mark stands for BEGIN and END in Block.Marker.
+const Mark = "{mark}"
+
 // Block is the declaration of lines between two marker lines.
 type Block struct {
 	Place
 	Name    string
 	Alias   string // a former name, whose markers are taken over; may be ""
 	Comment string // starts the marker lines
+	Marker  string // both marker lines, with Mark for BEGIN and END; it replaces Name, Alias and Comment unless it is ""
 	Content string
 	Absent  bool
 }
@@ -110,11 +114,15 @@ func (d *document) linesOf(in span) (lines []string) {
 // find returns the block with its markers. The span is empty without a block.
 func (b *Block) find(d *document) (span, error) {
 	var begins, ends, all []row
-	for r := range d.rowsWith(markerWord, d.all()) {
-		switch m, ok := markerOf(r.text); {
-		case !ok || m.name != b.Name && (b.Alias == "" || m.name != b.Alias):
+	word := markerWord
+	if b.Marker != "" {
+		word, _, _ = strings.Cut(b.Marker, Mark)
+	}
+	for r := range d.rowsWith(word, d.all()) {
+		switch isBegin, ok := b.readMarker(r.text); {
+		case !ok:
 			continue
-		case m.begins:
+		case isBegin:
 			begins = append(begins, r)
 		default:
 			ends = append(ends, r)
@@ -134,15 +142,33 @@ func (b *Block) find(d *document) (span, error) {
 	return span{begins[0].from, ends[0].to}, nil
 }
 
+// readMarker reports whether a line is a marker of this block, and whether it is the first one.
+func (b *Block) readMarker(line string) (begins, ok bool) {
+	if b.Marker != "" {
+		begin, end := b.markers()
+		return line == begin, line == begin || line == end
+	}
+	m, ok := markerOf(line)
+	return m.begins, ok && (m.name == b.Name || b.Alias != "" && m.name == b.Alias)
+}
+
+func (b *Block) markers() (begin, end string) {
+	if b.Marker != "" {
+		return strings.ReplaceAll(b.Marker, Mark, "BEGIN"), strings.ReplaceAll(b.Marker, Mark, "END")
+	}
+	closer := closerOf(b.Comment)
+	return b.Comment + beginWord + b.Name + closer, b.Comment + endWord + b.Name + closer
+}
+
 // Text returns the block with its markers, as Undo.IsOurs receives it.
 func (b *Block) Text() string { return strings.Join(b.lines(), "\n") }
 
 // lines returns the markers with the content between them.
 func (b *Block) lines() []string {
-	closer := closerOf(b.Comment)
-	lines := []string{b.Comment + beginWord + b.Name + closer}
+	begin, end := b.markers()
+	lines := []string{begin}
 	for line := range strings.Lines(b.Content) {
 		lines = append(lines, strings.TrimRight(line, "\r\n"))
 	}
-	return append(lines, b.Comment+endWord+b.Name+closer)
+	return append(lines, end)
 }

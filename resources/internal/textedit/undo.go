@@ -14,6 +14,8 @@ var (
 // Undo removes a line or a block that an earlier edit added, and that is known by a digest only.
 type Undo struct {
 	Block string // the name of the block; "" for a line
+	// Marker is that of a block which has one of its own.
+	Marker string
 	// IsOurs reports whether a line in a section, or a block with its markers, is what was
 	// added. The section of a block is "".
 	IsOurs func(section, text string) bool
@@ -92,7 +94,7 @@ func (u *Undo) findLine(d *document) (found span, err error) {
 }
 
 func (u *Undo) findBlock(d *document) (span, error) {
-	found, err := (&Block{Name: u.Block}).find(d)
+	found, err := (&Block{Name: u.Block, Marker: u.Marker}).find(d)
 	if err != nil || found.from != found.to && !u.IsOurs("", strings.Join(d.linesOf(found), "\n")) {
 		return span{}, ErrModified
 	}

@@ -1,6 +1,7 @@
 package ansiblefacts
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -50,6 +51,21 @@ func MayHave(name string) bool {
 	return strings.HasPrefix(name, "ansible_") && !has(runNames, name) || name == "inventory_hostname" || name == "inventory_hostname_short"
 }
 
+// OfThisRun is OfRun for the host that a template is rendered for. isNative selects 2.19.
+func OfThisRun(name string, isNative bool) py.Value {
+	switch name {
+	case "ansible_check_mode", "ansible_diff_mode": // a plan shows what the apply does
+		return py.Bool(false)
+	case "ansible_verbosity":
+		return py.Int(0)
+	case "ansible_connection":
+		return py.Str("ssh")
+	case "ansible_version":
+		return describeVersion(isNative)
+	}
+	return OfRun(name)
+}
+
 // OfRun returns the value of a name that describes a run of Ansible, nil for another name.
 func OfRun(name string) py.Value {
 	if name == "vars" {
@@ -59,6 +75,35 @@ func OfRun(name string) py.Value {
 		return lacking(name)
 	}
 	return nil
+}
+
+// describeVersion returns the release of ansible-core whose results Jinja gives.
+func describeVersion(isNative bool) py.Value {
+	minor, revision := 14, 18
+	if isNative {
+		minor, revision = 20, 3
+	}
+	full, version := py.Str(fmt.Sprintf("2.%d.%d", minor, revision)), &py.Dict{}
+	version.Set(py.Str("string"), full)
+	version.Set(py.Str("full"), full)
+	version.Set(py.Str("major"), py.Int(2))
+	version.Set(py.Str("minor"), py.Int(minor))
+	version.Set(py.Str("revision"), py.Int(revision))
+	return version
+}
+
+// convertEnvironment returns ansible_env. A variable that the run does not take over from its login is not known.
+func convertEnvironment(v any) py.Value {
+	variables, isKnown := v.(map[string]string)
+	if !isKnown {
+		return lacking("ansible_env")
+	}
+	return &py.Object{What: "the partly known ansible_env", IsMap: true, Get: func(name string) py.Value {
+		if text, ok := variables[name]; ok {
+			return py.Str(text)
+		}
+		return lacking("ansible_env." + name)
+	}}
 }
 
 func lacking(name string) py.Value {
@@ -111,6 +156,12 @@ func (m *Machine) find(name string) py.Value {
 		return convertMounts(m.ask(name))
 	case "selinux":
 		return convertSELinux(m.ask(name))
+	case "env":
+		return convertEnvironment(m.ask(name))
+	case "fips":
+		if on, isKnown := m.ask(name).(string); isKnown {
+			return py.Bool(on == "1")
+		}
 	case "domain":
 		if fqdn, ok := m.fact("fqdn").(py.Str); ok {
 			_, domain, _ := strings.Cut(string(fqdn), ".")

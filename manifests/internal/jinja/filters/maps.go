@@ -2,15 +2,17 @@ package filters
 
 import (
 	"slices"
+	"strings"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
 func mapFilters() table {
 	return table{
-		"items":    plain(func(v py.Value) py.Value { return py.NewList(pairsIfDefined(v)...) }),
-		"dictsort": py.Define("case_sensitive by reverse", sortDict),
-		"combine":  combine,
+		"items":       plain(func(v py.Value) py.Value { return py.NewList(pairsIfDefined(v)...) }),
+		"dictsort":    py.Define("case_sensitive by reverse", sortDict),
+		"combine":     combine,
+		"subelements": py.Define("subelements skip_missing", listSubelements),
 		"dict2items": py.Define("key_name value_name", func(v py.Value, p py.Params) py.Value {
 			d := py.As[*py.Dict](v)
 			return mapped(d.Keys, func(key py.Value) py.Value {
@@ -110,4 +112,28 @@ func (m merger) mergeLists(below, above []py.Value) []py.Value {
 		return slices.Concat(above, below)
 	}
 	panic(py.Errorf("want the list_merge replace, keep, append, prepend, append_rp or prepend_rp"))
+}
+
+// listSubelements pairs each map of a list with each item of the list at a path in that map.
+func listSubelements(v py.Value, p py.Params) py.Value {
+	elements := py.Items(v)
+	if d, isMap := v.(*py.Dict); isMap {
+		elements = d.Values
+	}
+	pairs := py.NewList()
+	for _, element := range elements {
+		inner := element
+		for key := range strings.SplitSeq(py.String(p.At(0)), ".") {
+			if inner = py.As[*py.Dict](inner).Get(py.Str(key)); inner == nil && !p.Bool(1) {
+				panic(py.Errorf("an item has no key %q", key).Suggest("add skip_missing=true"))
+			} else if inner == nil {
+				inner = py.NewList()
+				break
+			}
+		}
+		for _, item := range py.As[*py.List](inner).Items {
+			pairs.Items = append(pairs.Items, py.NewTuple(element, item))
+		}
+	}
+	return pairs
 }

@@ -60,10 +60,26 @@ func tests() table {
 		"match": matches(true), "search": matches(false), "regex": matches(false),
 		"version": version, "version_compare": version,
 	}
+	for words, outcome := range map[string]func(py.Value) bool{
+		"failed failure": hasOutcome("failed"), "changed change": hasOutcome("changed"), "skipped skip": hasOutcome("skipped"),
+		"succeeded success successful": func(v py.Value) bool { return !hasOutcome("failed")(v) },
+	} {
+		for word := range strings.FieldsSeq(words) {
+			t[word] = is(outcome)
+		}
+	}
 	for word, operator := range operators() {
 		t[word] = relates(py.Comparison(operator))
 	}
 	return t
+}
+
+// hasOutcome returns a test of a result that a task has registered.
+func hasOutcome(key string) func(py.Value) bool {
+	return func(v py.Value) bool {
+		outcome := py.As[*py.Dict](v).Get(py.Str(key))
+		return outcome != nil && py.Truth(outcome)
+	}
 }
 
 func isSequence(v py.Value) bool {

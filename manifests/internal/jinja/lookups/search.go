@@ -151,3 +151,12 @@ func compileGlob(pattern string) func(name string) bool {
 		return fits && (name[0] != '.' || pattern[0] == '.')
 	}
 }
+
+// Locate returns the first path that a term stands for and that exists, "" for none.
+func (s Search) Locate(subdir, term string, exists func(place string) bool) string {
+	places, _ := s.listPlaces(subdir, term)
+	if at := slices.IndexFunc(places, exists); at >= 0 {
+		return places[at]
+	}
+	return ""
+}

@@ -73,3 +73,24 @@
         - a.b: {schedule: "@daily", command: one}
         - a_b: {schedule: "@daily", command: two}
   conflict: [cron#a.b, cron#a_b]
+
+- name: jobs in the places of Ansible
+  packages: cron
+  shares: cron
+  setup: |
+    printf 'MAILTO=ops\n@hourly by-hand\n#Ansible: backup\n0 1 * * * old\n' | crontab -u daemon -
+  resources: |
+    - cron:
+        - backup: {schedule: "30 2 * * *", user: daemon, command: 'date +\%F', ansible: true}
+        - daily report: {schedule: "@daily", user: daemon, command: report, ansible: true}
+        - sweep: {schedule: "@weekly", command: sweep, ansible: true, file: tidy}
+  verify: |
+    printf 'MAILTO=ops\n@hourly by-hand\n#Ansible: backup\n30 2 * * * date +\\%%F\n#Ansible: daily report\n@daily report\n' >wanted
+    crontab -u daemon -l | cmp - wanted
+    printf '#Ansible: sweep\n@weekly root sweep\n' | cmp - /etc/cron.d/tidy
+  undone: crontab -u daemon -l | tail -n 1 | grep -xF '0 1 * * * old'
+  drift: crontab -u daemon -l | sed s/@daily/@yearly/ | crontab -u daemon -
+  pruned: |
+    test ! -e /etc/cron.d/tidy
+    test "$(crontab -u daemon -l | grep -c -e report -e by-hand)" = 1
+    crontab -u daemon -r

@@ -56,6 +56,7 @@ get() {
     if [ -e "$file" ]; then echo ensure=present && report_former; else echo ensure=absent; fi
     return
   fi
+  [ -z "${SETTLE_PROP_file-}" ] || echo '@refuse=file is for a job with ansible: true'
   [ "$SETTLE_PROP_user" = root ] || check_user
   if [ ! -e "$file" ]; then
     render -v explain=1
@@ -82,6 +83,7 @@ get() {
 
 # each NUMBER hands a job to render.awk if its user, and the owner and mode of its file, are right.
 each() {
+  [ "${SETTLE_PROP_ansible-}" != true ] && [ -z "${SETTLE_PROP_file-}" ] || return 0
   find_file
   case $SETTLE_PROP_ensure:$private in present:*"/settle-$name/"*) ;; *) return 0 ;; esac
   case $users in *" $SETTLE_PROP_user "*) ;; *) [ -z "$(check_user)" ] || return 0 ;; esac
@@ -98,6 +100,12 @@ get_many() {
   [ -z "$jobs" ] || render -v many="$jobs"
 }
 
+if [ "$1" != get_many ] && [ "${SETTLE_PROP_ansible-}" = true ]; then
+  # shellcheck source=crontab.sh
+  . "${0%/*}/crontab.sh"
+  "${1}_marked"
+  exit
+fi
 [ "$1" = get_many ] || find_file
 case $1 in
 get) get ;;

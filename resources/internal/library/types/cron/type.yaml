@@ -2,7 +2,7 @@ description: |
   a job of cron, in a file of its own in /etc/cron.d
 
   The file is /etc/cron.d/settle-NAME, with `_` for each character but ASCII letters, digits and `-`. Only root can read it.
-  Crontabs are left alone. Pruning keeps the user of a job, and the absolute paths in its command.
+  Without `ansible`, crontabs are left alone. Pruning keeps the user of a job, and the absolute paths in its command.
 example: |
   - backup: {schedule: "30 2 * * *", command: "/usr/local/bin/backup >/var/log/backup-$(date +%F).log"}
 vars:
@@ -20,6 +20,20 @@ vars:
   environment:
     default: {}
     description: variables of the job, such as MAILTO and PATH
+  ansible:
+    type: bool
+    compare: false
+    description: |
+      keep the job where Ansible's module cron does: below the line "#Ansible: NAME" in the crontab of the user
+
+      The command is written as it is, so escape % yourself. Before you drop this property, or change user or file, apply the job once with ensure: absent.
+  file:
+    type: string
+    compare: false
+    description: |
+      with ansible: a file in place of the crontab, by its name in /etc/cron.d or its absolute path
+
+      A purge of its directory needs a file resource with keep for it.
 check:
   - that: var.name matches '^[\\pL\\pN_]' and len(var.name) <= 240
     message: the name of a job becomes that of a file, so start it with a letter, a digit or "_", and use at most 240 characters

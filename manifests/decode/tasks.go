@@ -1,0 +1,172 @@
+package decode
+
+import (
+	"fmt"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// A task is a resource of a type with expressions: jinja. As in Ansible, its conditions come first,
+// and nothing else is evaluated where they are false.
+
+// task holds the keys of a task that are no properties of its type. The zero value stands for another resource.
+type task struct {
+	isTask  bool
+	with    *yaml.Node // nil for none
+	listens []string   // see Declaration.Listens
+}
+
+// hasRead reports whether decodeTask reads the key of a resource.
+func (t task) hasRead(key string) bool {
+	return t.isTask && (key == "with" || key == "when" || key == "for_each" || key == "listen" && t.listens != nil)
+}
+
+// selectTypes returns the types that the entries of a file can have.
+func (d *decoder) selectTypes(f file) schema.Types {
+	if !f.IsJinja {
+		return d.Types
+	}
+	if d.ofTasks.ByName == nil {
+		d.ofTasks = d.Types.WithTasks(schema.NewFactVocabulary(d.decodeFact))
+	}
+	return d.ofTasks
+}
+
+// decodeTask is decodeAll for a task.
+func (d *decoder) decodeTask(f file, item outline.Item, defs *defaults) {
+	d.out.HasHiddenEdges = true // the tasks that notify a command may all be off
+	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
+	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, MayBeOff: true, Subject: entry.Subject{ID: id}}
+	t, ok := d.readTask(f, frame, item)
+	if !ok {
+		return
+	}
+	frame.With = t.with
+	f.settings = d.env.AddSettingsOfTask(f.settings, frame, listDecidingNodes(item)...)
+	when := parse.Lookup(item.Properties, "when")
+	items, unlisted := d.listItemsOfTask(frame, parse.Lookup(item.Properties, "for_each"))
+	for _, frame.Item = range items {
+		isOff, found := d.env.DecideTask(frame.In("when"), when)
+		if isOff || !d.sink.Spend(f.Pos(item.Name), budget.Resources, 1) {
+			continue
+		}
+		r := resource{each: frame.Item, found: found, task: t}
+		if unlisted.Missing != nil && found.ListUnreadFacts() == nil { // the condition may have missed the item
+			r.found = unlisted
+		}
+		r.deciding = slices.Concat(f.waits, r.found.ListUnreadFacts())
+		d.nameTask(frame, item, &r)
+		d.decodeResource(f, item, r, defs)
+	}
+}
+
+// listDecidingNodes returns the values of a task that decide which objects it has. Each may be nil.
+func listDecidingNodes(item outline.Item) []*yaml.Node {
+	nodes := []*yaml.Node{item.Name, parse.Lookup(item.Properties, "when"), parse.Lookup(item.Properties, "for_each")}
+	for _, name := range item.Type.Identity {
+		nodes = append(nodes, parse.Lookup(item.Properties, name))
+	}
+	return nodes
+}
+
+// readTask reads with and listen. It returns false after reporting a mistake.
+func (d *decoder) readTask(f file, frame eval.Frame, item outline.Item) (task, bool) {
+	t := task{isTask: true, with: parse.Lookup(item.Properties, "with")}
+	read := func(key string) shape.Reader {
+		return shape.Reader{File: f.File, Subject: frame.In(key).Subject, Sink: d.sink}
+	}
+	switch {
+	case t.with != nil && t.with.Kind != yaml.MappingNode:
+		_, ok := read("with").RefuseForm(t.with, "a map of values", "write with: {NAME: VALUE}")
+		return t, ok
+	case parse.Lookup(item.Properties, "keep") != nil && parse.Lookup(item.Properties, "when") != nil:
+		read("keep").Refuse(f.Pos(item.Name), "a resource that is off is not evaluated here, so it would keep nothing", "declare the path with keep and without when")
+		return t, false
+	case !f.hasHandlers:
+		return t, true
+	case !item.Type.IsCommand() && item.Type.Name != schema.Decision:
+		read("").Refuse(f.Pos(item.Name), "a handler is a command", "write an exec, or move the resource under resources")
+		return t, false
+	}
+	t.listens = []string{item.Name.Value}
+	n := parse.Lookup(item.Properties, "listen")
+	if n == nil {
+		return t, true
+	}
+	topics, ok := read("listen").Read(&model.Property{Kind: model.Lines}, n)
+	for _, topic := range topics.Each() {
+		t.listens = append(t.listens, topic.Text)
+	}
+	return t, ok
+}
+
+// listItemsOfTask returns the items of a for_each, and one nil where n is nil. If the list cannot be
+// evaluated, one unknown item stands for it, and unlisted says why.
+func (d *decoder) listItemsOfTask(frame eval.Frame, n *yaml.Node) (items []*eval.Item, unlisted eval.Found) {
+	if n == nil {
+		return []*eval.Item{nil}, unlisted
+	}
+	v, found, ok := d.env.Evaluate(frame.In("for_each"), n)
+	list, isList := v.([]any)
+	if ok && !isList {
+		found.Missing = append(found.Missing, frame.In("for_each").Problem(frame.File.Pos(n), "want a list, got "+value.Describe(v), "for a map, add | dict2items"))
+	}
+	if !isList && found.Missing != nil {
+		return []*eval.Item{{Unknown: true}}, found
+	}
+	for i, v := range list {
+		items = append(items, &eval.Item{Key: i, Value: v})
+	}
+	return items, unlisted
+}
+
+// nameTask gives a task its name. A name without Jinja gets the number of the item.
+func (d *decoder) nameTask(frame eval.Frame, item outline.Item, r *resource) {
+	name, found, ok := d.env.ReadName(frame.In("name"), item.Name, false)
+	if r.found.Add(found); !ok {
+		name.Value = model.Value{Pos: frame.File.Pos(item.Name), Text: item.Name.Value, Quoted: true}
+		name.Text, r.isUnnamed, r.wrong = item.Name.Value, true, entry.Put(r.wrong, "", true)
+		if p := item.Type.For(model.ForName); p != nil && parse.Lookup(item.Properties, p.Name) == nil {
+			r.wrong[p.Name] = true
+		}
+	}
+	if key, isListed := keyOf(r.each); isListed && (!ok || !jinja.IsTemplate(item.Name.Value)) {
+		name.Text += fmt.Sprintf(" (%d)", key+1)
+	}
+	if r.name = name; r.task.listens != nil && jinja.IsTemplate(item.Name.Value) {
+		r.task.listens = append([]string{name.Text}, r.task.listens[1:]...)
+	}
+}
+
+func keyOf(item *eval.Item) (key int, isListed bool) {
+	if item != nil {
+		key, isListed = item.Key.(int)
+	}
+	return key, isListed
+}
+
+// completeTask adds what follows from the place of a task. It returns false for a task that has
+// nothing to do, because the list of its objects is empty.
+func (d *decoder) completeTask(v *schema.Vocabulary, body *model.Body, r *resource) bool {
+	if r.task.listens != nil && v.IsCommand() {
+		body.Values["refreshonly"] = model.Value{Pos: body.Pos, Text: "true", Bool: true}
+	}
+	p := v.For(model.ForName)
+	if p == nil || r.wrong[p.Name] {
+		return true
+	}
+	objects := body.Values[p.Name]
+	return objects.Shape != model.List || len(objects.Items) > 0
+}
