@@ -27,6 +27,7 @@ type grammar struct {
 
 	Init     initCommand     `cmd:"" group:"write" help:"Create a starter settle.yaml and its schema for editors."`
 	Capture  captureCommand  `cmd:"" group:"write" help:"List what was made by hand beside the manifest, and write it down."`
+	Import   importCommands  `cmd:"" group:"write" help:"Convert a playbook or a role of Ansible into a project."`
 	Validate validateCommand `cmd:"" group:"write" help:"Report every problem in a manifest. Runs nothing."`
 	Render   renderCommand   `cmd:"" group:"write" help:"Print a manifest with all expressions evaluated."`
 	Explain  explainCommand  `cmd:"" group:"write" help:"Describe a resource type or a property."`

@@ -61,7 +61,7 @@ var libraries = map[string][]string{
 	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/login/probe"},
 	"filippo.io/age":                       {"cmd/internal/encrypted"},
 	"github.com/nats-io":                   {"cmd/settle-fleet"},
-	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/settle-fleet"},
+	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/internal/cli/importer", "cmd/settle-fleet"},
 	"github.com/expr-lang/expr":            {"model"},
 	"github.com/kballard/go-shellquote":    {"providers", "manifests", "cmd/internal/remote"},
 	"github.com/bmatcuk/doublestar/v4":     {"providers", "manifests", "cmd/internal/remote"},

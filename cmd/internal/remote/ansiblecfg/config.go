@@ -27,6 +27,7 @@ type Setting struct {
 type Config struct {
 	Path      string
 	Inventory []string
+	RolesPath []string
 	Login     map[string]Setting // by the variable that overrides the setting, such as ansible_user
 	Merge     Setting            // hash_behaviour, if it is merge
 	Unread    []Setting          // that change hosts or values in Ansible, and not in settle
@@ -124,6 +125,9 @@ func Read(path string) (*Config, error) {
 	}
 	for _, source := range split(c.get("defaults", "inventory")) {
 		c.Inventory = append(c.Inventory, c.resolve(source))
+	}
+	for _, dir := range filepath.SplitList(c.get("defaults", "roles_path").Text) {
+		c.RolesPath = append(c.RolesPath, c.resolve(dir))
 	}
 	for _, key := range []string{"precedence", "playbook_dir", "yaml_valid_extensions", "force_valid_group_names"} {
 		if s := c.get("defaults", key); !slices.Contains([]string{"", "never", "ignore"}, s.Text) {

@@ -1,0 +1,178 @@
+package playbook
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// parseFile reads a file of YAML as Ansible does. An encrypted file has no root.
+func parseFile(path string) (f *parse.File, isVault bool, problems model.Problems, err error) {
+	data, err := os.ReadFile(path)
+	if err != nil || outside.IsVault(data) {
+		return &parse.File{Path: path}, err == nil, nil, model.WithoutPath(err)
+	}
+	sink := entry.NewSink(path)
+	f = parse.Parse(path, []byte(strings.ReplaceAll(string(data), "\r\n", "\n")), sink) // yaml.v3 misplaces comments after a CR
+	if f.IsAnsible = true; f.Root != nil {
+		if _, isSafe := f.Check(parse.Counts{}, sink); !isSafe {
+			f.Root = nil
+		}
+	}
+	return f, false, sink.Problems(), nil
+}
+
+// open returns a file of some kind that is named at a place, nil after reporting why it cannot be read.
+func (r *reader) open(path string, at model.Pos, kind string) *parse.File {
+	if f, isKnown := r.files[path]; isKnown {
+		return f
+	}
+	f, isVault, problems, err := parseFile(path)
+	switch {
+	case err != nil:
+		r.refuse(at, fmt.Sprintf("read the %s %s: %v", kind, path, err), "")
+		return nil
+	case isVault:
+		r.refuse(at, fmt.Sprintf("the %s %s is encrypted, and its import would show it in clear text", kind, path), "move its secrets into a vault of variables, and decrypt the file")
+		f = nil
+	case len(problems) > 0:
+		r.problems, f = append(r.problems, problems...), nil
+	}
+	r.files[path] = f
+	return f
+}
+
+// enter is open for a file that may include others. The caller calls leave when it has read the file.
+func (r *reader) enter(path string, at model.Pos, kind string) (f *parse.File, leave func()) {
+	if first := slices.Index(r.reading, path); first >= 0 {
+		r.refuse(at, "these files include each other: "+strings.Join(r.reading[first:], ", ")+", "+path, "take one of the includes out")
+		return nil, nil
+	}
+	if f = r.open(path, at, kind); f == nil {
+		return nil, nil
+	}
+	r.reading = append(r.reading, path)
+	return f, func() { r.reading = r.reading[:len(r.reading)-1] }
+}
+
+// listMaps returns the items of a list of plays or tasks, which may be nil or null.
+func (r *reader) listMaps(f *parse.File, list *yaml.Node, kind string) (maps []*yaml.Node) {
+	if list == nil || parse.IsNull(list) {
+		return nil
+	}
+	if list.Kind != yaml.SequenceNode {
+		r.refuse(f.Pos(list), fmt.Sprintf("want a list of %ss, got %s", kind, parse.Describe(list)), "begin each "+kind+" with a dash")
+		return nil
+	}
+	for _, n := range list.Content {
+		if n = parse.Target(n); n.Kind == yaml.MappingNode {
+			maps = append(maps, n)
+		} else {
+			r.refuse(f.Pos(n), fmt.Sprintf("want a %s, got %s", kind, parse.Describe(n)), "write it as a map of keywords")
+		}
+	}
+	return maps
+}
+
+// findMain returns the path of a role's file such as tasks/main.yml, "" for none.
+func findMain(role, dir, name string) string {
+	base := filepath.Join(role, dir, name)
+	return findFirst(base+".yml", base+".yaml", base+".json", base)
+}
+
+// ListFiles returns the file at a path, or those below it that may hold variables.
+func ListFiles(path string) (files []string) {
+	_ = filepath.WalkDir(path+string(filepath.Separator), func(name string, d fs.DirEntry, _ error) error { // it need not exist
+		if d != nil && d.Name()[0] != '.' && isFile(name) && slices.Contains([]string{"", ".yml", ".yaml", ".json"}, filepath.Ext(name)) {
+			files = append(files, name)
+		}
+		return nil
+	})
+	if isFile(path) {
+		return []string{path}
+	}
+	return files
+}
+
+// ListMainValues returns the files of a role's defaults/main or vars/main, which may be a directory.
+func ListMainValues(role, dir string) []string {
+	if main := findMain(role, dir, "main"); main != "" {
+		return []string{main}
+	}
+	return ListFiles(filepath.Join(role, dir, "main"))
+}
+
+// ListValueDirs returns the directories that may hold group_vars and host_vars. Later ones win.
+func (s *Site) ListValueDirs() (dirs []string) {
+	for _, source := range s.ListInventories() {
+		if !IsDir(source) {
+			source = filepath.Dir(source)
+		}
+		dirs = append(dirs, source)
+	}
+	return slices.Compact(append(dirs, s.Dir))
+}
+
+// ListInventories returns the inventories of ansible.cfg, or else the first one that has a usual name.
+func (s *Site) ListInventories() []string {
+	if len(s.Config.Inventory) > 0 {
+		return s.Config.Inventory
+	}
+	for _, dir := range []string{s.Dir, "."} {
+		for name := range strings.FieldsSeq("inventory inventory.ini inventory.yml inventory.yaml hosts hosts.ini hosts.yml hosts.yaml") {
+			if path := filepath.Join(dir, name); isFile(path) || name == "inventory" && IsDir(path) {
+				return []string{path}
+			}
+		}
+	}
+	return nil
+}
+
+func (r *reader) readInventoryValues() {
+	for _, dir := range r.ListValueDirs() {
+		r.readValues(filepath.Join(dir, "group_vars"), "")
+		r.readValues(filepath.Join(dir, "host_vars"), "")
+	}
+	isTrue := func(text string) bool { truth, _ := ReadTruth(text); return truth || IsTemplate(text) }
+	r.LoginBecomes = isTrue(r.Config.Login["ansible_become"].Text) || slices.ContainsFunc(r.Values["ansible_become"], func(v Value) bool { return isTrue(TextOf(v.Node)) })
+	for _, source := range r.ListInventories() {
+		for _, path := range append(ListFiles(source), filepath.Join(source, "hosts.ini")) {
+			text, _ := os.ReadFile(path) // a run reports the errors
+			r.LoginBecomes = r.LoginBecomes || becomesInInventory().Match(text)
+		}
+	}
+}
+
+var becomesInInventory = model.Pattern(`(?mi)^[^#;]*\bansible_become\s*[=:]\s*["']?(true|yes|1)`)
+
+// readValues notes the variables in the files at a path, which may be "". A load reports their mistakes.
+func (r *reader) readValues(path, role string) {
+	if path == "" {
+		return
+	}
+	for _, file := range ListFiles(path) {
+		r.noteValues(ReadValues(file), role)
+	}
+}
+
+// ReadValues returns the map in a file of variables, nil if it cannot be read.
+func ReadValues(path string) *yaml.Node {
+	f, _, _, _ := parseFile(path)
+	return f.Root
+}
+
+func (r *reader) noteValues(vars *yaml.Node, role string) {
+	for _, p := range Pairs(vars) {
+		r.Values[p.Key] = append(r.Values[p.Key], Value{p.Value, role})
+	}
+}

@@ -1,0 +1,139 @@
+package playbook
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// inserted matches an expression in a string.
+var inserted = model.Pattern(`(?s)\{\{\s*(.*?)\s*\}\}`)
+
+// includeTasks returns the tasks that an include stands for.
+func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
+	name := cmp.Or(TextOf(t.Argument("file", "_raw_params")), t.Free)
+	if t.Doubt != "" || t.isHandler && t.Loop().Key != "" {
+		t.Doubt = cmp.Or(t.Doubt, "a handler cannot include a file in a loop: write its commands as handlers")
+		return []*Task{t}
+	}
+	t.Vars = slices.Concat(t.Vars, slices.DeleteFunc(slices.Clone(t.Arguments), func(p Pair) bool { return p.Key == "file" || p.Key == "apply" }))
+	if apply := t.Argument("apply"); apply != nil {
+		t.Context = t.extend(apply)
+	}
+	if t.isHandler && t.Name != "" && t.Module != "import_tasks" {
+		t.Listen = append(slices.Clip(t.Listen), t.Name)
+	}
+	name = strings.NewReplacer("{{ role_path }}", "..", "{{role_path}}", "..").Replace(name)
+	if rest, ok := strings.CutPrefix(name, "{{ playbook_dir }}/"); ok {
+		name, _ = filepath.Abs(filepath.Join(r.Dir, rest)) // a failure leaves a name that is not found
+	}
+	if IsTemplate(name) {
+		return r.includeChoice(u, t, name)
+	}
+	var places []string
+	for _, dir := range r.listTaskDirs(u, t) {
+		places = append(places, filepath.Join(dir, name))
+	}
+	path := cmp.Or(findFirst(places...), shorten(findFirst(name)), places[0])
+	if t.mayBeSkipped() && (!isFile(path) || slices.Contains(r.reading, path)) {
+		t.Doubt = "its file is missing, or includes itself: write the resources that are meant, with tries for a repetition"
+		return []*Task{t}
+	}
+	return r.includeFile(u, t, path, t.Context)
+}
+
+// mayBeSkipped reports whether Ansible looks at what a task includes only when a condition holds.
+func (t *Task) mayBeSkipped() bool {
+	return strings.HasPrefix(t.Module, "include_") && len(t.When) > 0
+}
+
+// shorten returns an absolute path from the working directory on.
+func shorten(path string) string {
+	here, _ := filepath.Abs(".") // without it, the path stays
+	if inside, err := filepath.Rel(here, path); err == nil {
+		return inside
+	}
+	return path
+}
+
+// listTaskDirs returns the directories in which an include looks for its file.
+func (r *reader) listTaskDirs(u *Unit, t *Task) []string {
+	return []string{filepath.Dir(t.Pos.File), filepath.Join(u.Dir, "tasks"), u.Dir, r.Dir}
+}
+
+// includeFile returns the tasks of a file. In a loop they become a unit, and one task uses it.
+func (r *reader) includeFile(u *Unit, t *Task, path string, c Context) []*Task {
+	f, leave := r.enter(path, t.Pos, "file of tasks")
+	if f == nil {
+		return nil
+	}
+	defer leave()
+	if t.Loop().Key == "" {
+		return addHeading(r.readTasks(u, f, f.Root, c), append(ListComments(t.Node), path)...)
+	}
+	key := u.Source + "\x00" + path
+	if r.roles[key] == nil {
+		part := &Unit{Name: strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), Source: path, Dir: u.Dir, Role: u.Role, Parent: u}
+		r.roles[key], r.Units = part, append(r.Units, part)
+		part.Tasks = r.readTasks(part, f, f.Root, Context{Become: c.Become, BecomeUser: c.BecomeUser, Environment: c.Environment})
+	}
+	use := *t
+	use.Uses, use.Context = r.roles[key], c
+	use.BecomeUser, use.Environment = "", nil // its tasks have them
+	return []*Task{&use}
+}
+
+// includeChoice returns the tasks of each file that a name with Jinja may stand for, under the condition that it does.
+func (r *reader) includeChoice(u *Unit, t *Task, name string) (tasks []*Task) {
+	fixed := inserted().Split(name, -1)
+	if len(fixed) != 2 || strings.Contains(name, "{%") || fixed[0]+fixed[1] == "" || t.Loop().Key != "" {
+		t.Doubt = "the name of its file is computed: import each file that it may stand for"
+		return []*Task{t}
+	}
+	chooser := inserted().FindStringSubmatch(name)[1]
+	var choices []string
+	for _, dir := range r.listTaskDirs(u, t)[:2] {
+		before := filepath.Join(dir, fixed[0]+"*")
+		pattern := regexp.MustCompile("^" + regexp.QuoteMeta(strings.TrimSuffix(before, "*")) + "(.+)" + regexp.QuoteMeta(fixed[1]) + "$")
+		files, _ := filepath.Glob(before + fixed[1]) // a malformed pattern matches nothing
+		for _, path := range files {
+			m := pattern.FindStringSubmatch(path)
+			if m == nil || slices.Contains(r.reading, path) || slices.Contains(choices, "'"+m[1]+"'") || !mayBeResult(chooser, m[1]) {
+				continue
+			}
+			c := t.Context
+			c.When, choices = append(slices.Clip(c.When), fmt.Sprintf("%s == '%s'", asString(chooser), m[1])), append(choices, "'"+m[1]+"'")
+			tasks = append(tasks, r.includeFile(u, t, path, c)...)
+		}
+	}
+	message := &yaml.Node{Kind: yaml.ScalarNode, Value: "there is no file " + name}
+	other := &Task{Pos: t.Pos, Name: "no tasks for this host", Module: "fail", Arguments: []Pair{{"msg", message}}, Context: Context{Vars: t.Vars}}
+	other.When = append(slices.Clip(t.When), fmt.Sprintf("%s not in [%s]", asString(chooser), strings.Join(choices, ", ")))
+	return append([]*Task{other}, tasks...)
+}
+
+var (
+	systemFact = model.Pattern(`^ansible_(facts\W+)?(os_family|distribution|pkg_mgr|service_mgr|system)\W*(\|\s*lower)?$`)
+	systemName = model.Pattern(`(?i)^(debian|ubuntu|redhat|centos|fedora|rocky|almalinux|amazon|oraclelinux|(open)?suse.*|sles|archlinux|alpine|gentoo|` +
+		`(free|open|net)bsd|darwin|macosx|solaris|windows|linux|apt|yum|dnf5?|zypper|pacman|apk|systemd|upstart|sysvinit|openrc)$`)
+)
+
+// mayBeResult is false for a file that a fact about the system cannot choose, such as main.yml.
+func mayBeResult(chooser, result string) bool {
+	return !systemFact().MatchString(chooser) || systemName().MatchString(result)
+}
+
+// asString returns an expression whose result is the text that another one prints.
+func asString(expression string) string {
+	if systemFact().MatchString(expression) {
+		return expression
+	}
+	return "(" + expression + ") | string"
+}

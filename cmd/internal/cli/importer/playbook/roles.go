@@ -1,0 +1,212 @@
+package playbook
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// roleUse is an item of roles or of dependencies, or an include_role.
+type roleUse struct {
+	comments []string
+
+	name string
+	from string // the file of tasks
+	pos  model.Pos
+	node *yaml.Node // its keywords and parameters; nil for none
+	task *Task      // of an include_role; else nil
+}
+
+func (r *reader) readRoleUses(f *parse.File, list *yaml.Node) (uses []roleUse) {
+	if list == nil || parse.IsNull(list) {
+		return nil
+	}
+	if list.Kind != yaml.SequenceNode {
+		r.refuse(f.Pos(list), "want a list of roles, got "+parse.Describe(list), "begin each role with a dash")
+	}
+	for _, n := range list.Content {
+		n = parse.Target(n)
+		use := roleUse{name: TextOf(n), from: "main", pos: f.Pos(n), comments: ListComments(n)}
+		if n.Kind == yaml.MappingNode {
+			use.name, use.node = cmp.Or(TextOf(parse.Lookup(n, "role")), TextOf(parse.Lookup(n, "name"))), n
+		}
+		if use.name != "" {
+			uses = append(uses, use)
+		} else if list.Kind == yaml.SequenceNode {
+			r.refuse(use.pos, "the item names no role", "add role: NAME")
+		}
+	}
+	return uses
+}
+
+func (r *reader) includeRole(u *Unit, t *Task) []*Task {
+	use := roleUse{name: TextOf(t.Argument("name", "role")), from: cmp.Or(TextOf(t.Argument("tasks_from")), "main"), pos: t.Pos, task: t}
+	for _, p := range t.Arguments {
+		if p.Key == "apply" {
+			t.Context = t.extend(p.Value)
+		} else if !slices.Contains([]string{"name", "role", "tasks_from", "public", "allow_duplicates", "rolespec_validate"}, p.Key) {
+			t.Doubt = "settle has nothing like its parameter " + p.Key
+		}
+	}
+	if use.name == "" {
+		r.refuse(t.Pos, "the task names no role", "add name: NAME")
+		return nil
+	}
+	if t.Doubt != "" {
+		return []*Task{t}
+	}
+	return r.listRoles(u, use, t.Context, map[string][]string{})
+}
+
+// listRoles returns the tasks that use a role and its dependencies. hasRun has the conditions under
+// which each role has run in the play, by its name and parameters.
+func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string][]string) (tasks []*Task) {
+	t := &Task{Pos: use.pos, Node: use.node, Name: filepath.Base(use.name), Module: "role"}
+	if use.task != nil {
+		*t = *use.task
+	} else if use.node == nil {
+		t.Headings = use.comments
+	}
+	parameters := slices.DeleteFunc(Pairs(use.node), func(p Pair) bool { return p.Key == "role" || slices.Contains(keywords, p.Key) })
+	t.Context = c.extend(use.node)
+	t.Vars = slices.Concat(t.Vars, parameters)
+	dir := r.findRole(u, use, t)
+	if dir == "" {
+		return []*Task{t}
+	}
+	meta := r.readMeta(dir, use.pos)
+	key := dir + "\x00" + show(Without(cmp.Or(use.node, &yaml.Node{}), "role", "name", "tags"))
+	mayRepeat, _ := ReadTruth(TextOf(parse.Lookup(meta.Root, "allow_duplicates")))
+	if when, isKnown := hasRun[key]; isKnown && !mayRepeat && (len(when) == 0 || slices.Equal(when, t.When)) {
+		return nil
+	}
+	needs := r.readRoleUses(meta, parse.Lookup(meta.Root, "dependencies"))
+	if tasks = r.listDependencies(dir, needs, t, hasRun); t.Loop().Key != "" && len(tasks) > 0 {
+		t.Doubt = "it runs a role with dependencies in a loop: give each role a for_each"
+		return []*Task{t}
+	}
+	hasRun[key], t.Uses = t.When, r.readRole(dir, use)
+	t.Uses.Needs, t.Uses.IsPublic = nil, parse.Lookup(meta.Root, "galaxy_info") != nil
+	for _, need := range needs {
+		t.Uses.Needs = append(t.Uses.Needs, need.name)
+	}
+	return append(tasks, t)
+}
+
+// listDependencies returns the tasks that use the roles on which the role in a directory depends.
+func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun map[string][]string) (tasks []*Task) {
+	if first := slices.Index(r.reading, dir); first >= 0 {
+		r.refuse(of.Pos, "these roles depend on each other: "+strings.Join(r.reading[first:], ", ")+", "+dir, "take one of the dependencies out")
+		return nil
+	}
+	r.reading = append(r.reading, dir)
+	for _, need := range needs {
+		if r.count++; r.count <= maxTasks {
+			tasks = append(tasks, r.listRoles(&Unit{Dir: dir, Role: dir}, need, of.Context, hasRun)...)
+		}
+	}
+	r.reading = r.reading[:len(r.reading)-1]
+	return tasks
+}
+
+// show returns a text that is equal for equal nodes.
+func show(n *yaml.Node) string {
+	text := parse.Target(n).Value
+	for _, child := range parse.Target(n).Content {
+		text += "(" + show(child) + ")"
+	}
+	return text
+}
+
+// findRole returns the directory of a role. It returns "" after reporting a missing role, or after giving the task its doubt.
+func (r *reader) findRole(u *Unit, use roleUse, t *Task) string {
+	if IsTemplate(use.name + use.from) {
+		t.Doubt = "the name of its role or file is computed: list the roles that it may stand for, each with a when"
+		return ""
+	}
+	places := slices.Concat([]string{filepath.Join(filepath.Dir(use.pos.File), "roles"), filepath.Join(r.Dir, "roles")}, r.Config.RolesPath)
+	if u.Role != "" {
+		places = append(places, filepath.Dir(u.Dir))
+	}
+	for _, place := range append(places, filepath.Dir(use.pos.File), r.Dir, ".") {
+		if dir := filepath.Join(place, use.name); hasEntries(dir) && (use.name != r.Path || place == ".") {
+			return shorten(dir)
+		}
+	}
+	switch {
+	case filepath.IsAbs(use.name) && IsDir(use.name):
+		return shorten(use.name)
+	case strings.Count(use.name, ".") >= 2 && !strings.Contains(use.name, "/"):
+		t.Doubt = "it is a role of a collection: copy it into roles, or use a role of the catalogue"
+	case use.task != nil && use.task.mayBeSkipped():
+		t.Doubt = "its role is missing: put the role into the project, and import it"
+	default:
+		r.refuse(use.pos, fmt.Sprintf("no role %q in %s", use.name, strings.Join(slices.Compact(places[1:]), ", ")),
+			"correct the name, or put the role into the project: ansible-galaxy role install -p roles "+use.name)
+	}
+	return ""
+}
+
+// hasEntries is false for an empty directory, such as a submodule that is not checked out.
+func hasEntries(dir string) bool {
+	entries, _ := os.ReadDir(dir) // it need not exist
+	return len(entries) > 0
+}
+
+func (r *reader) readMeta(dir string, at model.Pos) *parse.File {
+	if path := findMain(dir, "meta", "main"); path != "" {
+		return cmp.Or(r.open(path, at, "file"), &parse.File{})
+	}
+	return &parse.File{}
+}
+
+// readRole returns the unit for one file of a role's tasks.
+func (r *reader) readRole(dir string, use roleUse) *Unit {
+	path, abs := findMain(dir, "tasks", use.from), dir
+	if path == "" && use.from != "main" {
+		r.refuse(use.pos, fmt.Sprintf("the role %s has no file tasks/%s", dir, use.from), "correct tasks_from")
+	}
+	u, key := r.roles[dir+"\x00\x00"+path], dir+"\x00\x00"+path
+	if u != nil && !slices.Contains(r.reading, path) {
+		return u
+	}
+	if full, err := filepath.Abs(dir); err == nil {
+		abs = full
+	}
+	u = &Unit{Name: filepath.Base(abs), Source: cmp.Or(path, dir), Dir: dir, Role: filepath.Base(abs)}
+	if name := strings.TrimSuffix(use.from, filepath.Ext(use.from)); name != "main" {
+		u.Name += " " + name
+	}
+	if !slices.ContainsFunc(r.Units, func(other *Unit) bool { return other.Dir == dir && other.Role != "" }) {
+		r.readValues(filepath.Join(dir, "defaults"), dir)
+		r.readValues(filepath.Join(dir, "vars"), dir)
+	}
+	r.roles[key], r.Units = u, append(r.Units, u)
+	u.Tasks = r.readRoleFile(u, path, use.pos, Context{})
+	u.Handlers = r.readRoleFile(u, findMain(dir, "handlers", "main"), use.pos, Context{isHandler: true})
+	return u
+}
+
+func (r *reader) readRoleFile(u *Unit, path string, at model.Pos, c Context) []*Task {
+	if path == "" {
+		return nil
+	}
+	outer := r.reading
+	if c.isHandler { // a role may include another one of its files, which has the same handlers
+		r.reading = nil
+	}
+	defer func() { r.reading = outer }()
+	f, _ := r.enter(path, at, "file of tasks")
+	if f == nil {
+		return nil
+	}
+	return r.readTasks(u, f, f.Root, c)
+}

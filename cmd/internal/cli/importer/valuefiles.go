@@ -1,0 +1,183 @@
+package importer
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/model"
+)
+
+// This file converts vars_files, include_vars and the files of a role into vars_from.
+
+// readValues gives a draft its files of values, and a play its vars.
+func (p *Project) readValues(d *draft) {
+	switch {
+	case d.Play != nil:
+		p.readValuesOfPlay(d)
+	case d.Role != "":
+		for _, path := range slices.Concat(playbook.ListMainValues(d.Dir, "defaults"), playbook.ListMainValues(d.Dir, "vars")) {
+			d.addValues(str(relate(d.Dir, path)), false)
+		}
+	}
+	if parent := p.byUnit[d.Parent]; parent != nil && parent.Play == nil { // it sees the files that its role has included so far
+		d.varsFrom = slices.Clone(parent.varsFrom)
+	}
+}
+
+// addValues adds an item to vars_from.
+func (d *draft) addValues(file *yaml.Node, isOptional bool) {
+	pairs := []playbook.Pair{{Key: "file", Value: file}, {Key: "ansible", Value: word("true")}}
+	if isOptional {
+		pairs = append(pairs, playbook.Pair{Key: "optional", Value: word("true")})
+	}
+	d.varsFrom = append(d.varsFrom, mapOf(pairs, yaml.FlowStyle))
+}
+
+func (p *Project) readValuesOfPlay(d *draft) {
+	inFiles := map[string]bool{}
+	for _, name := range d.ListVarsFiles() {
+		path := d.FindVarsFile(name)
+		switch {
+		case path != "":
+			d.addValues(str(relate(d.Dir, path)), false)
+		case playbook.IsTemplate(name) && isChosenByFacts(name):
+			d.addValues(str(name), false)
+		default:
+			p.decideInPlay(d, "vars_files "+name, "the file "+name+" is missing, or a variable chooses it: name it under vars_from, or move its values into group_vars")
+		}
+		for _, pair := range playbook.Pairs(playbook.ReadValues(path)) {
+			inFiles[pair.Key] = true
+		}
+	}
+	for _, pair := range d.Play.Vars {
+		switch {
+		case inFiles[pair.Key]: // the file wins
+		case hasForeignTag(pair.Value):
+			p.decideInPlay(d, "vars "+pair.Key, "the value of "+pair.Key+" is encrypted or tagged: move it into a file under vars_from, or into group_vars")
+		default:
+			d.vars = append(d.vars, playbook.Pair{Key: pair.Key, Value: clone(pair.Value)})
+		}
+	}
+}
+
+// decideInPlay adds a decision about a keyword of a play.
+func (p *Project) decideInPlay(d *draft, name, question string) {
+	d.steps = append(d.steps, p.convert(d, &playbook.Task{Pos: d.Play.Pos, Name: name, Module: "meta", Context: playbook.Context{Doubt: question}}, nil, false))
+}
+
+var jinjaWords = strings.Fields("if else and or not in is defined version match search true false")
+
+// isChosenByFacts reports whether a path has no variable but Ansible's facts.
+func isChosenByFacts(path string) bool {
+	return !slices.ContainsFunc(listNamesInText(path), func(name string) bool {
+		return !strings.HasPrefix(name, "ansible_") && !slices.Contains(jinjaWords, name)
+	})
+}
+
+// includeVars converts include_vars into an item of vars_from.
+func includeVars(c *conversion) {
+	paths, isOptional := c.listVarsFiles()
+	condition := conjoin(c.When)
+	for _, name := range c.listNamesIn(paths) {
+		if c.hidden[name] = c.hidden[name] || c.isHidden(); slices.Contains(c.readers[name], c.draft) {
+			c.decide("it changes " + name + " after a task has read it: a variable has one value for the whole run, so name the file under vars_from, or rename the variable")
+		}
+	}
+	for i := 0; condition != "" && i < len(paths); i++ { // where the condition is false, the path names no file
+		dir, name := filepath.Split(paths[i])
+		code, ok := toExpression(str(name))
+		if paths[i], isOptional = dir+"{{ "+code+" if "+condition+" else 'none' }}", true; !ok {
+			paths = nil
+		}
+	}
+	isRanked := func(path string) bool { return playbook.IsTemplate(path) || strings.Contains("/"+path, "/vars/") }
+	switch {
+	case len(paths) == 0 || slices.ContainsFunc(paths, func(path string) bool { return !isChosenByFacts(path) || !isRanked(path) }):
+		c.decide("only facts can choose a file of values, and it has to lie in vars: move its values into group_vars, or name one fixed file under vars_from")
+	case !slices.ContainsFunc(c.draft.varsFrom, func(n *yaml.Node) bool { return slices.Equal(playbook.Texts(n.Content[1]), paths) }):
+		c.draft.addValues(oneOrList(paths, yaml.FlowStyle), isOptional)
+	}
+}
+
+// listNamesIn returns the variables of the files that some paths may stand for, without those of the role's main file.
+func (c *conversion) listNamesIn(paths []string) (names []string) {
+	for _, path := range paths {
+		files, _ := filepath.Glob(filepath.Join(c.draft.Dir, tag().ReplaceAllString(path, "*"))) // a malformed pattern finds nothing
+		for _, file := range slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(filepath.Base(file), "main.") }) {
+			for _, p := range playbook.Pairs(playbook.ReadValues(file)) {
+				names = append(names, p.Key)
+			}
+		}
+	}
+	return names
+}
+
+var firstFound = model.Pattern(`^(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?first_found['"]\s*,\s*(\w+)\s*\)$`)
+
+// listVarsFiles returns the paths of which include_vars reads the first that exists, nil for another form of the task.
+func (c *conversion) listVarsFiles() (paths []string, isOptional bool) {
+	name := cmp.Or(playbook.TextOf(c.Argument("file")), c.Free)
+	code, _ := wholeExpression(name)
+	search := str(name)
+	if loop := c.Loop(); loop.Key == "with_first_found" && code == c.loopVariable() {
+		search = loop.Value
+	} else if loop.Key != "" {
+		return nil, false
+	} else if m := firstFound().FindStringSubmatch(code); m != nil {
+		search = cmp.Or(findPair(c.Vars, m[1]), search)
+	}
+	names, dirs := playbook.Texts(search), []string{"vars"}
+	if options := playbook.Pairs(search); len(options) > 0 {
+		isOptional, _ = playbook.ReadTruth(playbook.TextOf(findPair(options, "skip")))
+		if names = playbook.Texts(findPair(options, "files")); findPair(options, "paths") != nil {
+			dirs = playbook.Texts(findPair(options, "paths"))
+		}
+	}
+	for _, dir := range dirs {
+		for _, name := range names {
+			paths = append(paths, placeInRole(dir, name))
+		}
+	}
+	return paths, isOptional
+}
+
+// placeInRole returns the path of a file of values from the role on.
+func placeInRole(dir, name string) string {
+	path := strings.NewReplacer("{{ role_path }}/", "", "../vars", "vars").Replace(dir + "/" + name)
+	if at := strings.LastIndex(path, "/vars/"); at >= 0 && strings.HasPrefix(path, "vars/") {
+		path = path[at+1:]
+	}
+	return filepath.Clean(path)
+}
+
+func findPair(pairs []playbook.Pair, key string) *yaml.Node {
+	for _, p := range slices.Backward(pairs) {
+		if p.Key == key {
+			return p.Value
+		}
+	}
+	return nil
+}
+
+// listIncluded returns the variables that an include_vars may set, and that have no value without it.
+func (c *conversion) listIncluded() (names []string) {
+	always := map[string]bool{}
+	for _, path := range slices.Concat(playbook.ListMainValues(c.draft.Dir, "defaults"), playbook.ListMainValues(c.draft.Dir, "vars")) {
+		for _, p := range playbook.Pairs(playbook.ReadValues(path)) {
+			always[p.Key] = true
+		}
+	}
+	for _, path := range playbook.ListFiles(filepath.Join(c.draft.Dir, "vars")) {
+		for _, p := range playbook.Pairs(playbook.ReadValues(path)) {
+			if !always[p.Key] {
+				names = append(names, p.Key)
+			}
+		}
+	}
+	return names
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/importer"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/model"
+)
+
+// importCommands convert the files of other tools.
+type importCommands struct {
+	Ansible importAnsibleCommand `cmd:"" help:"Convert a playbook with all that it uses, or the folder of one role."`
+}
+
+type importAnsibleCommand struct {
+	Path     string `arg:"" name:"path" help:"The playbook, or the folder of a role."`
+	Ansible  string `enum:"2.14,2.19" default:"2.19" placeholder:"VERSION" help:"2.19 for ansible-core 2.19 and later, 2.14 for earlier versions."`
+	Manifest string `default:"settle.yaml" placeholder:"NAME" help:"The name of the new manifest. Default: settle.yaml."`
+}
+
+// Help is shown by settle import ansible --help.
+func (*importAnsibleCommand) Help() string {
+	return `Writes a manifest beside the playbook, and in types/ a type for each play and role. It runs nothing, contacts no host and replaces no file, so Ansible keeps working. A task that cannot be converted with the same result becomes a decision, which settle validate lists.
+
+Examples:
+
+    settle import ansible site.yml
+    settle import ansible --ansible 2.14 roles/web
+    settle import ansible db.yml --manifest db.settle.yaml
+
+Exits 0 also when there are decisions, 65 for a playbook that Ansible would refuse, 66 when it cannot be read, and 73 when the manifest exists.`
+}
+
+func (c *importAnsibleCommand) run(a *app) []exit.Ending {
+	if filepath.Base(c.Manifest) != c.Manifest {
+		return a.printRefusal(exit.Refuse(exit.Usage, "--manifest: the manifest lies beside the playbook, so give a name without a directory"))
+	}
+	if _, err := os.Stat(c.Path); err != nil {
+		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w; name a playbook, or the folder of a role", c.Path, model.WithoutPath(err)))
+	}
+	project, err := importer.Convert(context.Background(), importer.Options{Path: c.Path, Manifest: c.Manifest, Ansible: c.Ansible})
+	if problems, ok := errors.AsType[model.Problems](err); ok {
+		publish.PrintProblems(a.err, &model.Report{Problems: problems}, a.Quiet)
+		err = errors.New(c.Path + ": " + model.CountNoun(len(problems), "problem") + ", so nothing was written")
+	}
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Invalid, Err: err})
+	}
+	if err := project.Write(); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
+	}
+	for line := range strings.Lines(project.Summary()) {
+		a.say(strings.TrimSuffix(line, "\n"))
+	}
+	return nil
+}
