@@ -46,7 +46,17 @@ func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 // A script with the line "[!long] skip" runs only in the long tier, or when -run selects it.
 //
 // A script that takes longer than scriptLimit fails: all its processes are killed.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, "script", scriptLimit) }
+
+// Ansible judges an imported site. On a busy machine it takes longer than scriptLimit.
+func TestImportBesideAnsible(t *testing.T) {
+	tier.RequireLong(t, "it runs Ansible three times")
+	t.Parallel()
+	runScripts(t, "import", 5*scriptLimit)
+}
+
+// runScripts runs the scripts in a folder of testdata.
+func runScripts(t *testing.T, folder string, timeout time.Duration) {
 	// The caller may ignore HUP, as nohup does. With a handler here the scripts do
 	// not inherit that.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
@@ -55,7 +65,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	testscript.Run(t, testscript.Params{
-		Dir:                 filepath.Join(top, "testdata", "script"),
+		Dir:                 filepath.Join(top, "testdata", folder),
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		UpdateScripts:       *settletest.Update,
@@ -72,7 +82,7 @@ func TestScripts(t *testing.T) {
 			if concurrent.MatchString(filepath.ToSlash(env.WorkDir)) {
 				env.Setenv("PATH", settletest.RaceDir()+string(os.PathListSeparator)+env.Getenv("PATH"))
 			}
-			limit(env)
+			limit(env, timeout)
 			return os.Mkdir(home, 0o700)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
@@ -104,9 +114,9 @@ var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.
-func limit(env *testscript.Env) {
+func limit(env *testscript.Env, timeout time.Duration) {
 	entry := "WORK=" + env.WorkDir
-	timer := time.AfterFunc(scriptLimit, func() { settletest.EndProcesses(entry) })
+	timer := time.AfterFunc(timeout, func() { settletest.EndProcesses(entry) })
 	env.Defer(func() {
 		timer.Stop()
 		settletest.EndProcesses(entry)
