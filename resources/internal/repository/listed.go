@@ -28,6 +28,9 @@ const listedProof = "line"
 
 const listDir = "/etc/apt/sources.list.d"
 
+// aptLists stands for all those files. A line may be in any of them, so the owners of lines take turns.
+var aptLists = model.Object{Kind: "lists of", Name: "apt"}
+
 var (
 	sourceOptions = model.Pattern(`\[[^\]]+\]|\w+://`)
 	notInFileName = model.Pattern(`[^a-zA-Z0-9]+`)
@@ -67,6 +70,7 @@ func (m *machine) decodeListed(b *model.Body) model.Spec {
 		r.file = path.Join(listDir, r.file)
 	}
 	b.Owns("repository", packages.Repository(line), model.Whole)
+	b.Owns("repository", aptLists, model.Piece(line))
 	b.Provides(packages.Repository(""))
 	return r
 }
