@@ -45,7 +45,7 @@ type Project struct {
 	causes      map[string]bool     // the problems outside of the types that have made a decision
 	readers     map[string][]*draft // of each name, by the tasks that are converted so far
 	notified    map[string]bool     // the names under notify
-	hidden      map[string]bool     // the variables that tasks with no_log have set so far
+	hidden      map[string]bool     // the variables that any task with no_log sets
 	isBusy      map[string]bool     // whether a handler of a name has an entry; see isIdleHandler
 	hasManifest bool                // it was there before the import
 }
@@ -152,7 +152,7 @@ func (p *Project) noteUses(u *playbook.Unit, play *draft, becomes bool, seen map
 
 // noteUse notes the keywords that hold for a draft if any of its uses has them, also through the draft above.
 func (d *draft) noteUse(t *playbook.Task, above *draft) {
-	d.isConditional = d.isConditional || above.isConditional || len(t.When) > 0 || isNever(t)
+	d.isConditional = d.isConditional || above.isConditional || len(t.When) > 0 || t.IsNever()
 	d.hidesDiff = d.hidesDiff || above.hidesDiff || t.HidesDiff
 	d.hidesLog = d.hidesLog || above.hidesLog || mayHold(t.NoLog)
 }
@@ -180,7 +180,7 @@ func (p *Project) convertUses(u *playbook.Unit) {
 	}
 	d.names, d.local = map[model.Ref]bool{}, map[string]origin{}
 	for _, t := range slices.Concat(u.Tasks, u.Handlers) {
-		if isNever(t) {
+		if t.IsNever() {
 			t.When, t.Inherited = slices.Concat([]string{"false"}, t.When), t.Inherited+1
 		}
 		if d.handed != nil && !d.isVaried {
@@ -307,6 +307,7 @@ func (p *Project) survey() {
 				p.noteFolder(name)
 			}
 			p.noteFolder(name[:max(0, strings.LastIndexByte(name, '/'))])
+			(&conversion{Project: p, Task: t, draft: d}).noteHidden()
 			for _, name := range listDefined(t) {
 				if !slices.Contains(p.setBy[name], d) {
 					p.setBy[name] = append(p.setBy[name], d)

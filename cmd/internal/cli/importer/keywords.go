@@ -80,14 +80,9 @@ func (c *conversion) hasUnreadTest() bool {
 	return until != "" && !succeeded().MatchString(until) || c.Keyword("failed_when") != nil && !isFalse(c.Keyword("failed_when"))
 }
 
-// isNever reports whether a task runs only when its tag is asked for.
-func isNever(t *playbook.Task) bool {
-	return slices.Contains(t.Tags, "never") && !slices.Contains(t.Tags, "always")
-}
-
 // addKeywords gives the entries the keywords of the task.
 func (c *conversion) addKeywords() {
-	if isNever(c.Task) && (c.main != nil || c.Module == "set_fact") {
+	if c.IsNever() && (c.main != nil || c.Module == "set_fact") {
 		c.remark("It has the tag never. To run it on demand, make the condition a variable, and set that with --var.")
 	}
 	for _, e := range c.guards {

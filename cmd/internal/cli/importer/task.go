@@ -129,6 +129,9 @@ func (c *conversion) useUnit() {
 		name = strings.TrimPrefix(c.draft.name, "play_")
 	}
 	c.addNamed(typ, c.claim(typ, name)).unset("description")
+	if len(c.SharedTags) > 0 {
+		c.remark("It also has the tags of later uses of this role: " + strings.Join(c.SharedTags, ", ") + ". Unlike in Ansible, --skip-tags with any of its tags skips it.")
+	}
 	used := c.byUnit[c.Uses]
 	if used.isVaried && (c.user != "" || len(c.Environment) > 0) || used.isKept && used.keptAs != describe(used) {
 		c.decide("it gives the role another become_user or environment than other uses do: let the resources of the role read them from variables, and give those under with")

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -83,8 +84,8 @@ func isChosenByFacts(path string) bool {
 func includeVars(c *conversion) {
 	paths, isOptional := c.listVarsFiles()
 	condition := conjoin(c.When)
-	for _, name := range c.listNamesIn(paths) {
-		if c.hidden[name] = c.hidden[name] || c.isHidden(); slices.Contains(c.readers[name], c.draft) {
+	for _, name := range listNamesIn(c.draft.Dir, paths) {
+		if slices.Contains(c.readers[name], c.draft) {
 			c.decide("it changes " + name + " after a task has read it: a variable has one value for the whole run, so name the file under vars_from, or rename the variable")
 		}
 	}
@@ -104,10 +105,10 @@ func includeVars(c *conversion) {
 	}
 }
 
-// listNamesIn returns the variables of the files that some paths may stand for, without those of the role's main file.
-func (c *conversion) listNamesIn(paths []string) (names []string) {
+// listNamesIn returns the variables of the files that some paths in a directory may stand for, without those of the role's main file.
+func listNamesIn(dir string, paths []string) (names []string) {
 	for _, path := range paths {
-		files, _ := filepath.Glob(filepath.Join(c.draft.Dir, tag().ReplaceAllString(path, "*"))) // a malformed pattern finds nothing
+		files, _ := filepath.Glob(filepath.Join(dir, tag().ReplaceAllString(path, "*"))) // a malformed pattern finds nothing
 		for _, file := range slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(filepath.Base(file), "main.") }) {
 			for _, p := range playbook.Pairs(playbook.ReadValues(file)) {
 				names = append(names, p.Key)
@@ -140,10 +141,24 @@ func (c *conversion) listVarsFiles() (paths []string, isOptional bool) {
 	}
 	for _, dir := range dirs {
 		for _, name := range names {
-			paths = append(paths, placeInRole(dir, name))
+			paths = append(paths, c.findVarsFile(dir, name))
 		}
 	}
 	return paths, isOptional
+}
+
+// findVarsFile is placeInRole, except for a file that lies only at the top of the role, or among the playbook's files.
+func (c *conversion) findVarsFile(dir, name string) string {
+	exists := func(dir, path string) bool {
+		_, err := os.Stat(filepath.Join(dir, path))
+		return err == nil
+	}
+	path := placeInRole(dir, name)
+	isOutside := exists(c.draft.Dir, name) || exists(c.site.Dir, name) || exists(c.site.Dir, path)
+	if exists(c.draft.Dir, path) || !isOutside {
+		return path
+	}
+	return filepath.Clean(name)
 }
 
 // placeInRole returns the path of a file of values from the role on.

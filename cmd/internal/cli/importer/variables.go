@@ -207,19 +207,6 @@ func (o origin) isMisread(code, name string) bool {
 	return slices.ContainsFunc(tests, func(test string) bool { return strings.Contains(code, name+test) })
 }
 
-// hideReader gives no_log to a task that reads a variable which a task with no_log has set.
-func (c *conversion) hideReader() {
-	if c.main == nil || !slices.ContainsFunc(c.reads, func(name string) bool { return c.hidden[name] }) {
-		return
-	}
-	if c.NoLog = "true"; c.Uses != nil {
-		c.remark("It reads a variable of a task with no_log, so all its new files without a mode get 0600. Ansible gave them 0644.")
-	}
-	if c.main.unset("message"); c.main.typ == model.FactType && c.main.get("command") != nil {
-		c.main.set("secret", word("true"))
-	}
-}
-
 // noteRead notes who has read a name before the later tasks are converted.
 func (c *conversion) noteRead(name string) {
 	if !slices.Contains(c.readers[name], c.draft) {
@@ -265,7 +252,6 @@ func (c *conversion) define() {
 			o.fact = c.main.name
 		}
 		if c.Module == "set_fact" && c.question == "" && c.Argument(name) != nil {
-			c.hidden[name] = c.hidden[name] || c.isHidden()
 			continue // an ordinary variable
 		}
 		c.draft.local[name], c.withheld[name] = o, o

@@ -128,7 +128,7 @@ func (r *reader) readLoneRole() {
 	play := &Unit{Name: "main", Source: r.Path, Dir: ".", Play: &Play{Pos: model.Pos{File: r.Path}, Hosts: []string{"all"}}}
 	r.Plays = []*Unit{play}
 	use := roleUse{name: r.Path, pos: model.Pos{File: r.Path}, from: "main"}
-	play.Tasks = r.listRoles(play, use, Context{}, map[string][]string{})
+	play.Tasks = r.listRoles(play, use, Context{}, map[string]*Task{})
 }
 
 // readPlaybook reads the plays of a file that is named at a place.
@@ -179,7 +179,7 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	if r.LoginBecomes {
 		c.Become = cmp.Or(c.Become, "true")
 	}
-	hasRun := map[string][]string{}
+	hasRun := map[string]*Task{}
 	add := func(tasks []*Task, isFlushed bool) {
 		if isFlushed && len(tasks) > 0 && len(u.Tasks) > 0 {
 			u.Tasks = append(u.Tasks, &Task{Module: "meta", Free: "flush_handlers", Pos: play.Pos})

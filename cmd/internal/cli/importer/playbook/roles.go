@@ -23,6 +23,7 @@ type roleUse struct {
 	pos  model.Pos
 	node *yaml.Node // its keywords and parameters; nil for none
 	task *Task      // of an include_role; else nil
+	of   *Task      // the use of a role that has it as a dependency; else nil
 }
 
 func (r *reader) readRoleUses(f *parse.File, list *yaml.Node) (uses []roleUse) {
@@ -63,12 +64,12 @@ func (r *reader) includeRole(u *Unit, t *Task) []*Task {
 	if t.Doubt != "" {
 		return []*Task{t}
 	}
-	return r.listRoles(u, use, t.Context, map[string][]string{})
+	return r.listRoles(u, use, t.Context, map[string]*Task{})
 }
 
-// listRoles returns the tasks that use a role and its dependencies. hasRun has the conditions under
-// which each role has run in the play, by its name and parameters.
-func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string][]string) (tasks []*Task) {
+// listRoles returns the tasks that use a role and its dependencies. hasRun has the last use
+// of each role in the play, by its name and parameters.
+func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string]*Task) (tasks []*Task) {
 	t := &Task{Pos: use.pos, Node: use.node, Name: filepath.Base(use.name), Module: "role"}
 	if use.task != nil {
 		*t = *use.task
@@ -85,15 +86,18 @@ func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string][]
 	meta := r.readMeta(dir, use.pos)
 	key := dir + "\x00" + show(Without(cmp.Or(use.node, &yaml.Node{}), "role", "name", "tags"))
 	mayRepeat, _ := ReadTruth(TextOf(parse.Lookup(meta.Root, "allow_duplicates")))
-	if when, isKnown := hasRun[key]; isKnown && !mayRepeat && (len(when) == 0 || slices.Equal(when, t.When)) {
+	if first := hasRun[key]; first != nil && !mayRepeat && first.standsFor(t) {
+		first.addTags(t)
+		use.of.noteNeed(first)
 		return nil
 	}
+	use.of.noteNeed(t)
 	needs := r.readRoleUses(meta, parse.Lookup(meta.Root, "dependencies"))
 	if tasks = r.listDependencies(dir, needs, t, hasRun); t.Loop().Key != "" && len(tasks) > 0 {
 		t.Doubt = "it runs a role with dependencies in a loop: give each role a for_each"
 		return []*Task{t}
 	}
-	hasRun[key], t.Uses = t.When, r.readRole(dir, use)
+	hasRun[key], t.Uses = t, r.readRole(dir, use)
 	t.Uses.Needs, t.Uses.IsPublic = nil, parse.Lookup(meta.Root, "galaxy_info") != nil
 	for _, need := range needs {
 		t.Uses.Needs = append(t.Uses.Needs, need.name)
@@ -101,14 +105,39 @@ func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string][]
 	return append(tasks, t)
 }
 
+// standsFor reports whether a use of a role runs whenever a later one would.
+func (t *Task) standsFor(later *Task) bool {
+	return (len(t.When) == 0 || slices.Equal(t.When, later.When)) && (!t.IsNever() || later.IsNever())
+}
+
+// addTags gives a use of a role, and its dependencies, the tags of a later use that it stands for.
+func (t *Task) addTags(later *Task) {
+	missing := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(later.Tags))), func(tag string) bool { return slices.Contains(t.Tags, tag) })
+	if len(missing) == 0 || later.IsNever() {
+		return
+	}
+	t.Tags, t.SharedTags = slices.Concat(t.Tags, missing), slices.Concat(t.SharedTags, missing)
+	for _, need := range t.needs {
+		need.addTags(later)
+	}
+}
+
+// noteNeed notes a dependency. The task may be nil.
+func (t *Task) noteNeed(need *Task) {
+	if t != nil {
+		t.needs = append(t.needs, need)
+	}
+}
+
 // listDependencies returns the tasks that use the roles on which the role in a directory depends.
-func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun map[string][]string) (tasks []*Task) {
+func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun map[string]*Task) (tasks []*Task) {
 	if first := slices.Index(r.reading, dir); first >= 0 {
 		r.refuse(of.Pos, "these roles depend on each other: "+strings.Join(r.reading[first:], ", ")+", "+dir, "take one of the dependencies out")
 		return nil
 	}
 	r.reading = append(r.reading, dir)
 	for _, need := range needs {
+		need.of = of
 		if r.count++; r.count <= maxTasks {
 			tasks = append(tasks, r.listRoles(&Unit{Dir: dir, Role: dir}, need, of.Context, hasRun)...)
 		}

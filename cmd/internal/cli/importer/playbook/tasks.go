@@ -23,6 +23,14 @@ type Task struct {
 	Uses      *Unit  // the role or the file that it runs; nil for another task
 	Headings  []string
 	Context
+
+	SharedTags []string // that a use of a role has from the later uses which it stands for
+	needs      []*Task  // the uses of the roles on which its role depends
+}
+
+// IsNever reports whether the task runs only when its tag is asked for.
+func (t *Task) IsNever() bool {
+	return slices.Contains(t.Tags, "never") && !slices.Contains(t.Tags, "always")
 }
 
 // Keyword returns a keyword that the task itself has, nil for none.

@@ -1,0 +1,75 @@
+package importer
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// This file keeps the variables of tasks with no_log out of plans.
+
+// noteHidden notes the variables that the task sets, if it has no_log.
+func (c *conversion) noteHidden() {
+	var names []string
+	switch {
+	case !c.isHidden():
+	case c.Module == "set_fact":
+		names = listDefined(c.Task)
+	case c.Module == "include_vars":
+		paths, _ := c.listVarsFiles()
+		names = listNamesIn(c.draft.Dir, paths)
+		names = slices.Concat(names, listNamesIn(c.site.Dir, paths), listNamesIn(filepath.Join(c.site.Dir, "vars"), paths))
+	}
+	for _, name := range names {
+		c.hidden[name] = true
+	}
+}
+
+// includingTag matches a tag or a lookup that may read further variables. Its group is the name of a template, where that is plain to see.
+var includingTag = model.Pattern(`\{%[-+]?\s*(?:include|import|from|extends)\b\s*(?:['"]([^'"]+)['"]\s*(?:[-+]?%\}|as\b|import\b|with|ignore\b))?` +
+	`|\b(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?(?:template|vars)['"]`)
+
+// mayReadHidden reports whether the task may read such a variable, also through the templates that its template includes.
+func (c *conversion) mayReadHidden() bool {
+	if len(c.hidden) == 0 {
+		return false
+	}
+	names, paths := slices.Clone(c.reads), slices.Clone(c.templates)
+	for i := 0; i < len(paths); i++ {
+		text, _ := os.ReadFile(paths[i]) // a load reports the error
+		for _, m := range includingTag().FindAllStringSubmatch(string(text), -1) {
+			found := c.findIncluded(paths[i], m[1])
+			if len(found) == 0 {
+				return true
+			}
+			paths = append(paths, slices.DeleteFunc(found, func(path string) bool { return slices.Contains(paths, path) })...)
+		}
+		names = append(names, c.readTemplate(paths[i])...)
+	}
+	return slices.ContainsFunc(c.follow(names), func(name string) bool { return c.hidden[name] })
+}
+
+// findIncluded returns the files that a template may mean with a name.
+func (c *conversion) findIncluded(template, name string) (paths []string) {
+	for _, dir := range []string{filepath.Dir(template), filepath.Join(c.draft.Dir, "templates"), c.draft.Dir, filepath.Join(c.site.Dir, "templates"), c.site.Dir} {
+		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && !info.IsDir() {
+			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(paths)))
+}
+
+// hideReader gives no_log to a task that may read such a variable.
+func (c *conversion) hideReader() {
+	if c.main == nil || !c.mayReadHidden() {
+		return
+	}
+	if c.NoLog = "true"; c.Uses != nil {
+		c.remark("It reads a variable of a task with no_log, so all its new files without a mode get 0600. Ansible gave them 0644.")
+	}
+	if c.main.unset("message"); c.main.typ == model.FactType && c.main.get("command") != nil {
+		c.main.set("secret", word("true"))
+	}
+}
