@@ -162,14 +162,13 @@ func explainType(v *Vocabulary) string {
 	b.WriteString("\n" + FormatExample(v.Type) + "\n")
 	b.WriteString("\nProperties\n\n")
 	writeList(&b, v.Properties)
-	b.WriteString("\nProperties of every type\n\n")
-	var common []model.Property
+	var common []string
 	for _, p := range model.Common {
 		if Find(v.Properties, p.Name) == nil {
-			common = append(common, p)
+			common = append(common, p.Name)
 		}
 	}
-	writeList(&b, common)
+	writeParagraphs(&b, "Like every type, it also takes "+strings.Join(common, ", ")+".", "")
 	fmt.Fprintf(&b, "\nMore: settle explain %s.PROPERTY\n", v.Name)
 	return b.String()
 }

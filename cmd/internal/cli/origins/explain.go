@@ -30,9 +30,5 @@ func Explain(types []model.Type, what string) (string, error) {
 		return text, err
 	}
 	role, err := manifests.Explain(describeCatalogue(name), what)
-	role += "\nThe role " + name + " is not in this project yet: settle type add " + name + "\n"
-	if text != "" { // backup is also a property of databases
-		role += "\nOther types have a property of this name:\n\n" + text
-	}
-	return role, err
+	return role + "\nThe role " + name + " is not in this project yet: settle type add " + name + "\n", err
 }
