@@ -38,6 +38,8 @@ type app struct {
 
 	guest *server.Guest     // set when the command runs here for an operator on another machine
 	self  *operator.Targets // set with --as
+
+	previewed *string // the host of validate --as
 }
 
 // command is implemented by every command of the grammar.

@@ -28,10 +28,16 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 			return a.supplySelf(ctx, src, &o, in)
 		}
 		preview, refused = a.supplyHosts(ctx, src, &o, in)
-		if refused == nil && a.guest == nil && run.NeedsPeers(o.Mode) {
+		if refused != nil {
+			return refused
+		}
+		if a.previewed != nil && preview.Files == nil && isYAML(src) {
+			return exit.Refuse(exit.Usage, "%s: --as needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml", src.Path)
+		}
+		if a.guest == nil && run.NeedsPeers(o.Mode) {
 			return refuseWithoutSelf(src)
 		}
-		return refused
+		return nil
 	}
 	if a.guest != nil {
 		o.Guest = a.guest
@@ -59,7 +65,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 	case isRun:
 		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
 	default:
-		p, refused = operator.OpenPreview(ctx, head, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
+		p, refused = operator.OpenPreview(ctx, head, a.previewed, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
 	}
 	if p.Payload != nil && refused == nil {
 		p.Supply(in)

@@ -14,6 +14,9 @@ import (
 
 // Validate refuses reports that would replace an input or the state. kong calls it.
 func (c *validateCommand) Validate() error {
+	if c.As != nil && *c.As == "" {
+		return errors.New("--as is empty: name a host as the file of hosts does")
+	}
 	return errors.Join(c.manifestArgs.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), c.files()...)), c.checkOutsideState(""))
 }
 
@@ -21,6 +24,7 @@ type validateCommand struct {
 	manifestArgs
 	reportFlags
 	valueFlags
+	As *string `placeholder:"HOST" help:"Validate only with the groups and values of this host, and not with those of each host."`
 }
 
 // Help is shown by settle validate --help.
@@ -29,6 +33,7 @@ func (*validateCommand) Help() string {
 
     settle validate                     settle.yaml in this directory
     settle validate --strict *.yaml     treat warnings as problems
+    settle validate --as web1           only for this host of hosts.yaml
     settle validate manifests           every manifest in a directory
     generate | settle validate -        a manifest from standard input
 
@@ -40,6 +45,7 @@ Exits 0 when there is no problem, 65 when there are problems, 66 when a manifest
 func (c *validateCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
+	a.previewed = c.As
 	o := run.LoadOptions{Version: version, Mode: "validate", Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))

@@ -49,6 +49,9 @@ func (t *Targets) checkSelf() error {
 func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 	name := t.Self()
 	at := slices.IndexFunc(inv.Hosts, func(h hosts.Host) bool { return h.ID == name || h.Name == name })
+	if at < 0 && t.runsNothing {
+		return exit.Refuse(exit.Usage, "%s: %s has no such host; settle plan --list-hosts shows the names", t.describeSelf(), strings.Join(t.Hosts, ", "))
+	}
 	if at < 0 { // a similar name is no suggestion: it probably belongs to another machine
 		const advice = "check the spelling, push the commit that adds the host, or disable the timer of this machine if its host was removed; after a new name, apply over ssh with --adopt"
 		return exit.Refuse(exit.Usage, "%s: %s has no such host; %s", t.describeSelf(), strings.Join(t.Hosts, ", "), advice)

@@ -26,9 +26,9 @@ func (p Preview) Supply(in *manifests.Inputs) {
 	in.Inventory().IsPreview = true
 }
 
-// OpenPreview checks a manifest with the values of each of its hosts.
-func OpenPreview(ctx context.Context, head site.Head, o payload.Options) (p Preview, refused *exit.Refusal) {
-	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true, vault: o.Vault}
+// OpenPreview checks a manifest with the values of each of its hosts, or only with those of the host as.
+func OpenPreview(ctx context.Context, head site.Head, as *string, o payload.Options) (p Preview, refused *exit.Refusal) {
+	t := Targets{Hosts: append([]string{}, head.Hosts...), As: as, isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
 	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions a run goes on without the values of such a vault
 		o.Vault.SpareUnnamed()
