@@ -26,6 +26,9 @@ const (
 // noPurge overrides apt.conf, where a setting may turn every removal into a purge.
 const noPurge = "APT::Get::Purge=false"
 
+// noPlannerLog keeps a simulation from replacing the log of the last real transaction. Compressing it takes a third of the time.
+const noPlannerLog = "Dir::Log::Planner="
+
 // quiet keeps every program that apt-get starts from asking a question.
 var quiet = []string{
 	"DEBIAN_FRONTEND=noninteractive", "DEBIAN_PRIORITY=critical", "APT_LISTCHANGES_FRONTEND=none",
@@ -61,7 +64,7 @@ func (m Manager) Table(ctx context.Context) (packages.Table, error) {
 func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.Change, error) {
 	r.Removals, r.Downgrade, r.Held = true, true, true // the caller judges the changes, and names them
 	// With -y apt-get refuses what it also refuses when it acts, such as the removal of an essential package.
-	exit, err := m.Ask(ctx, m.Command(append([]string{"apt-get", "-s", "-q", "-y"}, arguments(r)...), quiet...))
+	exit, err := m.Ask(ctx, m.Command(append([]string{"apt-get", "-s", "-q", "-y", "-o", noPlannerLog}, arguments(r)...), quiet...))
 	switch {
 	case err != nil:
 		return nil, err

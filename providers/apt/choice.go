@@ -80,7 +80,7 @@ func (m Manager) deferPhased(ctx context.Context, offers map[string]packages.Off
 			continue
 		}
 		if !asked {
-			exit, err := m.Ask(ctx, m.Command([]string{"apt-get", "-s", "-q", "--ignore-hold", "dist-upgrade"}, quiet...))
+			exit, err := m.Ask(ctx, m.Command([]string{"apt-get", "-s", "-q", "-o", noPlannerLog, "--ignore-hold", "dist-upgrade"}, quiet...))
 			if err != nil {
 				return err
 			}

@@ -51,7 +51,7 @@ func (m Manager) ListOrphans(ctx context.Context, name string) ([]string, error)
 }
 
 func (m Manager) listAutoremoved(ctx context.Context, names ...string) (removed []string, err error) {
-	text, err := m.Query(ctx, append([]string{"apt-get", "-s", "-q", "-o", noPurge, "autoremove", "--"}, names...)...)
+	text, err := m.Query(ctx, append([]string{"apt-get", "-s", "-q", "-o", noPlannerLog, "-o", noPurge, "autoremove", "--"}, names...)...)
 	for _, change := range ParseSimulation(text) {
 		if change.New == "" {
 			removed = append(removed, change.Name)
@@ -62,7 +62,7 @@ func (m Manager) listAutoremoved(ctx context.Context, names ...string) (removed 
 
 // CanInstall reports whether packages can be installed while others are removed.
 func (m Manager) CanInstall(ctx context.Context, names, removed []string) bool {
-	argv := append([]string{"apt-get", "-s", "-q", "-y", "install", "--"}, names...)
+	argv := append([]string{"apt-get", "-s", "-q", "-y", "-o", noPlannerLog, "install", "--"}, names...)
 	for _, name := range removed {
 		argv = append(argv, name+"-")
 	}

@@ -14,7 +14,11 @@ func Stamp(patterns ...string) string {
 	for _, pattern := range patterns {
 		names, _ := filepath.Glob(pattern) // the patterns are the program's own, and well-formed
 		for _, name := range names {
-			if info, err := os.Stat(name); err == nil {
+			switch info, err := os.Stat(name); {
+			case err != nil:
+			case info.IsDir(): // in a container, its size changes when apt only opens a lock in it
+				fmt.Fprintf(&b, "%s %d\n", name, info.ModTime().UnixNano())
+			default:
 				fmt.Fprintf(&b, "%s %d %d\n", name, info.Size(), info.ModTime().UnixNano())
 			}
 		}

@@ -28,11 +28,12 @@ func (h *host) counts(want, program string, work func()) {
 // first resource shows the dependencies of all, and one process sets their marks.
 // Removals form their own transactions. A resource with a guard, timeout, sensitive, source, a group, a suite or a hold acts alone.
 func (h *host) testBatch() {
-	h.Shell(h.t, reset+"apt-get -q update; rm -f /root/app /root/mta /root/dpkg")
+	h.Shell(h.t, reset+"apt-get -q update; rm -f /root/app /root/mta /root/dpkg /var/log/apt/eipp.log.xz")
 	resources := []string{"app: {}", "dpkg: {}", "mta: {hold: true}", "tool: {ensure: 1.0-1}" + subscribers}
 	h.counts("1", "apt-get", func() {
 		h.exits(0, "one transaction with package#mta, package#tool", "plan --out /root/plan.json", resources...)
 	})
+	h.Shell(h.t, "test ! -e /var/log/apt/eipp.log.xz") // a plan writes no log of apt
 	h.counts("2", "apt-get", func() { h.exits(0, "5 changed", "apply --parallel 2 --plan /root/plan.json", resources...) })
 	h.expect("mta", "1.0 hi")
 	h.expect("tool", "1.0-1 ii")
