@@ -12,7 +12,7 @@ description: |
   The apply exits 1 when it tries to remove your own account. To keep the accounts, declare each admin as a user
   with ssh_keys in the same edit. The settings of sshd and sudo are kept, and the firewall remains on.
 
-  "settle check" finds a fault when the firewall is off; when for three days a security update waits, the index is not updated or
+  "settle check" finds a fault when the firewall is off, a Match block of sshd allows passwords, or fail2ban lacks an address of never_ban; when for three days a security update waits, the index is not updated or
   automatic updates are off; and when a reboot is due for a week. If only the source of security updates is out of reach, that shows once its index expires, after about eight days.
 
   The role runs on Debian 12 and 13, and does not support the RHEL family.
@@ -30,6 +30,9 @@ vars:
   root_login:
     default: true
     description: false ends root's logins over ssh; a run as root then needs --next-login ADMIN@. true leaves PermitRootLogin as it is
+  match_passwords:
+    default: false
+    description: true says that a Match block of sshd allows passwords on purpose, as for users of sftp. Such a block wins over the role's setting
   ssh_port:
     default: 22
     description: the port of sshd. Name the port that sshd has already, or move sshd with --next-login :PORT
@@ -45,7 +48,7 @@ vars:
     type: list
     default: []
     pattern: '^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?$'
-    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either. The list replaces ignoreip of jail.local
+    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either. The list replaces ignoreip under [DEFAULT] in jail.local
   reboot_at:
     type: string
     pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$'
@@ -73,6 +76,14 @@ alerts:
   firewall:
     # After iptables -F, ufw still calls itself active.
     command: [sh, -c, '/usr/sbin/iptables -S INPUT | grep -q ufw-before-input && LC_ALL=C /usr/sbin/ufw status | grep -qx "Status: active" || ! echo "ufw is off; run settle apply"']
+    covers: []
+  passwords:
+    when: not var.match_passwords
+    command: [/usr/local/lib/settle-alert-logins, passwords]
+    covers: []
+  never_ban:
+    when: len(var.never_ban) > 0
+    command: ${concat(["/usr/local/lib/settle-alert-logins", "never_ban"], var.never_ban)}
     covers: []
   index:
     command: [/usr/local/lib/settle-alert-baseline, index]
@@ -125,6 +136,7 @@ resources:
 
   - file:
       - alert: {path: /usr/local/lib/settle-alert-baseline, source: updates.sh, mode: "0755"}
+      - alert-logins: {path: /usr/local/lib/settle-alert-logins, source: logins.sh, mode: "0755"}
       - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
       - updates: {path: /etc/apt/apt.conf.d/90baseline, jinja: updates.j2, mode: "0644", require: package#unattended-upgrades}
   - service:

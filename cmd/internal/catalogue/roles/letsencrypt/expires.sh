@@ -1,7 +1,7 @@
 #!/bin/sh
 # Fails when less than a sixth of the life of the certificate for the domain $1 is left. certbot renews at a third.
 set -eu
-dates=$(openssl x509 -noout -dates -in "/etc/letsencrypt/live/$1/cert.pem")
+dates=$(SSL_CERT_FILE=/dev/null openssl x509 -noout -dates -in "/etc/letsencrypt/live/$1/cert.pem")
 from=$(date -d "$(echo "$dates" | sed -n s/^notBefore=//p)" +%s)
 until=$(date -d "$(echo "$dates" | sed -n s/^notAfter=//p)" +%s)
 [ $((6 * (until - $(date +%s)))) -lt $((until - from)) ] || exit 0

@@ -12,10 +12,12 @@ hook=/etc/letsencrypt/renewal-hooks/deploy/reload-$name
 staging=https://acme-staging-v02.api.letsencrypt.org/directory
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
+# openssl would take a tenth of a second to load the authorities, which it does not need here.
+read_certificate() { SSL_CERT_FILE=/dev/null openssl x509 -in "$live/cert.pem" -noout "$@"; }
 read_setting() { [ ! -f "$2" ] || sed -n "s/^$1 *= *\([^ ,]*\).*/\1/p" "$2"; }
-is_valid_for() { openssl x509 -in "$live/cert.pem" -noout -checkend $(($1 * 86400)) >/dev/null 2>&1; }
+is_valid_for() { read_certificate -checkend $(($1 * 86400)) >/dev/null 2>&1; }
 find_obstacle() { sh "$(dirname "$0")/renewable.sh" "$name" "$SETTLE_PROP_webroot"; }
-list_domains() { openssl x509 -in "$live/cert.pem" -noout -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5- | sort -u; }
+list_domains() { read_certificate -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5- | sort -u; }
 
 read_webroot() {
   case $(read_setting authenticator "$renewal") in

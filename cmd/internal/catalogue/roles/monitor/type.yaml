@@ -35,7 +35,7 @@ check:
   - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
     message: the name becomes part of a unit's name, so use only letters, digits, "_", "." and "-"
   - that: trim(var.to) matches "^[a-z0-9]+://[^[:space:]]*$"
-    message: to is one URL of apprise, such as ntfys://ntfy.sh/TOPIC; for mail, write mailtos://USER:PASSWORD@DOMAIN
+    message: to is one URL of apprise, such as ntfys://ntfy.sh/TOPIC; for mail, write mailtos://USER:PASSWORD@DOMAIN; for a second receiver, declare a second monitor
   - that: var.heartbeat == nil || trim(var.heartbeat) matches "^https?://[^[:space:]]+$"
     message: heartbeat is a URL that begins with https:// or http://
 checks:

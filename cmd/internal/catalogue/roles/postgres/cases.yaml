@@ -13,6 +13,11 @@
     ip address replace 192.0.2.7/32 dev lo
     psql -c "SELECT 1" "$(sed s/127.0.0.1/192.0.2.7/ url)"
     ufw show added | grep 'from 192.0.2.0/24 to any port 5432'
+  then:
+    - do: su - postgres -c "psql -c \"ALTER SYSTEM SET listen_addresses = 'localhost'\"" && pg_ctlcluster "$(ls /etc/postgresql)" main restart
+      faults: [alert:postgres#my-notes/listens]
+    - do: su - postgres -c "psql -c 'ALTER SYSTEM RESET listen_addresses'" && pg_ctlcluster "$(ls /etc/postgresql)" main restart
+      faults: []
   pruned: |
     ufw show added | grep 5432 && exit 1
     grep 192.0.2 /etc/postgresql/*/main/pg_hba.conf && exit 1

@@ -82,10 +82,21 @@ checks:
     environment: {PGCONNECT_TIMEOUT: 10}
     patience: 0
     covers: all
+alerts:
+  # ALTER SYSTEM wins over the file of the role.
+  listens:
+    when: &open (var.server == nil || var.server == inventory.name) && len(var.from) > 0
+    command: >-
+      test "$(psql -XAtc 'SHOW listen_addresses' || echo '*')" = '*' ||
+      ! echo 'PostgreSQL does not listen on all addresses; run ALTER SYSTEM RESET listen_addresses, and restart it'
+    provider: shell
+    user: postgres
+    cwd: /
+    covers: []
 resources:
   - package:
       - postgresql: {when: *here, keep: true}
-      - ufw: {when: &open "(var.server == nil || var.server == inventory.name) && len(var.from) > 0", recommends: false, keep: true}
+      - ufw: {when: *open, recommends: false, keep: true}
   # Listening on one address would fail at boot, when a tunnel comes up after the server.
   - file:
       - listen: {when: *open, path: "/etc/postgresql/${host.cluster}/conf.d/listen.conf", content: "listen_addresses = '*'\n", mode: "0644"}

@@ -2,6 +2,7 @@
 # Fails when nginx serves a certificate for the domain $1 with less than a sixth of its life left. $2 is its file.
 # If $3 is true, certbot renews that file, and the role letsencrypt tells when it is old.
 set -eu
+export SSL_CERT_FILE=/dev/null # openssl verifies nothing here, and loading the authorities takes most of its time
 # is_old reads a certificate, and sets until.
 is_old() {
   dates=$(echo "$1" | openssl x509 -noout -dates 2>/dev/null) || return 1

@@ -7,7 +7,9 @@ description: |
   fail when nginx keeps its former configuration, as it does when a port is taken.
 
   "settle check" finds a fault when the certificate that nginx serves has less than a sixth of its life left,
-  or when certbot needs port 80 for a certificate that the manifest does not declare.
+  or when certbot needs port 80 for a certificate that the manifest does not declare. It does not notice a revoked certificate:
+  run "certbot renew --force-renewal --cert-name DOMAIN". An application gets the header Host without a port, so behind a forwarded port
+  write "proxy_set_header Host $http_host;" under config.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |

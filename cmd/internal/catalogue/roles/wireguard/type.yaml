@@ -119,7 +119,9 @@ resources:
   - exec:
       - restore-peers:
           command: systemctl reload wireguard-${var.name}
-          unless: test "$(wg show ${var.name} peers | sort)" = "$(sed -n 's/^PublicKey = //p' /etc/wireguard/mesh/${var.name}.peers | sort)"
+          unless: >-
+            test "$(wg show ${var.name} peers | sort)" = "$(sed -n 's/^PublicKey = //p' /etc/wireguard/mesh/${var.name}.peers | sort)" &&
+            test "$(wg show ${var.name} public-key)" = "$(wg pubkey </etc/wireguard/mesh.key)"
           provider: shell
           undo: skip
           require: service#tunnels
