@@ -19,9 +19,9 @@ func machineCases() []benchCase {
 	return slices.Concat(
 		serverCases(),
 		appCases(),
-		[]benchCase{libraryCase(), captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
+		[]benchCase{libraryCase(), captureCase(), checkCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		accessCases(),
-		checkCases(),
+		guidesCases(),
 		transactionCases(),
 		sshCases(),
 		siteCases(),
@@ -57,8 +57,8 @@ func (b *box) boot() (err error) {
 		text, readErr := os.ReadFile(from)
 		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(b.machine.Share, name), text, 0o755))
 	}
-	// Tests tune the garbage collector of Python, which a server does not.
-	return errors.Join(err, b.shell("find /etc -maxdepth 2 -name sitecustomize.py -exec sed -i /gc.set_threshold/d {} +"))
+	// Tests tune apt and the garbage collector of Python, which a server does not.
+	return errors.Join(err, b.shell("rm -f /etc/apt/apt.conf.d/50machine; find /etc -maxdepth 2 -name sitecustomize.py -exec sed -i /gc.set_threshold/d {} +"))
 }
 
 func (b *box) stop() {

@@ -26,6 +26,19 @@ const (
 	settledTwo = "settle --parallel 2"
 )
 
+// sshLogins is the floor of a run over ssh.
+const sshLogins = "ssh HOST true"
+
+const withoutAccess, withoutOthers = "settle, without the key", "settle, without others"
+
+// The programs of the cases on a site.
+const (
+	withoutFacts = "settle, values written out"
+	askingStatus = "settle status"
+	checking     = "settle check"
+	gathering    = "settle gather"
+)
+
 // benchCase is one kind of work, in one or more sizes.
 type benchCase struct {
 	name     string

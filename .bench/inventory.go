@@ -3,11 +3,8 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"os/exec"
 	"strings"
-	"sync"
 )
 
 // inventoryOf returns an inventory with n hosts in 50 groups, each with an address and a value.
@@ -43,7 +40,7 @@ func shareOfHost(l *lab, n int) ([]program, error) {
 		}
 	}
 	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "host0", file}
-	return []program{{name: settled, argv: argv, want: "10.0."}}, nil
+	return []program{{name: settled, argv: argv, want: "10.0.", prepare: l.prime(argv), isPrimed: true}}, nil
 }
 
 // addressesOfAll is the loading for one host that reads a gathered fact of every host. A shell stands in for ssh here too.
@@ -73,10 +70,5 @@ resources:
 		}
 	}
 	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "reader", file}
-	prime := sync.OnceValue(func() error { // the first run copies the program
-		cmd := exec.CommandContext(context.Background(), argv[0], argv[1:]...)
-		cmd.Env = l.env
-		return build(cmd, l.dir)
-	})
-	return []program{{name: settled, argv: argv, want: address, prepare: prime}}, nil
+	return []program{{name: settled, argv: argv, want: address, prepare: l.prime(argv), isPrimed: true}}, nil // the first run copies the program
 }

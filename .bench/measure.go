@@ -19,18 +19,20 @@ import (
 
 // program is something that does the work of a case.
 type program struct {
-	name    string // in the table
-	argv    []string
-	prepare func() error // before each run, not measured
-	want    string       // what its standard output has to hold when the work was done
-	exit    int          // the exit code that it has to end with
-	on      *box         // the disposable machine in which it runs; nil for this one
+	name     string // in the table
+	argv     []string
+	prepare  func() error // before each run, not measured
+	want     string       // what its standard output has to hold when the work was done
+	exit     int          // the exit code that it has to end with
+	isPrimed bool         // prepare is its own first run, so the last release needs one too
+	on       *box         // the disposable machine in which it runs; nil for this one
 }
 
 // sample is one measured run.
 type sample struct {
 	wall, cpu time.Duration
 	rss       int64 // peak, of the program or of the largest of its children, in bytes
+	counts    counts
 }
 
 // result is all that was measured of one program at one size.
@@ -159,10 +161,17 @@ func (l *lab) once(ctx context.Context, p *program) (sample, error) {
 	defer cancel()
 	out := filepath.Join(l.dir, "measured")
 	_ = os.Remove(out) // of the run before
-	cmd := exec.CommandContext(ctx, l.floor, append([]string{"measure", out}, p.argv...)...)
+	isCounted := l.counts && (isSubject(p.name) || p.name == released)
+	words := func(result string) []string {
+		if isCounted {
+			return p.trace(result + ".calls")
+		}
+		return p.argv
+	}
+	cmd := exec.CommandContext(ctx, l.floor, append([]string{"measure", out}, words(out)...)...)
 	cmd.Dir, cmd.Env = l.dir, l.env
 	if p.on != nil {
-		cmd, out = p.on.measure(ctx, p.argv)
+		cmd, out = p.on.measure(ctx, words("/share/measured"))
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
@@ -185,8 +194,10 @@ func (l *lab) once(ctx context.Context, p *program) (sample, error) {
 		return s, fmt.Errorf("exit %d: %s", code, bytes.TrimSpace(append(said.last, complained.last...)))
 	case !bytes.Contains(said.last, []byte(p.want)):
 		return s, fmt.Errorf("it did not say %q but %s", p.want, said.last)
+	case isCounted:
+		s.counts, err = readCounts(out + ".calls")
 	}
-	return s, nil
+	return s, err
 }
 
 // read returns what the launcher has written.
@@ -199,7 +210,7 @@ func read(file string) (s sample, code int, err error) {
 	if _, err := fmt.Sscan(string(text), &wall, &cpu, &kib, &code); err != nil {
 		return s, 0, fmt.Errorf("read measure: %w", err)
 	}
-	return sample{time.Duration(wall), time.Duration(cpu), kib << 10}, code, nil
+	return sample{wall: time.Duration(wall), cpu: time.Duration(cpu), rss: kib << 10}, code, nil
 }
 
 // tail reads everything and keeps the end.

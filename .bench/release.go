@@ -3,7 +3,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"os/exec"
 	"path/filepath"
@@ -13,20 +12,17 @@ import (
 const released = "settle, last release"
 
 // unreleased lists the cases that need a command or a key which the last release lacks.
-var unreleased = []string{"access-others", "check-server", "check-services"}
-
-// releaseLimits has the targets against the last release that differ from noSlower.
-var releaseLimits map[string]float64
-
-// noSlower is the same time, within the noise.
-const noSlower = 1.03
+var unreleased = []string{"access-others", "guides", "guides-check", "check-services"}
 
 // isSubject reports whether a program is the one of its case that is compared with the last release.
 func isSubject(name string) bool { return name == settled || name == withRecord }
 
 // andRelease adds the last release to the programs of a case that do not have it yet.
-// It gets the command line, the files and the state of settle.
+// It gets the command line, the files and the state of settle. Only its start is timed.
 func (l *lab) andRelease(name string, list []program) []program {
+	if !l.counts && name != "start" {
+		return slices.DeleteFunc(list, func(p program) bool { return p.name == released })
+	}
 	at := slices.IndexFunc(list, func(p program) bool { return isSubject(p.name) })
 	if l.last == "" || at < 0 {
 		return list
@@ -44,26 +40,15 @@ func (l *lab) andRelease(name string, list []program) []program {
 			p.argv[i] = "/share/released"
 		}
 	}
+	if p.isPrimed {
+		p.prepare = l.prime(p.argv)
+	}
 	return slices.Insert(list, at+1, p)
 }
 
-// listReleaseBars returns a bar for each case in which the last release took part. A first run is compared with a script instead.
-func listReleaseBars(rs results) (list []bar) {
-	for _, r := range rs {
-		last := rs.find(r.name, 0, released)
-		if last == nil || slices.Contains(firstRuns, r.name) {
-			continue
-		}
-		if isSubject(r.program) && r.n == last.n {
-			list = append(list, against(r.name, r.program, released, cmp.Or(releaseLimits[r.name], noSlower)))
-		}
-	}
-	return list
-}
-
-// buildRelease builds the last release, unless it is given. A quick run has no time for that.
+// buildRelease builds the last release, unless it is given. A quick run that is timed does without it.
 func (l *lab) buildRelease(ctx context.Context) error {
-	if l.last != "" || l.quick {
+	if l.last != "" || l.quick && !l.counts {
 		return nil
 	}
 	dir := filepath.Join(l.dir, "release")

@@ -5,7 +5,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,15 +59,4 @@ func manyLines(step string) func(l *lab, n int) ([]program, error) {
 		}
 		return []program{p}, nil
 	}
-}
-
-// tenfold is the bar for 5,000 lines of one file against 500.
-func tenfold(name string, limit float64) bar {
-	return bar{name + ": 5,000, times 500", func(rs results) float64 {
-		large, small := rs.find(name, 5000, settled), rs.find(name, 500, settled)
-		if large == nil || small == nil {
-			return math.NaN()
-		}
-		return large.median(wall) / small.median(wall)
-	}, limit, false}
 }

@@ -12,7 +12,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"fmt"
-	"math"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -83,14 +82,4 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 		}
 		return list, nil
 	}
-}
-
-func addedByVault(name string, limit float64) bar {
-	return bar{name + ": seconds of CPU more than in clear text", func(rs results) float64 {
-		encrypted, plain := rs.find(name, 200, settled), rs.find(name, 200, inClear)
-		if encrypted == nil || plain == nil {
-			return math.NaN()
-		}
-		return encrypted.median(cpu) - plain.median(cpu)
-	}, limit, false}
 }

@@ -1,0 +1,73 @@
+//go:build unix
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+)
+
+// With --count, settle and its last release run under strace. Unlike a time, a count hardly depends on how busy the machine is.
+
+// counts are the costly system calls of a run and its children that have succeeded.
+type counts struct{ programs, opens, syncs int }
+
+// countedMore has the cases that may exceed the last release, each with its reason. Empty it after a release.
+var countedMore = map[string]string{}
+
+// trace returns a command line that also writes its counts to a file.
+func (p *program) trace(file string) []string {
+	words := []string{"/usr/bin/strace", "-f", "-qq", "-c", "-U", "name,calls,errors", "-e", "trace=execve,openat,fsync,fdatasync,syncfs", "-o", file}
+	if p.on == nil { // it is faster, but keeps sudo from working
+		words = append(words, "--seccomp-bpf")
+	}
+	return append(words, p.argv...)
+}
+
+// readCounts reads the summary of strace.
+func readCounts(file string) (c counts, err error) {
+	text, err := os.ReadFile(file)
+	sums := map[string]*int{"execve": &c.programs, "openat": &c.opens, "fsync": &c.syncs, "fdatasync": &c.syncs, "syncfs": &c.syncs}
+	for line := range strings.Lines(string(text)) {
+		words := append(strings.Fields(line), "", "", "") // the column of errors is empty without one
+		if sum := sums[words[0]]; sum != nil {
+			calls, _ := strconv.Atoi(words[1])
+			failed, _ := strconv.Atoi(words[2])
+			*sum += calls - failed
+		}
+	}
+	if err == nil && c.programs == 0 {
+		err = fmt.Errorf("strace has counted no program: %s", text)
+	}
+	return c, err
+}
+
+// exceeds reports whether a count has grown. The opened files vary from run to run where settle starts many programs.
+func (c counts) exceeds(last counts) bool {
+	return c.programs > last.programs+last.programs/20 || c.opens > last.opens+last.opens/2+20 || c.syncs > last.syncs+last.syncs/20+5
+}
+
+// compareCounts returns a table of the counts, and an error for each case that exceeds the last release.
+func compareCounts(rs results) (table string, err error) {
+	var b strings.Builder
+	b.WriteString("### Counts, with those of the last release\n\n| case | N | started programs | opened files | syncs |\n|---|--:|--:|--:|--:|\n")
+	for _, r := range rs {
+		before := rs.find(r.name, r.n, released)
+		if !isSubject(r.program) || before == nil {
+			continue
+		}
+		if before.failed != "" {
+			err = errors.Join(err, fmt.Errorf("%s: the last release fails, so list the case in unreleased: %s", r.name, before.failed))
+			continue
+		}
+		now, last := r.samples[0].counts, before.samples[0].counts
+		fmt.Fprintf(&b, "| %s | %d | %d (%d) | %d (%d) | %d (%d) |\n", r.name, r.n, now.programs, last.programs, now.opens, last.opens, now.syncs, last.syncs)
+		if now.exceeds(last) && countedMore[r.name] == "" {
+			err = errors.Join(err, fmt.Errorf("%s at %d does more than the last release: remove that work, or give the reason in countedMore", r.name, r.n))
+		}
+	}
+	return b.String(), err
+}

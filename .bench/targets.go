@@ -1,0 +1,97 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+)
+
+// target is a figure that a user would feel, with its limit. The other cases are only counted; see count.go.
+type target struct {
+	name    string // of the case
+	what    string
+	value   func(results) float64 // NaN where it was not measured
+	limit   float64
+	isLeast bool // the value has to be at least the limit
+}
+
+const firstRun = "settle, first run"
+
+var targets = []target{
+	against("app-first", settled, byScript, 1.2),
+	against("server-first", settled, byScript, 1.2),
+	against("app-converged", withMitogen, settled, 60).atLeast(),
+	against("server-converged", withMitogen, settled, 100).atLeast(),
+	most("server-change", 0, "seconds", wall, 1.5),
+	most("server-plan", 0, "seconds", wall, 0.2),
+	{name: "guides", what: "converged, in percent of the first run", limit: 1, value: func(rs results) float64 {
+		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
+	}},
+	most("guides-check", 0, "seconds", wall, 1),
+	against("library", settled, oneOfEach, 2.5),
+	against("ssh", settled, sshLogins, 1.3),
+	against("site-ask", checking, sshLogins, 1.3),
+	most("access", 2, "two admins, seconds", wall, 2),
+	most("capture", 1, "seconds", wall, 3),
+	most("inventory", 0, "5,000 hosts, seconds", wall, 1),
+	most("jinja", 0, "1,000 files, seconds", wall, 0.5),
+	against("undo", withRecord, withoutRecord, 1.25),
+	against("run", settled, inC, 1.3),
+	most("converged", 10_000, "10,000 commands, seconds", wall, 1),
+	most("converged", 10_000, "10,000 commands, MB", rss, 100),
+	against("start", settled, released, 0.7), // of 0.5.0; after a release that reaches it, write 1
+}
+
+// hasTarget reports whether a case is timed by default.
+func hasTarget(name string) bool {
+	return slices.ContainsFunc(targets, func(t target) bool { return t.name == name })
+}
+
+// against is a target for a ratio of wall times at the largest size.
+func against(name, program, base string, limit float64) target {
+	return target{name: name, what: program + ", times " + base, limit: limit, value: func(rs results) float64 {
+		return ratio(rs.find(name, 0, program), rs.find(name, 0, base), wall)
+	}}
+}
+
+// most is a target for one figure of settle: at a size, or with 0 at the largest.
+func most(name string, n int, what string, of func(sample) float64, limit float64) target {
+	return target{name: name, what: what, limit: limit, value: func(rs results) float64 { return rs.median(name, n, settled, of) }}
+}
+
+func (t target) atLeast() target {
+	t.isLeast = true
+	return t
+}
+
+func (rs results) median(name string, n int, program string, of func(sample) float64) float64 {
+	r := rs.find(name, n, program)
+	if r == nil || len(r.samples) == 0 {
+		return math.NaN()
+	}
+	return r.median(of)
+}
+
+// formatTargets returns a table of the targets that were measured.
+func formatTargets(rs results) string {
+	var b strings.Builder
+	b.WriteString("### Targets\n\n| what | target | measured | |\n|---|--:|--:|---|\n")
+	for _, t := range targets {
+		value := t.value(rs)
+		if math.IsNaN(value) {
+			continue
+		}
+		sign, isMissed, word := "≤", value > t.limit, "reached"
+		if t.isLeast {
+			sign, isMissed = "≥", value < t.limit
+		}
+		if isMissed {
+			word = "missed"
+		}
+		fmt.Fprintf(&b, "| %s: %s | %s %g | %.3g | %s |\n", t.name, t.what, sign, t.limit, value, word)
+	}
+	return b.String()
+}
