@@ -3,7 +3,6 @@
 package catalogue_test
 
 import (
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,12 +10,18 @@ import (
 
 const sql = "cd /; runuser -u postgres -- psql -At shop -c "
 
+// readBackups returns backups.md for a server that has the database, but not the application.
+func readBackups(t *testing.T) string {
+	t.Helper()
+	return regexp.MustCompile(`(?m)^.*app[.-]shop.*\n(…\n)?`).ReplaceAllString(readGuide(t, "backups.md"), "")
+}
+
 func (r rental) backUpAndRestore(t *testing.T) {
 	t.Helper()
 	const migration = "DELETE FROM orders; CREATE TABLE refunds (item text REFERENCES orders)"
 	r.server.expect(t, `pg_ctlcluster "$(ls /etc/postgresql)" main restart; runuser -u postgres -- createdb shop
 echo logo >/srv/upload; `+sql+`"CREATE TABLE orders (item text PRIMARY KEY); INSERT INTO orders VALUES ('three pears')"`, 0)
-	r.typeGuide(t, "backups.md", func(command string) {
+	r.laptop.follow(t, readBackups(t), func(command string) {
 		if strings.Contains(command, "systemctl start") {
 			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "/mnt/backup/restic is on the root file system")
 			r.server.expect(t, "mkdir /mnt/backup; mount -t tmpfs none /mnt/backup", 0)
@@ -54,11 +59,7 @@ resources:
       paths: /etc/hosts, keep_daily: 1, keep_weekly: 0, keep_monthly: 0}
 `)
 	p.converge(t)
-	page, err := os.ReadFile("../docs/backups.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(page), "\n## Restore\n")
+	_, section, _ := strings.Cut(readBackups(t), "\n## Restore\n")
 	script := `PATH=/usr/local/sbin:$PATH; pg_ctlcluster "$(ls /etc/postgresql)" main restart`
 	for _, command := range regexp.MustCompile(`(?m)^\$ settle run -- '?(.*?)'?$`).FindAllStringSubmatch(section, -1) {
 		script += "\n" + command[1]

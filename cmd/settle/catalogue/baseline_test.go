@@ -7,7 +7,7 @@ import "testing"
 func (r rental) secure(t *testing.T) {
 	t.Helper()
 	r.laptop.expect(t, "ssh debian@server.example.org true", 0)
-	r.typeGuide(t, "new-server.md", func(command string) {
+	r.laptop.follow(t, readGuide(t, "new-server.md"), func(command string) {
 		if command == "mkdir keys\n" { // the example of the role brings no key of its own
 			r.laptop.expect(t, `{ echo resources:; grep -A3 -e '- baseline:' types/baseline/type.yaml; } >settle.yaml
 settle validate`, 65, `no file "keys/ana.pub"`)
@@ -26,7 +26,7 @@ settle validate`, 65, `no file "keys/ana.pub"`)
 
 func (r rental) moveSshd(t *testing.T) {
 	t.Helper()
-	r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' settle.yaml
+	r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' base.yaml
 settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply --detailed-exitcode`, 0)
 	r.server.expect(t, "ufw status", 0, "\n2222/tcp", "!\n22/tcp")
 }
@@ -46,8 +46,8 @@ fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
 
 func (r rental) planWithoutBaseline(t *testing.T) {
 	t.Helper()
-	r.laptop.expect(t, `sed -i '/- baseline:/,/ssh_port/c\  - user: [ana: {ssh_keys: ["${var.admins.ana}"]}]' settle.yaml
-sed -i 's/, require: baseline#main//' settle.yaml; settle plan`, 0, "package#fail2ban", "package#unattended-upgrades", "!user#ana")
+	r.laptop.expect(t, `sed -i '/- baseline:/,/ssh_port/c\  - user: [ana: {ssh_keys: ["${var.admins.ana}"]}]' base.yaml
+sed -i 's/, require: baseline#main//' base.yaml; settle plan`, 0, "package#fail2ban", "package#unattended-upgrades", "!user#ana")
 }
 
 // updatePastEdit gives apt a repository with the labels of Debian's security archive.

@@ -32,7 +32,7 @@ docker run -d --init --name old -p 8080:80 -p 8081:80 box /busybox httpd -f; sys
 	d.expect(t, started, 0, before)
 	p.expectOpen(t, "192.0.2.1:8080", "192.0.2.1:9080", "10.8.0.1:8081", "10.8.0.1:9081")
 	p.expectDropped(t, "192.0.2.1:8081", "192.0.2.1:9081", direct)
-	d.expect(t, "busybox wget -qO- 127.0.0.1:9081; timeout 60 docker exec old /busybox wget -qO- 10.8.0.2:5432", 0, "hello", "database")
+	d.expect(t, "busybox wget -qO- 127.0.0.1:9081; timeout 60 docker exec old /busybox wget -qO- 10.8.0.2:6379", 0, "hello", "database")
 
 	d.expect(t, "sed -i 's/8080, 9080/8081, 9080/' settle.yaml; settle apply", 0, "!restarted")
 	p.expectOpen(t, "192.0.2.1:8081")

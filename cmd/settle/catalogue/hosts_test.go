@@ -4,7 +4,6 @@ package catalogue_test
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -41,7 +40,7 @@ func startPair(t *testing.T) pair {
 	key := p.Shell(t, `rm -rf /root/.ssh; ssh-keygen -qN '' -t ed25519 -f /root/.ssh/id_ed25519; cat /root/.ssh/id_ed25519.pub`)
 	for i, m := range []*machine.Machine{p.Machine, p.db1} {
 		m.Shell(t, fmt.Sprintf(`ip address add 192.0.2.%d/24 dev eth0; ip link set eth0 up; ip route add default dev eth0
-echo '192.0.2.1 git.example.org' >>/etc/hosts
+printf '192.0.2.1 git.example.org server.example.org\n192.0.2.2 db1.example.org\n' >>/etc/hosts
 useradd -mp '*' ana; echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana
 mkdir /home/ana/.ssh; echo '%s' >/home/ana/.ssh/authorized_keys
 echo 'KexAlgorithms curve25519-sha256' >/etc/ssh/ssh_config.d/fast.conf
@@ -49,59 +48,33 @@ rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -A # both may have the key of the 
 systemctl restart systemd-user-sessions ssh`, i+1, key))
 	}
 	p.db1.Shell(t, "cp -r /home/ana/.ssh /root; rm /usr/bin/settle; ufw allow 22/tcp; ufw --force enable")
-	p.save(t, "settle.yaml", `edition: 3
-name: shop
-hosts: hosts.yaml
-prune: true
-include: [shop.yaml]
+	p.save(t, "settle.yaml", "edition: 3\nname: shop\nhosts: hosts.yaml\nprune: true\ninclude: [base.yaml]\n")
+	p.save(t, "base.yaml", `vars: {password: {secret: true, required: true}}
+vars_from: secrets.yaml.age
 resources:
   - file: [/etc/shop.env: {content: "${var.password}", mode: "0600"}]
 `)
-	p.save(t, "shop.yaml", "vars: {password: {secret: true, required: true}}\nvars_from: secrets.yaml.age\nresources: []\n")
-	p.expect(t, `useradd -mp '*' git; runuser -u git -- git -C /home/git init -q --bare shop.git
+	for _, name := range []string{"shop.yaml", "backup.yaml", "monitor.yaml"} { // TestGuides has those of the earlier guides
+		p.save(t, name, "resources: []\n")
+	}
+	p.expect(t, `useradd -mp '*' git; runuser -u git -- git -C /home/git init -q --bare servers.git
 printf 'Match User git\nAuthorizedKeysCommand /bin/sh -c "cat /root/*.pub /root/.ssh/*.pub"\nAuthorizedKeysCommandUser root\n' >>/etc/ssh/sshd_config
-systemctl restart ssh; ssh-keyscan -t ed25519 192.0.2.1 192.0.2.2 git.example.org >/root/.ssh/known_hosts
-git init -q; git config user.name ana; git config user.email ana@example.org; git remote add origin git@git.example.org:shop.git
-cp /root/.ssh/id_ed25519.pub .recipients; settle secret set secrets.yaml.age password --generate
-echo '{user: ana, sudo: true, hosts: [192.0.2.1]}' >hosts.yaml; settle apply`, 0)
+systemctl restart ssh; ssh-keyscan -t ed25519 192.0.2.2 server.example.org db1.example.org git.example.org >/root/.ssh/known_hosts
+git init -q; git config user.name ana; git config user.email ana@example.org
+mkdir keys; cp /root/.ssh/id_ed25519.pub keys/ana.pub; cp keys/ana.pub .recipients; settle secret set secrets.yaml.age password --generate
+echo '{user: ana, sudo: true, hosts: [server.example.org]}' >hosts.yaml; settle apply`, 0)
 	return p
 }
 
-// followGuide types the commands of the page, and puts its YAML where the text says.
-func (p pair) followGuide(t *testing.T) {
-	page, err := os.ReadFile("../docs/several-hosts.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	hostKey := strings.Fields(p.Shell(t, "cat /etc/ssh/ssh_host_ed25519_key.pub"))[1]
-	text := regexp.MustCompile(`AAAAC3\S+`).ReplaceAllLiteralString(string(page), hostKey)
-	text = strings.Replace(text, "ref: deployed", "ref: deployed\n          schedule: 2199-01-01 00:00", 1) // the test starts each pull itself
-	for _, found := range regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(text, -1) {
-		switch block, manifest := found[1], p.expect(t, "cat settle.yaml", 0); strings.Fields(block)[0] {
-		case "$":
-			p.typeCommands(t, block)
-		case "user:":
-			p.save(t, "hosts.yaml", block)
-		case "vars:":
-			p.save(t, "settle.yaml", strings.Replace(manifest, "resources:\n", block+"resources:\n", 1))
-		default:
-			p.save(t, "settle.yaml", manifest+block)
-		}
-	}
+// readSeveralHosts returns several-hosts.md for a git server. The tests start each pull themselves.
+func readSeveralHosts(t *testing.T, gitServer *machine.Machine) string {
+	t.Helper()
+	hostKey := strings.Fields(gitServer.Shell(t, "cat /etc/ssh/ssh_host_ed25519_key.pub"))[1]
+	page := readGuide(t, "several-hosts.md", "ref: deployed", "ref: deployed\n          schedule: 2199-01-01 00:00")
+	return regexp.MustCompile(`AAAAC3\S+`).ReplaceAllLiteralString(page, hostKey)
 }
 
-func (p pair) typeCommands(t *testing.T, block string) {
-	t.Helper()
-	for _, step := range strings.Split("\n"+block, "\n$ ")[1:] {
-		command, shown, _ := strings.Cut(step, "\n")
-		pattern := `(?s)\A` + strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(shown)), "…", ".*") + `\n?\z`
-		out := p.expect(t, command, 0)
-		t.Logf("$ %s\n%s", command, out)
-		if !regexp.MustCompile(pattern).MatchString(out) {
-			t.Errorf("%s does not print:\n%s", command, shown)
-		}
-	}
-}
+func (p pair) followGuide(t *testing.T) { p.follow(t, readSeveralHosts(t, p.Machine), nil) }
 
 func (p pair) testRefusals(t *testing.T) {
 	bad := newProject(t, p.Machine, "bad", "docker", "wireguard", "pull", "job")

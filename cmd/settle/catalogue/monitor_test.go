@@ -27,17 +27,17 @@ func (p project) prepareMonitor(t *testing.T) {
 printf '#!/bin/sh\nexec /usr/bin/df "$@" /mnt/data\n' >/usr/sbin/df; chmod +x /usr/sbin/df`, 0)
 }
 
-// watch follows alerts.md up to its example for an empty directory. The manifest has the key include already.
+// readAlerts returns alerts.md up to its example for an empty directory, with the receiver of the tests.
+func readAlerts(t *testing.T) string {
+	t.Helper()
+	return upTo(t, readGuide(t, "alerts.md", "ntfys://ntfy.sh/YOUR-TOPIC", "ntfy://127.0.0.1:8025/topic"), "## An alert of your own")
+}
+
 func (r rental) watch(t *testing.T) {
 	t.Helper()
 	r.server.prepareMonitor(t)
 	r.server.expect(t, receive, 0)
-	r.typeGuideUpTo(t, "alerts.md", "## An alert of your own", func(command string) {
-		if command == "settle apply\n" {
-			r.laptop.expect(t, `awk '!/^include:/ || !seen++' settle.yaml >joined; mv joined settle.yaml
-echo ntfy://127.0.0.1:8025/topic | settle secret set --force monitor.yaml.age alert_url`, 0)
-		}
-	})
+	r.laptop.follow(t, readAlerts(t), nil)
 	r.server.expect(t, "cat /run/received", 0, "server.example.org: test message")
 }
 
@@ -52,6 +52,9 @@ printf 'Label: Debian-Security\nValid-Until: Mon, 01 Jan 2001 00:00:00 UTC\n' >/
 	r.server.expect(t, `echo 'Label: Debian-Security' >/var/lib/apt/lists/0_InRelease
 touch -d '2 days ago' /etc/apt/apt.conf.d/90baseline /var/lib/apt/periodic/update-success-stamp
 `+check+"rm /var/lib/apt/lists/0_InRelease", 0, "the index of packages is not updated", "!are off", "!reboot")
+	r.server.expect(t, `printf 'Match User carl\n\tPasswordAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd delignoreip 203.0.113.10
+`+check, 1, "2 faults", "a Match block allows passwords at /etc/ssh/sshd_config.d/carl.conf:2", "fail2ban would ban 203.0.113.10")
+	r.server.expect(t, "rm /etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd addignoreip 203.0.113.10; "+check, 0)
 	r.server.expect(t, "ufw disable; "+strings.TrimSpace(check)+" -q || ufw --force enable", 0, "ufw is off")
 	r.server.expect(t, "iptables -P INPUT ACCEPT; iptables -F INPUT; "+check, 1, "ufw is off")
 	r.laptop.expect(t, "settle apply; settle check", 0)

@@ -27,7 +27,7 @@ END
 	p.expect(t, "settle pause --limit db1 --reason test\n"+pull("shop")+"settle resume --limit db1", 0, "!failed")
 
 	// A pull does not take back an apply over ssh.
-	p.expect(t, "echo '  - file: [/etc/pushed]' >>settle.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "an apply was rejected", "the pull waits", "!failed")
+	p.expect(t, "echo '  - file: [/etc/pushed]' >>pull.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "an apply was rejected", "the pull waits", "!failed")
 	p.expect(t, "git commit -q --amend -m edit -m more\n"+push+pull("shop")+status, 0, "\n0 changed", "!rejected", "!failed")
 
 	// Once it has found that commit, it follows the branch back. It follows no tag of the same name, and applies no pointer of Git LFS.
@@ -37,25 +37,25 @@ END
 `+commit+push+pull("shop")+"git rm -q large\n"+commit, 0, "large is stored in Git LFS", "has failed")
 
 	// An apply tests new settings.
-	p.expect(t, "sed -i 's/ref: deployed/ref: later/' settle.yaml; settle apply --limit db1", 0, "note: ", "no branch or tag later yet")
-	p.expect(t, "sed -i 's/:shop.git/:none.git/' settle.yaml; settle apply --limit db1", 1, "cannot pull from git@git.example.org:none.git")
+	p.expect(t, "sed -i 's/ref: deployed/ref: later/' pull.yaml; settle apply --limit db1", 0, "note: ", "no branch or tag later yet")
+	p.expect(t, "sed -i 's/:servers.git/:none.git/' pull.yaml; settle apply --limit db1", 1, "cannot pull from git@git.example.org:none.git")
 	p.expect(t, "git checkout -q .; settle apply --limit db1", 0, "!note: ")
 
 	// A pull that would cut itself off is undone, so that the correction arrives.
-	p.expect(t, "sed -i 's/ref: deployed/ref: later/' settle.yaml\n"+commit+push+pull("shop"), 0, "no branch or tag later", "undone")
+	p.expect(t, "sed -i 's/ref: deployed/ref: later/' pull.yaml\n"+commit+push+pull("shop"), 0, "no branch or tag later", "undone")
 	p.expect(t, "git revert --no-edit HEAD\n"+push+pull("shop"), 0, "!failed", "!held")
 
 	// An apply that fails is a fault of its own, and a success for the alert of the job.
 	p.db1.Shell(t, "rm -r /var/lib/settle-job/settle-pull-shop")
-	p.expect(t, "echo '  - exec: [bad: {command: /bin/false}]' >>settle.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 1, "1 fault", "exec#bad")
+	p.expect(t, "echo '  - exec: [bad: {command: /bin/false}]' >>pull.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 1, "1 fault", "exec#bad")
 	p.db1.Shell(t, "test -e /var/lib/settle-job/settle-pull-shop/success")
-	p.expect(t, "sed -i '$d' settle.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 0)
+	p.expect(t, "sed -i '$d' pull.yaml\n"+commit+push+pull("shop")+"settle check --limit db1", 0)
 
 	// A pull changes its own timer and script, and then replaces its own units.
-	p.expect(t, `sed -i 's/00:00/01:00\n          arguments: [--parallel, 2]/' settle.yaml;`+commit+push+pull("shop"), 0, "\n4 changed", "!failed")
-	p.expect(t, "sed -i 's/--parallel/--check/' settle.yaml\n"+commit+push+pull("shop"), 0, "arguments: settle: unknown flag --check", "undone")
-	p.expect(t, "sed -i 's/--check/--parallel/' settle.yaml\n"+commit+push+pull("shop"), 0, "\n0 changed", "!failed")
-	p.expect(t, "sed -i 's/- shop:/- site:/' settle.yaml\n"+commit+push+pull("shop")+status, 0, "  ok  ", "!failed", "!silent")
+	p.expect(t, `sed -i 's/00:00/01:00\n          arguments: [--parallel, 2]/' pull.yaml;`+commit+push+pull("shop"), 0, "\n4 changed", "!failed")
+	p.expect(t, "sed -i 's/--parallel/--check/' pull.yaml\n"+commit+push+pull("shop"), 0, "arguments: settle: unknown flag --check", "undone")
+	p.expect(t, "sed -i 's/--check/--parallel/' pull.yaml\n"+commit+push+pull("shop"), 0, "\n0 changed", "!failed")
+	p.expect(t, "sed -i 's/- shop:/- site:/' pull.yaml\n"+commit+push+pull("shop")+status, 0, "  ok  ", "!failed", "!silent")
 	p.db1.Shell(t, "test ! -e /etc/settle-pull/shop.key; systemctl is-active job-settle-pull-site.timer")
 
 	// The first fetch of the new timer fails, so no run names that timer.
@@ -63,6 +63,6 @@ END
 		"couldn't find remote ref", "the last run of job-settle-pull-site.service has failed")
 	p.db1.Shell(t, "test -e /var/lib/settle-job/settle-pull-site/exit-code -a ! -e /var/lib/settle-job/settle-pull-site/success")
 
-	p.expect(t, "sed -i '/- pull:/,/host_key/d' settle.yaml\n"+commit+push+pull("site")+status, 0, "  ok  ", "!failed", "!pull#site has left")
+	p.expect(t, "sed -i /pull.yaml/d settle.yaml\n"+commit+push+pull("site")+status, 0, "  ok  ", "!failed", "!pull#site has left")
 	p.db1.Shell(t, `test ! -e /etc/settle-pull; ! find /etc/systemd/system | grep settle-pull`)
 }

@@ -3,9 +3,6 @@
 package catalogue_test
 
 import (
-	"os"
-	"regexp"
-	"strings"
 	"testing"
 )
 
@@ -65,40 +62,6 @@ useradd -m -s /bin/bash debian; install -D -o debian key ~debian/.ssh/authorized
 mkdir -p /etc/sudoers.d; echo 'debian ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/90-cloud-init-users
 echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; systemctl restart systemd-user-sessions ssh`, 0)
 	return r
-}
-
-// typeGuide saves the files of a page on the laptop, and types the page's commands.
-// It calls before with each command.
-func (r rental) typeGuide(t *testing.T, name string, before func(command string)) {
-	t.Helper()
-	r.typeGuideUpTo(t, name, "\x00", before)
-}
-
-func (r rental) typeGuideUpTo(t *testing.T, name, heading string, before func(command string)) {
-	t.Helper()
-	whole, err := os.ReadFile("../docs/" + name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	page, _, _ := strings.Cut(string(whole), heading)
-	blocks := regexp.MustCompile("(?:<!-- file: (\\S+) -->\n(?:<!--.*\n)?)?```\\w+\n((?s).*?)```")
-	steps := regexp.MustCompile(`\$ (.*\n(?:> .*\n)*)((?:[^$].*\n)*)`)
-	for _, block := range blocks.FindAllStringSubmatch(page, -1) {
-		if block[1] != "" {
-			r.laptop.save(t, block[1], block[2])
-			continue
-		}
-		for _, step := range steps.FindAllStringSubmatch(block[2], -1) {
-			before(step[1])
-			code := strings.Count(step[1], "# exit 1")
-			out := r.laptop.expect(t, strings.ReplaceAll(step[1], "\n> ", "\n"), code, "!warning:")
-			t.Logf("$ %s%s", step[1], out)
-			shown := strings.ReplaceAll(regexp.QuoteMeta(strings.TrimSpace(step[2])), "…", ".*")
-			if !regexp.MustCompile(`(?s)\A` + shown + `\s*\z`).MatchString(out) {
-				t.Errorf("the page shows:\n%s", step[2])
-			}
-		}
-	}
 }
 
 func (r rental) refuseWrongValues(t *testing.T) {

@@ -5,8 +5,6 @@ package catalogue_test
 import (
 	"flag"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -16,8 +14,7 @@ import (
 
 var debianUpgrade = flag.String("debian-upgrade", "", "upgrade a server from Debian 12 to 13, and keep its minimal root in this directory")
 
-// upgrade is a rented server that outlives its Debian. The laptop also runs the
-// certificate authority and the receiver of messages, so they outlast the reboot.
+// upgrade is a rented server that outlives its Debian.
 type upgrade struct{ rental }
 
 // Each step begins with the machines as the step before has left them.
@@ -48,52 +45,11 @@ func TestDebianUpgrade(t *testing.T) {
 	}
 }
 
-// makeMinimalRoot returns a Debian 12 with little more than systemd and sshd, so that the roles have to install what they need.
-func makeMinimalRoot(t *testing.T) string {
-	t.Helper()
-	root, err := filepath.Abs(filepath.Join(*debianUpgrade, "bookworm"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(root); err == nil {
-		return root
-	}
-	// An interrupted run leaves no root. A snapshot of the mirror may have expired.
-	const script = `rm -rf --one-file-system "$0.new"; mkdir -p "$0.new"
-mmdebstrap --variant=minbase --aptopt='Acquire::Check-Date "false"' \
-  --include=systemd-sysv,dbus,libpam-systemd,openssh-server,iproute2,ca-certificates,curl bookworm "$0.new"
-mv "$0.new" "$0"`
-	if out, err := exec.CommandContext(t.Context(), "sh", "-ec", script, root).CombinedOutput(); err != nil {
-		t.Fatalf("make %s: %v\n%s", root, err, out)
-	}
-	return root
-}
-
-// share copies a file to /share of the machine, and returns its path there.
-func (p project) share(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return p.Write(t, filepath.Base(path), string(text))
-}
-
 func rentMinimalServer(t *testing.T) upgrade {
 	t.Helper()
-	u := upgrade{rental{
-		server: newProject(t, machine.StartFrom(t, makeMinimalRoot(t)), "local"),
-		laptop: newProject(t, boot(t, "openssh-client iproute2 git curl openssl pebble python3-aiosmtpd"), "server"),
-	}}
-	u.laptop.share(t, "testdata/shop.py")
-	u.laptop.share(t, "testdata/shop.sh")
-	u.laptop.share(t, "testdata/receivers.py")
-	u.laptop.Shell(t, "sh "+u.laptop.share(t, "../../../testdata/machine/pebble.sh")+"; sh "+u.laptop.share(t, "testdata/upgrade/laptop.sh")+"; "+receive)
-	if out, err := exec.CommandContext(t.Context(), "cp", "-a", u.laptop.Share+"/files", u.server.Share).CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	u.server.Shell(t, "sh "+u.server.share(t, "testdata/upgrade/server.sh")+`
-cp -r /share/files/* /; update-ca-certificates`)
+	u := upgrade{rental{laptop: startLaptop(t)}}
+	u.server = u.laptop.rent(t, makeMinimalRoot(t, *debianUpgrade, "bookworm"))
+	u.server.Shell(t, "sh "+u.server.share(t, "testdata/upgrade/docker.sh"))
 	// The roles install their own packages. One transaction for the others saves minutes.
 	u.server.Install(t, "locales tzdata git cron python3-venv busybox-static wireguard-go postgresql")
 	u.server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic sqlite3 apprise nginx certbot nftables apparmor docker.io wireguard-tools")
@@ -120,20 +76,19 @@ func (u upgrade) forwardPorts(t *testing.T) {
 func (u upgrade) followGuides(t *testing.T) {
 	t.Helper()
 	// The later guides only give their files, which one apply then brings to the server.
-	u.typeGuideUpTo(t, "new-server.md", "## Open a port", func(string) {})
+	u.laptop.follow(t, upTo(t, readGuide(t, "new-server.md"), "## Open a port"), nil)
 	u.forwardPorts(t)
-	u.typeGuideUpTo(t, "application.md", "## Deploy", func(string) {})
-	u.typeGuideUpTo(t, "backups.md", "Choose a repository", func(string) {})
-	u.typeGuideUpTo(t, "alerts.md", "Include the file", func(string) {})
-	// The copy of the role docker gets the stand-in of server.sh, which has no signature.
+	u.laptop.follow(t, upTo(t, readGuide(t, "application.md"), "## Deploy"), nil)
+	u.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "Choose a repository"), nil)
+	u.laptop.follow(t, upTo(t, readAlerts(t), "Add the file to"), nil)
+	// The copy of the role docker gets the stand-in of docker.sh, which has no signature.
 	u.laptop.expect(t, "cp "+u.laptop.share(t, "testdata/upgrade/more.yaml")+` .
 settle type add docker wireguard pull
 sed -i -e 's|url: https://download.docker.com.*|url: file:/srv/docker|' -e 's|key: https://download.docker.com.*|options: {Trusted: "yes"}|' \
   -e /fingerprint:/d types/docker/type.yaml
-echo ntfy://127.0.0.1:8025/topic | settle secret set --force monitor.yaml.age alert_url
 echo correct-horse | settle secret set --force shop-secrets.yaml.age database_password
 printf '          sqlite: [/var/lib/notes.db]\n          schedule: 2199-01-01 00:00\n' >>backup.yaml
-echo 'include: [file: shop.yaml, file: backup.yaml, file: monitor.yaml, file: more.yaml]' >>settle.yaml`, 0)
+printf '  - %s.yaml\n' shop backup monitor more >>settle.yaml`, 0)
 	u.laptop.expect(t, "settle apply", 0)
 }
 
@@ -150,7 +105,7 @@ resources:
 `)
 	u.laptop.expect(t, `echo '`+hostKey+`' >>.recipients
 settle secret set pull.yaml.age deploy_key <~/deploy-key; settle secret rekey
-sed -i 's/file: more.yaml/&, file: pull.yaml/' settle.yaml; settle gather
+echo '  - pull.yaml' >>settle.yaml; settle gather
 git init -q; git add -A; git commit -qm 'Let the host pull'; git push -q git@git.example.org:site.git HEAD:refs/heads/deployed
 settle apply; settle run -- systemctl start job-settle-pull-shop`, 0)
 }

@@ -107,8 +107,9 @@ func (w web) refuseWrongValues(t *testing.T) {
 func (w web) deploy(t *testing.T) {
 	t.Helper()
 	w.guide.save(t, "hosts.yaml", "user: root\nhosts: [shop.example.org]\n")
-	w.guide.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\nresources: []\n")
-	rental{server: w.project, laptop: w.guide}.typeGuide(t, "application.md", func(string) {})
+	w.guide.save(t, "settle.yaml", "edition: 3\nname: server\nhosts: hosts.yaml\nprune: true\ninclude:\n")
+	w.guide.expect(t, "cp ~/.ssh/id_ed25519.pub .recipients", 0)
+	w.guide.follow(t, readGuide(t, "application.md"), nil)
 	w.expect(t, "ufw show added", 0, "80/tcp", "443/tcp")
 	w.expect(t, `settle help --search "Let's Encrypt"`, 0, "application")
 }
@@ -117,7 +118,7 @@ func (w web) forwardRequests(t *testing.T) {
 	t.Helper()
 	w.expect(t, "curl -s -H 'X-Forwarded-For: 192.0.2.1' https://shop.example.org/headers", 0,
 		"Host: shop.example.org", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Proto: https", "!192.0.2.1")
-	w.guide.expect(t, `cp shop.yaml first; sed -i 's|{proxy:|{config: "proxy_set_header host backend;", proxy:|' shop.yaml; sed -i 's/ref: v3/ref: v1/' shop.yaml first
+	w.guide.expect(t, `cp shop.yaml first; sed -i 's|{proxy:|{config: "proxy_set_header host backend;", proxy:|' shop.yaml
 settle apply -q; curl -s https://shop.example.org/headers; mv first shop.yaml; settle apply -q`, 0, "host: backend", "X-Forwarded-Proto: https", "!\nHost: shop")
 	w.expect(t, "curl -ski https://www.example.org/", 0, "421", "!shop v1")
 	w.expect(t, `printf 'GET / HTTP/1.1\r\nHost: shop.example.org\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\nping\n' |

@@ -8,8 +8,8 @@ import (
 )
 
 func (p pair) testWireguard(t *testing.T) {
-	p.db1.Shell(t, "mkdir /srv/www; echo database >/srv/www/index.html; busybox httpd -p 5432 -h /srv/www >/dev/null 2>&1")
-	const query = "timeout 60 busybox wget -qO- 10.8.0.2:5432\n"
+	p.db1.Shell(t, "mkdir /srv/www; echo database >/srv/www/index.html; busybox httpd -p 6379 -h /srv/www >/dev/null 2>&1")
+	const query = "timeout 60 busybox wget -qO- 10.8.0.2:6379\n"
 	p.expect(t, query, 0, "database")
 	for _, key := range []string{p.Shell(t, "cat /etc/wireguard/mesh.key"), p.db1.Shell(t, "cat /etc/wireguard/mesh.key")} {
 		p.expect(t, "grep -rlF '"+strings.TrimSpace(key)+"' . /var/lib/settle /etc/wireguard/mesh", 1)
@@ -20,7 +20,7 @@ func (p pair) testWireguard(t *testing.T) {
 	before := p.Shell(t, show)
 	p.expect(t, `echo '  app1: {address: 192.0.2.3}' >>hosts.yaml
 printf '  app1:\n    wireguard#wg0/public_key: "%s"\n' "$(wg genkey | wg pubkey)" >>hosts.facts.yaml
-sed -i 's/db1: 10.8.0.2}/db1: 10.8.0.2, app1: 10.8.0.3}\n          endpoints: {app1: "2001:db8::3"}/' settle.yaml
+sed -i 's/db1: 10.8.0.2}/db1: 10.8.0.2, app1: 10.8.0.3}\n          endpoints: {app1: "2001:db8::3"}/' network.yaml
 settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "[2001:db8::3]:51820", "database")
 	p.expect(t, "settle check --limit web1", 0, "no fault yet: no answer through the tunnel from app1; see")
 	p.expect(t, "git checkout -q .; settle apply --limit web1; "+query, 0, "reloaded")
@@ -29,5 +29,6 @@ settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "
 	}
 	p.expect(t, "systemctl restart wireguard-wg0; "+query, 0, "database")
 	p.expect(t, "ip route del 10.8.0.0/24; settle check --limit web1; settle apply --limit web1; "+query, 0, "no route leads into the tunnels", "database")
+	p.expect(t, "wg genkey | wg set wg0 private-key /dev/stdin; settle apply --limit web1; "+query, 0, "restore-peers", "database")
 	p.expect(t, "wg-quick down /etc/wireguard/mesh/wg0.conf; settle apply --limit web1; "+query, 0, "started", "database")
 }

@@ -180,22 +180,17 @@ func (c cluster) expectServers(t *testing.T, names, addresses string) {
 	}
 }
 
-// runTimers starts the packaged service on each host, with the lines of the guide. It has to change nothing.
+// runTimers starts the packaged service on each host. It has to change nothing.
 func (c cluster) runTimers(t *testing.T) {
 	t.Helper()
 	unit, err := os.ReadFile("../../../.packaging/settle.service")
 	if err != nil {
 		t.Fatal(err)
 	}
-	guide, err := os.ReadFile("../docs/hosts-together.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := regexp.MustCompile("(?s)```ini\n(.*?)```").FindSubmatch(guide)[1]
 	for name, m := range c.hosts {
 		m.Shell(t, "git init -q --bare /srv/site.git")
 		c.do(t, "git push -q "+name+":/srv/site.git HEAD:refs/heads/deployed", 0)
-		service := m.Write(t, "settle.service", string(unit)+string(lines)+"Environment="+clusterPassword+"\nStandardOutput=file:/run/settle.out\n")
+		service := m.Write(t, "settle.service", string(unit)+"Environment="+clusterPassword+"\nStandardOutput=file:/run/settle.out\n")
 		out := m.Shell(t, "git clone -q -b deployed /srv/site.git /etc/settle; cp /share/settle /usr/bin; cp "+service+` /etc/systemd/system
 			printf '[Timer]\nOnCalendar=daily\n' >/etc/systemd/system/settle.timer
 			systemctl start settle || echo failed; cat /run/settle.out`)
