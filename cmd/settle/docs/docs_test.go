@@ -8,10 +8,12 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const top = "../../.." // of the repository, seen from here
@@ -57,8 +59,12 @@ func makeRoot(t *testing.T) string {
 
 // Every block of a page is run and has to do what the page shows, or says why not.
 func TestPages(t *testing.T) {
+	first := append(listPart(t, "Start"), "README.md")
 	for name, text := range pages(t) {
 		t.Run(path.Base(name), func(t *testing.T) {
+			if !slices.Contains(first, name) {
+				tier.RequireLong(t, "all pages take half a minute")
+			}
 			t.Parallel()
 			if _, err := exec.LookPath("python3"); err != nil && strings.Contains(text, "python3") {
 				t.Skip("no python3 here")
