@@ -158,7 +158,7 @@ func (c *conversion) findVarsFile(dir, name string) string {
 	if exists(c.draft.Dir, path) || !isOutside {
 		return path
 	}
-	return filepath.Clean(name)
+	return strings.TrimPrefix(filepath.Clean(name), "vars/") // so that it does not pass for a file of the role
 }
 
 // placeInRole returns the path of a file of values from the role on.
