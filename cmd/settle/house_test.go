@@ -36,14 +36,14 @@ var rooms = map[string][]string{
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/git"},
-	"cmd/internal/report": {"model", "providers", "cmd/internal/exit"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git"},
+	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/run", "cmd/internal/report"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
 	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
 	// the second program knows settle from outside only
-	"cmd/settle-fleet": {"model", "providers", "cmd/internal/signals/abort", "cmd/internal/remote/bundle", "cmd/internal/report/escape"},
+	"cmd/settle-fleet": {"model", "providers", "cmd/internal/signals/abort", "cmd/internal/bounded", "cmd/internal/remote/bundle", "cmd/internal/report/escape"},
 }
 
 // engineUsers may import the engine: the run walks, and the report is told of its progress.

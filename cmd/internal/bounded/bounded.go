@@ -1,4 +1,4 @@
-// Package bounded reads the output of a user's program, which may never end.
+// Package bounded reads a user's files and the output of a user's programs. Both may be larger than the memory, or never end.
 package bounded
 
 import (

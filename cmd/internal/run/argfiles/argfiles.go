@@ -4,7 +4,6 @@
 package argfiles
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
@@ -216,20 +216,9 @@ func (r *Files) displayPath(path string) string {
 
 // readLimited reads to the end, and fails when there are more than limit bytes.
 func readLimited(r io.Reader, limit int) ([]byte, error) {
-	var text bytes.Buffer
-	if f, ok := r.(*os.File); ok { // without its size, the buffer of a large manifest grows by copying it
-		if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
-			text.Grow(int(min(info.Size(), int64(limit))) + bytes.MinRead)
-		}
-	}
-	_, err := text.ReadFrom(io.LimitReader(r, int64(limit)+1))
-	switch {
-	case err != nil:
-		return nil, model.WithoutPath(err)
-	case text.Len() > limit && limit < maxSize:
+	text, err := bounded.Read(r, limit)
+	if bounded.IsTooLarge(err) && limit < maxSize {
 		return nil, fmt.Errorf("it makes the manifest larger than %d MiB: split it into several manifests", maxSize>>20)
-	case text.Len() > limit:
-		return nil, fmt.Errorf("is larger than %d MiB: is it the right file?", maxSize>>20)
 	}
-	return text.Bytes(), nil
+	return text, model.WithoutPath(err)
 }

@@ -1,0 +1,87 @@
+package bounded
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+)
+
+// The limits of a user's file, in bytes. "Other limits" in reference.md states them.
+const (
+	// Text is for a file that people write, such as a manifest, a playbook or a list of keys.
+	Text = 16 << 20
+	// Data is for a file that a program writes or that can hold anything, such as a file of facts or an encrypted file.
+	Data = 256 << 20
+	// Plan is for a saved plan. It is far above the plan of the largest manifest.
+	Plan = 1 << 30
+)
+
+// TooLargeError refuses a file that has more bytes than a limit.
+type TooLargeError struct{ Limit int }
+
+func (e *TooLargeError) Error() string {
+	return fmt.Sprintf("is larger than %d MiB: is it the right file?", e.Limit>>20)
+}
+
+// IsTooLarge reports whether an error is a TooLargeError.
+func IsTooLarge(err error) bool {
+	_, ok := errors.AsType[*TooLargeError](err)
+	return ok
+}
+
+// ReadFile is os.ReadFile for a file of at most limit bytes. Each error is a *fs.PathError.
+func ReadFile(path string, limit int) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	data, err := Read(file, limit)
+	if IsTooLarge(err) {
+		return nil, &fs.PathError{Op: "read", Path: path, Err: err}
+	}
+	return data, err
+}
+
+// Read is io.ReadAll for at most limit bytes. A regular file with more is refused unread.
+func Read(r io.Reader, limit int) ([]byte, error) {
+	size := findSize(r)
+	if size > int64(limit) {
+		return nil, &TooLargeError{limit}
+	}
+	var data bytes.Buffer
+	data.Grow(int(size) + bytes.MinRead) // otherwise the buffer of a large file grows by copying it
+	if _, err := data.ReadFrom(io.LimitReader(r, int64(limit)+1)); err != nil {
+		return nil, err
+	}
+	if data.Len() > limit {
+		return nil, &TooLargeError{limit}
+	}
+	return data.Bytes(), nil
+}
+
+// findSize returns the size of a regular file, and 0 for any other reader.
+func findSize(r io.Reader) int64 {
+	file, ok := r.(fs.File)
+	if !ok {
+		return 0
+	}
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return 0
+	}
+	return info.Size()
+}
+
+// ReadStart returns the first bytes of a file of any size, by which its kind is known.
+func ReadStart(path string, size int) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, int64(size)))
+}
