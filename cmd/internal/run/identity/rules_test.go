@@ -30,6 +30,14 @@ func answer(c model.Certainty) func(string) model.Certainty {
 
 type edit func(*Run)
 
+func admit(edits []edit) Admission {
+	r := newRun()
+	for _, edit := range edits {
+		edit(r)
+	}
+	return r.Admit()
+}
+
 func knownTwin(isIdle bool) edit {
 	return func(r *Run) { r.Visit.Twin, r.State.IsIdle = "vm", func(string, time.Time) bool { return isIdle } }
 }
@@ -91,11 +99,13 @@ var rows = []struct {
 	{"a timer with the name of another host", []edit{renamed, onHost}, "wrong --as: 64"},
 	{"a local run without the values", []edit{local, valued}, "missing values: 64"},
 	{"the same in edition 2", []edit{local, valued, edition2}, "missing values: note"},
+	{"a variable file gives the values", []edit{local, valued, func(r *Run) { r.Host.ListLacking = func([]string) []string { return nil } }}, ""},
 	{"a local run without the groups", []edit{local, grouped}, "missing groups: insists"},
 	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasTold = true }}, "missing groups: note"},
 	{"and without facts of other hosts", []edit{local, grouped, plan, func(r *Run) { r.Visit.ReadsPeers = true }}, "missing groups: 65"},
 	{"the operator follows no branch", []edit{follow, plan}, "--follow over ssh: 64"},
 	{"a shallow clone", []edit{func(r *Run) { r.Commit.Has = answer(model.Maybe) }}, "unknown commit: note"},
+	{"--older does not ask git", []edit{older, func(r *Run) { r.Commit.Has = answer(model.Maybe) }}, ""},
 	{"a commit that is not pushed", []edit{onHost, follow, lacking}, "waiting pull: 75"},
 	{"a rebased commit", []edit{onHost, follow, lacking, func(r *Run) { r.Commit.HasCopy = func(model.Authorship) bool { return true } }}, ""},
 	{"a branch that has moved back", []edit{onHost, follow, lacking, func(r *Run) { r.Visit.IsPulled = true }}, ""},
@@ -121,12 +131,8 @@ func TestRules(t *testing.T) {
 	levels := map[Level]string{Notes: "note", Alerts: "alert", Insists: "insists", Warns: "warning", WarnsOfRefusal: "will refuse"}
 	isTested := map[string]bool{}
 	for _, row := range rows {
-		r := newRun()
-		for _, edit := range row.edits {
-			edit(r)
-		}
 		var got []string
-		for _, f := range r.Admit().Findings {
+		for _, f := range admit(row.edits).Findings {
 			result := levels[f.Level]
 			if f.IsRefusal() {
 				result = fmt.Sprint(f.Code)
@@ -141,6 +147,14 @@ func TestRules(t *testing.T) {
 		if !isTested[rule.name] {
 			t.Errorf("no row has the rule %q", rule.name)
 		}
+	}
+}
+
+func TestAPlanDoesNotSayThatItHasRenamed(t *testing.T) {
+	planned := admit([]edit{former, plan}).Findings[0]
+	applied := admit([]edit{former}).Findings[0]
+	if planned.Rule != applied.Rule || planned.Message == applied.Message {
+		t.Errorf("the plan finds %+v, and the apply %+v", planned, applied)
 	}
 }
 

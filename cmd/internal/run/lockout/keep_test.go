@@ -24,6 +24,8 @@ var (
 )
 
 func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
+	leaver := sudoers
+	leaver.Former = []model.Grant{{Program: "sudo", User: "ben", Rule: "ben ALL=(ALL) ALL"}}
 	const later, working, moved, ofAna = "ends as soon as", "while an admin gets in", "has moved", "the access of ana"
 	for _, c := range []struct {
 		name    string
@@ -42,6 +44,8 @@ func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
 		{"so does sudo", undo.Order{KeepsLogin: true}, sudoers, false, working},
 		{"the firewall does not", undo.Order{KeepsLogin: true}, firewall, false, ""},
 		{"without a test, sshd goes back", undo.Order{}, sshdFile, false, ""},
+		{"but no file of sudo that has only lost a user", undo.Order{}, leaver, false, "the access of ben"},
+		{"unless that user is locked out", undo.Order{Login: "ben"}, leaver, false, ""},
 		{"an sshd that has failed gets its files back", undo.Order{KeepsLogin: true, HasServerFailed: true}, sshdFile, false, ""},
 		{"sudo stays then too", undo.Order{KeepsLogin: true, HasServerFailed: true}, sudoers, false, working},
 		{"a sudoers file with an error goes back", undo.Order{KeepsLogin: true, Faulty: []string{"file#it"}}, sudoers, false, ""},

@@ -15,7 +15,12 @@ type form struct {
 	text string
 }
 
-func (f form) Form() []byte { return []byte(f.text) }
+func (f form) Form() []byte {
+	if f.text == "" {
+		return nil
+	}
+	return []byte(f.text)
+}
 
 // newApply reads words such as "service#a=2:failed": an id, the form of its question, and what the apply has made of it.
 // Without a form, the manifest has no question of that id.
@@ -41,7 +46,7 @@ func newApply(text string) *questions.Apply {
 			a.Report.Resources = append(a.Report.Resources, newResult(id, outcome)...)
 		}
 	}
-	a.Types = []model.Type{{ListQuestions: func() []model.Question { return services }}}
+	a.Types = []model.Type{{Name: "file"}, {Name: "service", ListQuestions: func() []model.Question { return services }}}
 	return a
 }
 
@@ -79,11 +84,62 @@ func TestWhatAnApplyStores(t *testing.T) {
 		{"a hold does not keep the first questions out", "held alert:a=1", "alert:a=1"},
 		{"an undone apply stores nothing", "check:a=1:passed > undone check:a=2:passed service#a=1", "check:a=1"},
 	} {
-		var stored *questions.Stored
-		for text := range strings.SplitSeq(c.applies, ">") {
-			stored = questions.Decode(newApply(text).Update(stored).Encode())
+		if got := spell(store(c.applies)); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
 		}
-		if got := spell(stored); got != c.want {
+	}
+}
+
+// store returns the questions in the state after some applies, with ">" between them.
+func store(applies string) (stored *questions.Stored) {
+	for text := range strings.SplitSeq(applies, ">") {
+		stored = questions.Decode(newApply(text).Update(stored).Encode())
+	}
+	return stored
+}
+
+func TestWhetherACheckIsAskedAsTheLastApplyAskedIt(t *testing.T) {
+	for _, c := range []struct {
+		situation, applies string
+		has, asks          bool
+	}{
+		{"it has passed", "check:a=1:passed", true, true},
+		{"it fails without an edit", "check:a=1:passed > check:a=1:failed", true, true},
+		{"an edit that fails leaves the former question in force", "check:a=1:passed > check:a=2:failed", true, false},
+		{"until the edit passes", "check:a=1:passed > check:a=2:failed > check:a=2:passed", true, true},
+		{"or is taken back", "check:a=1:passed > check:a=2:failed > check:a=1:failed", true, true},
+		{"a sensitive check is listed, and not asked", "check:a=:passed", true, false},
+		{"it has left the manifest", "check:a=1:passed > check:b=1:passed", false, false},
+		{"no apply has stored the questions", "part check:a=1:passed", false, false},
+	} {
+		stored := store(c.applies)
+		if stored.Has("check:a") != c.has || stored.Asks("check:a") != c.asks {
+			t.Errorf("%s: has %t, asks %t", c.situation, stored.Has("check:a"), stored.Asks("check:a"))
+		}
+	}
+}
+
+func TestWhichFaultsExplainACheck(t *testing.T) {
+	requiring := func(kind, name string, upstream ...model.Edge) model.Resource {
+		return model.Resource{Ref: model.Ref{Type: kind, Name: name}, Upstream: upstream}
+	}
+	resources := []model.Resource{
+		requiring("service", "db"),
+		requiring("file", "conf"),
+		requiring("service", "app", model.Edge{On: 0}, model.Edge{On: 1}),
+		requiring("file", "site", model.Edge{On: 2}),
+	}
+	for _, c := range []struct{ situation, covers, want string }{
+		{"none without covers", "", ""},
+		{"a resource that it covers", "file#conf", "file#conf"},
+		{"a service that such a resource requires, but no file", "service#app", "service#app service#db"},
+		{"only one that it requires directly", "file#site", "file#site service#app"},
+		{"each of them once", "service#db service#app", "service#app service#db"},
+	} {
+		a := newApply("check:a=1:passed service#app=1 service#db=1")
+		a.Manifest.Resources = resources
+		a.Manifest.Checks[0].Covers = strings.Fields(c.covers)
+		if got := strings.Join(a.Update(nil).Questions[0].Causes, " "); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
 		}
 	}
@@ -120,6 +176,28 @@ func TestSumsHideSecrets(t *testing.T) {
 	} {
 		if got := stored.Secrets.Redact(said); got != want {
 			t.Errorf("%q: got %q, want %q", said, got, want)
+		}
+	}
+}
+
+func TestWhichSecretsHaveSums(t *testing.T) {
+	for _, c := range []struct{ situation, next, secret, want string }{
+		{"a former secret goes with its question", "check:a=2:passed", "new-secret", "old-secret ***"},
+		{"it stays hidden while the former question is in force", "check:a=2:failed", "new-secret", "*** ***"},
+		{"a service prints nothing", "service#a=1", "new-secret", "no sums"},
+		{"the manifest has no secret any more", "check:a=2:passed", "", "no sums"},
+	} {
+		first := newApply("check:a=1:passed")
+		next := newApply(c.next)
+		first.Secrets = []string{"old-secret"}
+		next.Secrets = strings.Fields(c.secret)
+		sums := next.Update(first.Update(nil)).Secrets
+		got := sums.Redact("old-secret new-secret")
+		if sums.Salt == "" {
+			got = "no sums"
+		}
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
 		}
 	}
 }
