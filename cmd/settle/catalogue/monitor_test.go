@@ -64,7 +64,8 @@ echo 'PermitRootLogin yes' >/etc/ssh/sshd_config.d/0.conf
 	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-logins jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
 	r.server.expect(t, `printf '[DEFAULT]\n_daemon = former\n' >/etc/fail2ban/filter.d/sshd.local
 `+strings.TrimSpace(check)+" || rm /etc/fail2ban/filter.d/sshd.local", 0, "does not recognise a failed login")
-	r.server.expect(t, `printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf; ! /usr/local/lib/settle-alert-logins passwords
+	r.server.expect(t, `printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf
+if /usr/local/lib/settle-alert-logins passwords; then exit 1; fi
 echo 'AuthenticationMethods publickey,keyboard-interactive # for any client' >>/etc/ssh/sshd_config.d/carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "carl.conf:2")
 	r.server.expect(t, `cd /etc/ssh/sshd_config.d; sed -i '$s/#.*/keyboard-interactive/' carl.conf; /usr/local/lib/settle-alert-logins passwords ||
 sed -i '$d; 1i AuthenticationMethods publickey,keyboard-interactive publickey' carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "carl.conf:2")

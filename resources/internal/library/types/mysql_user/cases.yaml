@@ -57,7 +57,8 @@
         MYSQL_PWD=secret mariadb -u hashed -e 'DO 0'
         setpriv --reuid daemon mariadb -u daemon -e 'DO 0'
         MYSQL_PWD=hunter2-of-my-both mariadb -u both -e 'SHOW GRANTS' >shown
-        grep unix_socket shown && grep 'GRANT SELECT (.n.) ON' shown
+        grep unix_socket shown
+        grep 'GRANT SELECT (.n.) ON' shown
         MYSQL_PWD=hunter2-of-my-curve mariadb -u curve -e 'SHOW GRANTS' | grep ed25519
     - resources: |
         - mysql_user: [checked: {password: hunter2-of-my-Strong}]
