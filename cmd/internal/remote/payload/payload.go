@@ -232,6 +232,11 @@ func (p *Payload) Supply(in *manifests.Inputs) {
 // Prepare returns the request for a host. Which further files it gets, and which are opened for
 // it, follows from the manifest as it loads with the host's facts.
 func (p *Payload) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
+	return p.prepare(ctx, h, s.Describe)
+}
+
+// prepare is Prepare without a connection. describe returns the facts of the host, with some facts for Jinja.
+func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansible ...string) (wire.Machine, error)) (*wire.Request, client.Partner, error) {
 	request := &wire.Request{
 		Args: p.Args, Words: p.Words, Environ: p.inspector.environ, VarFiles: p.inspector.varFiles(h), FactFiles: p.Inputs.FactFiles,
 		Inventory: p.inspector.peers.describe(h), AllowRelative: p.AllowRelative || p.IsLenient, Checkout: p.checkout.Checkout, Rollout: p.began,
@@ -241,7 +246,7 @@ func (p *Payload) Prepare(ctx context.Context, h *hosts.Host, s *client.Session)
 	pack, err := p.site.Pack(ctx, found.Needs, name)
 	var machine wire.Machine
 	if err == nil && (mayNeedMore || found.needsMachine() && mayAsk(request, pack)) {
-		machine, err = s.Describe(listAnsibleFacts(found.findMentioned(request, pack))...)
+		machine, err = describe(listAnsibleFacts(found.findMentioned(request, pack))...)
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
 		defer p.Terminal()() // a key may ask for its passphrase

@@ -119,14 +119,22 @@ func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned
 		return result, err
 	}
 	s := r.session(n)
-	for _, id := range listPending(&result.Report) {
-		if !slices.Contains(planned, id) {
-			return client.Result{}, &client.Error{Stage: client.Unusable, Message: "after the reboot " + id + " would change, which the plan did not show: apply again"}
-		}
+	if err := checkPlanned(&result.Report, planned); err != nil {
+		return client.Result{}, err
 	}
 	s.planned = planned
 	result, err = s.Confirm(s.partner)
 	return r.rejoin(ctx, n, result, err)
+}
+
+// checkPlanned refuses the plan after a reboot if it has a change that the confirmed plan did not show.
+func checkPlanned(plan *model.Report, planned []string) error {
+	for _, id := range listPending(plan) {
+		if !slices.Contains(planned, id) {
+			return &client.Error{Stage: client.Unusable, Message: "after the reboot " + id + " would change, which the plan did not show: apply again"}
+		}
+	}
+	return nil
 }
 
 func listPending(plan *model.Report) (ids []string) {

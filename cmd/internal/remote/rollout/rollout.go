@@ -74,6 +74,16 @@ type session struct {
 	planned  []string               // the resources of the plan that it has shown
 }
 
+// remember keeps what the report would say of a run, because a reboot may end the connection before the report.
+func (s *session) remember(e render.Event) {
+	if e.Type == render.EventRunStarted {
+		s.runID = e.Run
+	}
+	if e.Resource != nil && e.Resource.Status == model.Changed {
+		s.finished = append(s.finished, *e.Resource)
+	}
+}
+
 // Start connects to the hosts and runs the command there. A host that shows its plan stays
 // connected for Confirm.
 func (r *Run) Start(ctx context.Context, b Batches) { r.startAll(ctx, b, r.start) }
@@ -198,25 +208,15 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	}
 	partner.Log = func(line string) { r.Show.Log(n, line) }
 	partner.Event = func(e render.Event) {
-		if e.Type == render.EventRunStarted {
-			s.runID = e.Run
-		}
-		if e.Resource != nil && e.Resource.Status == model.Changed {
-			s.finished = append(s.finished, *e.Resource)
-		}
+		s.remember(e)
 		r.Show.Event(n, r.adoptEvent(e))
 	}
 	partner.Login = func(q wire.LoginQuestion) *wire.LoginAnswer { return r.judge(ctx, n, q) }
 	partner.Answer = r.answerMarks(ctx, partner.Answer)
-	request.Host, request.Project = r.Hosts[n].ID, cmp.Or(request.Project, r.Project)
-	request.Beat = r.Dialer.Beat
-	request.HasNextLogin = r.Hosts[n].Next != ""
+	r.completeRequest(n, request, earlier)
 	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
 	partner.Output = func(o wire.Output) {
 		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}
-	}
-	if request.RebootTimeout, request.Earlier = r.RebootTimeout, earlier; earlier != nil { // the journal has these refreshes now
-		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
 	}
 	r.attachHooks(ctx, n, request, &partner)
 	s.partner = partner
@@ -225,6 +225,19 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	}
 	result, err := s.Run(request, partner)
 	return r.rejoin(ctx, n, result, err)
+}
+
+// completeRequest adds what only the rollout knows. earlier is nil before a reboot.
+func (r *Run) completeRequest(n int, request *wire.Request, earlier *run.Earlier) {
+	request.Host = r.Hosts[n].ID
+	request.Project = cmp.Or(request.Project, r.Project)
+	request.Beat = r.Dialer.Beat
+	request.HasNextLogin = r.Hosts[n].Next != ""
+	request.RebootTimeout = r.RebootTimeout
+	request.Earlier = earlier
+	if earlier != nil { // the journal has these refreshes now
+		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
+	}
 }
 
 var errNotBegun = errors.New("the run has not begun")

@@ -1,0 +1,103 @@
+package rollout
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/model"
+)
+
+func TestAHostThatDoesNotReboot(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		timeout time.Duration
+		isHeld  bool
+		notes   int
+		want    string
+	}{
+		{"it fails after --reboot-timeout", time.Millisecond, true, 0, "the host is not back 1ms after the reboot of exec#reboot (--reboot-timeout): the host has not rebooted"},
+		{"in edition 1 it gets a note", time.Millisecond, false, 1, "<nil>"},
+		{"with --reboot-timeout 0 settle does not wait", 0, true, 0, "<nil>"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := newRun(t, "web1")
+			r.RebootTimeout = c.timeout
+			connect(t, r, "true").reboot = wire.Reboot{ID: "exec#reboot", Boot: "1", IsHeld: c.isHeld}
+			result, err := r.outlast(t.Context(), 0, client.Result{}, nil)
+			if fmt.Sprint(err) != c.want || len(result.Report.Warnings) != c.notes {
+				t.Errorf("got %v, with the notes %v", err, result.Report.Warnings)
+			}
+		})
+	}
+}
+
+func TestAfterARebootSettleUsesTheNextLogin(t *testing.T) {
+	r := newRun(t, "web1")
+	r.RebootTimeout = time.Millisecond
+	s := connect(t, r, "true")
+	s.reboot = wire.Reboot{ID: "exec#reboot", Boot: "1"}
+	s.watch = &watch{confirmed: hosts.Login{Address: "web1", User: "ana"}}
+	if _, err := r.outlast(t.Context(), 0, client.Result{}, nil); err != nil || r.Hosts[0].User != "ana" {
+		t.Errorf("got %+v, %v", r.Hosts[0].Login, err)
+	}
+}
+
+func TestTheFinalReportCoversTheRunsBeforeAReboot(t *testing.T) {
+	file, reboot := newResource("file#a", model.Changed), newResource("exec#reboot", model.Changed)
+	stable, first := newResource("file#b", model.Stable), newResource("exec#first", model.Changed)
+	quiet := file
+	quiet.Quiet = true
+	quiet.Output = "hidden"
+	for _, c := range []struct {
+		name     string
+		events   []model.ResourceReport
+		reported []model.ResourceReport
+		earlier  *run.Earlier
+		want     []model.ResourceReport
+	}{
+		{name: "it has the changes of the report", reported: []model.ResourceReport{file, stable, reboot}, want: []model.ResourceReport{file, reboot}},
+		{name: "without a report it has those of the events, and the reboot", events: []model.ResourceReport{file, stable}, want: []model.ResourceReport{file, reboot}},
+		{name: "it has those before an earlier reboot", reported: []model.ResourceReport{reboot}, earlier: &run.Earlier{Changed: []model.ResourceReport{first}}, want: []model.ResourceReport{reboot, first}},
+		{name: "quiet output stays hidden", reported: []model.ResourceReport{quiet, reboot}, want: []model.ResourceReport{file, reboot}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := &session{reboot: wire.Reboot{ID: reboot.ID}}
+			s.remember(render.Event{Type: render.EventRunStarted, Run: "run1"})
+			for i := range c.events {
+				s.remember(render.Event{Type: render.EventResourceFinished, Resource: &c.events[i]})
+			}
+			got := describePart(s, newReport("apply", exit.OK, c.reported...), c.earlier)
+			isSame := func(a, b model.ResourceReport) bool { return a.ID == b.ID && a.Output == b.Output }
+			if got.Run != "run1" || !slices.EqualFunc(got.Changed, c.want, isSame) {
+				t.Errorf("got %+v, want %q", got, listStatuses(c.want))
+			}
+		})
+	}
+}
+
+func TestAfterARebootConfirmAppliesOnlyThePlan(t *testing.T) {
+	for status, isRefused := range map[model.Status]bool{model.Stable: false, model.WouldRun: true, model.WouldRefresh: true, model.MayRun: true} {
+		plan := newReport("plan", exit.OK, newResource("file#shown", model.WouldRun), newResource("file#new", status))
+		if err := checkPlanned(&plan, []string{"file#shown"}); (err != nil) != isRefused {
+			t.Errorf("%v: got %v", status, err)
+		}
+	}
+}
+
+func TestARefreshIsNotRepeatedAfterAReboot(t *testing.T) {
+	for earlier, want := range map[*run.Earlier]string{nil: "[apply --refresh=exec#a]", {}: "[apply]"} {
+		request := &wire.Request{Args: []string{"apply", "--refresh=exec#a"}}
+		newRun(t, "web1").completeRequest(0, request, earlier)
+		if got := fmt.Sprint(request.Args); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
