@@ -32,7 +32,7 @@ func TestVariablesOfAnAnsibleInventoryThatAHostGets(t *testing.T) {
 		{name: "those that it looks up", manifest: "vars: {picked: ''}\n" + writes("${var.picked}"), want: "live"},
 		{name: "all if a lookup may depend on a fact of your own", manifest: ownFact + rendersJinja, template: "{{ lookup('vars', 'key_' ~ host.stage) }}", want: "alpha beta live", note: "all of its clear variables"},
 		{name: "a lookup in a comment does not count", manifest: ownFact + rendersJinja, template: "{{ host.stage }} {# lookup('vars', x) #}"},
-		{name: "with an include on the host, all but Ansible's passwords", manifest: "include: /etc/site.yaml\n", want: "alpha beta live"},
+		{name: "with an include on the host, all but Ansible's passwords", manifest: "include: /etc/site.yaml\n", want: "alpha beta live", note: "all of its clear variables"},
 		{name: "none in edition 1", manifest: "edition: 1\nvars: {alpha: ''}\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
