@@ -62,15 +62,20 @@ func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]erro
 func (t *accessTest) test(ctx context.Context, w resources.World) map[string]error {
 	list := *t.memory.List
 	list.Login = false // a login each hour would fill the logs, and hide the real ones
+	machine := run.DescribeMachine(w)
+	rows := machine.TestAccess(ctx, &list)
+	return judgeAccess(rows, machine.FindViolations(ctx, &list, t.memory))
+}
+
+// judgeAccess returns the failures by id, each with its first reason.
+func judgeAccess(rows model.AccessRows, violations model.Openings) map[string]error {
 	reasons := map[string][]string{}
-	rows := resources.TestAccess(ctx, w, &list)
 	for _, row := range rows {
 		if row.Result == model.AccessNo && rows.ShutsOut(row.Admin) {
 			reasons[model.CheckAccess] = append(reasons[model.CheckAccess], row.Admin+" is locked out from "+row.From+": "+row.Reason)
 		}
 	}
-	machine := run.DescribeMachine(w)
-	for _, v := range machine.FindViolations(ctx, &list, t.memory).Filter(model.Opening.IsOpen) {
+	for _, v := range violations.Filter(model.Opening.IsOpen) {
 		id := model.CheckOthers
 		if v.From != "" {
 			id = model.CheckOnlyFrom

@@ -13,11 +13,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-func newResult(id string, status model.Status) (r model.ResourceReport) {
-	r.ID, r.Status = id, status
-	return r
-}
-
 func TestOneCauseGivesOneFault(t *testing.T) {
 	now := time.Now()
 	down := failure{Question: model.Question{ID: "service#web", Kind: model.AskService}, since: now}
@@ -42,6 +37,7 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 		{"a service explains no other check", nil, []failure{covering("check:a"), down}, "service#web[] check:a[]"},
 		{"a failed resource explains what it has skipped", failed, []failure{covering("check:a", "service#web"), down}, "package#web[service#web check:a]"},
 		{"a service that has failed and is down counts once", []model.ResourceReport{newResult(down.ID, model.Failed)}, []failure{down}, "service#web[]"},
+		{"an ignored failure explains nothing", failed, []failure{covering("check:a", "exec#optional")}, "package#web[] check:a[]"},
 		{"an alert waits for its time", nil, []failure{aged(time.Hour - time.Second)}, "pending"},
 		{"and no longer", nil, []failure{aged(time.Hour)}, "alert:a[]"},
 	} {
@@ -91,5 +87,15 @@ func TestATextIsOneShortLine(t *testing.T) {
 	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), questions.Sums{})
 	if !strings.HasPrefix(got, "a b é") || !strings.HasSuffix(got, "é…") || len(got) > maxText+len("…") {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestALongTextShowsNoPartOfASecret(t *testing.T) {
+	secrets := questions.Decode(newState(t, asks{command("check:a", "true")}).ReadQuestions()).Secrets
+	for _, at := range []int{maxText - 5, maxText + 55} { // across the cut, and across the end of the margin
+		text := strings.Repeat("x", at) + "hunter2-secret" + strings.Repeat("y", 200)
+		if got := shorten(text, secrets); strings.Contains(got, "h") {
+			t.Fatalf("with the secret at byte %d: got %q", at, got)
+		}
 	}
 }

@@ -27,20 +27,24 @@ func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.
 	if found == nil {
 		return nil
 	}
-	status := &render.TimerStatus{Unit: unit, Service: found.Service, State: render.TimerOK}
+	return &render.TimerStatus{Unit: unit, Service: found.Service, State: chooseTimerState(found, &heard, rejected)}
+}
+
+// chooseTimerState compares what systemd knows of a timer with the last run that was heard of it.
+func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *model.RefusedRun) render.TimerState {
 	isHeard := !heard.Started.Before(found.Tried) // else the last try has not come as far as settle
 	// During a rollout, a timer has an older checkout. That is past when an apply has followed.
 	isPastRejection := rejected == nil && heard.ExitCode != nil && *heard.ExitCode == exit.Stale
 	switch {
 	case found.IsStopped:
-		status.State = render.TimerStopped
+		return render.TimerStopped
 	case isHeard && isPastRejection: // systemd keeps the failure until the next try
 	case found.HasFailed:
-		status.State = render.TimerFailed
+		return render.TimerFailed
 	case !found.IsRunning && !isHeard:
-		status.State = render.TimerSilent
+		return render.TimerSilent
 	}
-	return status
+	return render.TimerOK
 }
 
 // findTimerRun returns the last run of a timer. If no run names a timer,
