@@ -12,7 +12,7 @@ import (
 const released = "settle, last release"
 
 // unreleased lists the cases that need a command or a key which the last release lacks.
-var unreleased = []string{"access-others", "guides", "guides-check", "check-services"}
+var unreleased []string
 
 // isSubject reports whether a program is the one of its case that is compared with the last release.
 func isSubject(name string) bool { return name == settled || name == withRecord }

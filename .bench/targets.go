@@ -42,7 +42,7 @@ var targets = []target{
 	against("run", settled, inC, 1.3),
 	most("converged", 10_000, "10,000 commands, seconds", wall, 1),
 	most("converged", 10_000, "10,000 commands, MB", rss, 100),
-	against("start", settled, released, 0.7), // of 0.5.0; after a release that reaches it, write 1
+	against("start", settled, released, 0.7), // after a release that reaches it, write 1
 }
 
 // hasTarget reports whether a case is timed by default.

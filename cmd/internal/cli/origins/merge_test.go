@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +19,20 @@ func requireGit(t *testing.T) {
 	t.Helper()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
+	}
+}
+
+// A merge finds its base by the checksum that a release has written into origins.lock.
+func TestEachReleasedCatalogueHasTheRoleThatWasCopied(t *testing.T) {
+	recorded := []string{jobOfRelease, "sha256:1836e04b5808f67c96c7d2f73467623ce90e5511ebb3c9a56d6e7ccecdbb6567"} // by 0.5.0 and 0.6.0
+	var kept []string
+	for _, roles := range catalogue.ListReleased() {
+		files, err := openRoles(roles, "").open("job")
+		must(t, err)
+		kept = append(kept, files.sum())
+	}
+	if !slices.Equal(kept, recorded) {
+		t.Errorf("the role job has the checksums %q, want %q", kept, recorded)
 	}
 }
 

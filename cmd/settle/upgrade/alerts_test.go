@@ -1,0 +1,114 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// eachReleaseWithAlerts is eachRelease for the releases since 0.6, which also keep holds apart and rename manifests.
+func eachReleaseWithAlerts(t *testing.T, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has("watched") {
+			s.Skip("this release lacks the key alerts")
+		}
+		test(s)
+	})
+}
+
+// health is a part of what settle check and settle status say about a host in JSON.
+type health struct {
+	Questions int
+	Faults    []struct{ ID, Text, Since string }
+}
+
+func (s site) readHealth(code int, line string) health {
+	s.Helper()
+	var document struct{ Hosts []health }
+	out := s.run(code, line)
+	if err := json.Unmarshal([]byte(out), &document); err != nil || len(document.Hosts) != 1 {
+		s.Fatalf("%s: %v:\n%s", line, err, out)
+	}
+	return document.Hosts[0]
+}
+
+func TestTheStoredQuestionsAreAsked(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		s.run(0, "rm watched/settle.yaml watched/backlog && settle check --name watched")
+		found := s.readHealth(1, ": >watched/app.conf && settle check --name watched -o json")
+		if len(found.Faults) != 1 || found.Faults[0].ID != "check:site" {
+			s.Errorf("the faults are %+v, want that of the check", found.Faults)
+		}
+	})
+}
+
+func TestAFaultKeepsItsAgeAndHidesItsSecret(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		stored := s.readHealth(0, "cat watched.json")
+		if len(stored.Faults) != 1 || stored.Faults[0].Text != "*** is waiting" {
+			s.Fatalf("the release has found %+v", stored.Faults)
+		}
+		if diff := cmp.Diff(stored.Faults, s.readHealth(0, "settle status watched/settle.yaml -o json").Faults); diff != "" {
+			s.Errorf("status does not show the stored answers:\n%s", diff)
+		}
+		if diff := cmp.Diff(stored, s.readHealth(1, "settle check --name watched -o json")); diff != "" {
+			s.Errorf("check has other answers than the release:\n%s", diff)
+		}
+	})
+}
+
+func TestAnApplyLeavesTheStoredQuestionsAsTheyAre(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		questions := s.run(0, "cat state/watched/questions")
+		s.run(0, "settle apply --strict --detailed-exitcode watched/settle.yaml")
+		s.wantOutput("cat state/watched/questions", questions)
+	})
+}
+
+func TestTwoHoldsOfAReleaseEndApart(t *testing.T) {
+	for corrected, held := range map[string]string{"web": "mail", "mail": "web"} {
+		t.Run(corrected, func(t *testing.T) {
+			eachReleaseWithAlerts(t, func(s site) {
+				const apply = "settle apply two-holds/settle.yaml"
+				if out := s.run(1, apply+" --var web=bad --var mail=bad"); strings.Contains(out, "undo of this run") {
+					s.Errorf("an undone change is tried again:\n%s", out)
+				}
+				out := s.run(1, apply+" --var "+corrected+"=good-again --var "+held+"=bad")
+				if !strings.Contains(out, "held: file#"+held) || strings.Contains(out, "undo of this run") {
+					s.Errorf("the other hold has ended too:\n%s", out)
+				}
+				s.wantOutput("cd two-holds; cat "+corrected+".conf "+held+".conf", "good-again\ngood\n")
+			})
+		})
+	}
+}
+
+func TestAFormerNameIsStillRefused(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		if out := s.run(69, "settle apply renamed/former.yaml"); !strings.Contains(out, "shop") {
+			s.Errorf("the refusal lacks the new name:\n%s", out)
+		}
+	})
+}
+
+func TestARenamedManifestKeepsItsState(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		s.run(0, "settle apply --strict --detailed-exitcode renamed/settle.yaml")
+		s.run(2, "sed -i '/renamed_from/d; /extra/d' renamed/settle.yaml && settle apply --strict --prune --detailed-exitcode renamed/settle.yaml")
+		s.wantOutput("ls renamed", "app.conf\nformer.yaml\nsettle.yaml\n")
+	})
+}
+
+func TestARenamedManifestKeepsItsDirectoryOnAHost(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		settle := s.installStandIn()
+		s.run(0, "sed -i /^renamed_from/d renamed-host/settle.yaml")
+		s.run(0, settle+" apply --detailed-exitcode --allow-relative --ssh web5 renamed-host/settle.yaml")
+		s.wantOutput("cat renamed-host.log; ls hosts/web5/state-ssh/sites", "made\nblog\n")
+	})
+}
