@@ -94,7 +94,7 @@ func TestAPreviewNeverAsksTheHelper(t *testing.T) {
 	newIssuer(s)
 	s.script("touch asked; echo '{}'")
 	for _, properties := range []string{"", "features: [pki]", ed25519, "version_command: touch asked", "inventory_command: touch asked"} {
-		s.want(s.walk(engine.Preview, s.manifest(properties)), model.WouldRun, "would ask the helper")
+		s.want(s.walk(engine.Preview, s.manifest(properties)), model.WouldRun, "would ask the helper; plan --ask-helpers shows whether the answer changes anything")
 		if _, err := os.Stat(s.path("asked")); err == nil {
 			t.Fatal("something was asked")
 		}
@@ -107,7 +107,7 @@ func TestAPreviewNeverAsksTheHelper(t *testing.T) {
 	}
 	s.write("paused", "")
 	o := s.walk(engine.Preview, s.manifest("pause_file: paused"))
-	s.want(o, model.WouldRun, "would ask the helper")
+	s.want(o, model.WouldRun, "would ask the helper; plan --ask-helpers shows whether the answer changes anything")
 	s.warns(o, "provisioning is paused, cannot run ./helper for "+identity+": "+s.path("paused")+" exists")
 	if err := os.Remove(s.path("helper")); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,9 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if ask.Probe && !ask.SkipGuards {
 		return s.foresee(ctx, d)
 	}
+	if ask.Preview {
+		d.Reason += "; plan --ask-helpers shows whether the answer changes anything"
+	}
 	if err := s.paused(); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}

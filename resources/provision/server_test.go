@@ -169,7 +169,7 @@ func TestConditions(t *testing.T) {
 	if _, err := os.Stat(s.path("asked")); err == nil {
 		t.Error("the helper was asked")
 	}
-	s.want(s.walk(engine.Preview, s.manifest("unless: test -e gone")), model.WouldRun, "unless exit 1")
+	s.want(s.walk(engine.Preview, s.manifest("unless: test -e gone")), model.WouldRun, "unless exit 1; plan --ask-helpers…")
 }
 
 // A file that is a link is replaced, never written through; one that is a
