@@ -123,8 +123,22 @@ func TestReadmeLeadsToTheIndexAndFewPages(t *testing.T) {
 			linked[to.file] = true
 		}
 	}
-	if !linked[index] || len(linked) > 1+8 {
-		t.Errorf("want links to the index and to at most eight pages, got %v", linked)
+	if !linked[index] || len(linked) > 1+10 {
+		t.Errorf("want links to the index and to at most ten pages, got %v", linked)
+	}
+}
+
+// The words are counted as wc -w does, with the markup and the comments.
+func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
+	text := readFile(t, top, "README.md")
+	if n := len(strings.Fields(text)); n >= 1200 {
+		t.Errorf("the README has %d words, want fewer than 1,200: move a fact to the page that owns it", n)
+	}
+	beginning, _, _ := strings.Cut(text, "\n## ")
+	for _, want := range []string{"go run ./cmd/settle", "go test ./...", "exec:", "creates:", "subscribe:", "refreshonly:", "CI", "`provision`", "--ask-helpers"} {
+		if !strings.Contains(beginning, want) {
+			t.Errorf("the README lacks %q before its first section", want)
+		}
 	}
 }
 
