@@ -60,10 +60,15 @@ func parseInto(grammar any, args []string, help io.Writer) (*kong.Context, error
 	helped := false
 	k := kong.Must(grammar,
 		kong.Name("settle"),
-		kong.Description(description),
+		kong.Description(description+"\n\n"+beginning),
 		kong.Writers(help, io.Discard),
 		kong.Exit(func(int) { helped = true }),
-		kong.Help(printHelp),
+		kong.Help(func(options kong.HelpOptions, ctx *kong.Context) error {
+			if helped {
+				return nil // kong asks once for each of -h and --help
+			}
+			return printHelp(options, ctx)
+		}),
 		kong.ExplicitGroups(helpGroups),
 		kong.PostBuild(describeHelpFlag),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true, NoExpandSubcommands: true, NoAppDescFormat: true, WrapUpperBound: 100}),

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -11,11 +12,12 @@ import (
 // purpose describes settle in one line.
 const purpose = "set up the servers of a site as a YAML manifest declares them"
 
-// description is the head of settle --help.
+// description is the head of the help of settle.
 const description = `settle sets up the servers of a site as a YAML manifest declares them.
-It works on this machine, or on many hosts over ssh.
+It works on this machine, or on many hosts over ssh.`
 
-To begin, run settle init. settle help lists the pages of the manual.`
+// beginning follows the description in settle --help.
+const beginning = "To begin, run settle init. settle help lists the pages of the manual."
 
 // about is the description in the manual page.
 var about = []string{
@@ -38,15 +40,19 @@ var helpGroups = []kong.Group{
 
 // describeHelpFlag replaces kong's description of --help and puts the flag last.
 func describeHelpFlag(k *kong.Kong) error {
-	k.Model.HelpFlag.Help = "Show help of settle or of a command."
+	k.Model.HelpFlag.Help = "Show help: one screen with -h, and all with --help."
 	k.Model.HelpFlag.Group = &helpGroups[len(helpGroups)-1]
 	return nil
 }
 
-// printHelp prints the help of a command with its page, or of settle with all exit codes.
+// printHelp prints the short help for -h. For --help it prints the whole help of a command with its page,
+// or of settle with all exit codes.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
+	if !slices.Contains(ctx.Args, "--help") {
+		_, err := fmt.Fprintln(ctx.Stdout, formatShortHelp(cmp.Or(ctx.Selected(), ctx.Model.Node)))
+		return err
+	}
 	if command := ctx.Selected(); command != nil && (command.Name == "apply" || command.Name == "plan") {
-		command.Detail = describeCommonFlags(command) + "\n" + command.Detail
 		command.Flags = groupFlags(command.Flags)
 	}
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
@@ -54,9 +60,14 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	}
 	end := "Exit codes:" + formatColumns(exitCodes)
 	if ctx.Selected() != nil {
-		name, _, _ := strings.Cut(ctx.Selected().Path(), " ")
-		end = "More: settle help " + cmp.Or(commandTopics[ctx.Selected().Path()], commandTopics[name], "reference")
+		end = "More: settle help " + findCommandTopic(ctx.Selected())
 	}
 	_, err := fmt.Fprintln(ctx.Stdout, "\n"+end)
 	return err
+}
+
+// findCommandTopic returns the page of a command.
+func findCommandTopic(command *kong.Node) string {
+	name, _, _ := strings.Cut(command.Path(), " ")
+	return cmp.Or(commandTopics[command.Path()], commandTopics[name], "reference")
 }

@@ -1,29 +1,11 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
 )
-
-// commonFlags are the flags on the first screen of the help of apply and plan. Each summary fits on one line.
-var commonFlags = []struct{ name, summary string }{
-	{"ssh", "run on these hosts, over ssh"},
-	{"hosts", "run on the hosts of this inventory"},
-	{"limit", "select hosts and groups"},
-	{"sudo", "run as root on the hosts"},
-	{"confirm", "show the plan, and ask before applying it"},
-	{"plan", "apply a saved plan"},
-	{"out", "save the plan for settle apply --plan"},
-	{"only", "select a resource and what it depends on"},
-	{"tags", "select resources by tag"},
-	{"var", "set a variable"},
-	{"prune", "remove what has left the manifest"},
-	{"again", "repeat changes that were undone"},
-	{"verbose", "list every resource with details"},
-}
 
 // flagSubjects sorts the flags of apply and plan in their help. The tags of the grammar cannot do so:
 // other commands share the structs, and the group ssh decides which flags a host gets.
@@ -37,19 +19,6 @@ var flagSubjects = []struct{ title, names string }{
 	{"Execution:", "parallel fail-fast run-timeout grace clean-env"},
 	{"Reports and exit codes:", "output report ci label strict detailed-exitcode"},
 	{"State:", "state-dir no-state lock-timeout on-missing-state adopt keep"},
-}
-
-// describeCommonFlags returns the paragraph that lists the common flags of a command.
-func describeCommonFlags(command *kong.Node) string {
-	flags := slices.Concat(command.AllFlags(true)...)
-	var text strings.Builder
-	text.WriteString("Common flags (all flags follow the examples):\n\n")
-	for _, common := range commonFlags {
-		if i := indexFlag(flags, common.name); i >= 0 {
-			fmt.Fprintf(&text, "    %-19s%s\n", flags[i].String(), common.summary)
-		}
-	}
-	return text.String()
 }
 
 // groupFlags orders flags by subject and sets their groups. A flag without a subject keeps its group.

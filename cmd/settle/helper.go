@@ -49,6 +49,28 @@ type helperTestCommand struct {
 	Report []publish.File `sep:"none" placeholder:"FORMAT=FILE" help:"Write the result to a file, such as junit=FILE. Repeatable."`
 }
 
+// Help is shown by settle helper input --help.
+func (*helperInputCommand) Help() string {
+	return `Example:
+
+    settle helper input >node1.json`
+}
+
+// Help is shown by settle helper run --help.
+func (*helperRunCommand) Help() string {
+	return `Example:
+
+    settle helper run --helper ./helper.py --input node1.json`
+}
+
+// Help is shown by settle helper test --help.
+func (*helperTestCommand) Help() string {
+	return `Examples:
+
+    settle helper test --helper ./helper.py
+    settle helper test --helper ./helper.py cases   also with your own cases`
+}
+
 func (c *helperInputCommand) run(a *app) []exit.Ending {
 	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "helper", World: new(run.Request).World()}, c.valueFlags)
 	if l.Refused == nil {

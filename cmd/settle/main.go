@@ -65,7 +65,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	case errors.Is(err, errHelpRequested):
 		a.print([]byte(help.String()))
 	case len(args) == 0:
-		a.err.PrintText(firstSteps)
+		a.err.PrintText(formatShortHelp(commandModel()))
 		endings = []exit.Ending{{Refused: &exit.Refusal{Code: exit.Usage, Err: errors.New("no command")}}}
 	case err != nil:
 		a.err.PrintError(err.Error())
@@ -161,11 +161,3 @@ func (a *app) runCommand(args []string, c command) (endings []exit.Ending) {
 	a.self = a.findSelf(c)
 	return c.run(a)
 }
-
-// firstSteps is printed when settle is called without arguments.
-const firstSteps = `settle brings this machine into the state that a manifest declares. Next:
-  settle init      create a starter settle.yaml
-  settle explain   list the resource types and their properties
-  settle plan      show what apply would do, without changing anything
-  settle apply     do it
-  settle help      all commands, and the manual`

@@ -28,6 +28,6 @@ func manTexts(b buildInfo) manpage.Texts {
 	return manpage.Texts{
 		Version: "settle " + b.Version, Date: date, Purpose: purpose, Description: about,
 		ExitStatus: exitCodes, Environment: environmentVariables, Files: knownFiles,
-		SeeAlso: "settle help lists the pages of the manual. settle explain describes the manifest; settle schema prints the same for editors.",
+		SeeAlso: "settle COMMAND -h shows the examples and common flags of a command. settle help lists the pages of the manual, and settle help --all describes each. settle explain describes the manifest; settle schema prints the same for editors.",
 	}
 }

@@ -26,9 +26,15 @@ var commandTopics = map[string]string{
 	"status": "status-guide", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 }
 
+const (
+	indexHead   = "settle help TOPIC shows a page of the manual, and --search WORD finds a word.\n"
+	overviewEnd = "\nsettle help --all lists each page with its subject. settle -h lists commands.\n"
+)
+
 type helpCommand struct {
-	Search string   `placeholder:"WORD" help:"List the sections of the manual that have these words in one paragraph."`
-	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the pages and the commands."`
+	Search string   `xor:"list" placeholder:"WORD" help:"List the sections of the manual that have these words in one paragraph. Pages about the words come first."`
+	All    bool     `xor:"list" help:"List each page with its subject."`
+	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the pages."`
 }
 
 // Help is shown by settle help --help.
@@ -60,10 +66,12 @@ func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 			return "", exit.Refuse(exit.Failed, "no paragraph has %q; try fewer or shorter words", words)
 		}
 		return found, nil
+	case c.All && len(c.Topic) > 0:
+		return "", exit.Refuse(exit.Usage, "--all lists the pages, and takes no topic")
+	case c.All:
+		return indexHead + m.Index(), nil
 	case len(c.Topic) == 0:
-		var commands strings.Builder
-		_, _, _ = parseArgs([]string{"--help"}, &commands) // its error says that help was requested
-		return "settle help TOPIC shows a page of the manual, and --search WORD finds a word.\n" + m.Index() + "\n" + commands.String(), nil
+		return indexHead + m.Overview() + overviewEnd, nil
 	}
 	page, err := m.Show(strings.Join(c.Topic, "-"))
 	if err != nil {

@@ -74,3 +74,40 @@ func checkTopics(t *testing.T, topics []string) {
 		}
 	}
 }
+
+func TestHelpFitsAScreenAndNamesEveryPage(t *testing.T) {
+	all := readHelp(t, "help --all")
+	var names []string
+	for _, topic := range (&app{}).openManual().ListTopics() {
+		names = append(names, topic.Name)
+		if !strings.Contains(all, "\n  "+topic.Name+"  ") {
+			t.Errorf("settle help --all has no line for %s", topic.Name)
+		}
+	}
+	checkScreen(t, readHelp(t, "help"), 45, names)
+}
+
+func TestSearchBeginsWithThePageAboutTheWord(t *testing.T) {
+	tier.SkipIfShort(t)
+	for _, c := range []struct{ word, want, why string }{
+		{"exec", "exec", "the name"},
+		{"undo", "undo-guide", "the name, before an earlier line of the index"},
+		{"ssh", "ssh", "the name, before an earlier title"},
+		{"backup", "backups", "a plural"},
+		{"secret", "secrets", "a plural"},
+		{"user", "accounts", "the title"},
+		{"cron", "unattended", "the title, before an earlier line of the index"},
+		{"provision", "helpers", "the index, before a heading"},
+		{"hold", "undo-guide", "the index, before a heading"},
+		{"docker", "containers", "the index, in another case"},
+		{"CI", "pipelines", "a whole word, before the name deciding"},
+		{"firewall", "new-server", "a whole word, before the name firewalld-selinux"},
+		{"exit codes", "reference", "several words"},
+		{"afterwards", "undo-guide#afterwards", "a heading, before the text"},
+		{"troublesh", "troubleshooting", "a part of a word"},
+	} {
+		if got, _, _ := strings.Cut(readHelp(t, "help --search "+c.word), "\n"); got != c.want {
+			t.Errorf("%s: the first place is %s, want %s (%s)", c.word, got, c.want, c.why)
+		}
+	}
+}

@@ -69,8 +69,8 @@ func (*typeAddCommand) Help() string {
 
 Examples:
 
-    settle type add
-    settle type add baseline backup
+    settle type add                   list the catalogue
+    settle type add baseline backup   copy two roles from it
     settle type add https://git.example.org/roles.git motd --ref v1`
 }
 

@@ -81,22 +81,6 @@ func (m *Manual) ListTopics() (topics []Topic) {
 	return topics
 }
 
-// Index returns the topics as a text.
-func (m *Manual) Index() string {
-	var text strings.Builder
-	topics, width := m.ListTopics(), 0
-	for _, t := range topics {
-		width = max(width, len(t.Name))
-	}
-	for i, t := range topics {
-		if i == 0 || t.Group != topics[i-1].Group {
-			text.WriteString("\n" + t.Group + ":\n")
-		}
-		text.WriteString(m.hang(fmt.Sprintf("  %-*s  ", width, t.Name), t.Summary))
-	}
-	return text.String()
-}
-
 // Show returns a page, or one section for TOPIC#SECTION. A type without a page has its section of the properties.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")

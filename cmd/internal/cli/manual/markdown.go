@@ -105,6 +105,11 @@ func replaceMarkup(text string, word func(text, target string) string) string {
 	})
 }
 
+// removeMarkup returns only the words of a text.
+func removeMarkup(text string) string {
+	return strings.ReplaceAll(replaceMarkup(text, func(text, _ string) string { return text }), "`", "")
+}
+
 // listTexts returns what a search looks at.
 func (b *block) listTexts() []string {
 	texts := []string{b.text}
@@ -112,7 +117,7 @@ func (b *block) listTexts() []string {
 		texts = append(texts, strings.Join(row, ": "))
 	}
 	for i := range texts {
-		texts[i] = strings.ReplaceAll(replaceMarkup(texts[i], func(text, _ string) string { return text }), "`", "")
+		texts[i] = removeMarkup(texts[i])
 	}
 	return append(texts, b.code...)
 }

@@ -1,0 +1,56 @@
+package manual
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// describedGroups is how many groups of the index a new reader needs: the start, and the guides for whole jobs.
+const describedGroups = 2
+
+// Index lists each topic with its summary.
+func (m *Manual) Index() string {
+	return m.describeGroups(m.listGroups())
+}
+
+// Overview lists the topics of the first groups with their summaries, and only names the other topics.
+func (m *Manual) Overview() string {
+	groups := m.listGroups()
+	var text strings.Builder
+	text.WriteString(m.describeGroups(groups[:describedGroups]) + "\n")
+	for _, group := range groups[describedGroups:] {
+		var names []string
+		for _, t := range group {
+			names = append(names, t.Name)
+		}
+		text.WriteString(group[0].Group + ":\n" + m.hang("  ", strings.Join(names, ", ")))
+	}
+	return text.String()
+}
+
+// listGroups returns the topics of each table of the index.
+func (m *Manual) listGroups() (groups [][]Topic) {
+	for _, t := range m.ListTopics() {
+		if len(groups) == 0 || groups[len(groups)-1][0].Group != t.Group {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], t)
+	}
+	return groups
+}
+
+func (m *Manual) describeGroups(groups [][]Topic) string {
+	width := 0
+	for _, t := range slices.Concat(groups...) {
+		width = max(width, len(t.Name))
+	}
+	var text strings.Builder
+	for _, group := range groups {
+		text.WriteString("\n" + group[0].Group + ":\n")
+		for _, t := range group {
+			text.WriteString(m.hang(fmt.Sprintf("  %-*s  ", width, t.Name), t.Summary))
+		}
+	}
+	return text.String()
+}
