@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -70,7 +71,7 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 		if err != nil {
 			return a.refuseState(o, state.Refuse(err))
 		}
-		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, render.AddRefused(past, refused)))
+		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, runinfo.AddRefused(past, refused)))
 	case c.Output == "json":
 		slices.Reverse(refused)
 		a.print(render.Document(struct {

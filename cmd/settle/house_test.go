@@ -34,11 +34,12 @@ var rooms = map[string][]string{
 	"cmd/internal/catalogue":  {},
 	"cmd/internal/git":        {"model"},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
+	"cmd/internal/runinfo":    {"model", "cmd/internal/exit"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git"},
-	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/run", "cmd/internal/report"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/runinfo"},
+	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
 	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
@@ -147,6 +148,41 @@ func TestImports(t *testing.T) {
 				t.Errorf("%s must not import %s", pkg, ours)
 			case !isOurs && strings.Contains(first, ".") && !isPartOf(users, pkg):
 				t.Errorf("%s must not import %s", pkg, p)
+			}
+		}
+	}
+}
+
+// unreached says what a package must not depend on, not even through another, although its room allows it.
+// A name with a slash at its end stands for everything below it too.
+var unreached = map[string][]string{
+	"cmd/internal/remote/wire": {"cmd/internal/run/", "cmd/internal/report/"},
+}
+
+// listReached returns a package, and all of ours that it depends on.
+func listReached(all map[string][]string, pkg string) []string {
+	reached := []string{pkg}
+	for i := 0; i < len(reached); i++ {
+		for _, p := range all[reached[i]] {
+			if ours, isOurs := strings.CutPrefix(p, module); isOurs && !slices.Contains(reached, ours) {
+				reached = append(reached, ours)
+			}
+		}
+	}
+	return reached
+}
+
+func TestIndirectImports(t *testing.T) {
+	all := imports(t)
+	for pkg, names := range unreached {
+		if all[pkg] == nil {
+			t.Errorf("%s is no package", pkg)
+		}
+		for _, reached := range listReached(all, pkg) {
+			for _, name := range names {
+				if reached == name || strings.HasSuffix(name, "/") && strings.HasPrefix(reached+"/", name) {
+					t.Errorf("%s must not depend on %s", pkg, reached)
+				}
 			}
 		}
 	}

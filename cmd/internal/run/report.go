@@ -44,3 +44,11 @@ func (r *run) alert(message, suggestion string) {
 	r.note(message, suggestion)
 	r.l.Report.Warnings[len(r.l.Report.Warnings)-1].IsAlert = true
 }
+
+// addEarlier makes the report, and so the history, cover the part before a reboot too.
+func (r *run) addEarlier() {
+	if r.Earlier != nil && r.Mode == "apply" {
+		r.Earlier.AddTo(&r.l.Report)
+		r.end.Began = r.end.Began.Add(-r.Earlier.Took)
+	}
+}

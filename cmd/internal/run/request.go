@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
@@ -54,8 +55,8 @@ type Request struct {
 	Machine      *lockout.Machine
 	HasNextLogin bool // a run over ssh names the login that is to confirm it
 
-	Earlier *Earlier  // nil unless the apply goes on after a reboot
-	Rollout time.Time // when the operator began the apply over ssh; its hosts share it
+	Earlier *runinfo.Earlier // nil unless the apply goes on after a reboot
+	Rollout time.Time        // when the operator began the apply over ssh; its hosts share it
 
 	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
 	Gate func(context.Context) bool

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
@@ -215,14 +216,14 @@ func TestTheFaultsThatAHostSends(t *testing.T) {
 	const good = `{"host": "other", "exit_code": 1, "faults": [{"id": "check:a"}]}`
 	for _, c := range []struct {
 		rule    string
-		outcome render.HostRun
+		outcome runinfo.HostRun
 		answer  string
 		want    string
 	}{
-		{"the answer counts, under the name that the user gave", render.HostRun{}, good, "web1 1 faults=1 error=false"},
-		{"the host is unreachable", render.HostRun{Connection: render.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 75 faults=0 error=true"},
-		{"the command has failed there", render.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 1 faults=0 error=true"},
-		{"the answer is no JSON", render.HostRun{}, "Welcome", "web1 1 faults=0 error=true"},
+		{"the answer counts, under the name that the user gave", runinfo.HostRun{}, good, "web1 1 faults=1 error=false"},
+		{"the host is unreachable", runinfo.HostRun{Connection: runinfo.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 75 faults=0 error=true"},
+		{"the command has failed there", runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 1 faults=0 error=true"},
+		{"the answer is no JSON", runinfo.HostRun{}, "Welcome", "web1 1 faults=0 error=true"},
 	} {
 		var site Site
 		c.outcome.Host = "web1"

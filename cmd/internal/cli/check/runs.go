@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/status"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -48,7 +49,7 @@ func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *run
 		return r
 	}
 	if h.IsRefused {
-		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+render.DescribeRefusal(h.Error, h.Problem))
+		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+runinfo.DescribeRefusal(h.Error, h.Problem))
 	}
 	if h.State == render.HostHeld {
 		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), render.DescribeHold(&h)+"; correct the manifest and apply, or run settle apply --again")

@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -16,7 +17,7 @@ type Site struct {
 }
 
 // Receive adds the answer of a host, or the reason why it gave none. The host has hidden the secrets that it knows.
-func (s *Site) Receive(outcome *render.HostRun, answer string, _ func(string) string) {
+func (s *Site) Receive(outcome *runinfo.HostRun, answer string, _ func(string) string) {
 	var h render.HostFaults
 	switch {
 	case outcome.Connection != "":

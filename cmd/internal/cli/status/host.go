@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -212,10 +213,10 @@ func chooseExitCode(h *render.HostStatus) int {
 const maxResources = 20_000
 
 // listRuns returns the history with its reports, newest run first.
-func (p *past) listRuns() (runs []render.PastRun) {
+func (p *past) listRuns() (runs []runinfo.PastRun) {
 	resources := 0
 	for _, record := range slices.Backward(p.runs) {
-		run := render.PastRun{RunRecord: record}
+		run := runinfo.PastRun{RunRecord: record}
 		if resources < maxResources {
 			run.Report = p.readReport(&record)
 		}
@@ -224,5 +225,5 @@ func (p *past) listRuns() (runs []render.PastRun) {
 		}
 		runs = append(runs, run)
 	}
-	return render.AddRefused(runs, p.refused)
+	return runinfo.AddRefused(runs, p.refused)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
 // Site is the result of settle status, and its JSON document.
@@ -17,7 +18,7 @@ type Site struct {
 }
 
 // Receive adds the answer of a host, or the reason why it gave none. redact hides the secrets that the host does not know.
-func (s *Site) Receive(outcome *render.HostRun, answer string, redact func(string) string) {
+func (s *Site) Receive(outcome *runinfo.HostRun, answer string, redact func(string) string) {
 	var h render.HostStatus
 	switch {
 	case outcome.Connection != "":

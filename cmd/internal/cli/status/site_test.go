@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -19,14 +20,14 @@ func TestTheStatusThatAHostSends(t *testing.T) {
 	const good = `{"host": "other", "state": "deferred", "exit_code": 75}`
 	for _, c := range []struct {
 		rule    string
-		outcome render.HostRun
+		outcome runinfo.HostRun
 		answer  string
 		want    string
 	}{
-		{"the answer counts, under the name that the user gave", render.HostRun{}, good, "web1 deferred 75 error=false"},
-		{"the host did not answer", render.HostRun{Connection: render.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 unreachable 75 error=true"},
-		{"the command has failed there", render.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 unknown 1 error=true"},
-		{"the answer is no JSON", render.HostRun{}, "Welcome", "web1 unknown 1 error=true"},
+		{"the answer counts, under the name that the user gave", runinfo.HostRun{}, good, "web1 deferred 75 error=false"},
+		{"the host did not answer", runinfo.HostRun{Connection: runinfo.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 unreachable 75 error=true"},
+		{"the command has failed there", runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 unknown 1 error=true"},
+		{"the answer is no JSON", runinfo.HostRun{}, "Welcome", "web1 unknown 1 error=true"},
 	} {
 		var site Site
 		c.outcome.Host = "web1"
@@ -42,10 +43,10 @@ func TestAStatusLosesTheSecretsThatItsHostDoesNotKnow(t *testing.T) {
 	running := model.RunRecord{Run: "running"}
 	sent := render.HostStatus{
 		Last: &model.RunRecord{}, Error: "hunter2", Rejected: &model.RefusedRun{Error: "hunter2"}, Running: &running,
-		Runs: []render.PastRun{{RunRecord: running}, {Refusal: "hunter2"}, {Report: &model.Report{Error: "hunter2"}}},
+		Runs: []runinfo.PastRun{{RunRecord: running}, {Refusal: "hunter2"}, {Report: &model.Report{Error: "hunter2"}}},
 	}
 	var site Site
-	site.Receive(&render.HostRun{}, string(render.Document(sent)), hideSecret)
+	site.Receive(&runinfo.HostRun{}, string(render.Document(sent)), hideSecret)
 	if got := string(render.Document(site)); strings.Count(got, "***") != 4 {
 		t.Errorf("got %s", got)
 	}

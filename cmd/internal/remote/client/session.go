@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -43,7 +43,7 @@ type Partner struct {
 	Reboot  func(wire.Reboot)
 	Output  func(wire.Output)
 	Plan    func(*wire.Plan)
-	Event   func(render.Event)
+	Event   func(runinfo.Event)
 	Log     func(line string)
 	Notes   func() model.Problems // of the operator, for the report; may be nil
 	// CommonNotes are further notes of the operator, which the host may have made too. It may be nil.

@@ -3,11 +3,11 @@ package operator
 import (
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
 // Collector gets what a host has printed, or the reason why it has not. redact hides the secrets of that host.
-type Collector func(outcome *render.HostRun, out string, redact func(string) string)
+type Collector func(outcome *runinfo.HostRun, out string, redact func(string) string)
 
 // collect hands the output of each host to Collect, which also tells of those that have failed. load may be nil.
 func (c *Command) collect(run *rollout.Run, load *payload.Payload) {

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
 // execute runs the command of settle run, and prints what it has printed on the hosts.
@@ -33,7 +34,7 @@ func (c *Command) execute(ctx context.Context, run *rollout.Run) exit.Ending {
 }
 
 // describeExecuted returns each distinct result once, below the hosts that have it.
-func describeExecuted(outcomes []render.HostRun, results []*client.Executed, onlyFailures bool) []byte {
+func describeExecuted(outcomes []runinfo.HostRun, results []*client.Executed, onlyFailures bool) []byte {
 	type shown struct {
 		failure, output string
 		isTruncated     bool

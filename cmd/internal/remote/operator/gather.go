@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -42,7 +42,7 @@ type gathering struct {
 
 type reply struct {
 	declaredfacts.Gathering
-	outcome render.HostRun
+	outcome runinfo.HostRun
 	said    string // on standard error
 	isStale bool   // the host has loaded its manifest with values that have changed since
 }
@@ -176,7 +176,7 @@ func (g *gathering) failLeftOut() {
 	}
 }
 
-func newReply(o render.HostRun, output wire.Output) *reply {
+func newReply(o runinfo.HostRun, output wire.Output) *reply {
 	r := &reply{outcome: o, said: output.Err}
 	if err := json.Unmarshal([]byte(output.Out), &r.Gathering); err != nil {
 		r.Gathering = declaredfacts.Gathering{}

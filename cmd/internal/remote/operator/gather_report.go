@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -80,7 +81,7 @@ func (g *gathering) write(values factsfile.Values) error {
 }
 
 // reportHosts adds the hosts that were asked to a report, prints what has failed, and returns their outcomes.
-func (g *gathering) reportHosts(report *gatherReport) (outcomes []render.HostRun) {
+func (g *gathering) reportHosts(report *gatherReport) (outcomes []runinfo.HostRun) {
 	for _, h := range slices.Concat(g.base.Hosts, g.Gather.inventory.outsiders) {
 		if r := g.replies[h.ID]; r != nil {
 			g.printMessages(&r.outcome, r.said)

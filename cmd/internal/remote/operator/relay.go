@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -105,7 +106,7 @@ func (c *Command) checkRelayed(hosts int) *exit.Refusal {
 }
 
 // printMessages prints the standard error of a host, or else why it has failed. -q hides no failure.
-func (c *Command) printMessages(o *render.HostRun, text string) {
+func (c *Command) printMessages(o *runinfo.HostRun, text string) {
 	hasFailed := !exit.IsSuccess(o.ExitCode)
 	if text == "" && hasFailed {
 		text = o.Error

@@ -23,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/cmd/internal/signals"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
@@ -225,7 +226,7 @@ func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 	}
 	show := c.newShow(c.Publish.Files)
 	publish.PrintProblems(c.Publish.Err, e.Report, c.Publish.Quiet)
-	outcomes := make([]render.HostRun, len(c.names))
+	outcomes := make([]runinfo.HostRun, len(c.names))
 	for n, name := range c.names {
 		outcomes[n].Report = *e.Report
 		outcomes[n].Host = name
@@ -234,7 +235,7 @@ func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 	return c.end(show, outcomes, e)
 }
 
-func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.Ending) exit.Ending {
+func (c *Command) end(show *publish.Hosts, outcomes []runinfo.HostRun, e exit.Ending) exit.Ending {
 	e.Unwritten = errors.Join(e.Unwritten, show.Close(outcomes))
 	if e.Unwritten != nil {
 		c.Publish.Err.PrintError(e.Unwritten.Error())
@@ -283,7 +284,7 @@ func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches roll
 	run.Show = c.newShow(nil)
 	run.Start(ctx, rollout.Batches{})
 	run.Show.PrintText(run.Outcomes)
-	if slices.ContainsFunc(run.Outcomes, func(o render.HostRun) bool { return o.ExitCode == exit.Failed }) {
+	if slices.ContainsFunc(run.Outcomes, func(o runinfo.HostRun) bool { return o.ExitCode == exit.Failed }) {
 		c.Publish.Err.PrintText("nothing is applied to a host whose plan has a failure")
 	}
 	waiting := run.Waiting()

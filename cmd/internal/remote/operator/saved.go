@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -96,7 +96,7 @@ func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
 }
 
 // savePlan writes the file, if every host has sent a plan.
-func (c *Command) savePlan(parts []plannedHost, outcomes []render.HostRun) error {
+func (c *Command) savePlan(parts []plannedHost, outcomes []runinfo.HostRun) error {
 	var lacking []string
 	for n := range parts {
 		if parts[n].Plan == nil || outcomes[n].Error != "" {
@@ -127,7 +127,7 @@ func (c *Command) applyPlan(ctx context.Context, run *rollout.Run) *exit.Refusal
 	refused := exit.Refuse(exit.Stale, "no host was changed: the plan %s cannot be applied to %s", c.PlanFile, model.CountNoun(len(run.Hosts)-len(waiting), "host")).See("ssh-reference#saved-plans")
 	cause := cmp.Or(context.Cause(ctx), errors.New("the plan cannot be applied to another host"))
 	for _, n := range waiting {
-		run.Outcomes[n] = render.HostRun{Report: c.Blank()}
+		run.Outcomes[n] = runinfo.HostRun{Report: c.Blank()}
 		run.Outcomes[n].Host, run.Outcomes[n].ExitCode, run.Outcomes[n].Error = c.names[n], exit.Stale, "not started: "+cause.Error()
 	}
 	for n := range run.Outcomes {

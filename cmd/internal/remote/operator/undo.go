@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -21,7 +21,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 		return nil
 	}
 	plans := c.planUndo(ctx, r)
-	if !slices.ContainsFunc(plans, func(o render.HostRun) bool { return o.State.Dir != "" }) { // to leave one out would not help
+	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // to leave one out would not help
 		return exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)
 	}
 	var last time.Time
@@ -54,7 +54,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 }
 
 // planUndo asks each host which run it would take back, and publishes nothing.
-func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []render.HostRun {
+func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []runinfo.HostRun {
 	probe := &rollout.Run{Hosts: r.Hosts, Dialer: r.Dialer, Show: c.newUnheardShow(), Blank: r.Blank, Locate: r.Locate}
 	r.Show = probe.Show // a question hides its progress
 	probe.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -62,7 +62,7 @@ func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do 
 // wasTried reports whether a host has tested the run: it has changed, or has nothing that could change.
 func (r *Run) wasTried(n int) bool {
 	o := &r.Outcomes[n]
-	isChange := func(c model.ResourceReport) bool { return c.Status == model.Changed && c.Type != render.HookType }
+	isChange := func(c model.ResourceReport) bool { return c.Status == model.Changed && c.Type != runinfo.HookType }
 	return slices.ContainsFunc(o.Resources, isChange) || o.Mode != "apply" && o.Error == ""
 }
 
@@ -81,7 +81,7 @@ func (r *Run) stopAfter(n int) {
 	switch o := &r.Outcomes[n]; {
 	case o.IsUndone():
 		r.stop(errors.New("the run was undone on " + o.Host))
-	case o.Connection == render.Unreachable && r.stopsAtUnreachable:
+	case o.Connection == runinfo.Unreachable && r.stopsAtUnreachable:
 		r.stop(errors.New(o.Host + " is unreachable"))
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -116,7 +116,7 @@ func TestHostsThatEndedWithTheirPlan(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			r, b, ends := newRollout(t, c.hosts, "1", "")
 			plan, _ := endAs(ends[0])
-			r.Outcomes = []render.HostRun{{Report: plan.Report}, {}}
+			r.Outcomes = []runinfo.HostRun{{Report: plan.Report}, {}}
 			var started []int
 			r.each(t.Context(), []int{1}, b, func(_ context.Context, n int) (client.Result, error) {
 				started = append(started, n)

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 )
@@ -64,7 +64,7 @@ func (h Hook) describe(status model.Status, reason string) []model.ResourceRepor
 		return nil
 	}
 	return []model.ResourceReport{{
-		Declaration: model.Declaration{ID: render.HookType + "#" + h.Name, Type: render.HookType, Name: h.Name, Pos: h.Pos},
+		Declaration: model.Declaration{ID: runinfo.HookType + "#" + h.Name, Type: runinfo.HookType, Name: h.Name, Pos: h.Pos},
 		Status:      status, Reason: reason, Command: strings.TrimSpace(h.Command),
 	}}
 }
@@ -79,7 +79,7 @@ func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport
 		return nil
 	}
 	o, began := &ran[0], time.Now()
-	r.Show.Event(n, render.Event{Type: render.EventResourceStarted, ID: o.ID})
+	r.Show.Event(n, runinfo.Event{Type: runinfo.EventResourceStarted, ID: o.ID})
 	env := slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_HOST=") })
 	end, err := proc.Run(ctx, model.Command{
 		Argv: []string{"/bin/sh", "-c", h.Command}, Dir: r.Hooks.Dir, Env: append(env, "SETTLE_HOST="+r.Hosts[n].ID), Grace: 10 * time.Second, Redact: r.Hooks.Redact,
@@ -96,12 +96,12 @@ func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport
 	case end.Signal != "" || end.Code != 0:
 		o.Status, o.Reason = model.Failed, end.String()
 	}
-	r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: o})
+	r.Show.Event(n, runinfo.Event{Type: runinfo.EventResourceFinished, Resource: o})
 	return ran
 }
 
 // concludeHooks runs after for a host that has ended well, and adds the hooks to its outcome.
-func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
+func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 	d := &r.drains[n]
 	if o.Mode == "plan" && !d.isBegun {
 		r.planHooks(n, o)
@@ -129,17 +129,17 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
 	r.addHooks(o, d.ran, after)
 }
 
-func (r *Run) skipAfter(d *drain, o *render.HostRun, why string) {
+func (r *Run) skipAfter(d *drain, o *runinfo.HostRun, why string) {
 	d.stays = true
 	if h := r.Hooks.After; h.Command != "" {
-		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: render.HookType + "#" + h.Name, Advice: model.Advice{
+		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: runinfo.HookType + "#" + h.Name, Advice: model.Advice{
 			Message: "it has not run, because " + why, Suggestion: "the next apply of all resources that ends well runs it",
 		}})
 	}
 }
 
 // planHooks adds the hooks that an apply would run to a plan.
-func (r *Run) planHooks(n int, o *render.HostRun) {
+func (r *Run) planHooks(n int, o *runinfo.HostRun) {
 	var before, after []model.ResourceReport
 	for i := range o.Resources {
 		status := o.Resources[i].Status
@@ -160,12 +160,12 @@ func (r *Run) planHooks(n int, o *render.HostRun) {
 		after = nil
 	}
 	for _, hook := range slices.Concat(before, after) {
-		r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: &hook})
+		r.Show.Event(n, runinfo.Event{Type: runinfo.EventResourceFinished, Resource: &hook})
 	}
 	r.addHooks(o, before, after)
 }
 
-func (r *Run) addHooks(o *render.HostRun, before, after []model.ResourceReport) {
+func (r *Run) addHooks(o *runinfo.HostRun, before, after []model.ResourceReport) {
 	if len(before)+len(after) == 0 {
 		return
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -116,7 +116,7 @@ func TestAfter(t *testing.T) {
 			if c.reboots {
 				s.reboot.Boot = "1"
 			}
-			o := render.HostRun{Report: newReport("apply", c.code)}
+			o := runinfo.HostRun{Report: newReport("apply", c.code)}
 			r.concludeHooks(interrupted(t), 0, &o) // Ctrl-C does not hold it back
 			r.Close()
 			if got := readWords(r, "ran"); got != c.ran || len(o.Resources) != strings.Count(c.ran, "web1") {
@@ -164,7 +164,7 @@ func TestHooksInAPlan(t *testing.T) {
 			if c.after != no {
 				want = append(want, newResource("hosts#after", c.after))
 			}
-			o := render.HostRun{Report: newReport("plan", c.code, resources...)}
+			o := runinfo.HostRun{Report: newReport("plan", c.code, resources...)}
 			r.concludeHooks(t.Context(), 0, &o)
 			if got := listStatuses(o.Resources); !slices.Equal(got, listStatuses(want)) {
 				t.Errorf("got %q, want %q", got, listStatuses(want))

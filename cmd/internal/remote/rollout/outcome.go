@@ -8,16 +8,16 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 // outcome returns the entry of a host: its report, or the reason why it sent no report.
-func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err error) render.HostRun {
+func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err error) runinfo.HostRun {
 	if err == nil {
 		r.adopt(ctx, report)
 		report.Host = r.Hosts[n].Name
-		return render.HostRun{Report: *report}
+		return runinfo.HostRun{Report: *report}
 	}
 	failure, ok := errors.AsType[*client.Error](err)
 	if !ok {
@@ -26,22 +26,22 @@ func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err erro
 	if ctx.Err() != nil && (failure.Stage == client.Unreachable || !ok) {
 		return r.notStarted(n, context.Cause(ctx))
 	}
-	o := render.HostRun{Report: r.Blank(), Said: failure.Said}
+	o := runinfo.HostRun{Report: r.Blank(), Said: failure.Said}
 	o.Host, o.Error, o.ExitCode = r.Hosts[n].Name, failure.Message, exit.Failed
 	switch failure.Stage {
 	case client.Unreachable:
-		o.Connection, o.Error, o.ExitCode = render.Unreachable, "unreachable: "+failure.Message, exit.Later
+		o.Connection, o.Error, o.ExitCode = runinfo.Unreachable, "unreachable: "+failure.Message, exit.Later
 	case client.Stopped:
 		o.ExitCode = exit.Invalid
 	case client.Broken:
-		o.Connection, o.Error, o.ExitCode = render.Broken, "the connection broke, and a run that has begun goes on without it: "+failure.Message, exit.Later
+		o.Connection, o.Error, o.ExitCode = runinfo.Broken, "the connection broke, and a run that has begun goes on without it: "+failure.Message, exit.Later
 	}
 	o.Error, o.Said = r.Hosts[n].Redact(o.Error), r.Hosts[n].Redact(o.Said)
 	return o
 }
 
-func (r *Run) notStarted(n int, cause error) render.HostRun {
-	o := render.HostRun{Report: r.Blank()}
+func (r *Run) notStarted(n int, cause error) runinfo.HostRun {
+	o := runinfo.HostRun{Report: r.Blank()}
 	o.Host, o.Error, o.ExitCode = r.Hosts[n].Name, "not started: "+cause.Error(), exit.Later
 	return o
 }
@@ -78,7 +78,7 @@ func (r *Run) adopt(ctx context.Context, report *model.Report) {
 	}
 }
 
-func (r *Run) adoptEvent(e render.Event) render.Event {
+func (r *Run) adoptEvent(e runinfo.Event) runinfo.Event {
 	if e.Resource != nil {
 		r.adoptResource(e.Resource)
 	}
@@ -103,7 +103,7 @@ func (r *Run) locateAll(problems []model.Problem) {
 }
 
 // Ending returns how the command has ended, by the outcomes of all hosts.
-func Ending(outcomes []render.HostRun) exit.Ending {
+func Ending(outcomes []runinfo.HostRun) exit.Ending {
 	codes, unreached, topic := make([]int, len(outcomes)), false, ""
 	for i := range outcomes {
 		codes[i], unreached = outcomes[i].ExitCode, unreached || outcomes[i].Connection != ""
@@ -115,7 +115,7 @@ func Ending(outcomes []render.HostRun) exit.Ending {
 }
 
 // findTopic returns the topic of settle help for the failure of a host, or "".
-func findTopic(o *render.HostRun) string {
+func findTopic(o *runinfo.HostRun) string {
 	switch {
 	case exit.IsSuccess(o.ExitCode):
 		return ""

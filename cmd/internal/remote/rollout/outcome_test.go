@@ -8,7 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -27,10 +27,10 @@ func TestOutcomeOfAHost(t *testing.T) {
 		{name: "a report has its exit code", ctx: t.Context(), reported: exit.Stale, code: exit.Stale},
 		{name: "a signal on a host is a failure of that host", ctx: t.Context(), reported: afterCtrlC, code: exit.Failed},
 		{name: "Ctrl-C interrupts the runs on all hosts", ctx: interrupted(t), reported: afterCtrlC, code: afterCtrlC},
-		{name: "an unreachable host exits 75", ctx: t.Context(), err: at(client.Unreachable), code: exit.Later, connection: render.Unreachable, want: "unreachable: why"},
+		{name: "an unreachable host exits 75", ctx: t.Context(), err: at(client.Unreachable), code: exit.Later, connection: runinfo.Unreachable, want: "unreachable: why"},
 		{
 			name: "if the connection breaks, the run continues on the host", ctx: interrupted(t), err: at(client.Broken),
-			code: exit.Later, connection: render.Broken, want: "the connection broke, and a run that has begun goes on without it: why",
+			code: exit.Later, connection: runinfo.Broken, want: "the connection broke, and a run that has begun goes on without it: why",
 		},
 		{name: "a host on which settle cannot work has failed", ctx: t.Context(), err: at(client.Unusable), code: exit.Failed, want: "why"},
 		{name: "an error on the admin's machine fails the host", ctx: t.Context(), err: errors.New("why"), code: exit.Failed, want: "why"},
@@ -62,29 +62,29 @@ func TestAReportNamesTheAdminsFilesAndHasNoImpossibleValue(t *testing.T) {
 	if o := report.Resources[0]; o.File != "site/a.yaml" || o.DurationMS != 0 {
 		t.Errorf("the resource is %+v", o)
 	}
-	e := r.adoptEvent(render.Event{Manifest: "settle.yaml", Resource: &resource})
+	e := r.adoptEvent(runinfo.Event{Manifest: "settle.yaml", Resource: &resource})
 	if e.Manifest != "site/settle.yaml" || e.Resource.File != "site/a.yaml" {
 		t.Errorf("the event names %s and %s", e.Manifest, e.Resource.File)
 	}
 }
 
 func TestEndingOfAllHosts(t *testing.T) {
-	good := render.HostRun{Report: model.Report{Undo: &model.UndoReport{}}}
-	away := render.HostRun{Report: model.Report{ExitCode: exit.Later}, Connection: render.Unreachable}
-	undone := render.HostRun{Report: model.Report{ExitCode: exit.Failed, Undo: &model.UndoReport{}}}
-	denied := render.HostRun{Report: model.Report{ExitCode: exit.Denied}}
-	busy := render.HostRun{Report: model.Report{ExitCode: exit.Later, Error: "locked"}}
+	good := runinfo.HostRun{Report: model.Report{Undo: &model.UndoReport{}}}
+	away := runinfo.HostRun{Report: model.Report{ExitCode: exit.Later}, Connection: runinfo.Unreachable}
+	undone := runinfo.HostRun{Report: model.Report{ExitCode: exit.Failed, Undo: &model.UndoReport{}}}
+	denied := runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}
+	busy := runinfo.HostRun{Report: model.Report{ExitCode: exit.Later, Error: "locked"}}
 	busy.State.Dir = "/var/lib/settle/shop"
 	for _, c := range []struct {
 		name  string
-		hosts []render.HostRun
+		hosts []runinfo.HostRun
 		code  int
 		topic string
 	}{
-		{"settle exits 1 if a host has failed", []render.HostRun{undone, away}, exit.Failed, "undo-guide"},
-		{"settle exits 75 if no host has failed, but one was unreachable", []render.HostRun{good, away}, exit.Later, "ssh"},
-		{"a host that lacks rights leads to --sudo", []render.HostRun{denied}, exit.Denied, "ssh"},
-		{"a busy host leads to the page on the state", []render.HostRun{busy}, exit.Later, "state"},
+		{"settle exits 1 if a host has failed", []runinfo.HostRun{undone, away}, exit.Failed, "undo-guide"},
+		{"settle exits 75 if no host has failed, but one was unreachable", []runinfo.HostRun{good, away}, exit.Later, "ssh"},
+		{"a host that lacks rights leads to --sudo", []runinfo.HostRun{denied}, exit.Denied, "ssh"},
+		{"a busy host leads to the page on the state", []runinfo.HostRun{busy}, exit.Later, "state"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := Ending(c.hosts).Refused; got.Code != c.code || got.Topic != c.topic {

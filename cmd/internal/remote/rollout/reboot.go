@@ -10,7 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -26,7 +26,7 @@ var errNoReboot = errors.New("the host has not rebooted")
 
 // outlast finishes the run of a host after each of its reboots. The result has what all parts have changed.
 func (r *Run) outlast(ctx context.Context, n int, result client.Result, err error) (client.Result, error) {
-	var earlier *run.Earlier
+	var earlier *runinfo.Earlier
 	var began time.Time
 	for s := r.session(n); r.RebootTimeout > 0 && ctx.Err() == nil && s != nil && s.reboot.Boot != ""; s = r.session(n) {
 		if earlier == nil {
@@ -61,7 +61,7 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 }
 
 // describePart returns what an apply has changed up to the end of a session, with the resource that reboots. earlier may be nil.
-func describePart(s *session, part model.Report, earlier *run.Earlier) *run.Earlier {
+func describePart(s *session, part model.Report, earlier *runinfo.Earlier) *runinfo.Earlier {
 	if len(part.Resources) == 0 { // the connection broke before the report
 		part.Resources = s.finished
 	}
@@ -80,7 +80,7 @@ func describePart(s *session, part model.Report, earlier *run.Earlier) *run.Earl
 			changed[i].Output = ""
 		}
 	}
-	return &run.Earlier{Run: cmp.Or(part.Run, s.runID, "unknown"), Changed: changed}
+	return &runinfo.Earlier{Run: cmp.Or(part.Run, s.runID, "unknown"), Changed: changed}
 }
 
 // awaitBoot connects to a host as soon as it has another boot id.
@@ -113,7 +113,7 @@ func (r *Run) awaitBoot(ctx context.Context, n int, boot string, mayStayUp bool)
 }
 
 // resume runs the rest of an apply. With --confirm it applies only resources of the plan that was confirmed.
-func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, earlier *run.Earlier) (client.Result, error) {
+func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, earlier *runinfo.Earlier) (client.Result, error) {
 	result, err := r.run(ctx, n, opened, earlier)
 	if err != nil || !result.Asks {
 		return result, err

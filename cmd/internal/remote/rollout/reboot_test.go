@@ -10,8 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -60,19 +59,19 @@ func TestTheFinalReportCoversTheRunsBeforeAReboot(t *testing.T) {
 		name     string
 		events   []model.ResourceReport
 		reported []model.ResourceReport
-		earlier  *run.Earlier
+		earlier  *runinfo.Earlier
 		want     []model.ResourceReport
 	}{
 		{name: "it has the changes of the report", reported: []model.ResourceReport{file, stable, reboot}, want: []model.ResourceReport{file, reboot}},
 		{name: "without a report it has those of the events, and the reboot", events: []model.ResourceReport{file, stable}, want: []model.ResourceReport{file, reboot}},
-		{name: "it has those before an earlier reboot", reported: []model.ResourceReport{reboot}, earlier: &run.Earlier{Changed: []model.ResourceReport{first}}, want: []model.ResourceReport{reboot, first}},
+		{name: "it has those before an earlier reboot", reported: []model.ResourceReport{reboot}, earlier: &runinfo.Earlier{Changed: []model.ResourceReport{first}}, want: []model.ResourceReport{reboot, first}},
 		{name: "quiet output stays hidden", reported: []model.ResourceReport{quiet, reboot}, want: []model.ResourceReport{file, reboot}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := &session{reboot: wire.Reboot{ID: reboot.ID}}
-			s.remember(render.Event{Type: render.EventRunStarted, Run: "run1"})
+			s.remember(runinfo.Event{Type: runinfo.EventRunStarted, Run: "run1"})
 			for i := range c.events {
-				s.remember(render.Event{Type: render.EventResourceFinished, Resource: &c.events[i]})
+				s.remember(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: &c.events[i]})
 			}
 			got := describePart(s, newReport("apply", exit.OK, c.reported...), c.earlier)
 			isSame := func(a, b model.ResourceReport) bool { return a.ID == b.ID && a.Output == b.Output }
@@ -93,7 +92,7 @@ func TestAfterARebootConfirmAppliesOnlyThePlan(t *testing.T) {
 }
 
 func TestARefreshIsNotRepeatedAfterAReboot(t *testing.T) {
-	for earlier, want := range map[*run.Earlier]string{nil: "[apply --refresh=exec#a]", {}: "[apply]"} {
+	for earlier, want := range map[*runinfo.Earlier]string{nil: "[apply --refresh=exec#a]", {}: "[apply]"} {
 		request := &wire.Request{Args: []string{"apply", "--refresh=exec#a"}}
 		newRun(t, "web1").completeRequest(0, request, earlier)
 		if got := fmt.Sprint(request.Args); got != want {

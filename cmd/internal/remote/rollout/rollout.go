@@ -19,8 +19,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -50,8 +49,8 @@ type Run struct {
 	// Ask asks a person, and returns the answer. It is nil when there is no person.
 	Ask func(ctx context.Context, question string) (string, error)
 
-	Outcomes []render.HostRun // by host
-	Outputs  []wire.Output    // by host, of a command that is no plan and no apply
+	Outcomes []runinfo.HostRun // by host
+	Outputs  []wire.Output     // by host, of a command that is no plan and no apply
 
 	mu       sync.Mutex
 	sessions map[int]*session      // those that are open
@@ -75,8 +74,8 @@ type session struct {
 }
 
 // remember keeps what the report would say of a run, because a reboot may end the connection before the report.
-func (s *session) remember(e render.Event) {
-	if e.Type == render.EventRunStarted {
+func (s *session) remember(e runinfo.Event) {
+	if e.Type == runinfo.EventRunStarted {
 		s.runID = e.Run
 	}
 	if e.Resource != nil && e.Resource.Status == model.Changed {
@@ -91,7 +90,7 @@ func (r *Run) Start(ctx context.Context, b Batches) { r.startAll(ctx, b, r.start
 // startAll takes each host that has a login through a step.
 func (r *Run) startAll(ctx context.Context, b Batches, do step) {
 	r.mu.Lock() // a signal may come
-	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
+	r.Outcomes, r.sessions = make([]runinfo.HostRun, len(r.Hosts)), map[int]*session{}
 	r.Outputs, r.drains = make([]wire.Output, len(r.Hosts)), make([]drain, len(r.Hosts))
 	r.mu.Unlock()
 	all := make([]int, len(r.Hosts))
@@ -140,8 +139,8 @@ type step func(ctx context.Context, n int) (client.Result, error)
 
 // hasFailed reports whether a host counts against a batch. One that was away, locked or paused
 // says nothing about the manifest. One whose connection broke may have been cut off by it.
-func hasFailed(o *render.HostRun) bool {
-	return o.Connection == render.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
+func hasFailed(o *runinfo.HostRun) bool {
+	return o.Connection == runinfo.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
 }
 
 func (r *Run) together(ctx context.Context, some []int, most int, do step) {
@@ -169,7 +168,7 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 	all.Wait()
 }
 
-func (r *Run) finish(n int, o render.HostRun, waits bool) {
+func (r *Run) finish(n int, o runinfo.HostRun, waits bool) {
 	r.Outcomes[n] = o
 	r.stopAfter(n)
 	r.Show.Report(n, o)
@@ -194,7 +193,7 @@ func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
 }
 
 // run sends the request. earlier is nil before a reboot.
-func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *run.Earlier) (client.Result, error) {
+func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *runinfo.Earlier) (client.Result, error) {
 	s := &session{Session: opened, began: time.Now()}
 	r.mu.Lock()
 	r.sessions[n] = s
@@ -207,7 +206,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 		return client.Result{}, err
 	}
 	partner.Log = func(line string) { r.Show.Log(n, line) }
-	partner.Event = func(e render.Event) {
+	partner.Event = func(e runinfo.Event) {
 		s.remember(e)
 		r.Show.Event(n, r.adoptEvent(e))
 	}
@@ -228,7 +227,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 }
 
 // completeRequest adds what only the rollout knows. earlier is nil before a reboot.
-func (r *Run) completeRequest(n int, request *wire.Request, earlier *run.Earlier) {
+func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Earlier) {
 	request.Host = r.Hosts[n].ID
 	request.Project = cmp.Or(request.Project, r.Project)
 	request.Beat = r.Dialer.Beat

@@ -16,8 +16,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/posix"
 )
@@ -120,8 +120,8 @@ func TestOnlyAHostThatAsksStaysConnected(t *testing.T) {
 	for _, asks := range []bool{true, false} {
 		r := newRun(t, "web1")
 		s := connect(t, r, "true")
-		r.Outcomes = make([]render.HostRun, 1)
-		r.finish(0, render.HostRun{}, asks)
+		r.Outcomes = make([]runinfo.HostRun, 1)
+		r.finish(0, runinfo.HostRun{}, asks)
 		if waits := slices.Contains(r.Waiting(), 0); waits != asks || s.waits.Load() != asks {
 			t.Errorf("asks is %t, and the host waits: %t", asks, waits)
 		}

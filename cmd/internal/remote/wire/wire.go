@@ -11,8 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -56,8 +55,8 @@ type Request struct {
 	Words     []string              `json:"words"`             // the arguments before the manifest
 	Gathers   []string              `json:"gathers,omitempty"` // the facts that settle gather asks for
 
-	RebootTimeout time.Duration `json:"reboot_timeout"`
-	Earlier       *run.Earlier  `json:"earlier"` // nil before a reboot
+	RebootTimeout time.Duration    `json:"reboot_timeout"`
+	Earlier       *runinfo.Earlier `json:"earlier"` // nil before a reboot
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
@@ -120,7 +119,7 @@ type Message struct {
 	Plan      *Plan          `json:"plan,omitempty"`
 	Beat      bool           `json:"beat,omitempty"`
 	Output    *Output        `json:"output,omitempty"`
-	Event     *render.Event  `json:"event,omitempty"`
+	Event     *runinfo.Event `json:"event,omitempty"`
 	Log       string         `json:"log,omitempty"`
 	Resource  *Resource      `json:"resource,omitempty"` // the next of the report that follows
 	Report    *model.Report  `json:"report,omitempty"`   // without its resources

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -40,22 +41,22 @@ func (h *Hosts) Started(n int) { h.p.progress.Started(n, h.names[n]) }
 func (h *Hosts) Finished(n int, failed bool) { h.p.progress.Finished(n, failed) }
 
 // Event publishes an event that a host has sent. The first and the last come from Report.
-func (h *Hosts) Event(n int, e render.Event) {
+func (h *Hosts) Event(n int, e runinfo.Event) {
 	host := h.names[n]
 	switch {
-	case e.Type == render.EventRunStarted:
+	case e.Type == runinfo.EventRunStarted:
 		h.isHeard[n] = true
-	case e.Type == render.EventResourceStarted:
+	case e.Type == runinfo.EventResourceStarted:
 		h.lines[n] = host + " " + e.ID
 		h.p.progress.Rename(n, h.lines[n])
-	case e.Type == render.EventCheckStarted:
+	case e.Type == runinfo.EventCheckStarted:
 		h.p.progress.Rename(n, host+" "+e.ID)
-	case e.Type == render.EventCheckFinished:
+	case e.Type == runinfo.EventCheckFinished:
 		h.p.progress.Rename(n, h.lines[n])
-	case e.Type == render.EventOutput && e.Line != nil:
+	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), []byte(*e.Line))
-	case e.Type != render.EventResourceFinished || e.Resource == nil:
+	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return
 	}
 	e.Host, e.Report = host, nil
@@ -68,19 +69,19 @@ func (h *Hosts) Log(n int, line string) {
 }
 
 // Report publishes the last event of a host, and those before it when none has come.
-func (h *Hosts) Report(n int, run render.HostRun) {
+func (h *Hosts) Report(n int, run runinfo.HostRun) {
 	r := &run.Report
 	if !h.isHeard[n] {
-		h.p.writeEvent(render.Event{Type: render.EventRunStarted, Host: r.Host, Run: r.Run, Mode: r.Mode, Manifest: r.Manifest, Name: r.Name})
+		h.p.writeEvent(runinfo.Event{Type: runinfo.EventRunStarted, Host: r.Host, Run: r.Run, Mode: r.Mode, Manifest: r.Manifest, Name: r.Name})
 		for i := range r.Resources {
-			h.p.writeEvent(render.Event{Type: render.EventResourceFinished, Host: r.Host, Resource: &r.Resources[i]})
+			h.p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Host: r.Host, Resource: &r.Resources[i]})
 		}
 	}
-	h.p.writeEvent(render.Event{Type: render.EventRunFinished, Host: r.Host, Run: r.Run, Report: r})
+	h.p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Host: r.Host, Run: r.Run, Report: r})
 }
 
 // PrintText writes the reports for people, if standard output is for them.
-func (h *Hosts) PrintText(runs []render.HostRun) {
+func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	if p := h.p; p.Output == "text" {
 		p.print(p.pipeline.EscapeText(render.HostsText(runs, p.textOptions())))
 	}
@@ -88,7 +89,7 @@ func (h *Hosts) PrintText(runs []render.HostRun) {
 
 // Close writes what covers all hosts, except for the text. An error names every file that could
 // not be written.
-func (h *Hosts) Close(runs []render.HostRun) error {
+func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	p, titled := h.p, render.HostReports(runs, "")
 	all := []error{p.pipeline.writeOutputs(titled)}
 	events := p.files.events
@@ -110,7 +111,7 @@ func (h *Hosts) Close(runs []render.HostRun) error {
 	return errors.Join(all...)
 }
 
-func renderHosts(file File, runs []render.HostRun) []byte {
+func renderHosts(file File, runs []runinfo.HostRun) []byte {
 	if file.Format == "json" {
 		return render.HostsJSON(runs)
 	}

@@ -3,6 +3,7 @@ package publish
 import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -74,10 +75,10 @@ func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string
 func (p Progress) Await(check string) (done func()) {
 	check = p.run.Redact(check)
 	hide := p.progress.Await(check)
-	p.writeEvent(render.Event{Type: render.EventCheckStarted, ID: check})
+	p.writeEvent(runinfo.Event{Type: runinfo.EventCheckStarted, ID: check})
 	return func() {
 		hide()
-		p.writeEvent(render.Event{Type: render.EventCheckFinished, ID: check})
+		p.writeEvent(runinfo.Event{Type: runinfo.EventCheckFinished, ID: check})
 	}
 }
 

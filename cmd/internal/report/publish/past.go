@@ -2,14 +2,14 @@ package publish
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 // PastRuns returns runs with their reports, as far as these are kept.
-func PastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]render.PastRun, error) {
-	past := make([]render.PastRun, len(runs))
+func PastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]runinfo.PastRun, error) {
+	past := make([]runinfo.PastRun, len(runs))
 	for i, r := range runs {
 		past[i].RunRecord = r
 		if r.ExitCode == nil || r.Converged() {

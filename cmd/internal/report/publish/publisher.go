@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -73,7 +74,7 @@ type pass struct {
 func New(o Options) *Publisher {
 	p := &Publisher{Options: o}
 	p.files, p.progress, p.pipeline = newReportFiles(o.Files), terminal.NewProgress(o.Err), NewPipeline(o.CI, o.Err, o.Quiet)
-	p.writeEvent(render.Event{Type: render.EventVersion, Schema: render.EventsSchema, Version: o.Version})
+	p.writeEvent(runinfo.Event{Type: runinfo.EventVersion, Schema: runinfo.EventsSchema, Version: o.Version})
 	return p
 }
 
@@ -88,7 +89,7 @@ func (p *Publisher) Wants(format string) bool { return p.files.want(format) }
 func (p *Publisher) wantsEvents() bool { return p.Output == "jsonl" || p.files.want("jsonl") }
 
 // writeEvent writes one line of jsonl.
-func (p *Publisher) writeEvent(e render.Event) {
+func (p *Publisher) writeEvent(e runinfo.Event) {
 	if !p.wantsEvents() {
 		return
 	}
@@ -101,7 +102,7 @@ func (p *Publisher) writeEvent(e render.Event) {
 	if line = p.pipeline.EscapeJSON(line); p.Output != "jsonl" {
 		return
 	}
-	if e.Type == render.EventOutput {
+	if e.Type == runinfo.EventOutput {
 		p.Out.Buffer(func(buffered []byte) []byte { return append(buffered, line...) })
 	} else {
 		p.print(line)
@@ -120,8 +121,8 @@ func (p *Publisher) Begin(r Run) {
 	p.run, p.since = r, time.Now()
 	p.pass, p.text = pass{}, nil
 	p.files.begin(r.Manifest)
-	p.writeEvent(render.Event{
-		Type: render.EventRunStarted, Run: r.Report.Run, Mode: p.Mode,
+	p.writeEvent(runinfo.Event{
+		Type: runinfo.EventRunStarted, Run: r.Report.Run, Mode: p.Mode,
 		Manifest: r.Report.Manifest, Name: r.Report.Name,
 	})
 }
@@ -131,7 +132,7 @@ func (p *Publisher) started(n int) {
 	p.times[n].FromMS = max(time.Since(p.since).Milliseconds(), 1)
 	p.progress.Started(n, id)
 	if p.wantsEvents() {
-		p.writeEvent(render.Event{Type: render.EventResourceStarted, ID: id})
+		p.writeEvent(runinfo.Event{Type: runinfo.EventResourceStarted, ID: id})
 	}
 }
 
@@ -145,7 +146,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 		}
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
-			p.writeEvent(render.Event{Type: render.EventOutput, ID: m.Resources[n].ID(), Line: &text})
+			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: m.Resources[n].ID(), Line: &text})
 		}
 		if p.pipeline.printOutput(n, line) {
 			return
@@ -168,7 +169,7 @@ func (p *Publisher) finished(n int, result *model.Result) {
 	p.progress.Finished(n, result.Status == model.Failed)
 	p.pipeline.finished(n, r)
 	p.published[n] = true
-	p.writeEvent(render.Event{Type: render.EventResourceFinished, Resource: r})
+	p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: r})
 	if result.IsAmended {
 		return
 	}
@@ -245,10 +246,10 @@ func (p *Publisher) End(redact func(string) string) {
 	r.Resources = resources
 	for i := range r.Resources { // a walk that was stopped did not come to all of them
 		if i >= len(p.published) || !p.published[i] {
-			p.writeEvent(render.Event{Type: render.EventResourceFinished, Resource: &r.Resources[i]})
+			p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: &r.Resources[i]})
 		}
 	}
-	p.writeEvent(render.Event{Type: render.EventRunFinished, Report: r})
+	p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Report: r})
 	PrintProblems(p.Err, r, p.Quiet)
 	p.reports = append(p.reports, r)
 	if p.Output == "text" {

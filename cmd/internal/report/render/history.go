@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -28,11 +29,11 @@ func VerboseHistory(records []model.RunRecord, refused []model.RefusedRun, colum
 }
 
 func listHistory(records []model.RunRecord, refused []model.RefusedRun, columns int, nameUser func(*model.RunRecord) string) []byte {
-	runs := make([]PastRun, len(records))
+	runs := make([]runinfo.PastRun, len(records))
 	for i := range records {
 		runs[i].RunRecord = records[i]
 	}
-	runs = AddRefused(runs, refused)
+	runs = runinfo.AddRefused(runs, refused)
 	if len(runs) == 0 {
 		return []byte("no runs yet\n")
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/testdata/tier"
 )
@@ -67,7 +68,7 @@ func TestHistoryPageLinksEachRunToItsReport(t *testing.T) {
 		{Run: stored.Run, Started: stored.Started, DurationMS: stored.DurationMS, User: "alice", ExitCode: failed, Summary: stored.Summary},
 		{Run: "20260101T030405Z-aaaaaa", DurationMS: 40, User: "alice", ExitCode: new(0), Summary: model.Summary{Total: 20}},
 	}
-	runs := make([]PastRun, len(records))
+	runs := make([]runinfo.PastRun, len(records))
 	for i, r := range records {
 		runs[i].RunRecord = r
 	}
@@ -86,14 +87,14 @@ func TestHistoryPageLinksEachRunToItsReport(t *testing.T) {
 
 func TestHistoryPageSaysWhyARunHasOnlyItsSummary(t *testing.T) {
 	large := &model.Report{Resources: make([]model.ResourceReport, maxIndexResources+1)}
-	for want, run := range map[string]PastRun{
+	for want, run := range map[string]runinfo.PastRun{
 		"has not ended yet":              {RunRecord: model.RunRecord{Running: true}},
 		"killed and left no report":      {},
 		"Every resource was as declared": {RunRecord: model.RunRecord{ExitCode: new(0)}},
 		"run settle show old":            {RunRecord: model.RunRecord{Run: "old", ExitCode: new(1)}, Report: large},
 		`"verdict bad">exit 73<`:         {RunRecord: model.RunRecord{ExitCode: new(73)}},
 	} {
-		page := string(HistoryPage("web", "site.yaml", []PastRun{run}))
+		page := string(HistoryPage("web", "site.yaml", []runinfo.PastRun{run}))
 		if !strings.Contains(page, want) || !strings.Contains(page, `href="#r0"`) || !strings.Contains(page, `id="r0"`) {
 			t.Errorf("%s, the link or its target is missing", want)
 		}
@@ -104,7 +105,7 @@ func TestKeysOfAHistoryActOnTheVisibleRun(t *testing.T) {
 	tier.RequireLong(t, "it starts a browser")
 	c := startChromium(t)
 	defer c.serve(t)()
-	c.open(HistoryPage("web", "site.yaml", []PastRun{{}, {RunRecord: model.RunRecord{Run: "older"}, Report: new(applyReport())}}), ".html")
+	c.open(HistoryPage("web", "site.yaml", []runinfo.PastRun{{}, {RunRecord: model.RunRecord{Run: "older"}, Report: new(applyReport())}}), ".html")
 	c.click(`.index a[href="#r1"]`)
 	c.until(`location.hash === "#r1"`)
 	c.key("/")

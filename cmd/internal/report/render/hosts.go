@@ -8,29 +8,14 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
-// The values of HostRun.Connection.
-const (
-	Unreachable = "unreachable" // nothing was run
-	Broken      = "broken"      // what was run is not known
-)
-
-// HookType is the type of before and after, which the report of a host lists among its resources.
-const HookType = "hosts"
-
-// HostRun is the report of one host of a run over ssh. Its Host is the name that the user gave.
-type HostRun struct {
-	model.Report
-	Connection string `json:"connection,omitempty"`        // what went wrong with it
-	Said       string `json:"connection_output,omitempty"` // by ssh, or the host's shell, when there is no report
-}
-
 // HostsJSON returns {"runs": […]}, also for one host.
-func HostsJSON(runs []HostRun) []byte {
+func HostsJSON(runs []runinfo.HostRun) []byte {
 	whole := struct {
-		Runs []HostRun `json:"runs"`
+		Runs []runinfo.HostRun `json:"runs"`
 	}{slices.Clone(runs)}
 	for i := range whole.Runs {
 		whole.Runs[i].Report = withoutNulls(runs[i].Report)
@@ -41,7 +26,7 @@ func HostsJSON(runs []HostRun) []byte {
 // HostReports returns the reports of hosts for a format that knows only manifests. Their names
 // begin with the host, except in metrics, which have a label for it. The format "" is that
 // of a pipeline.
-func HostReports(runs []HostRun, format string) []model.Report {
+func HostReports(runs []runinfo.HostRun, format string) []model.Report {
 	reports := make([]model.Report, len(runs))
 	for i := range runs {
 		r := runs[i].Report
@@ -60,7 +45,7 @@ func HostReports(runs []HostRun, format string) []model.Report {
 // HostsText returns the reports of hosts for people: each distinct change once, under the hosts
 // that have it; then warnings and failures in the same way; then a line for each host, and with
 // JoinsConverged one for the converged hosts together, which names up to five of them.
-func HostsText(runs []HostRun, o Options) []byte {
+func HostsText(runs []runinfo.HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
 		if r := runs[i]; !o.Quiet || !isQuiet(&r.Report) {
@@ -80,7 +65,7 @@ func HostsText(runs []HostRun, o Options) []byte {
 
 type hostsText struct {
 	textReport
-	runs  []HostRun
+	runs  []runinfo.HostRun
 	hosts int // also those that --quiet leaves out
 }
 
@@ -91,7 +76,7 @@ type alike[T any] struct {
 }
 
 // groupByHosts returns each distinct item once, together with the others that the same hosts have.
-func groupByHosts[T any](runs []HostRun, list func(*HostRun) []T) []alike[T] {
+func groupByHosts[T any](runs []runinfo.HostRun, list func(*runinfo.HostRun) []T) []alike[T] {
 	var distinct []alike[T]
 	byText := map[string]int{}
 	for i := range runs {
@@ -140,7 +125,7 @@ func (t *hostsText) changes() {
 
 // listChanges returns the rows of a host, without the times in which hosts differ, and without
 // what its failures tell.
-func (t *hostsText) listChanges(r *HostRun) []row {
+func (t *hostsText) listChanges(r *runinfo.HostRun) []row {
 	var rows []row
 	for _, o := range r.Resources {
 		if o.Attempts = 0; isListed(&o, t.Options) && !isUnresolved(&o) && (t.Verbose || o.RootCause == "" && o.Status != model.NotReached) {
@@ -150,7 +135,7 @@ func (t *hostsText) listChanges(r *HostRun) []row {
 	return append(rows, checkRows(&r.Report, t.Verbose)...)
 }
 
-func (t *hostsText) listUndo(r *HostRun) []string {
+func (t *hostsText) listUndo(r *runinfo.HostRun) []string {
 	block := textReport{Options: t.Options}
 	block.undo(&r.Report)
 	if block.b.Len() == 0 {
@@ -160,7 +145,7 @@ func (t *hostsText) listUndo(r *HostRun) []string {
 }
 
 // texts writes what list returns for the hosts. Of many failures, only the first keep their details.
-func (t *hostsText) texts(list func(*HostRun) []string, isCut bool) {
+func (t *hostsText) texts(list func(*runinfo.HostRun) []string, isCut bool) {
 	n := 0
 	for _, group := range groupByHosts(t.runs, list) {
 		t.heading(group.hosts)
@@ -177,7 +162,7 @@ func (t *hostsText) texts(list func(*HostRun) []string, isCut bool) {
 	}
 }
 
-func (t *hostsText) listWarnings(r *HostRun) []string {
+func (t *hostsText) listWarnings(r *runinfo.HostRun) []string {
 	if t.Quiet {
 		return listQuietNotes(&r.Report, t.Options)
 	}
@@ -188,7 +173,7 @@ func (t *hostsText) listWarnings(r *HostRun) []string {
 	return texts
 }
 
-func (t *hostsText) listFailures(r *HostRun) []string {
+func (t *hostsText) listFailures(r *runinfo.HostRun) []string {
 	var texts []string
 	for _, p := range r.Problems {
 		texts = append(texts, ProblemText(p, t.Options))

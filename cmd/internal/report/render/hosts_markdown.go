@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 // HostsMarkdown returns the reports of hosts as one comment: the result of each host, then each
 // distinct failure, change and warning once, below the hosts that have it.
-func HostsMarkdown(runs []HostRun) []byte {
+func HostsMarkdown(runs []runinfo.HostRun) []byte {
 	titled := HostReports(runs, "markdown")
 	if len(runs) < 2 {
 		return Markdown(titled, Options{})
@@ -20,14 +21,14 @@ func HostsMarkdown(runs []HostRun) []byte {
 	converged, others := splitConverged(runs)
 	m.block("<!-- settle:"+markerText(&titled[0])+" -->\n### "+hostsHeadline(runs, len(converged))+"\n\n"+code(runs[0].Manifest)+"\n\n", 0)
 	half := m.left / 2 // reserved for the changes: the lines of many hosts must not use all the room
-	for _, group := range groupByHosts(others, func(r *HostRun) []string { return []string{hostResult(&r.Report)} }) {
+	for _, group := range groupByHosts(others, func(r *runinfo.HostRun) []string { return []string{hostResult(&r.Report)} }) {
 		m.block("- "+hostNames(group.hosts, len(runs))+": "+group.items[0]+"\n", half)
 	}
 	if len(converged) > 0 {
 		m.block("- ✅ "+code(convergedLine(converged))+"\n", 0)
 	}
 	m.block("\n", 0)
-	for _, list := range []func(*HostRun) []markdownPart{listFailureParts, listChangeParts, listWarningParts} {
+	for _, list := range []func(*runinfo.HostRun) []markdownPart{listFailureParts, listChangeParts, listWarningParts} {
 		for _, group := range groupByHosts(runs, list) {
 			m.parts(hostNames(group.hosts, len(runs)), group.items)
 		}
@@ -39,7 +40,7 @@ func HostsMarkdown(runs []HostRun) []byte {
 }
 
 // hostsHeadline returns the overall result, the manifest's name and the counts of hosts.
-func hostsHeadline(runs []HostRun, converged int) string {
+func hostsHeadline(runs []runinfo.HostRun, converged int) string {
 	emblem, mode, name := "✅", "plan", ""
 	for i := range runs {
 		if outcomeColor(&runs[i].Report) == red {
@@ -102,7 +103,7 @@ func (m *markdownReport) parts(hosts string, parts []markdownPart) {
 	m.table(title, rows)
 }
 
-func listFailureParts(r *HostRun) (parts []markdownPart) {
+func listFailureParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for _, p := range r.Problems {
 		parts = append(parts, markdownPart{block: "- " + code(p.String()) + "\n\n"})
 	}
@@ -119,7 +120,7 @@ func listFailureParts(r *HostRun) (parts []markdownPart) {
 	return parts
 }
 
-func listChangeParts(r *HostRun) (parts []markdownPart) {
+func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for _, o := range r.Resources {
 		o.Attempts = 0
 		if !isListed(&o, Options{}) || isUnresolved(&o) || o.RootCause != "" || o.Status == model.NotReached {
@@ -137,7 +138,7 @@ func listChangeParts(r *HostRun) (parts []markdownPart) {
 	return parts
 }
 
-func listWarningParts(r *HostRun) (parts []markdownPart) {
+func listWarningParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for _, w := range allWarnings(&r.Report) {
 		parts = append(parts, markdownPart{block: "- ⚠️ " + code(w.String()) + "\n\n"})
 	}
@@ -148,7 +149,7 @@ func listWarningParts(r *HostRun) (parts []markdownPart) {
 const hostsListed = 5
 
 // splitConverged separates the hosts on which every resource was as declared.
-func splitConverged(runs []HostRun) (converged, others []HostRun) {
+func splitConverged(runs []runinfo.HostRun) (converged, others []runinfo.HostRun) {
 	for i := range runs {
 		r := &runs[i].Report
 		if r.ExitCode == 0 && r.Undo == nil && outcomeColor(r) == green && r.Summary.Count[model.Stable] == r.Summary.Total {
@@ -161,7 +162,7 @@ func splitConverged(runs []HostRun) (converged, others []HostRun) {
 }
 
 // convergedLine sums converged hosts up.
-func convergedLine(runs []HostRun) string {
+func convergedLine(runs []runinfo.HostRun) string {
 	names, totals := make([]string, len(runs)), make([]int, len(runs))
 	for i := range runs {
 		names[i], totals[i] = runs[i].Host, runs[i].Summary.Total

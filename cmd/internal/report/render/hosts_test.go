@@ -5,11 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 // planOf returns the plan of a host with one resource for each diff. An empty diff is a resource that is as declared.
-func planOf(host string, diffs ...string) HostRun {
+func planOf(host string, diffs ...string) runinfo.HostRun {
 	r := model.Report{Mode: "plan", Host: host, Name: "shop", Manifest: "settle.yaml"}
 	for i, diff := range diffs {
 		o := outcome(fmt.Sprint("file#", i), 4, model.Stable, "")
@@ -19,11 +20,11 @@ func planOf(host string, diffs ...string) HostRun {
 		r.Resources = append(r.Resources, o)
 	}
 	r.Summary = model.Summarize(true, r.Resources, 0)
-	return HostRun{Report: r}
+	return runinfo.HostRun{Report: r}
 }
 
 func TestHostsShareChangesAndALine(t *testing.T) {
-	runs := []HostRun{planOf("web1", "+all\n", "+one\n"), planOf("db1", ""), planOf("web2", "+all\n", "+two\n"), planOf("db2", "", "")}
+	runs := []runinfo.HostRun{planOf("web1", "+all\n", "+one\n"), planOf("db1", ""), planOf("web2", "+all\n", "+two\n"), planOf("db2", "", "")}
 	golden(t, "hosts.md", HostsMarkdown(runs))
 	golden(t, "hosts.txt", HostsText(runs, Options{JoinsConverged: true}))
 	if text := string(HostsText(runs, Options{JoinsConverged: true, Verbose: true})); !strings.Contains(text, "\ndb2    nothing to do") {
@@ -32,7 +33,7 @@ func TestHostsShareChangesAndALine(t *testing.T) {
 }
 
 func TestMarkdownOfManyHostsFitsAComment(t *testing.T) {
-	var runs []HostRun
+	var runs []runinfo.HostRun
 	for i := range 1000 {
 		runs = append(runs, planOf(fmt.Sprint("web", i), strings.Repeat(fmt.Sprintln("+", i), 50)), planOf(fmt.Sprint("db", i), ""))
 	}

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 func TestQuietHostsNameOnlyNewlyKeptRules(t *testing.T) {
 	known := model.LeftBehind{ID: "ufw_rule#known", Kept: "it would close ssh", IsGate: true}
 	fresh := model.LeftBehind{ID: "ufw_rule#fresh", Kept: known.Kept, IsGate: true, IsNew: true}
-	text := string(HostsText([]HostRun{
+	text := string(HostsText([]runinfo.HostRun{
 		{Report: model.Report{Host: "web1", LeftBehind: []model.LeftBehind{known, fresh}}},
 		{Report: model.Report{Host: "web2", LeftBehind: []model.LeftBehind{known}}},
 	}, Options{Quiet: true}))

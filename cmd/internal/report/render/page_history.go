@@ -8,15 +8,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
-
-// PastRun is one run of a history.
-type PastRun struct {
-	model.RunRecord
-	Report  *model.Report // nil when only the record is left
-	Refusal string        // why the run has ended before its first resource; "" for other runs
-}
 
 // pageIndex is the list of runs on the page of a history.
 type pageIndex struct {
@@ -38,7 +32,7 @@ const maxIndexResources = 20_000
 
 // HistoryPage returns the history of a manifest as a page: trends, a list of the
 // runs, and the report of each run. Runs come newest first.
-func HistoryPage(name, manifest string, runs []PastRun) []byte {
+func HistoryPage(name, manifest string, runs []runinfo.PastRun) []byte {
 	index := &pageIndex{Heading: escape.Text(name), Manifest: escape.Text(manifest)}
 	p := page{Title: index.Heading + ": settle history", Index: index}
 	p.Runs = index.addRuns(name, runs, 0, maxIndexResources)
@@ -46,7 +40,7 @@ func HistoryPage(name, manifest string, runs []PastRun) []byte {
 }
 
 // addRuns lists runs, and returns their reports, which the page numbers from first on. They show at most room resources.
-func (index *pageIndex) addRuns(name string, runs []PastRun, first, room int) (reports []pageRun) {
+func (index *pageIndex) addRuns(name string, runs []runinfo.PastRun, first, room int) (reports []pageRun) {
 	resources := 0
 	for i := range runs {
 		r := &runs[i]
@@ -71,7 +65,7 @@ func (index *pageIndex) addRuns(name string, runs []PastRun, first, room int) (r
 
 // newSummaryRun returns report n of a page from the record of a run alone, and says why
 // it lists no resources.
-func newSummaryRun(name string, r *PastRun, n int) pageRun {
+func newSummaryRun(name string, r *runinfo.PastRun, n int) pageRun {
 	p := newPageRun(&model.Report{Mode: "apply", Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
 	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(describeRunUser(&r.RunRecord))}, {"result", endOfRun(&r.RunRecord)}}
 	switch {
@@ -118,7 +112,7 @@ const (
 
 // drawTrends returns a bar chart of duration, changed and failed resources, with
 // the oldest run on the left.
-func drawTrends(runs []PastRun, rows []indexRow) []template.HTML {
+func drawTrends(runs []runinfo.PastRun, rows []indexRow) []template.HTML {
 	return []template.HTML{
 		drawTrend("Duration", rows, func(i int) (int64, string) { return runs[i].DurationMS, rows[i].Took }),
 		drawTrend("Changed", rows, func(i int) (int64, string) { return int64(rows[i].Changed), fmt.Sprint(rows[i].Changed) }),

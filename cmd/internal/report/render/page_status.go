@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -44,7 +45,7 @@ func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
 		for n := range host.Runs {
 			host.Runs[n].Heading = host.Host
 		}
-		if at := slices.IndexFunc(h.Runs, func(r PastRun) bool { return h.Last != nil && r.Run == h.Last.Run }); at >= 0 {
+		if at := slices.IndexFunc(h.Runs, func(r runinfo.PastRun) bool { return h.Last != nil && r.Run == h.Last.Run }); at >= 0 {
 			host.LastHref = host.Index.Rows[at].Href
 		}
 		site.Hosts = append(site.Hosts, host)

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -292,14 +293,14 @@ func TestEventsOfFinishedReports(t *testing.T) {
 	r := applyReport()
 	line := "a <b>"
 	var out []byte
-	for i, e := range []Event{
-		{Type: EventVersion, Schema: EventsSchema, Version: "0.1.0"},
-		{Type: EventRunStarted, Run: r.Run, Mode: "apply", Manifest: "site.yaml", Name: "web"},
-		{Type: EventResourceStarted, ID: "exec#unpack"},
-		{Type: EventOutput, ID: "exec#unpack", Line: &line},
-		{Type: EventOutput, ID: "exec#unpack", Line: new(string)},
-		{Type: EventResourceFinished, Resource: &r.Resources[0]},
-		{Type: EventRunFinished, Report: &r},
+	for i, e := range []runinfo.Event{
+		{Type: runinfo.EventVersion, Schema: runinfo.EventsSchema, Version: "0.1.0"},
+		{Type: runinfo.EventRunStarted, Run: r.Run, Mode: "apply", Manifest: "site.yaml", Name: "web"},
+		{Type: runinfo.EventResourceStarted, ID: "exec#unpack"},
+		{Type: runinfo.EventOutput, ID: "exec#unpack", Line: &line},
+		{Type: runinfo.EventOutput, ID: "exec#unpack", Line: new(string)},
+		{Type: runinfo.EventResourceFinished, Resource: &r.Resources[0]},
+		{Type: runinfo.EventRunFinished, Report: &r},
 	} {
 		e.Seq, e.Time = i+1, at
 		out = append(out, Line(e)...)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -47,7 +48,7 @@ func (t *textReport) slowest(r *model.Report) {
 	}
 }
 
-func (t *hostsText) listSlowest(r *HostRun) []string {
+func (t *hostsText) listSlowest(r *runinfo.HostRun) []string {
 	block := textReport{Options: t.Options}
 	block.slowest(&r.Report)
 	if block.b.Len() == 0 {

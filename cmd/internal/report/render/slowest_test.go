@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -30,7 +31,7 @@ func TestSlowestResources(t *testing.T) {
 			r.Resources = append(r.Resources, o)
 		}
 		opts := render.Options{Verbose: c.isVerbose}
-		for _, text := range []string{string(render.Text([]model.Report{r}, opts)), string(render.HostsText([]render.HostRun{{Report: r}}, opts))} {
+		for _, text := range []string{string(render.Text([]model.Report{r}, opts)), string(render.HostsText([]runinfo.HostRun{{Report: r}}, opts))} {
 			if !strings.Contains(text, c.want) || strings.Count(text, "s  exec#") != strings.Count(c.want, "exec#") {
 				t.Errorf("%s: got\n%swant\n%s", name, text, c.want)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -67,7 +68,7 @@ type HostStatus struct {
 	Checked     time.Time     `json:"checked,omitzero"`       // when it has found them
 	FailedUnits []string      `json:"failed_units,omitempty"` // declared ones, and the services of declared timers
 
-	Runs []PastRun `json:"runs,omitempty"` // newest first; only for the page
+	Runs []runinfo.PastRun `json:"runs,omitempty"` // newest first; only for the page
 }
 
 func (h *HostStatus) needsAttention() bool {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -30,7 +31,7 @@ func remarkOnTwin(h *HostStatus) string {
 func remarkOnFailure(h *HostStatus) string {
 	switch {
 	case h.Problem != nil, h.Error != "":
-		return DescribeRefusal(h.Error, h.Problem)
+		return runinfo.DescribeRefusal(h.Error, h.Problem)
 	case len(h.Failed) > 0:
 		return listSome(h.Failed) + " failed"
 	case h.State != HostFailed || h.Last == nil:
@@ -39,14 +40,6 @@ func remarkOnFailure(h *HostStatus) string {
 		return "the apply was killed"
 	}
 	return "the apply ended with " + endOfRun(h.Last)
-}
-
-// DescribeRefusal says why an apply has ended before its first resource.
-func DescribeRefusal(message string, problem *model.Pos) string {
-	if problem != nil {
-		return "the manifest does not load: " + problem.String()
-	}
-	return message
 }
 
 // DescribeHold says what an undo has taken back, or returns "".

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -19,15 +20,15 @@ func siteOfFour() []HostStatus {
 	held := ran(2*time.Hour, 1, model.RunOrigin{Operator: "ana@laptop", Commit: "a1b2c3d4"})
 	refused := ran(72*time.Hour, 65, model.RunOrigin{Timer: "cron", Commit: "9f8e7d6c"})
 	return []HostStatus{
-		{Host: "db1", State: HostOK, Time: morning, Last: db, Repaired: []string{"a", "b", "c"}, NeedsReboot: true, Runs: []PastRun{{RunRecord: *db}}},
+		{Host: "db1", State: HostOK, Time: morning, Last: db, Repaired: []string{"a", "b", "c"}, NeedsReboot: true, Runs: []runinfo.PastRun{{RunRecord: *db}}},
 		{
 			Host: "web1", State: HostHeld, ExitCode: 1, Time: morning, Last: held,
 			Held: &model.Held{Resources: []string{"file#app"}, Worse: []string{"check:site"}},
-			Runs: []PastRun{{RunRecord: *held, Report: new(applyReport())}, {RunRecord: *ran(3*time.Hour, 0, db.RunOrigin)}},
+			Runs: []runinfo.PastRun{{RunRecord: *held, Report: new(applyReport())}, {RunRecord: *ran(3*time.Hour, 0, db.RunOrigin)}},
 		},
 		{
 			Host: "web2", State: HostFailed, ExitCode: 1, Time: morning, Last: refused, Behind: 2,
-			Problem: &model.Pos{File: "settle.yaml", Line: 4, Column: 7}, Runs: []PastRun{{RunRecord: *refused, Refusal: "the manifest does not load"}},
+			Problem: &model.Pos{File: "settle.yaml", Line: 4, Column: 7}, Runs: []runinfo.PastRun{{RunRecord: *refused, Refusal: "the manifest does not load"}},
 		},
 		{Host: "web3", State: HostUnreachable, ExitCode: 75, Error: "<img src=x>"},
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -176,7 +177,7 @@ const (
 // it shows the diff of a file, and says so when it leaves a part out. The commands of other
 // types only describe them.
 func commandLines(o *model.ResourceReport, opts Options) []string {
-	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != HookType || !isDue(o)) {
+	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != runinfo.HookType || !isDue(o)) {
 		return nil
 	}
 	var lines []string

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -43,11 +44,11 @@ func undoReports() []model.Report {
 }
 
 func TestChecksAndUndoAsText(t *testing.T) {
-	var runs []HostRun
+	var runs []runinfo.HostRun
 	var past []model.RunRecord
 	for i, r := range undoReports() {
 		r.Host = "web" + string(rune('1'+i))
-		runs = append(runs, HostRun{Report: r})
+		runs = append(runs, runinfo.HostRun{Report: r})
 		past = append(past, model.RunRecord{Run: r.Run, Started: r.Started, ExitCode: &r.ExitCode, Summary: r.Summary, Outcome: r.Outcome()})
 	}
 	golden(t, "undone.txt", Text(undoReports(), Options{}))

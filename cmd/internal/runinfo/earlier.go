@@ -1,4 +1,4 @@
-package run
+package runinfo
 
 import (
 	"slices"
@@ -37,12 +37,4 @@ func (e *Earlier) AddTo(report *model.Report) {
 	report.Summary = model.Summarize(false, report.Resources, report.Summary.Owed)
 	report.Summary.OwedTo, report.Mode, report.Continues = owedTo, "apply", e.Run
 	report.Started = report.Started.Add(-e.Took).Truncate(time.Second)
-}
-
-// addEarlier makes the report, and so the history, cover the part before a reboot too.
-func (r *run) addEarlier() {
-	if r.Earlier != nil && r.Mode == "apply" {
-		r.Earlier.AddTo(&r.l.Report)
-		r.end.Began = r.end.Began.Add(-r.Earlier.Took)
-	}
 }

@@ -1,4 +1,4 @@
-package render
+package runinfo
 
 import (
 	"slices"
@@ -6,6 +6,13 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 )
+
+// PastRun is one run of a history.
+type PastRun struct {
+	model.RunRecord
+	Report  *model.Report // nil when only the record is left
+	Refusal string        // why the run has ended before its first resource; "" for other runs
+}
 
 // AddRefused returns a history with the applies that have failed before their first resource. It leaves out those
 // that only had to wait. The history comes newest first, and the refused runs oldest first.
@@ -26,4 +33,12 @@ func AddRefused(runs []PastRun, refused []model.RefusedRun) []PastRun {
 // comesBefore reports whether a run is older than a refused one. Their times have only seconds.
 func comesBefore(other *PastRun, r *model.RefusedRun) bool {
 	return other.Refusal != "" || other.Run == r.Follows || other.Started.Before(r.Started)
+}
+
+// DescribeRefusal says why an apply has ended before its first resource.
+func DescribeRefusal(message string, problem *model.Pos) string {
+	if problem != nil {
+		return "the manifest does not load: " + problem.String()
+	}
+	return message
 }
