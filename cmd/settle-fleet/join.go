@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -102,9 +103,9 @@ func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
 	case "":
 		return file, nil
 	case "-":
-		file.text, err = io.ReadAll(stdin)
+		file.text, err = bounded.Read(stdin, bounded.Text)
 	default:
-		file.text, err = os.ReadFile(c.Signers)
+		file.text, err = bounded.ReadFile(c.Signers, bounded.Text)
 	}
 	if err != nil {
 		return file, exitWith(exitUnwritten, fmt.Errorf("--signers: %w", err))
@@ -122,7 +123,7 @@ func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
 // configFile returns fleet.yaml with the values of the flags, and without a text when it has them already.
 func (c *joinCommand) configFile(ca string) (file joinFile, warnings []string, err error) {
 	path := filepath.Join(c.Dir, "fleet.yaml")
-	old, err := os.ReadFile(path)
+	old, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return file, nil, exitWith(exitUnwritten, fmt.Errorf("join: %w", err))
 	}
@@ -150,7 +151,7 @@ func (c *joinCommand) natsFiles(ca string) (files []joinFile, public string, err
 	if c.Server == "" {
 		return nil, "", nil
 	}
-	seed, err := os.ReadFile(filepath.Join(c.Dir, "machine.nk"))
+	seed, err := bounded.ReadFile(filepath.Join(c.Dir, "machine.nk"), bounded.Text)
 	if errors.Is(err, os.ErrNotExist) {
 		seed, public, err = bus.NewKey()
 		files = append(files, joinFile{"machine.nk", append(seed, '\n'), 0o600})
@@ -178,13 +179,13 @@ func (c *joinCommand) authorityFile() (joinFile, error) {
 		return joinFile{}, nil
 	}
 	file := joinFile{name: c.CA}
-	text, err := os.ReadFile(c.CA)
+	text, err := bounded.ReadFile(c.CA, bounded.Text)
 	if !filepath.IsAbs(c.CA) && err == nil {
 		file = joinFile{"nats-ca.pem", text, 0o644}
 		if c.Server == "" {
 			file.name = "ca.pem"
 		}
-	} else if beside, besideErr := os.ReadFile(filepath.Join(c.Dir, c.CA)); !filepath.IsAbs(c.CA) && besideErr == nil {
+	} else if beside, besideErr := bounded.ReadFile(filepath.Join(c.Dir, c.CA), bounded.Text); !filepath.IsAbs(c.CA) && besideErr == nil {
 		text, err = beside, nil
 	}
 	if err != nil {

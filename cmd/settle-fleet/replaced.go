@@ -3,9 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"reflect"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 )
@@ -31,7 +31,7 @@ func newOrigin(c *config.Config) (*origin, error) {
 // readTexts returns the files of the configuration, one after the other.
 func (o *origin) readTexts() (texts string) {
 	for _, path := range []string{o.config.Path, o.config.NATS} {
-		text, _ := os.ReadFile(path) // a file that is missing now differs, and loading it says why
+		text, _ := bounded.ReadFile(path, bounded.Text) // a file that is missing now differs, and loading it says why
 		texts += string(text)
 	}
 	return texts

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/agent"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
@@ -81,7 +81,7 @@ func planLine(name string, s *status.Status, c *config.Config) string {
 	if err != nil {
 		return err.Error()
 	}
-	if text, _ := os.ReadFile(manifest.Path); bytes.Contains(text, []byte("edition")) || bytes.Contains(text, []byte("hosts:")) { // it may read the inventory
+	if text, _ := bounded.ReadFile(manifest.Path, bounded.Text); bytes.Contains(text, []byte("edition")) || bytes.Contains(text, []byte("hosts:")) { // it may read the inventory
 		for _, pair := range slices.Backward(manifest.Environ()) {
 			name, value, _ := strings.Cut(pair, "=")
 			line = name + "=" + quote(value) + " " + line

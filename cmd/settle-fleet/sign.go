@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signing"
@@ -85,7 +85,7 @@ func warnUnchecked(a *app) {
 // readSigners reads an allowed_signers file. Every broken line is reported: a machine with
 // such a file accepts nothing.
 func readSigners(path string) (*signature.Signers, error) {
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil {
 		return nil, exitWith(exitUnreadable, fmt.Errorf("read allowed signers: %w", err))
 	}

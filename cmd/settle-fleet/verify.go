@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
@@ -24,11 +25,11 @@ type verifyCommand struct {
 }
 
 func (c *verifyCommand) run(_ context.Context, a *app) error {
-	text, err := os.ReadFile(c.Release)
+	text, err := bounded.ReadFile(c.Release, bounded.Data)
 	if err != nil {
 		return exitWith(exitUnreadable, fmt.Errorf("read release: %w", err))
 	}
-	armours, err := os.ReadFile(c.Release + ".sig")
+	armours, err := bounded.ReadFile(c.Release+".sig", bounded.Text)
 	if err != nil {
 		return exitWith(exitUnreadable, fmt.Errorf("read signatures: %w", err))
 	}

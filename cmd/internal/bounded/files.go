@@ -11,9 +11,9 @@ import (
 
 // The limits of a user's file, in bytes. "Other limits" in reference.md states them.
 const (
-	// Text is for a file that people write, such as a manifest, a playbook or a list of keys.
+	// Text is for a file that people write or that settle parses, such as a manifest, a playbook or a file of facts.
 	Text = 16 << 20
-	// Data is for a file that a program writes or that can hold anything, such as a file of facts or an encrypted file.
+	// Data is for a file that can hold anything, such as an encrypted file or a file of a type.
 	Data = 256 << 20
 	// Plan is for a saved plan. It is far above the plan of the largest manifest.
 	Plan = 1 << 30
@@ -46,21 +46,48 @@ func ReadFile(path string, limit int) ([]byte, error) {
 	return data, err
 }
 
-// Read is io.ReadAll for at most limit bytes. A regular file with more is refused unread.
-func Read(r io.Reader, limit int) ([]byte, error) {
-	size := findSize(r)
-	if size > int64(limit) {
-		return nil, &TooLargeError{limit}
+// ReadSmall returns the content of a regular file of at most limit bytes, and nil for anything else.
+// It is for a look at a file whose errors another reader reports.
+func ReadSmall(path string, limit int) []byte {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
 	}
+	data, _ := ReadFile(path, limit)
+	return data
+}
+
+// Read is io.ReadAll for at most limit bytes.
+func Read(r io.Reader, limit int) ([]byte, error) {
 	var data bytes.Buffer
-	data.Grow(int(size) + bytes.MinRead) // otherwise the buffer of a large file grows by copying it
-	if _, err := data.ReadFrom(io.LimitReader(r, int64(limit)+1)); err != nil {
+	if size := findSize(r); size <= int64(limit) {
+		data.Grow(int(size) + bytes.MinRead) // otherwise the buffer of a large file grows by copying it
+	}
+	if _, err := data.ReadFrom(NewReader(r, limit)); err != nil {
 		return nil, err
 	}
-	if data.Len() > limit {
-		return nil, &TooLargeError{limit}
-	}
 	return data.Bytes(), nil
+}
+
+// NewReader returns a reader that fails with a TooLargeError after limit bytes. A regular file with more is refused unread.
+func NewReader(r io.Reader, limit int) io.Reader {
+	left := int64(limit) + 1
+	if findSize(r) > int64(limit) {
+		left = 0
+	}
+	return &reader{rest: io.LimitedReader{R: r, N: left}, limit: limit}
+}
+
+type reader struct {
+	rest  io.LimitedReader // ends one byte past the limit
+	limit int
+}
+
+func (r *reader) Read(p []byte) (int, error) {
+	n, err := r.rest.Read(p)
+	if r.rest.N == 0 {
+		return 0, &TooLargeError{r.limit}
+	}
+	return n, err
 }
 
 // findSize returns the size of a regular file, and 0 for any other reader.

@@ -62,6 +62,15 @@ func TestAStreamIsReadOneBytePastItsLimit(t *testing.T) {
 	}
 }
 
+func TestOnlyASmallRegularFileIsLookedAt(t *testing.T) {
+	small := makeFile(t, "1234", 4)
+	for path, want := range map[string]string{small: "1234", makeFile(t, "12345", 5): "", small + ".missing": "", os.DevNull: ""} {
+		if got := ReadSmall(path, 4); string(got) != want || (got == nil) != (want == "") {
+			t.Errorf("%s gives %#v, want %q", path, got, want)
+		}
+	}
+}
+
 func TestTheStartOfALargeFileIsRead(t *testing.T) {
 	if data, err := ReadStart(makeFile(t, "start", 100), 5); err != nil || string(data) != "start" {
 		t.Errorf("got %q: %v", data, err)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
 // findListAbove returns the next list of recipients above a directory, or "", and a digest of the places of both in the project.
@@ -50,7 +52,7 @@ func findProject(dir string) (levels int) {
 // serves reports whether a list above a file is that of the file: the file is new, was saved here with this list, or has
 // exactly its keys. Another file may be meant for fewer people.
 func (r Recipients) serves(file string) bool {
-	data, err := os.ReadFile(file)
+	data, err := bounded.ReadFile(file, bounded.Data)
 	if err != nil {
 		return errors.Is(err, fs.ErrNotExist)
 	}

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -41,7 +42,7 @@ func Edit(ctx context.Context, file string, text []byte) ([]byte, error) {
 	case err != nil:
 		return nil, model.NewAdvice(fmt.Sprintf("the editor %q failed: %v", editor, err), "nothing was changed")
 	}
-	return os.ReadFile(path)
+	return bounded.ReadFile(path, bounded.Data)
 }
 
 // listPrivacyFlags returns the flags that keep an editor from saving text in the user's home. Vim

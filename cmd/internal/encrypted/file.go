@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -24,7 +25,7 @@ type File struct {
 // saved. With mayBeNew a missing file is an empty one.
 func (k *Keys) Open(path string, mayBeNew bool) (*File, error) {
 	f := &File{Path: path}
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Data)
 	switch {
 	case mayBeNew && errors.Is(err, fs.ErrNotExist):
 	case err != nil:

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -18,15 +17,13 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/term"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/model"
 )
 
 // IdentityVariable is the environment variable that names the file of a key.
 const IdentityVariable = "SETTLE_IDENTITY"
-
-// maxKeyFile is far above the size in bytes of any key. A device that never ends reaches it at once.
-const maxKeyFile = 1 << 20
 
 // Options say which keys to use.
 type Options struct {
@@ -163,12 +160,7 @@ func (k *key) read() []age.Identity {
 }
 
 func (k *key) parse() ([]age.Identity, error) {
-	f, err := os.Open(k.path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = f.Close() }() // only read
-	data, err := io.ReadAll(io.LimitReader(f, maxKeyFile))
+	data, err := bounded.ReadFile(k.path, bounded.Text)
 	if err != nil {
 		return nil, err
 	}

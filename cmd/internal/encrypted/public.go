@@ -2,12 +2,13 @@ package encrypted
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"filippo.io/age"
 	"golang.org/x/crypto/ssh"
+
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
 // ListPublic returns a list of recipients for the private keys, and the files of those keys. It asks for no passphrase.
@@ -32,7 +33,7 @@ func readPublic(path string) string {
 	if isAge {
 		return own.Recipient().String()
 	}
-	data, _ := os.ReadFile(path) // it was read a moment ago
+	data, _ := bounded.ReadFile(path, bounded.Text) // it was read a moment ago
 	signer, err := ssh.ParsePrivateKey(data)
 	locked, isLocked := errors.AsType[*ssh.PassphraseMissingError](err)
 	switch {

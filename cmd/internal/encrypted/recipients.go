@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 	"filippo.io/age/agessh"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -58,7 +59,7 @@ func ReadRecipients(file string) (Recipients, error) {
 }
 
 func readList(path string) (Recipients, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil {
 		return Recipients{}, fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
 	}

@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -110,7 +111,7 @@ func NoteStale(paths []string) (notes []model.Problem) {
 		if err != nil { // only settle secret needs the list
 			continue
 		}
-		if data, err := os.ReadFile(file); err == nil && to.IsStale(data) {
+		if data, err := bounded.ReadFile(file, bounded.Data); err == nil && to.IsStale(data) {
 			notes = append(notes, model.Problem{Pos: model.Pos{File: file}, Note: true, Advice: model.Advice{
 				Message:    "it is encrypted for other keys than those in " + to.Path,
 				Suggestion: "run settle secret rekey " + file + ", and change the secrets that a removed key could read",

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
@@ -40,7 +41,7 @@ func (w *writer) takeBack(ctx context.Context, edit model.HandEdit) error {
 		return fmt.Errorf("the host names %q as its source, which is not below files/: copy the file by hand", edit.Source)
 	}
 	name := w.path(edit.Source)
-	former, err := os.ReadFile(name)
+	former, err := bounded.ReadFile(name, bounded.Data)
 	if err != nil {
 		return err
 	}

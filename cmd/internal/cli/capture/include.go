@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -34,7 +34,7 @@ func (w *writer) include(names []string) error {
 			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), keys, strings.Join(names, "\n  - "))
 		return w.create(filepath.Base(w.Manifest), []byte(text))
 	}
-	former, err := os.ReadFile(w.Manifest)
+	former, err := bounded.ReadFile(w.Manifest, bounded.Text)
 	if err != nil {
 		return err
 	}

@@ -4,13 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -39,7 +39,7 @@ func (w *writer) handOver(ownable map[string][]string) error {
 	texts, owned := map[string]string{}, []string{}
 	for _, base := range slices.Sorted(maps.Keys(ownable)) {
 		name := w.path("captured/" + path.Base(base))
-		former, err := os.ReadFile(name)
+		former, err := bounded.ReadFile(name, bounded.Text)
 		if err != nil {
 			return err
 		}
@@ -49,7 +49,7 @@ func (w *writer) handOver(ownable map[string][]string) error {
 			w.LeftOut = append(w.LeftOut, model.Remark{ID: "own of " + id, Reason: "its entry in " + name + " is not as a capture writes it: add own: true by hand"})
 		}
 	}
-	former, err := os.ReadFile(w.Manifest)
+	former, err := bounded.ReadFile(w.Manifest, bounded.Text)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func (w *writer) handOver(ownable map[string][]string) error {
 func (w *writer) rewrite(texts map[string]string) (err error) {
 	wasValid, formers := w.Validate() == nil, map[string][]byte{}
 	for name, text := range texts {
-		former, failure := os.ReadFile(name)
+		former, failure := bounded.ReadFile(name, bounded.Text)
 		if failure == nil && string(former) != text {
 			formers[name], failure = former, overwrite(name, []byte(text))
 		}

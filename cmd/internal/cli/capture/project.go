@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -72,7 +73,7 @@ func ParseRef(word string) (model.Ref, error) {
 // ReadIgnored returns the patterns in captured/ignore.
 func (p *Project) ReadIgnored() (patterns []string, err error) {
 	name := p.path(ignoreFile)
-	data, err := os.ReadFile(name)
+	data, err := bounded.ReadFile(name, bounded.Text)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -121,7 +122,7 @@ func (p *Project) Ignore(patterns []string) (string, error) {
 // appendTo adds a text to a file, which begins with head if it is new.
 func (p *Project) appendTo(name, head, text string) error {
 	name = p.path(name)
-	data, err := os.ReadFile(name)
+	data, err := bounded.ReadFile(name, bounded.Text)
 	if errors.Is(err, fs.ErrNotExist) {
 		dir := filepath.Dir(name)
 		data, err = []byte(head), errors.Join(os.MkdirAll(dir, 0o755), replace.File(name, nil, 0o644), p.giveToOwner(dir), p.giveToOwner(name))

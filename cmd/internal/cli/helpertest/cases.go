@@ -14,6 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
@@ -53,11 +54,11 @@ func ReadCases(dir string) ([]Case, error) {
 			continue
 		}
 		t := Case{name: name}
-		if t.input, err = os.ReadFile(filepath.Join(dir, f.Name())); err != nil {
+		if t.input, err = bounded.ReadFile(filepath.Join(dir, f.Name()), bounded.Data); err != nil {
 			return nil, err
 		}
 		t.input = bytes.TrimSuffix(t.input, []byte("\n"))
-		expect, err := os.ReadFile(filepath.Join(dir, name+".expect.json"))
+		expect, err := bounded.ReadFile(filepath.Join(dir, name+".expect.json"), bounded.Data)
 		if err != nil {
 			return nil, fmt.Errorf("%s has no expectation: %w; {} expects any answer", f.Name(), err)
 		}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
@@ -152,7 +152,7 @@ func (p *Project) readGroupValues(plays []*playbook.Unit) (files []manifests.Val
 		for _, dir := range p.site.ListValueDirs() {
 			for _, place := range []string{"group_vars/%", "group_vars/%.yml", "group_vars/%.yaml", "host_vars/%", "host_vars/%.yml", "host_vars/%.yaml"} {
 				for _, path := range playbook.ListFiles(filepath.Join(dir, strings.Replace(place, "%", name, 1))) {
-					if data, err := os.ReadFile(path); err == nil && (playbook.ReadValues(path) != nil || outside.IsVault(data)) {
+					if data, err := bounded.ReadFile(path, bounded.Text); err == nil && (playbook.ReadValues(path) != nil || outside.IsVault(data)) {
 						files = append(files, manifests.ValueFile{Path: path, Bytes: data, Ansible: true, MergesMaps: p.site.Config.Merge.Text != ""})
 					}
 				}

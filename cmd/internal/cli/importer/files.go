@@ -12,6 +12,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -208,7 +209,7 @@ func (c *conversion) copyFromProject() {
 func (c *conversion) readSources(files []string) {
 	e, vaults, hasOwnMode := c.main, 0, false
 	for _, file := range files {
-		if data, _ := os.ReadFile(file); outside.IsVault(data) { // a load reports the error
+		if data, _ := bounded.ReadStart(file, bounded.Text); outside.IsVault(data) { // a load reports the error
 			vaults++
 		} else if bytes.Contains(data, []byte("PRIVATE KEY-----")) {
 			e.set("sensitive", word("true"))

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -38,7 +39,7 @@ func (c *conversion) mayReadHidden() bool {
 	}
 	names, paths := slices.Clone(c.reads), slices.Clone(c.templates)
 	for i := 0; i < len(paths); i++ {
-		text, _ := os.ReadFile(paths[i]) // a load reports the error
+		text, _ := bounded.ReadFile(paths[i], bounded.Text) // a load reports the error
 		for _, m := range includingTag().FindAllStringSubmatch(string(text), -1) {
 			found := c.findIncluded(paths[i], m[1])
 			if len(found) == 0 {

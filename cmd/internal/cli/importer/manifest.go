@@ -3,7 +3,6 @@ package importer
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -11,6 +10,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -118,7 +118,7 @@ func (p *Project) readInventory() *hosts.Inventory {
 			paths, _ = hosts.ListDirectory(source, *p.site.Config) // a run reports the errors
 		}
 		for _, path := range paths {
-			data, _ := os.ReadFile(path)
+			data, _ := bounded.ReadFile(path, bounded.Text)
 			if file := (hosts.File{Path: path, Data: data}); !file.IsProgram() {
 				files = append(files, file)
 			}

@@ -2,12 +2,12 @@ package importer
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 	"github.com/settle-cm/settle/model"
 )
@@ -83,7 +83,7 @@ func (c *conversion) isOwnValue(v playbook.Value) bool { return v.Role == c.draf
 // readTemplate returns the words in a template that may be variables.
 func (p *Project) readTemplate(path string) []string {
 	if _, isKnown := p.texts[path]; !isKnown {
-		text, _ := os.ReadFile(path) // a load reports the error
+		text, _ := bounded.ReadFile(path, bounded.Text) // a load reports the error
 		p.texts[path] = slices.Compact(slices.Sorted(slices.Values(listNamesInText(string(text)))))
 	}
 	return p.texts[path]

@@ -3,11 +3,13 @@ package origins
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -20,11 +22,11 @@ const attributesHead = `# settle adds a line for each copied type. Without it, g
 
 // writeAttributes appends a line for each copied type that has none. Other lines are the project's own.
 func (p *Project) writeAttributes(changes []Change) error {
-	text, err := os.ReadFile(p.locate(attributesName))
+	text, err := bounded.ReadFile(p.locate(attributesName), bounded.Text)
 	if errors.Is(err, fs.ErrNotExist) {
 		text = []byte(attributesHead)
 	} else if err != nil {
-		return err
+		return fmt.Errorf("read %s: %w", attributesName, model.WithoutPath(err))
 	}
 	var lines string
 	for _, c := range changes {

@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -68,7 +68,7 @@ func (o *Origin) check() error {
 
 // readOrigins returns the origins by the names of their types. A missing file has none.
 func readOrigins(path string) (map[string]Origin, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Text)
 	if errors.Is(err, fs.ErrNotExist) {
 		return map[string]Origin{}, nil
 	}

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
 // definition is the file that makes a folder a type.
@@ -57,13 +59,26 @@ func readFolder(dir fs.FS) (folder, error) {
 			target, err = fs.ReadLink(dir, name)
 			read.data = []byte(target)
 		case read.mode.IsRegular():
-			read.data, err = fs.ReadFile(dir, name)
+			read.data, err = readFile(dir, name)
 		default:
 			err = fmt.Errorf("%q is neither a file nor a link: move it away", name)
 		}
 		files[name] = read
 		return err
 	})
+}
+
+func readFile(dir fs.FS, name string) ([]byte, error) {
+	f, err := dir.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	data, err := bounded.Read(f, bounded.Data)
+	if bounded.IsTooLarge(err) {
+		return nil, fmt.Errorf("%q %w", name, err)
+	}
+	return data, err
 }
 
 // sum leaves out what differs between checkouts of one commit: the line endings of text, and

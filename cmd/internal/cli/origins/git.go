@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/model"
 )
@@ -68,7 +69,7 @@ func (r repository) listBlobs(ctx context.Context, commit string) (blobs []blob,
 }
 
 // largestFolder limits the memory that the files of a type take.
-const largestFolder = 256 << 20
+const largestFolder = bounded.Data
 
 func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error) {
 	var ids strings.Builder

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
@@ -83,7 +84,7 @@ func Make(schema []byte, isTaken func(name string) bool) ([]string, error) {
 	}
 	made := []string{argfiles.DefaultManifest, SchemaFile}
 	if err := createFile(SchemaFile, schema); errors.Is(err, fs.ErrExist) {
-		if old, err := os.ReadFile(SchemaFile); err != nil || !bytes.Equal(old, schema) {
+		if old, err := bounded.ReadFile(SchemaFile, bounded.Text); err != nil || !bytes.Equal(old, schema) {
 			return nil, refuseExisting(SchemaFile, `exists already and differs: "settle schema > `+SchemaFile+`" replaces it`)
 		}
 		made = made[:1]

@@ -13,6 +13,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -34,7 +35,7 @@ func IsFile(path string) bool {
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	data, _ := os.ReadFile(path) // one that cannot be read is none
+	data, _ := bounded.ReadStart(path, bounded.Text) // one that cannot be read is none
 	return Is(data)
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -23,8 +22,8 @@ import (
 // Prompt stands in place of a file for a password that the user types.
 const Prompt = "prompt"
 
-// maxPassword is far above the size in bytes of any password. A device that never ends reaches it at once.
-const maxPassword = 1 << 20
+// longestScript is the size in bytes above which a password program is not searched for the names of files.
+const longestScript = 1 << 20
 
 // Locked is the error for a vault that no password opens.
 type Locked struct {
@@ -154,7 +153,7 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 	}
 	defer func() { _ = f.Close() }() // only read
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-		data, err := io.ReadAll(io.LimitReader(f, maxPassword))
+		data, err := bounded.Read(f, bounded.Text)
 		return trim(string(data)), model.WithoutPath(err)
 	}
 	if !mayRun {
@@ -220,11 +219,11 @@ var (
 // listNamedFiles returns the files that the text of a script may name. One of them may hold the password.
 func (s *source) listNamedFiles() (files []string) {
 	info, err := os.Stat(s.path)
-	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 || info.Size() > maxPassword {
+	if err != nil || info.Mode()&0o111 == 0 {
 		return nil
 	}
-	text, _ := os.ReadFile(s.path)                // its run reports the error
-	_, body, _ := strings.Cut(string(text), "\n") // the first line names the interpreter
+	text := bounded.ReadSmall(s.path, longestScript) // its run reports the error
+	_, body, _ := strings.Cut(string(text), "\n")    // the first line names the interpreter
 	dir := filepath.Dir(s.path)
 	for _, word := range relativePath().FindAllString(body, -1) {
 		_, rest, _ := strings.Cut(word, "/") // the first part may be a variable

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
@@ -107,7 +108,7 @@ var loginKeys = [][3]string{
 
 // Read reads a file. The Config is never nil. Every error is model.Problems.
 func Read(path string) (*Config, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil {
 		return &Config{}, refuse(model.Pos{File: path}, model.WithoutPath(err).Error(), "")
 	}

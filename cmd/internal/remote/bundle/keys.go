@@ -3,10 +3,9 @@ package bundle
 import (
 	"bytes"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -49,12 +48,10 @@ func FindKeys(dir string, entries []Entry) ([]Key, error) {
 
 // ReadKeyKind returns the kind of secret key in a file, or "".
 func ReadKeyKind(path string) (KeyKind, error) {
-	file, err := os.Open(path)
+	head, err := bounded.ReadStart(path, keyHead)
 	if err != nil {
 		return "", model.WithoutPath(err)
 	}
-	defer file.Close()
-	head, _ := io.ReadAll(io.LimitReader(file, keyHead)) // packing reports what cannot be read
 	return findKey(head), nil
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -62,9 +63,18 @@ type pattern struct {
 // Patterns are the lines of an ignore file.
 type Patterns []pattern
 
+func readIgnoreFile(root *os.Root, name string) ([]byte, error) {
+	file, err := root.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return bounded.Read(file, bounded.Text)
+}
+
 // ReadPatterns reads an ignore file, which may be missing.
 func ReadPatterns(root *os.Root, file string) (Patterns, error) {
-	data, err := root.ReadFile(file)
+	data, err := readIgnoreFile(root, file)
 	text := strings.TrimPrefix(string(data), "\uFEFF")
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
@@ -131,7 +132,7 @@ func readArchive(path, name string) ([]byte, error) {
 		case err != nil:
 			return nil, err
 		case header.Name == name:
-			data, err := io.ReadAll(archive)
+			data, err := bounded.Read(archive, bounded.Data)
 			_, damage := io.Copy(io.Discard, plain) // the checksum is at the end
 			return data, cmp.Or(err, damage)
 		}

@@ -14,6 +14,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests"
@@ -70,7 +71,7 @@ func Open(sources []string, manifest, name string) *File {
 	if name == "" {
 		f.section = relate(filepath.Dir(f.Path), manifest)
 	}
-	text, err := os.ReadFile(f.Path)
+	text, err := bounded.ReadFile(f.Path, bounded.Text)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:

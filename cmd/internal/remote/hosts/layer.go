@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -69,7 +70,7 @@ func (l *Layer) load() *Layer {
 func (l *Layer) read() {
 	info, err := os.Stat(l.Path)
 	if err == nil && info.Mode().IsRegular() { // a pipe can be read once, and that is for the host itself
-		l.text, err = os.ReadFile(l.Path)
+		l.text, err = bounded.ReadFile(l.Path, bounded.Text)
 	}
 	switch {
 	case err != nil:

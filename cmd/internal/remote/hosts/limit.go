@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
@@ -89,7 +89,7 @@ func readPatternFiles(patterns []string) (all []string, err error) {
 			all = append(all, pattern)
 			continue
 		}
-		text, err := os.ReadFile(file)
+		text, err := bounded.ReadFile(file, bounded.Text)
 		if err != nil {
 			return nil, err
 		}

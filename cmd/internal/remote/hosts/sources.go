@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 )
 
@@ -74,6 +75,6 @@ func IsFactsFile(path string) bool {
 	if !strings.HasSuffix(path, FactsEnding) {
 		return false
 	}
-	text, _ := os.ReadFile(path) // reading it as an inventory reports the error
+	text, _ := bounded.ReadStart(path, bounded.Text) // reading it as an inventory reports the error
 	return IsGathered(text)
 }

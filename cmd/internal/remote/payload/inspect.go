@@ -4,12 +4,12 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"sync"
 	"unicode"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
@@ -85,7 +85,7 @@ func (i *inspector) readValues(path string) []byte {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	if _, isRead := i.files[path]; !isRead {
-		i.files[path], _ = os.ReadFile(path)
+		i.files[path], _ = bounded.ReadFile(path, bounded.Text)
 	}
 	return i.files[path]
 }

@@ -3,12 +3,12 @@ package payload
 import (
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
@@ -165,11 +165,10 @@ func (p *Payload) hasKeyBeside(name string, pack *site.Pack) bool {
 func readInventory(dir string) func(file string, isLikely bool) ([]string, bool) {
 	return func(file string, isLikely bool) ([]string, bool) {
 		const largest = 4 << 20
-		info, err := os.Stat(file)
-		if err != nil || info.Size() > largest {
+		text := bounded.ReadSmall(file, largest)
+		if text == nil {
 			return nil, false
 		}
-		text, _ := os.ReadFile(file) // packing reports what cannot be read
 		if hosts.IsFactsFile(file) { // it belongs to an inventory
 			return nil, true
 		}

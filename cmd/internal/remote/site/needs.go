@@ -13,6 +13,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -208,7 +209,7 @@ func (s *Site) listPruningTypes() (folders []string) {
 		entries, _ := os.ReadDir(s.path(dir)) // loading reports a directory that is missing
 		for _, entry := range entries {
 			folder := filepath.Join(s.path(dir), entry.Name())
-			if text, _ := os.ReadFile(filepath.Join(folder, "type.yaml")); bytes.Contains(text, []byte("prune")) {
+			if text, _ := bounded.ReadFile(filepath.Join(folder, "type.yaml"), bounded.Text); bytes.Contains(text, []byte("prune")) {
 				folders = append(folders, folder)
 			}
 		}

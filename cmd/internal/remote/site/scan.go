@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/git"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/model"
@@ -146,12 +147,7 @@ func (c *scanner) isSuspect(name string) bool {
 // isOneLine reports whether a file has the form of a password.
 func isOneLine(file string) bool {
 	const longest = 8192
-	info, err := os.Stat(file)
-	if err != nil || !info.Mode().IsRegular() || info.Size() > longest {
-		return false
-	}
-	text, _ := os.ReadFile(file) // packing reports the error
-	text = bytes.TrimSpace(text)
+	text := bytes.TrimSpace(bounded.ReadSmall(file, longest))
 	return len(text) > 0 && !bytes.Contains(text, []byte("\n"))
 }
 

@@ -5,12 +5,14 @@ import (
 	"path/filepath"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
 // listSharedFiles returns the files that a type names under its key files. The loader reports the mistakes of a type.
 func listSharedFiles(folder string) (paths []string) {
 	var definition struct{ Files yaml.Node }
-	text, _ := os.ReadFile(filepath.Join(folder, "type.yaml"))
+	text, _ := bounded.ReadFile(filepath.Join(folder, "type.yaml"), bounded.Text)
 	_ = yaml.Unmarshal(text, &definition)
 	for _, n := range append(definition.Files.Content, &definition.Files) {
 		name := filepath.Join(folder, n.Value)

@@ -3,11 +3,11 @@ package publish
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
@@ -87,7 +87,7 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family) er
 			format, _ := render.FindFormat(r.Format) // UnmarshalText has checked it
 			o := render.Options{Graphs: f.graphs, Families: families}
 			if format.Follows {
-				o.Previous, _ = os.ReadFile(r.Path) // without the file there are no earlier runs to count
+				o.Previous, _ = bounded.ReadFile(r.Path, bounded.Data) // without the file there are no earlier runs to count
 			}
 			err = writeReport(r.Path, format.Render(reports, o))
 		}

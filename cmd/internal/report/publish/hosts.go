@@ -3,9 +3,9 @@ package publish
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/providers/replace"
@@ -121,7 +121,7 @@ func renderHosts(file File, runs []runinfo.HostRun) []byte {
 	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
 	o := render.Options{ByHost: true}
 	if format.Follows {
-		o.Previous, _ = os.ReadFile(file.Path) // without the file there are no earlier runs to count
+		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // without the file there are no earlier runs to count
 	}
 	return format.Render(render.HostReports(runs, file.Format), o)
 }

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
@@ -16,20 +16,19 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// maxSavedPlan is the largest size in bytes of a saved plan. It is far above the plan of
-// the largest manifest. A file that never ends reaches it, or is no JSON at once.
-const maxSavedPlan = 1 << 30
-
 // ReadPlan returns the JSON of a file that plan --out has saved, and nil for a file with something else.
 func ReadPlan(path string) ([]byte, *exit.Refusal) {
 	f, err := os.Open(path)
 	var text json.RawMessage
 	if err == nil {
 		defer f.Close()
-		d := json.NewDecoder(io.LimitReader(f, maxSavedPlan))
+		d := json.NewDecoder(bounded.NewReader(f, bounded.Plan)) // a device that never ends is no JSON at once
 		if err = d.Decode(&text); err == nil && d.More() {
 			text = nil // something follows: another program wrote it
 		}
+	}
+	if bounded.IsTooLarge(err) {
+		return nil, exit.Refuse(exit.Stale, "read plan %s: %w", path, err)
 	}
 	if _, ok := errors.AsType[*fs.PathError](err); ok {
 		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, argfiles.ExplainError(err, ": make it with settle plan --out"))

@@ -5,10 +5,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -182,7 +182,7 @@ func (a *Agent) verify(signed *release.Signed) (*release.Release, string, error)
 
 // signers reads the file at every use, so that a new one counts at once.
 func (a *Agent) signers() (*signature.Signers, error) {
-	text, err := os.ReadFile(a.Config.Signers)
+	text, err := bounded.ReadFile(a.Config.Signers, bounded.Text)
 	if err != nil {
 		return nil, fmt.Errorf("read allowed signers: %w", err)
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 )
 
@@ -52,7 +53,7 @@ var ignored = map[string]bool{"color_scheme": true, "description": true, "jetstr
 // the nats command.
 func LoadContext(name string) (*Context, error) {
 	path := findContext(name)
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil {
 		return nil, fmt.Errorf("read NATS context: %w", err)
 	}

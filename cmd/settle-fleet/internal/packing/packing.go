@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 )
@@ -86,7 +87,7 @@ func (c *checker) warn(format string, args ...any) {
 // checkNames warns of files that look like values for machines, and that no agent reads. The
 // manifest may read them itself.
 func (c *checker) checkNames(manifest string) {
-	text, _ := os.ReadFile(filepath.Join(c.dir, manifest)) // settle reports its problems
+	text, _ := bounded.ReadFile(filepath.Join(c.dir, manifest), bounded.Text) // settle reports its problems
 	for _, file := range c.Files {
 		plain := strings.TrimSuffix(file, bundle.Encrypted)
 		is := func(pattern string) bool {

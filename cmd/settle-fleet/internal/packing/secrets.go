@@ -14,6 +14,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/model"
@@ -61,18 +62,8 @@ const (
 	maxYAML = 4 << 20
 )
 
-func readWords(file string, limit int64) []byte {
-	return bytes.Join(bytes.Fields(readSmall(file, limit)), nil)
-}
-
-// readSmall returns the content of a regular file up to a size, else nil. Packing and signing
-// report files that cannot be read.
-func readSmall(file string, limit int64) []byte {
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() > limit {
-		return nil
-	}
-	text, _ := os.ReadFile(file)
-	return text
+func readWords(file string, limit int) []byte {
+	return bytes.Join(bytes.Fields(bounded.ReadSmall(file, limit)), nil)
 }
 
 // variable is the declaration of a variable, as far as packing needs it.
@@ -97,7 +88,7 @@ func (c *checker) checkSecrets(manifest string) {
 	values := map[string][]map[string]yaml.Node{} // by file
 	for _, name := range c.Files {
 		var top map[string]yaml.Node
-		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(c.paths[name], maxYAML), &top) != nil {
+		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(bounded.ReadSmall(c.paths[name], maxYAML), &top) != nil {
 			continue
 		}
 		edition, _ := strconv.Atoi(top["edition"].Value) // settle reports any other value

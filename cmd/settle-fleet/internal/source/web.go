@@ -9,11 +9,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"regexp"
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
@@ -115,7 +115,7 @@ func (ca transport) roots() (roots *x509.CertPool, err error) {
 	if ca == "" {
 		return roots, nil
 	}
-	text, err := os.ReadFile(string(ca))
+	text, err := bounded.ReadFile(string(ca), bounded.Text)
 	if err != nil {
 		return nil, fmt.Errorf("read ca: %w", err)
 	}

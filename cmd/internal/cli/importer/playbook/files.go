@@ -3,13 +3,13 @@ package playbook
 import (
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -18,7 +18,7 @@ import (
 
 // parseFile reads a file of YAML as Ansible does. An encrypted file has no root.
 func parseFile(path string) (f *parse.File, isVault bool, problems model.Problems, err error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil || outside.IsVault(data) {
 		return &parse.File{Path: path}, err == nil, nil, model.WithoutPath(err)
 	}
@@ -147,7 +147,8 @@ func (r *reader) readInventoryValues() {
 	r.LoginBecomes = isTrue(r.Config.Login["ansible_become"].Text) || slices.ContainsFunc(r.Values["ansible_become"], func(v Value) bool { return isTrue(TextOf(v.Node)) })
 	for _, source := range r.ListInventories() {
 		for _, path := range append(ListFiles(source), filepath.Join(source, "hosts.ini")) {
-			text, _ := os.ReadFile(path) // a run reports the errors
+			text, err := bounded.ReadFile(path, bounded.Text)
+			r.refuseLarge(path, err)
 			r.LoginBecomes = r.LoginBecomes || becomesInInventory().Match(text)
 		}
 	}
@@ -161,7 +162,16 @@ func (r *reader) readValues(path, role string) {
 		return
 	}
 	for _, file := range ListFiles(path) {
-		r.noteValues(ReadValues(file), role)
+		f, _, _, err := parseFile(file)
+		r.refuseLarge(file, err)
+		r.noteValues(f.Root, role)
+	}
+}
+
+// refuseLarge refuses a file that is too large to read, since the import would miss its variables. A run reports the other errors.
+func (r *reader) refuseLarge(path string, err error) {
+	if bounded.IsTooLarge(err) {
+		r.refuse(model.Pos{File: path}, model.WithoutPath(err).Error(), "")
 	}
 }
 
