@@ -69,7 +69,7 @@ func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
 	if w.Err != nil {
 		return Decision{}, w.Err
 	}
-	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: "known after " + ListPaths(w.After)}
+	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: "it uses a fact that is known after " + ListPaths(w.After)}
 	if w.Path != "" {
 		d.Causes = []Cause{{Kind: CauseUnknown, Object: PathObject(w.Path)}}
 	}

@@ -138,7 +138,7 @@ Guards, validate and system programs such as useradd have the same limit, or fiv
 	{Name: "own", Kind: Bool, Default: "false", Meaning: "let pruning remove the object also if settle has found it in place. On an instance it holds for all of its resources",
 		More:    `It takes effect with the next apply, and is no change. An apply without it gives the object back. It cannot stand in defaults, and keep wins over it.`,
 		Example: "true"},
-	{Name: "undo", Kind: Bool, Default: "true", Meaning: "with false, its change stays when the run is undone. On an instance it holds for all of its resources", Example: "false"},
+	{Name: "undo", Kind: Bool, Default: "true", Meaning: "with false, its change is not undone with the run. On an instance it holds for all of its resources", Example: "false"},
 	{Name: "ignore_failure", Kind: Bool, Default: "false", Meaning: "a failure is reported and ignored: dependents run, subscribers are not refreshed",
 		More:    `The report shows the resource as failed and ignored, and the run can still end with exit code 0. Refreshes that are owed to the resource stay owed.`,
 		Example: "true"},

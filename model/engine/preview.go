@@ -235,7 +235,7 @@ func describeCondition(t *Task, d *model.Decision) string {
 	case t.MayBy != "" && onlyRuns(t.Resource):
 		return "will be refreshed if " + t.MayBy + " changes"
 	case d.Action != model.ActionRemove:
-		return "stays as it is, unless " + t.Upstream + " changes it"
+		return "needs no change now, but may need one after " + t.Upstream
 	case t.Resource.Objects[0].Name != t.Resource.Name:
 		return "if " + t.Upstream + " creates " + t.Resource.Objects[0].Name
 	}

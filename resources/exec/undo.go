@@ -84,7 +84,7 @@ func (c *command) reversal() *model.Reversal {
 	case c.reboots:
 		return &model.Reversal{Lasting: "it reboots the machine"}
 	case c.guards.RefreshOnly:
-		return &model.Reversal{Lasting: "it is a command without undo", Advice: "write undo: again if it only loads what it subscribes to"}
+		return &model.Reversal{Lasting: "it is a command without undo", Advice: "give a command that only reloads or restarts something undo: again, so that an undo runs it once more"}
 	}
 	return &model.Reversal{Lasting: "it is a command without undo"}
 }

@@ -28,8 +28,8 @@
     output: no such process
     note: the refresh stays owed
 undone: file#/etc/shop.conf; check:site passes again; check:mail still fails
-stays: exec#migrate: it has no undo
-stays: package#tools (package jq), package#curl: a new package stays
+not undone: exec#migrate: it has no undo
+not undone: package#tools (package jq), package#curl: a new package stays
 restored with the secrets from before the run: file#/etc/shop.conf]]></system-out>
     </testcase>
   </testsuite>
@@ -45,8 +45,8 @@ restored with the secrets from before the run: file#/etc/shop.conf]]></system-ou
       <skipped message="skipped: held"><![CDATA[skipped: held]]></skipped>
     </testcase>
     <testcase classname="web (2)" name="undo" time="0.000" file="held.yaml">
-      <failure type="undo" message="held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest, or use apply --again"><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest, or use apply --again]]></failure>
-      <system-out><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest, or use apply --again]]></system-out>
+      <failure type="undo" message="held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change"><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change]]></failure>
+      <system-out><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change]]></system-out>
     </testcase>
   </testsuite>
   <testsuite name="web (3)" tests="2" failures="0" errors="0" skipped="1" time="1.900" timestamp="2026-01-02T03:04:05Z" hostname="db1">
@@ -62,7 +62,7 @@ restored with the secrets from before the run: file#/etc/shop.conf]]></system-ou
     </testcase>
     <testcase classname="web (3)" name="undo" time="0.000" file="site.yaml">
       <system-out><![CDATA[would undo: run 20260101T030405Z-aaaaaa
-stays: exec#migrate: it has no undo]]></system-out>
+would not undo: exec#migrate: it has no undo]]></system-out>
     </testcase>
   </testsuite>
 </testsuites>

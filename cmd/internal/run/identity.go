@@ -53,6 +53,10 @@ func (r *run) tell(f *identity.Finding) {
 	case identity.Warns:
 		r.l.warn(f.Message, f.Suggestion)
 	case identity.WarnsOfRefusal:
+		if f.IsWaiting { // a pull is not refused, and no saved plan is rehearsed with --follow
+			r.l.warn(f.Message, f.Suggestion)
+			return
+		}
 		r.l.warn(willRefuse+f.Message, f.Suggestion)
 	default:
 		r.note(f.Message, f.Suggestion)

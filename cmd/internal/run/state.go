@@ -189,8 +189,8 @@ func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.
 	}
 	action := cmp.Or(j.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
 	if action == "" && !m.lost && j.InPipeline {
-		warnOfLoss(l, show, "no state of earlier runs in "+l.Report.State.Dir+": settle cannot tell which refreshes are owed",
-			"--on-missing-state refresh refreshes every subscriber once, --on-missing-state ignore accepts the loss")
+		warnOfLoss(l, show, "no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
+			"if this is the first run, give --on-missing-state ignore; otherwise --on-missing-state refresh refreshes every subscriber once")
 	}
 	switch action {
 	case "fail":

@@ -73,7 +73,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 func (r *run) noteUnaskedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.locateState().ReadChecks() != nil {
-		r.note("settle undo asks no checks", "settle plan does, and apply --again brings the run back")
+		r.note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
 	}
 }
 

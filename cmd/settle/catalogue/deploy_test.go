@@ -78,7 +78,7 @@ commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored i
 	w.expect(t, commit+`commit 'touch ~/building; until [ -e ~/pushed ]; do sleep 0.1; done' true
 { timeout 60 sh -c 'until [ -e /var/lib/app-wiki/building ]; do sleep 0.1; done'; commit ': 4' true; touch /var/lib/app-wiki/pushed; } &
 settle apply --strict; `+show, 0, `TEXT="second"`, "touch ~/building")
-	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "the schema")
+	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "not undone: app#wiki: the migration")
 
 	// Only the last five commits stay. Another build of a commit repeats no migration.
 	w.expect(t, commit+`mv /srv/git/gone /srv/git/wiki; for n in 5 6 7 8; do commit ": $n" true; settle apply -q --only app_version#wiki; done

@@ -27,8 +27,8 @@ END
 	p.expect(t, "settle pause --limit db1 --reason test\n"+pull("shop")+"settle resume --limit db1", 0, "!failed")
 
 	// A pull does not take back an apply over ssh.
-	p.expect(t, "echo '  - file: [/etc/pushed]' >>pull.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "an apply was rejected", "the pull waits", "!failed")
-	p.expect(t, "git commit -q --amend -m edit -m more\n"+push+pull("shop")+status, 0, "\n0 changed", "!rejected", "!failed")
+	p.expect(t, "echo '  - file: [/etc/pushed]' >>pull.yaml\n"+commit+"settle apply --limit db1\n"+pull("shop")+status, 0, "the pull waits", "!an apply was refused", "!failed")
+	p.expect(t, "git commit -q --amend -m edit -m more\n"+push+pull("shop")+status, 0, "\n0 changed", "!the pull waits", "!failed")
 
 	// Once it has found that commit, it follows the branch back. It follows no tag of the same name, and applies no pointer of Git LFS.
 	p.expect(t, "git reset -q --hard HEAD^; git push -qf origin HEAD:deployed\n"+pull("shop"), 0, "file#/etc/pushed", "!failed")

@@ -74,26 +74,26 @@ var departures = map[string][]departure{
 	"a service gives its port to its successor": {
 		{resources: "service: [first: {steady: 0}]"},
 		{"service: [broken: {}]", exit.Failed, "stopped first.service first, and started it again", "systemctl is-active first"},
-		{"service: [db: {steady: 0}], exec: ['false': {}]", exit.Failed, "not removed until exec#false", "systemctl is-active first"},
+		{"service: [db: {steady: 0}], exec: ['false': {}]", exit.Failed, "the removal waits until exec#false", "systemctl is-active first"},
 		{"service: [second: {}], exec: ['false': {}]", exit.Failed, "", "systemctl is-active second && ! systemctl is-active first"},
 		{"service: [first: {}]", exit.OK, "stopped second.service first", "systemctl is-active first && ! systemctl is-active second"},
 	},
 	"a daemon comes back after a kill": {
 		{resources: "service: [first: {steady: 0}]", after: killForFatal},
 		{"service: [fatal: {}]", exit.Failed, "has left first.service stopped for its successor, and settle has started it again", "systemctl is-active first\n" + killForFatal},
-		{"exec: ['false': {}]", exit.Failed, "not removed until exec#false", "systemctl is-active first\n" + killForFatal},
+		{"exec: ['false': {}]", exit.Failed, "the removal waits until exec#false", "systemctl is-active first\n" + killForFatal},
 		{"service: [db: {steady: 0}]", exit.OK, "no longer in the manifest", "! systemctl is-active first"},
 	},
 	"a service that its guard stops keeps its predecessor": {
 		{resources: "file: [conf: {path: old.conf, content: x}], service: [first: {steady: 0}]", after: `sed -i 's/^resources:.*/resources: [` + guardedSecond + `]/' settle.yaml
 settle apply | grep 'service#first .* waits, because service#second is stopped by its onlyif'
-settle plan | grep 'not removed until service#second succeeds'
+settle plan | grep 'the removal waits until service#second succeeds'
 settle apply; systemctl is-active first; test -e old.conf; touch passes`},
 		{guardedSecond, exit.OK, "stopped first.service first", "systemctl is-active second; test ! -e old.conf"},
 	},
 	"a package gives its port to its successor": {
 		{resources: "package: [old: {}]"},
-		{"package: [odl: {}]", exit.Failed, "not removed until package#odl", "systemctl is-active old"},
+		{"package: [odl: {}]", exit.Failed, "the removal waits until package#odl", "systemctl is-active old"},
 		{"package: [new: {}]", exit.OK, "stopped old.service first", "systemctl is-active new && test -e /etc/old.conf"},
 		{"package: [old: {}], service: [old: {require: package#old}]", exit.OK, "", "systemctl is-active old && ! dpkg -L new | grep service"},
 	},
@@ -117,7 +117,7 @@ settle apply; systemctl is-active first; test -e old.conf; touch passes`},
 	},
 	"an account gives its id to its successor": {
 		{resources: "group: [crew: {gid: 4700}], user: [ana: {uid: 4711, groups: [adm], home: /srv/ana, comment: Ana}]"},
-		{"group: [crew: {gid: 4700}], user: [anna: {uid: 4711, shell: /bin/missing}]", exit.Failed, "not removed until user#anna", "id ana"},
+		{"group: [crew: {gid: 4700}], user: [anna: {uid: 4711, shell: /bin/missing}]", exit.Failed, "the removal waits until user#anna", "id ana"},
 		{"group: [crew: {gid: 4700}], user: [anna: {uid: 4711, home: /proc/anna}]", exit.Failed, "", "id ana | grep adm || id anna"},
 		{"group: [team: {gid: 4700}], user: [anna: {uid: 4711, home: /srv/ana}]", exit.OK, "", "id anna && getent group team && ! id ana"},
 	},

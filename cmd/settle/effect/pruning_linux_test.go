@@ -55,7 +55,7 @@ ufw_rule: [web: {port: 8080, protocol: tcp, OWN}]
 	h.declare(t, pruning, "service: [ssh]", "timezone: [Etc/UTC]")
 	h.expect(t, "settle apply", 0)
 	h.declare(t, pruning, staying)
-	h.expect(t, "settle apply", 0, "its removal could lock the admins out", "!add:", "timezone#Etc/UTC has left the manifest; its effect stays")
+	h.expect(t, "settle apply", 0, "its removal could lock the admins out", "!add:", "timezone#Etc/UTC has left the manifest; its effect is left behind")
 
 	h.declare(t, pruning, "file: [/etc/issue: {content: a, own: true}]")
 	h.expect(t, "settle plan", 1, "refusing to own /etc/issue: it belongs to the package base-files")

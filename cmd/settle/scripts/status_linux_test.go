@@ -34,7 +34,7 @@ func TestStatusOfThePackagedTimer(t *testing.T) {
 		{"cd /etc/systemd/system; cp settle.service other.service; systemctl start other.service", `ok .* root`}, // a service without a timer
 		{"touch /pull-fails; ! systemctl start settle.service", `ok .* root  the last run of settle.service has failed`},
 		{`rm /pull-fails; cd /etc/settle; settle plan --out /plan.json; sed -i s/x}/y}/ settle.yaml
-			echo FLAGS=--plan=/plan.json >/etc/default/settle; ! systemctl start settle.service`, `ok .* an apply was rejected \(timer.*has failed`},
+			echo FLAGS=--plan=/plan.json >/etc/default/settle; ! systemctl start settle.service`, `ok .* an apply was refused \(timer.*has failed`},
 		{"settle apply /etc/settle/settle.yaml; systemctl is-failed settle.service", `ok .* root`},
 		{"rm /etc/default/settle; echo 'vars: [' >>/etc/settle/settle.yaml; ! systemctl start settle.service", `failed .* timer  the manifest does not load.*has failed`},
 		{"systemctl disable settle.timer; touch /run/reboot-required", `failed .*; a reboot is due`},

@@ -54,7 +54,7 @@ var accessRuns = []struct {
 	},
 	{
 		"a broken site gives a leaver nothing back", "apply; apply admins=ana users=ana allow=ana site=down; cat /etc/site",
-		[]string{"^stays: .*leaves sshd, PAM and sudo alone", `user#ben \(login\) .*expired`, "^up", "in: ana$"},
+		[]string{"^not undone: .*leaves sshd, PAM and sudo alone", `user#ben \(login\) .*expired`, "^up", "in: ana$"},
 	},
 	{
 		"beside a failure, a leaver stays when no admin gets in any more",

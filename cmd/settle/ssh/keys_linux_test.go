@@ -55,7 +55,7 @@ var keyRuns = []struct {
 	},
 	{"the last key waits for that of the next admin", `run "$(USER_OF_KEY=nosuch key next b)"`, []string{"its removal waits", "in: a$"}},
 	{"also for one that is skipped", `run 'exec: ["false"]' "$(USER_OF_KEY=root key next b 'require: exec#false')"`, []string{"its removal waits", "in: a$"}},
-	{"the key of the last admin returns", `run "$(key one a 'ensure: absent')"`, []string{"undone: authorized_key#one", "in: a$"}},
+	{"the key of the last admin returns", `run "$(key one a 'ensure: absent')"`, []string{"^undone: authorized_key#one", "in: a$"}},
 	{
 		"with access, a revoked key stays out when the account's return is enough",
 		`TOP=$access; run "$(key one a)" "$(key two b)"; KIM='shell: /bin/false' run "$(key one a)" "$(key two b 'ensure: absent')"`,
@@ -63,7 +63,7 @@ var keyRuns = []struct {
 	},
 	{
 		"with access, a wrong option goes back", `TOP=$access; run "$(key one a 'options: from="192.0.2.1"')"`,
-		[]string{"undone: authorized_key#one", "check:settle/access passes again", "in: a$"},
+		[]string{"^undone: authorized_key#one", "check:settle/access passes again", "in: a$"},
 	},
 	{
 		"a secret key is pruned by its fingerprint",
@@ -105,7 +105,7 @@ var listRuns = []struct {
 	want              []string
 }{
 	{"a found key of an edited list is given back", `OWN='own: true' team 'a b'; team 'a b'; team b`, []string{`still logs in.* a"\].*ensure: absent`, "NOT revokes"}},
-	{"an undo takes only the added key", `TOP='undo: true' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT left behind", "has: a b$"}},
+	{"an undo takes only the added key", `TOP='undo: true' team 'b c'; settle undo --yes team.yaml; NAME=other team 'a b'`, []string{"NOT note: left behind", "has: a b$"}},
 	{"another manifest keeps one key of a list", `team a`, []string{"the manifest other still needs it", "has: a b$"}},
 	{"found keys are named after the last resource of their type", `NAME=other team '' 'user: [kim: {}]'`, []string{"still logs in"}},
 	{

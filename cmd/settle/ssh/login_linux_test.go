@@ -112,7 +112,7 @@ func TestLoginAfterARun(t *testing.T) {
 		b.expect(t, "ssh h true", 0)
 		b.Shell(t, "iptables -D INPUT -p tcp --dport 2222 -j REJECT")
 
-		b.expect(t, applying("closed", wrongPort+closesPort+failsCheck, move), 1, `undone: file#/etc/bad;`, `stays: file#sshd.*the login has moved`)
+		b.expect(t, applying("closed", wrongPort+closesPort+failsCheck, move), 1, `undone: file#/etc/bad;`, `not undone: file#sshd.*the login has moved`)
 		b.expect(t, "ssh -p 2222 h true", 0)
 		b.Shell(t, "iptables -D INPUT -p tcp --dport 22 --syn -j REJECT; rm /etc/ssh/sshd_config.d/port.conf; systemctl restart ssh")
 	})

@@ -97,7 +97,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err error) {
 	v, err := r.judge(nil)
 	if err != nil || v.keep != "" {
-		return model.Effect{Unchanged: true, Reason: "kept: " + v.keep}, err
+		return model.Effect{Unchanged: true, Reason: "not removed: " + v.keep}, err
 	}
 	if v.Remains != "" {
 		err = r.env.Disk.Sweep(r.Name)

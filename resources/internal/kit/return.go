@@ -202,7 +202,7 @@ func (r *pathReturn) Run(context.Context, model.Stage) (effect model.Effect, err
 	case err != nil:
 		return effect, err
 	case p.keep != "":
-		return model.Effect{Unchanged: true, Reason: "kept: " + p.keep}, nil
+		return model.Effect{Unchanged: true, Reason: "not undone: " + p.keep}, nil
 	case !p.replaces && p.Kind == disk.Missing:
 		return model.Effect{Unchanged: p.Remains == ""}, nil
 	case !p.replaces:

@@ -98,7 +98,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply(lea, 0)
 	m.settle(t, expiry, 0, "<1>")
 	m.settle(t, "systemctl stop lea; id -u lea >/tmp/uid; id -g lea >>/tmp/uid", 0)
-	apply("", 0, "!left behind")
+	apply("", 0, "!note: left behind")
 	m.Shell(t, "rm -r /home/lea")
 	apply("- user: [{nia: {}}]\n", 0)
 	m.settle(t, "head -n1 /tmp/uid | grep -x $(id -u nia)", 1)

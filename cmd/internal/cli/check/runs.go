@@ -52,7 +52,7 @@ func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *run
 		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+runinfo.DescribeRefusal(h.Error, h.Problem))
 	}
 	if h.State == render.HostHeld {
-		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), render.DescribeHold(&h)+"; correct the manifest and apply, or run settle apply --again")
+		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), render.DescribeHold(&h)+"; "+render.HoldAdvice)
 		for _, id := range h.Held.Resources {
 			r.causes[id] = idHeld
 		}
@@ -61,7 +61,7 @@ func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *run
 		r.addFailed(report, stored, h.Last.Ended())
 	}
 	if since := findWait(&h); !since.IsZero() && now.Sub(since) >= maxWait {
-		r.add(idPull, since, "pulls wait for the commit that was last applied; push it, or apply the commit of the branch with --older")
+		r.add(idPull, since, "the pull waits for the commit that was last applied; push it, or apply the commit of the branch with --older")
 	}
 	if r.isApplying && now.Sub(h.Running.Started) >= maxApply {
 		r.add(idStuck, h.Running.Started, "an apply has run for over an hour; settle history shows it")

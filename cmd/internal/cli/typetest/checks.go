@@ -209,7 +209,7 @@ func (p *Place) compareResource(planned, applied *model.ResourceReport, mayRun [
 	switch planned.Status {
 	case model.MayRun:
 		if !slices.Contains(mayRun, planned.ID) && !slices.Contains(mayRun, AnyID) {
-			p.fail("the plan is uncertain of %s: %s; if that is right, list it under may_run", planned.ID, planned.Reason)
+			p.fail("the plan cannot tell whether %s will run: %s; if you expect that, list its id under may_run in the case", planned.ID, planned.Reason)
 		}
 	case model.WouldRun, model.WouldRefresh:
 		ends := model.Changed
@@ -287,7 +287,7 @@ func (p *Place) checkPrune() {
 	left := p.Settle(exit.OK, "apply --prune --detailed-exitcode").LeftBehind
 	for _, id := range p.expandAll(p.Kept) {
 		if !slices.ContainsFunc(left, func(l model.LeftBehind) bool { return l.ID == id && l.Kept != "" }) {
-			p.fail("the report does not say that %s stays, and why: %v", id, left)
+			p.fail("the report does not say that %s is left behind, and why: %v", id, left)
 		}
 	}
 }

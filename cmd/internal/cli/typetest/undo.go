@@ -116,7 +116,7 @@ func (p *Place) compareUndone(applied, before, after *model.ResourceReport, isWh
 	switch {
 	case isOnlyRefreshed:
 	case after.Status == model.Stable:
-		p.fail("%s is not as before the change, and the undo does not say that it has stayed", applied.ID)
+		p.fail("%s is not as before the change, and the report does not list it as not undone", applied.ID)
 	case isWhole && before.Status == model.WouldRun && after.Status == model.WouldRun && !isSameChange(before, after):
 		p.fail("%s is not as before the change. The plan was: %s\nAfter the undo it is: %s", applied.ID, formatChange(before), formatChange(after))
 	}

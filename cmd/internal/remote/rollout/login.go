@@ -96,7 +96,7 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Log
 		case err != nil || slices.Contains([]string{"", "u", "undo"}, other.Next):
 			return wire.LoginAnswer{Error: failure.Message}
 		case slices.Contains([]string{"k", "keep"}, other.Next):
-			return wire.LoginAnswer{Note: "the run was kept, although a new login fails: " + failure.Message}
+			return wire.LoginAnswer{Note: "the run is not undone, although a new login fails: " + failure.Message}
 		case other.Next == "r" || other.Next == "retry":
 			failure = r.probe(ctx, n, 0, w.next())
 		case hosts.CheckNext(model.Pos{}, other.Next) == nil:

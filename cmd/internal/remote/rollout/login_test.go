@@ -79,7 +79,7 @@ func TestOnATerminalSettleAsksBeforeTheUndo(t *testing.T) {
 	}{
 		{"undo", []string{"undo"}, undo, "denied@web1"},
 		{"the default is undo", []string{"", "keep"}, undo, "denied@web1"},
-		{"keep", []string{"k"}, wire.LoginAnswer{Note: "the run was kept, although a new login fails: " + denied}, "denied@web1"},
+		{"keep", []string{"k"}, wire.LoginAnswer{Note: "the run is not undone, although a new login fails: " + denied}, "denied@web1"},
 		{"retry", []string{"retry", "u"}, undo, "denied@web1 denied@web1"},
 		{"another login", []string{"ana@"}, wire.LoginAnswer{HasMoved: true, User: "ana"}, "denied@web1 ana@web1"},
 		{"what is no login is not tried", []string{"-x y"}, undo, "denied@web1"},

@@ -182,7 +182,7 @@ func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 		}
 		l.isAsking = false
 		if !q.MayClose && !q.IsUndone {
-			return l.take(&wire.LoginAnswer{Note: "no new login has confirmed the run, which stays: it has changed nothing that can close a login"})
+			return l.take(&wire.LoginAnswer{Note: "no new login has confirmed the run, which is not undone: it has changed nothing that can close a login"})
 		}
 		return fmt.Errorf("the connection was lost, and no new login came within %s", wait)
 	}

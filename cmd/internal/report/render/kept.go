@@ -18,5 +18,5 @@ func listQuietNotes(r *model.Report, o Options) (texts []string) {
 }
 
 func remarkOnKept(h *HostStatus) string {
-	return textIf(len(h.Kept) > 0, "kept against the manifest: "+listSome(nameLeftBehind(h.Kept)))
+	return textIf(len(h.Kept) > 0, "left behind to keep ssh open: "+listSome(nameLeftBehind(h.Kept)))
 }

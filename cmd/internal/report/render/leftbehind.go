@@ -29,7 +29,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
 		if reason != "" {
-			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
+			advice = model.Advice{Message: "left behind: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
 		}
 		if reason != "" && slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == model.ObjectUser }) {
 			advice.Suggestion += "; a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent"
@@ -44,7 +44,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 			advice.Suggestion = "pruning goes on when the type is repaired"
 		}
 		if key.WaitsFor != "" {
-			advice = model.Advice{Message: "not removed until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}
+			advice = model.Advice{Message: "the removal waits until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}
 		}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}

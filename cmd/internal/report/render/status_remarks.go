@@ -13,7 +13,7 @@ import (
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
-	remarkOnName, remarkOnTwin, remarkOnFailure, DescribeHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnName, remarkOnTwin, remarkOnFailure, remarkOnHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
@@ -40,6 +40,10 @@ func remarkOnFailure(h *HostStatus) string {
 		return "the apply was killed"
 	}
 	return "the apply ended with " + endOfRun(h.Last)
+}
+
+func remarkOnHold(h *HostStatus) string {
+	return textIf(h.Held != nil, DescribeHold(h)+"; correct the manifest and apply")
 }
 
 // DescribeHold says what an undo has taken back, or returns "".
@@ -96,7 +100,11 @@ func remarkOnRejected(h *HostStatus) string {
 	if r == nil {
 		return ""
 	}
-	return fmt.Sprintf("an apply was rejected (%s, %s): %s", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())), r.Error)
+	origin := fmt.Sprintf("(%s, %s)", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())))
+	if !r.WaitsSince.IsZero() { // its error says that the pull waits
+		return r.Error + " " + origin
+	}
+	return "an apply was refused " + origin + ": " + r.Error
 }
 
 func remarkOnFacts(h *HostStatus) string {

@@ -36,7 +36,7 @@ func siteOfFour() []HostStatus {
 
 func TestStatusHasOneLineForEachHost(t *testing.T) {
 	want := `db1   ok           12m ago  timer  a1b2c3d             a reboot is due; 3 repaired since yesterday: a, b, c
-web1  held         2h ago   ana    a1b2c3d             file#app was undone: check:site failed
+web1  held         2h ago   ana    a1b2c3d             file#app was undone: check:site failed; correct the manifest and apply
 web2  failed       3d ago   timer  9f8e7d6 (2 behind)  the manifest does not load: settle.yaml:4:7
 web3  unreachable                                      <img src=x>
 `

@@ -54,10 +54,45 @@ func undoVerb(r *model.Report) string {
 
 // nameLeft returns what follows undoVerb in a summary.
 func nameLeft(r *model.Report) string {
-	if left := r.Undo.ListLeft(); len(left) > 0 && undoVerb(r) == "partly undone" {
-		return " (changes stay in " + escape.Text(model.ListPaths(left)) + ")"
+	left := r.Undo.ListLeft()
+	if len(left) == 0 || undoVerb(r) != "partly undone" {
+		return ""
 	}
-	return ""
+	undone, _ := listUndone(r)
+	for _, s := range r.Undo.Stayed {
+		at := slices.Index(left, s.ID)
+		if at < 0 || s.Object != (model.Object{}) {
+			continue
+		}
+		left[at] = nameAsWritten(r, s.ID)
+		if slices.Contains(undone, s.ID) { // the name alone would deny that the rest has gone back
+			left[at] += ": " + s.Reason
+		}
+	}
+	return " (not undone: " + escape.Text(model.ListPaths(left)) + ")"
+}
+
+// nameAsWritten returns the id of a resource, or that of the user's instance if its role has only handed its name on
+// to an inner type, as app#shop does to app_version#shop.
+func nameAsWritten(r *model.Report, id string) string {
+	at := slices.IndexFunc(r.Resources, func(o model.ResourceReport) bool { return o.ID == id })
+	if at < 0 || !slices.Contains(r.Resources[at].Instances, id) {
+		return id
+	}
+	outermost := r.Resources[at].Instances[0]
+	_, name, _ := strings.Cut(id, "#")
+	if strings.HasSuffix(outermost, "#"+name) {
+		return outermost
+	}
+	return id
+}
+
+// introduceNotUndone begins a line that names what an undo leaves.
+func introduceNotUndone(r *model.Report) string {
+	if r.Mode == "plan" {
+		return "would not undo: "
+	}
+	return "not undone: "
 }
 
 // undoHeading returns the line above the steps of an undo within an apply.
@@ -103,7 +138,7 @@ func undoLines(r *model.Report) (lines []string) {
 		}
 		lines = append(lines, listStayed(r)...)
 		if len(u.Outside) > 0 {
-			lines = append(lines, "stays: "+strings.Join(u.Outside, ", ")+": not covered by "+model.ListPaths(u.Worse))
+			lines = append(lines, introduceNotUndone(r)+strings.Join(u.Outside, ", ")+": not covered by "+model.ListPaths(u.Worse))
 		}
 		if len(u.Readmitted) > 0 {
 			lines = append(lines, "former accounts, keys or rules of sudo are in force again: "+strings.Join(u.Readmitted, ", "))
@@ -119,7 +154,7 @@ func undoLines(r *model.Report) (lines []string) {
 			lines = append(lines, describeHold(&h))
 		}
 		if len(r.Held.ListHolds()) > 1 {
-			lines = append(lines, "apply --again ends all of these holds; with --only ID it tries one resource")
+			lines = append(lines, "apply --again would repeat all of these changes; with --only ID it repeats one")
 		}
 	}
 	for i := range lines {
@@ -128,22 +163,20 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
+// HoldAdvice says how a hold ends. The correction comes first, because --again brings the bad change back.
+const HoldAdvice = "correct the manifest and apply; apply --again would repeat the same change"
+
 // describeHold says what a run has skipped, and how that ends.
 func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
-	if h.HasFailed {
-		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; correct the change, or try once more with again: %d in the manifest or with apply --again",
-			model.ListPaths(h.Resources), h.Run, h.Again)
+	advice := fmt.Sprintf("%s, as would again: %d in the manifest", HoldAdvice, h.Again)
+	switch {
+	case h.HasFailed:
+		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; %s", model.ListPaths(h.Resources), h.Run, advice)
+	case len(h.Worse) == 0:
+		return held + "; " + HoldAdvice
 	}
-	if len(h.Worse) == 0 {
-		return held + "; correct the manifest, or use apply --again"
-	}
-	corrected := "the change"
-	if slices.ContainsFunc(h.Worse, func(id string) bool { return strings.HasPrefix(id, model.CheckPrefix) }) {
-		corrected = "the change or the check"
-	}
-	return fmt.Sprintf("%s, which made %s fail; correct %s, or try once more with again: %d in the manifest or with apply --again",
-		held, model.ListPaths(h.Worse), corrected, h.Again)
+	return fmt.Sprintf("%s, which made %s fail; %s", held, model.ListPaths(h.Worse), advice)
 }
 
 // listWaysOn says what can be done when an undo has not been enough.
@@ -256,7 +289,7 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	return ""
 }
 
-// listStayed returns a line for each reason for which changes stay. It names all of them: no other list has them.
+// listStayed returns a line for each reason for which changes are not undone. It names all of them: no other list has them.
 func listStayed(r *model.Report) (lines []string) {
 	var reasons []string
 	byReason := map[string][]model.LeftBehind{}
@@ -266,11 +299,12 @@ func listStayed(r *model.Report) (lines []string) {
 		}
 		if s.Object == (model.Object{}) { // the resource as a whole
 			_, s.Object.Name, _ = strings.Cut(s.ID, "#")
+			s.ID = nameAsWritten(r, s.ID)
 		}
 		byReason[s.Reason] = append(byReason[s.Reason], model.LeftBehind{ID: s.ID, Object: s.Object})
 	}
 	for _, reason := range reasons {
-		lines = append(lines, "stays: "+strings.Join(nameLeftBehind(byReason[reason]), ", ")+": "+reason)
+		lines = append(lines, introduceNotUndone(r)+strings.Join(nameLeftBehind(byReason[reason]), ", ")+": "+reason)
 	}
 	return lines
 }

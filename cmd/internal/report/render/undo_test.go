@@ -139,8 +139,8 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 		{"it has broken a service", undone(model.UndoReport{}, site(model.CheckPassed), broken), "as it was, with service#web passing and check:site failing", "1 check passed"},
 		{"the rest has followed", undone(model.UndoReport{Broken: []string{"check:db"}}, site(model.CheckPassed)), "went back too, because check:db failed", "next:"},
 		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its former form", "failing"},
-		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nstays: file#code: it is pinned\nnext: settle undo --force", "no resources"},
-		{"a check has caused a hold", held, "which made check:site fail; correct the change or the check, or try once more with again: 3 in", "next:"},
+		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nnot undone: file#code: it is pinned\nnext: settle undo --force", "no resources"},
+		{"a check has caused a hold", held, "which made check:site fail; correct the manifest and apply; apply --again would repeat the same change, as would again: 3 in", "next:"},
 	} {
 		got := string(Text([]model.Report{c.report}, Options{}))
 		if !strings.Contains(got, c.want) || strings.Contains(got, c.unsaid) {

@@ -61,8 +61,11 @@ func Refuse(err error) *exit.Refusal {
 // DescribeLostJournal returns the warning about a journal that is gone while reports of
 // its runs are there.
 func DescribeLostJournal(dir string) string {
-	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
+	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: " + LostRefreshes
 }
+
+// LostRefreshes says what follows from a missing state.
+const LostRefreshes = "if a run has ended before a restart or another refresh, settle cannot make up for it"
 
 // SuggestLockTimeout returns the suggestion to wait for a lock. It is empty when the
 // user has waited already.

@@ -93,7 +93,7 @@ func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 	for n := range s.opts.Project().Selected.Resources {
 		if o := &s.walked.Decisions[n]; o.Holds && s.opts.Journal != nil {
 			added = append(added, undo.NewFailureHold(s.opts.Report.Run, s.findWhole(), &s.walked.Manifest.Resources[n], o))
-			s.opts.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the change, or try once more with apply --again")
+			s.opts.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the manifest and apply; apply --again would repeat the same change")
 		}
 	}
 	if len(added) == 0 {

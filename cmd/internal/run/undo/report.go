@@ -17,7 +17,7 @@ func (a *attempt) reword(n int, o model.Result) model.Result {
 	isDue := o.Pending || o.Status == model.Changed
 	switch {
 	case o.Keep != "":
-		o.Reason = "kept: " + o.Keep
+		o.Reason = "not undone: " + o.Keep
 	case isDue && it.Former.IsAbsent && it.Kind != model.ObjectUnit:
 		o.Reason = "the run created it"
 	}

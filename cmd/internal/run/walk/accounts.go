@@ -47,7 +47,7 @@ func (r *removal) explainClosing() string {
 	own := w.removalOf(r.left)
 	switch {
 	case r.left.Stay.Why == prune.NeededForHome:
-		return "it has left the manifest, and stays only for its home"
+		return "it has left the manifest, and is left behind only for its home"
 	case own == nil:
 		return "its removal waits for a fact"
 	}

@@ -40,7 +40,7 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	}, {
 		name:     "a file in its home is still declared",
 		declared: []declared{dotfile}, departed: []departed{leaver},
-		acts: "close user#ann", says: []string{"expired, because it has left the manifest, and stays only for its home"},
+		acts: "close user#ann", says: []string{"expired, because it has left the manifest, and is left behind only for its home"},
 	}, {
 		name:     "fail_fast has ended the run before its removal",
 		declared: []declared{failing}, departed: []departed{leaver}, failFast: true,

@@ -237,7 +237,7 @@ func (w *Walk) noteCommands() {
 	}
 	if ids := w.records.ListDepartedCommands(); len(ids) > 0 {
 		w.noteRun("no longer in the manifest: "+model.ListPaths(ids),
-			"settle does not undo a command, so its effect stays")
+			"pruning cannot take a command back, so its effect is left behind")
 	}
 }
 

@@ -59,7 +59,7 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 	packages, _ := w.askPackages(ctx, paths) // only the advice depends on it
 	isNoted := map[string]bool{}
 	for _, l := range departed {
-		message := nameFound(l) + " has left the manifest, and stays: settle did not create it"
+		message := nameFound(l) + " is left behind: it has left the manifest, but settle did not create it"
 		if isLoginKey(l.Spec) {
 			message = nameFound(l) + " has left the manifest, and still logs in: settle did not add it, and it had no own: true"
 		}
@@ -67,7 +67,7 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 			continue
 		}
 		if w.records.IsSetting(l) {
-			w.noteRun(l.ID+" has left the manifest", "its effect stays")
+			w.noteRun(l.ID+" has left the manifest", "its effect is left behind")
 		} else if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
 			isNoted[message] = true
 			advice := model.Advice{Message: message, Suggestion: w.adviseRemoval(ctx, l, packages[l.Name])}

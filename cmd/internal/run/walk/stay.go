@@ -150,7 +150,7 @@ func findStayingDependent(_ context.Context, c *checkedRemoval) prune.Stay {
 	for _, before := range r.scheduled.Before {
 		other := r.walk.removalAt(before.Index)
 		if isInUse(other.kept) && slices.Contains(other.left.After, r.left.ID) {
-			return prune.Stay{Why: dependentStays, ID: other.left.ID, Text: other.left.ID + " stays, and depends on it"}
+			return prune.Stay{Why: dependentStays, ID: other.left.ID, Text: other.left.ID + " is left behind, and depends on it"}
 		}
 	}
 	return prune.Stay{}

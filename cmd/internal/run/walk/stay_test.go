@@ -44,7 +44,7 @@ func TestAnObjectStays(t *testing.T) {
 	check(t, []situation{{
 		name:     "its type keeps a file that someone has edited",
 		departed: []departed{{id: "file#old", says: edited}},
-		says:     []string{"file#old stable: kept: it was changed", "left /srv/old: it was changed", "record /srv/old"},
+		says:     []string{"file#old stable: not removed: it was changed", "left /srv/old: it was changed", "record /srv/old"},
 	}, {
 		name:     "a declared command runs the departed script",
 		declared: []declared{script}, departed: []departed{oldFile},
@@ -71,7 +71,7 @@ func TestAnObjectStays(t *testing.T) {
 	}, {
 		name:     "a script in use keeps the file that it required",
 		declared: []declared{script}, departed: []departed{{id: "file#lib"}, {id: "file#old", after: "file#lib"}},
-		acts: "exec#job", says: []string{"left /srv/lib: file#old stays, and depends on it"},
+		acts: "exec#job", says: []string{"left /srv/lib: file#old is left behind, and depends on it"},
 	}, {
 		name:     "an edited file does not keep the file that it required",
 		departed: []departed{{id: "file#lib"}, {id: "file#old", after: "file#lib", says: edited}},
@@ -97,7 +97,7 @@ func TestAnObjectStays(t *testing.T) {
 	}, {
 		name:     "a saved plan has shown the removal of a file that is in use by now",
 		declared: []declared{script}, departed: []departed{oldFile}, savedPlan: []string{"exec#job", "file#old"},
-		acts: "exec#job", says: []string{"file#old stable: kept: exec#job still needs it"}, omits: []string{"stop:"},
+		acts: "exec#job", says: []string{"file#old stable: not removed: exec#job still needs it"}, omits: []string{"stop:"},
 	}, {
 		name: "a kept package that a later removal takes along is not left behind",
 		departed: []departed{

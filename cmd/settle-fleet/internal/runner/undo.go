@@ -21,12 +21,12 @@ func (r *Report) ListVerdicts() (lines []string) {
 	if r.Undo != nil && len(r.Undo.Worse) > 0 {
 		line := "undone because of " + strings.Join(r.Undo.Worse, ", ")
 		if n := len(r.Undo.Stayed); n > 0 {
-			line += "; " + model.CountNoun(n, "change") + " stayed"
+			line += "; " + model.CountNoun(n, "change") + " not undone"
 		}
 		lines = append(lines, line)
 	}
 	if r.Held != nil {
-		lines = append(lines, "held after an undo: "+model.ListPaths(r.Held.Resources)+"; settle-fleet run tries again")
+		lines = append(lines, "held after an undo: "+model.ListPaths(r.Held.Resources)+"; correct the manifest and publish it; settle-fleet run would repeat the same change")
 	}
 	for _, check := range r.Checks {
 		if check.Status == string(model.CheckFailed) {

@@ -53,7 +53,7 @@ vars:
 
       The former version runs meanwhile, and after an undo, so it has to work with the new schema. Write into the code only in build.
       After a timeout, its last statement may run on in the database.
-      A failed migration is held: no later apply repeats it until the commit or the application changes, or you give --again.
+      A failed migration is held: no later apply repeats it until you correct the commit or the application. --again would repeat it as it is.
   shared:
     type: list
     default: []

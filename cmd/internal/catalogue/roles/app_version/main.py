@@ -156,7 +156,7 @@ def compare(running: Version | None) -> dict[str, object]:
         return {"@refuse": f"{DATA} does not belong to {read_property('user')}; change user in an apply of its own, without a new commit"}
     answer: dict[str, object] = {"@drift": describe_work(running, wanted), "@chosen": wanted.commit + (" fixed" if wanted.fixed_by else "")}
     if wanted.needs_migration():
-        answer["@stays"] = "the schema, because an undo takes no migration back"
+        answer["@stays"] = "the migration, if it has changed anything"
     return answer
 
 

@@ -6,8 +6,8 @@ description: |
   apply, and is a fault for "settle check". The command restic-NAME is restic with the repository and its password.
   "settle help backups" is the guide.
 
-  A backup is complete when each dump has given data, as has each path that ever had a file, and a part of the repository has been read back.
-  Only then does it remove old snapshots. The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
+  A backup is incomplete, and fails, if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the repository back.
+  Only a complete backup removes old snapshots. The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
 
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |

@@ -86,7 +86,7 @@ check:
   - that: >-
       var.php == nil || not (var.config matches
       '(?m)^[^#\\n]*location\\s+"?/[^{\\s]*\\s*[{](([^{}]|[{][^{}]*[}])*(;|[{][^{}]*[}]))?\\s*(if\\b[^{}]*[{]\\s*)?(deny\\s|internal;|return\\s+4|auth_(basic|request)\\s+([^o\\s]|o[^f]))')
-    message: nginx would run a .php file past a location of config that closes a path; write "location ^~ PATH", and see settle help sites#php
+    message: config restricts a path, but nginx would still run the .php files below that path for anyone; write "location ^~ PATH", and see settle help sites#php
   - that: var.redirect == nil || var.health == nil && var.contains == nil
     message: a redirect has no content of its own, so leave out health and contains
   - that: 'var.redirect == nil || regexReplace(var.redirect, "^https?://([^/]*).*", "$1") not in concat([var.name], var.aliases)'
