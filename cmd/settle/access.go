@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -38,7 +39,7 @@ func (c *accessCommand) run(a *app) []exit.Ending {
 	defer stop()
 	j := &run.Request{Mode: "plan", StateDir: c.StateDir}
 	l := a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
-	j.Prepare(ctx, []*run.Loaded{l})
+	j.Prepare(ctx, []*project.Loaded{l})
 	rows, violations := j.TestAccess(ctx, l)
 	if rows == nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}

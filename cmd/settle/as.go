@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -29,9 +29,9 @@ func (a *app) findSelf(c command) *operator.Targets {
 }
 
 // supplySelf gives a manifest the groups and values of the host that this machine is.
-func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *run.LoadOptions, in *manifests.Inputs) *exit.Refusal {
-	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault, Loader: newLoader()}, in)
-	if refused == nil || o.Named { // the state can be read while the inventory is broken
+func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) *exit.Refusal {
+	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault}, in)
+	if refused == nil || o.Needs.IsName() { // the state can be read while the inventory is broken
 		return nil
 	}
 	if !isYAML(src) { // so its hosts are not known; the load names the place

@@ -14,11 +14,12 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/capture"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/system"
 )
@@ -162,10 +163,10 @@ func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j, l := &run.Request{Mode: "plan", StateDir: c.StateDir}, &run.Loaded{}
+	j, l := &run.Request{Mode: "plan", StateDir: c.StateDir}, &project.Loaded{}
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
-		j.Prepare(ctx, []*run.Loaded{l})
+		j.Prepare(ctx, []*project.Loaded{l})
 	}
 	if l.Refused != nil {
 		return nil, []exit.Ending{a.reportRefusal(l, c.Output)}

@@ -12,9 +12,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/capture"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -43,7 +43,9 @@ func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) 
 
 // readProject tells the writer what the manifest has.
 func (c *captureCommand) readProject(a *app, p *capture.Project) {
-	load := func() *run.Loaded { return a.loadAlone(p.Manifest, run.LoadOptions{Mode: "validate"}, c.valueFlags) }
+	load := func() *project.Loaded {
+		return a.loadAlone(p.Manifest, project.LoadOptions{Mode: "validate"}, c.valueFlags)
+	}
 	p.IsOfSite = c.Remote.Hosts != nil
 	if !p.IsNew() {
 		l := load()

@@ -8,12 +8,13 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/check"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -108,19 +109,19 @@ func (c *checkCommand) askMachine(a *app, path string) (check.Site, exit.Ending)
 		h := render.HostFaults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
 		return check.Site{Hosts: []render.HostFaults{h}}, exit.Ending{}
 	}
-	o := a.openByName(stateQuery{mode: "check", path: path, name: name, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	o := a.openState(stateQuery{mode: "check", path: path, name: name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
 		return check.Site{}, o.end
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	world.Run = o.Report.Run
-	h := check.Read(ctx, o.store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
+	h := check.Read(ctx, o.Store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
 	if ctx.Err() != nil {
 		return check.Site{}, exit.Ending{Cause: context.Cause(ctx)}
 	}
-	if !o.store.Exists() { // perhaps only sudo is missing
-		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
+	if !o.Store.Exists() { // perhaps only sudo is missing
+		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}
 	}

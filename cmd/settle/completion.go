@@ -5,7 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 )
 
 // scripts are the completion scripts. They ask this program for the values at the

@@ -10,9 +10,10 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/cli/origins"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -20,7 +21,7 @@ import (
 // offerResources offers the resources of the manifests with their descriptions, and the instances.
 func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer {
 	ans := complete.Answer{Kind: complete.KindWords}
-	for _, l := range a.loadTyped(cl, false) {
+	for _, l := range a.loadTyped(cl, project.NeedsResources) {
 		m, ids := l.Manifest, map[string]bool{}
 		for i := range m.Resources {
 			id := m.Resources[i].ID()
@@ -38,7 +39,7 @@ func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer
 // offerTags offers the tags of manifests, each with the number of its resources.
 func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
 	count := map[string]int{}
-	for _, l := range a.loadTyped(cl, false) {
+	for _, l := range a.loadTyped(cl, project.NeedsResources) {
 		for i := range l.Manifest.Resources {
 			for _, tag := range l.Manifest.Resources[i].Tags {
 				count[tag]++
@@ -60,8 +61,8 @@ func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
 		dir = complete.ExpandHome(assignment[len(assignment)-1])
 	}
 	ans := complete.Answer{Kind: complete.KindWords, Offers: []complete.Offer{{Value: "last", About: "the last run"}}}
-	for _, l := range a.loadTyped(cl, true) {
-		store, refused := findStore(l, dir)
+	for _, l := range a.loadTyped(cl, project.NeedsName) {
+		store, refused := l.FindState(dir)
 		if refused != nil {
 			continue
 		}

@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/project"
 )
 
 // completionSources returns where completion finds the values of flags and
@@ -46,17 +46,17 @@ func completionSources(a *app) map[string]complete.Source {
 
 // loadTyped loads the manifests of an unfinished command line. It skips those that
 // cannot be read at once or have a problem. With nameOnly it loads only their names.
-func (a *app) loadTyped(cl *complete.CommandLine, nameOnly bool) []*run.Loaded {
+func (a *app) loadTyped(cl *complete.CommandLine, need project.Need) []*project.Loaded {
 	in, ok := a.readTypedValues(cl)
 	if !ok {
 		return nil
 	}
-	var list []*run.Loaded
+	var list []*project.Loaded
 	for _, path := range defaultToSettleYAML(cl.Manifests()) {
 		if path = complete.ExpandHome(path); !isRegularFile(path) {
 			continue
 		}
-		if l := a.load(context.Background(), path, run.LoadOptions{Mode: "list", Named: nameOnly, Values: in}); l.Refused == nil {
+		if l := a.load(context.Background(), path, project.LoadOptions{Mode: "list", Needs: need, Values: in}); l.Refused == nil {
 			list = append(list, l)
 		}
 	}
@@ -65,13 +65,13 @@ func (a *app) loadTyped(cl *complete.CommandLine, nameOnly bool) []*run.Loaded {
 
 // readTypedValues reads the values that the command line gives to its manifests.
 // ok is false when one of them cannot be read at once.
-func (a *app) readTypedValues(cl *complete.CommandLine) (in run.Values, ok bool) {
+func (a *app) readTypedValues(cl *complete.CommandLine) (in project.Values, ok bool) {
 	var f valueFlags
 	for name, to := range map[string]*[]assignment{"var": &f.Var, "fact": &f.Fact} {
 		for _, text := range cl.Flags[name] {
 			var g assignment
 			if g.UnmarshalText([]byte(text)) != nil {
-				return run.Values{}, false
+				return project.Values{}, false
 			}
 			*to = append(*to, g)
 		}
@@ -79,7 +79,7 @@ func (a *app) readTypedValues(cl *complete.CommandLine) (in run.Values, ok bool)
 	for name, to := range map[string]*[]string{"var-file": &f.VarFile, "facts-file": &f.FactsFile} {
 		for _, path := range cl.Flags[name] {
 			if path = complete.ExpandHome(path); !isRegularFile(path) {
-				return run.Values{}, false
+				return project.Values{}, false
 			}
 			*to = append(*to, path)
 		}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -61,7 +60,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "forget", manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(path, run.LoadOptions{Mode: "forget"}, c.valueFlags), "text", c.StateDir)
+	o := a.openState(stateQuery{mode: "forget", path: path, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -72,7 +71,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
 		if c.Undo {
-			if err := a.forgetRecords(undo.Locate(o.store)); err != nil || !c.All {
+			if err := a.forgetRecords(undo.Locate(o.Store)); err != nil || !c.All {
 				return err
 			}
 		}

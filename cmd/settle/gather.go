@@ -7,10 +7,11 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
@@ -83,8 +84,8 @@ func (c *gatherCommand) answer(a *app) exit.Ending {
 	if refused := refuseWrongMachine(a.guest); refused != nil {
 		return a.printRefusal(refused)[0]
 	}
-	o := run.LoadOptions{Mode: "gather", World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
-	l := &run.Loaded{}
+	o := project.LoadOptions{Mode: "gather", World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
+	l := &project.Loaded{}
 	l.Source.Inputs = o.Inputs
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, o)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/testdata/tier"
 )
 

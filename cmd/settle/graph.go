@@ -4,14 +4,12 @@ import (
 	"fmt"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
-	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 type graphCommand struct {
@@ -35,11 +33,11 @@ Examples:
 }
 
 func (c *graphCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "graph"}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "graph"}, c.valueFlags)
 	e := exit.Ending{Report: &l.Report}
 	var loops [][]int
 	if l.Refused != nil && l.Refused.Code == exit.Invalid && l.Source.Bytes != nil { // an abandoned manifest has no source
-		if m, found := manifests.LoadGraph(typetable.ShareBudget(l.Source, resources.World{})); m != nil {
+		if m, found := project.ReadGraph(l.Source); m != nil {
 			e.Refused = l.Refused
 			e.Finish()
 			a.printProblems(l) // and draw the cycle all the same
@@ -51,7 +49,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	}
 	// loops has the numbers of the resources in the whole manifest, which a selection changes
 	all := publish.Edges(l.Manifest, loops)
-	run.SelectResources([]*run.Loaded{l}, c.selection())
+	run.SelectResources([]*project.Loaded{l}, c.selection())
 	var results map[string]*model.ResourceReport
 	if l.Refused == nil && c.Run != "" {
 		results = a.readResults(l, c.Run, c.StateDir)
@@ -65,8 +63,8 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 
 // readResults returns the result of each resource in a run. It refuses the manifest
 // when the run cannot be read.
-func (a *app) readResults(l *run.Loaded, run, dir string) map[string]*model.ResourceReport {
-	store, refused := findStore(l, dir)
+func (a *app) readResults(l *project.Loaded, run, dir string) map[string]*model.ResourceReport {
+	store, refused := l.FindState(dir)
 	if refused != nil {
 		l.Refuse(refused)
 		return nil

@@ -8,10 +8,11 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/helpertest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/provision"
@@ -72,7 +73,7 @@ func (*helperTestCommand) Help() string {
 }
 
 func (c *helperInputCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "helper", World: new(run.Request).World()}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "helper", World: new(run.Request).World()}, c.valueFlags)
 	if l.Refused == nil {
 		r, refused := findProvision(l.Manifest, c.Only)
 		if refused == nil {
@@ -125,7 +126,7 @@ func (f *trialFlags) helper(run string) (*helpertest.Helper, *exit.Refusal) {
 }
 
 func (c *helperRunCommand) run(a *app) []exit.Ending {
-	h, refused := c.helper(run.NewID(time.Now().UTC()))
+	h, refused := c.helper(project.NewID(time.Now().UTC()))
 	if refused != nil {
 		return a.printRefusal(refused)
 	}

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -55,12 +55,12 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "history", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "history", Named: true}, c.valueFlags), c.Output, c.StateDir)
+	o := a.openState(stateQuery{mode: "history", path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
 	snap, _, _ := a.readState(o)
 	if snap == nil {
 		return []exit.Ending{o.end}
 	}
-	runs, refused, err := selectRuns(snap, o.store.ReadRefused(), c.Since)
+	runs, refused, err := selectRuns(snap, o.Store.ReadRefused(), c.Since)
 	if err != nil {
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	}
@@ -112,11 +112,11 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "show", manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "show", Named: true}, c.valueFlags), c.Output, c.StateDir)
+	o := a.openState(stateQuery{mode: "show", path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
-	snap, err := o.store.Read()
+	snap, err := o.Store.Read()
 	if err != nil {
 		return a.refuseState(o, state.Refuse(err))
 	}

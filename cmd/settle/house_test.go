@@ -37,9 +37,15 @@ var rooms = map[string][]string{
 	"cmd/internal/runinfo":    {"model", "cmd/internal/exit"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/runinfo"},
+	// Of the packages below run, a project uses only these four, which know nothing of a run.
+	"cmd/internal/project": {
+		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded",
+		"cmd/internal/run/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
+	},
+
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
 	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
@@ -62,7 +68,7 @@ var libraries = map[string][]string{
 	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/login/probe"},
 	"filippo.io/age":                       {"cmd/internal/encrypted"},
 	"github.com/nats-io":                   {"cmd/settle-fleet"},
-	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/internal/cli/importer", "cmd/settle-fleet"},
+	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/project", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/internal/cli/importer", "cmd/settle-fleet"},
 	"github.com/expr-lang/expr":            {"model"},
 	"github.com/kballard/go-shellquote":    {"providers", "manifests", "cmd/internal/remote"},
 	"github.com/bmatcuk/doublestar/v4":     {"providers", "manifests", "cmd/internal/remote"},
@@ -292,4 +298,25 @@ func TestOnlyThePolicyKnowsSSHD(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A limit or a cache of loads has one place. The importer loads what it has made in memory, which is no project yet.
+func TestEveryLoadPassesThroughOneFile(t *testing.T) {
+	allowed := []string{"cmd/internal/project/read.go", "cmd/internal/cli/importer/check.go"}
+	loads := []string{"Read", "Load", "LoadGraph", "Render", "Identify"}
+	walkCode(t, filepath.Join(top, "cmd"), func(name string, file *ast.File) {
+		if slices.Contains(allowed, strings.TrimPrefix(filepath.ToSlash(name), top+"/")) {
+			return
+		}
+		ast.Inspect(file, func(n ast.Node) bool {
+			sel, ok := n.(*ast.SelectorExpr)
+			if !ok {
+				return true
+			}
+			if x, ok := sel.X.(*ast.Ident); ok && x.Name == "manifests" && slices.Contains(loads, sel.Sel.Name) {
+				t.Errorf("%s calls manifests.%s: ask package project", name, sel.Sel.Name)
+			}
+			return true
+		})
+	})
 }

@@ -8,10 +8,10 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/providers/facts"
 )
@@ -41,8 +41,8 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 }
 
 // inputs reads the values that the flags name, for these manifests.
-func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Values {
-	in := run.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
+func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) project.Values {
+	in := project.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	in.AnsibleManaged = operator.FindManaged
 	in.Inventory = sync.OnceValue(operator.FleetInventory)
@@ -72,7 +72,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Val
 	return in
 }
 
-func (a *app) valueFile(ctx context.Context, in *run.Values, flag, path string) manifests.ValueFile {
+func (a *app) valueFile(ctx context.Context, in *project.Values, flag, path string) manifests.ValueFile {
 	text, err := argfiles.ReadFile(ctx, path, a.in)
 	if err != nil && in.Refused == nil {
 		in.Refused = exit.Refuse(exit.Unreadable, "%s %s: %w", flag, path, argfiles.ExplainError(err, ": name a file that is there"))

@@ -7,20 +7,17 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 // load reads and decodes one manifest. The result holds its problems.
-func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loaded {
+func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *project.Loaded {
 	var preview operator.Preview
 	o.Version, o.Stdin = version, a.in
 	o.SupplyHosts = func(src manifests.Source, in *manifests.Inputs) (refused *exit.Refusal) {
@@ -34,7 +31,7 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 		if a.previewed != nil && preview.Files == nil && isYAML(src) {
 			return exit.Refuse(exit.Usage, "%s: --as needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml", src.Path)
 		}
-		if a.guest == nil && run.NeedsPeers(o.Mode) {
+		if a.guest == nil && project.NeedsPeers(o.Mode) {
 			return refuseWithoutSelf(src)
 		}
 		return nil
@@ -42,7 +39,7 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 	if a.guest != nil {
 		o.Guest = a.guest
 	}
-	l := run.Load(ctx, path, o)
+	l := project.Load(ctx, path, o)
 	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == "validate" && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}
@@ -50,11 +47,11 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 }
 
 // newReport returns the report of a manifest of which nothing is known yet.
-func newReport(mode, path string) model.Report { return run.NewReport(version, mode, path) }
+func newReport(mode, path string) model.Report { return project.NewReport(version, mode, path) }
 
 // supplyHosts gives a manifest with hosts the values of its first host, for the commands that connect to none.
 // It refuses to run such a manifest here, when it has come through a pipe that the flags could not look into.
-func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.LoadOptions, in *manifests.Inputs) (p operator.Preview, refused *exit.Refusal) {
+func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) (p operator.Preview, refused *exit.Refusal) {
 	info, err := os.Stat(src.Identity)
 	isFile, isRun := err == nil && info.Mode().IsRegular(), o.Mode == "plan" || o.Mode == "apply"
 	if a.guest != nil || slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]string{"validate", "list", "graph"}, o.Mode) {
@@ -65,7 +62,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 	case isRun:
 		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
 	default:
-		p, refused = operator.OpenPreview(ctx, head, a.previewed, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
+		p, refused = operator.OpenPreview(ctx, head, a.previewed, payload.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict})
 	}
 	if p.Payload != nil && refused == nil {
 		p.Supply(in)
@@ -74,7 +71,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 }
 
 // addPreview adds the problems of the other hosts.
-func addPreview(l *run.Loaded, p operator.Preview, strict bool) {
+func addPreview(l *project.Loaded, p operator.Preview, strict bool) {
 	for _, file := range p.Files {
 		if abs, err := filepath.Abs(file); err == nil {
 			l.Files.Read[abs] = nil // so in a directory it is not taken for a manifest
@@ -82,7 +79,7 @@ func addPreview(l *run.Loaded, p operator.Preview, strict bool) {
 	}
 	problems, warnings := slices.Concat(l.Report.Problems, p.Problems).Sort(), p.Warnings
 	if strict {
-		problems, warnings = run.RefuseWarnings(problems, warnings)
+		problems, warnings = project.RefuseWarnings(problems, warnings)
 	}
 	if l.Report.Problems, l.Report.Warnings = problems, append(l.Report.Warnings, warnings...); len(problems) > 0 {
 		l.Manifest, l.Whole = nil, nil
@@ -90,15 +87,9 @@ func addPreview(l *run.Loaded, p operator.Preview, strict bool) {
 	}
 }
 
-func newLoader() site.Loader {
-	return site.Loader{Limits: run.LoadLimits(), Types: func(src manifests.Source) (manifests.Source, []model.Type) {
-		return typetable.ShareBudget(src, resources.World{})
-	}}
-}
-
 // loadAlone loads a manifest for a command that only needs signals handled while
 // it loads.
-func (a *app) loadAlone(path string, o run.LoadOptions, f valueFlags) *run.Loaded {
+func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *project.Loaded {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	o.Values = a.inputs(ctx, f, path)
@@ -107,14 +98,14 @@ func (a *app) loadAlone(path string, o run.LoadOptions, f valueFlags) *run.Loade
 
 // printProblems prints why a command that makes no report cannot do its work, to
 // standard error and as annotations of the pipeline.
-func (a *app) printProblems(l *run.Loaded) {
+func (a *app) printProblems(l *project.Loaded) {
 	p := publish.NewPipeline("auto", a.err, a.Quiet) // first: it keeps the CI system from reading the problems as commands
 	publish.PrintProblems(a.err, &l.Report, a.Quiet)
 	p.Annotate([]model.Report{l.Report})
 }
 
 // reportRefusal prints why a manifest was refused, in the format that was asked for.
-func (a *app) reportRefusal(l *run.Loaded, format string) exit.Ending {
+func (a *app) reportRefusal(l *project.Loaded, format string) exit.Ending {
 	e := exit.Ending{Refused: l.Refused, Report: &l.Report}
 	e.Finish()
 	a.printProblems(l)

@@ -6,7 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 

@@ -1,12 +1,9 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/manifests"
 )
 
 type owedCommand struct {
@@ -31,9 +28,8 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "owed", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "owed"}, c.valueFlags)
-	whole := !a.identify(l) && !l.IsIncomplete
-	o := a.open(l, c.Output, c.StateDir)
+	o := a.openState(stateQuery{mode: "owed", path: c.Manifest, needs: project.NeedsResourcesOrName, format: c.Output, dir: c.StateDir}, c.valueFlags)
+	whole := o.Excused == nil && !o.IsIncomplete
 	snap, memory, others := a.readState(o)
 	if snap == nil {
 		return []exit.Ending{o.end}
@@ -50,19 +46,4 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 		a.say("nothing is owed in " + o.Report.State.Dir)
 	}
 	return []exit.Ending{o.end}
-}
-
-// identify accepts a manifest with problems, such as a missing include, by its name
-// alone: its owed refreshes can still be listed.
-func (a *app) identify(l *run.Loaded) bool {
-	if l.Refused == nil || l.Refused.Code != exit.Invalid {
-		return false
-	}
-	m, _ := manifests.Identify(l.Source)
-	if m == nil {
-		return false
-	}
-	a.err.Warn(fmt.Sprintf("%s: what it holds now is not known", l.Refused.Error()))
-	l.Manifest, l.Whole, l.Refused, l.Report.Error = m, m, nil, ""
-	return true
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -66,7 +66,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 			return err
 		})
 	}
-	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "pause", Named: true}, c.valueFlags), "text", c.StateDir)
+	o := a.openState(stateQuery{mode: "pause", path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -105,7 +105,7 @@ func (c *resumeCommand) run(a *app) []exit.Ending {
 			return a.printResumed(was, err)
 		})
 	}
-	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "resume", Named: true}, c.valueFlags), "text", c.StateDir)
+	o := a.openState(stateQuery{mode: "resume", path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -115,7 +115,7 @@ func (c *resumeCommand) run(a *app) []exit.Ending {
 			return err
 		}
 		// settle pause --all is a pause of its own, and may still be in force
-		left, err := o.store.Paused(time.Now())
+		left, err := o.Store.Paused(time.Now())
 		if left != nil {
 			a.say("but every manifest is " + left.Error())
 		}

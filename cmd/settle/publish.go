@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -24,19 +25,19 @@ func (a *app) publishOptions(mode string, f reportFlags) publish.Options {
 }
 
 // published returns the manifest as a publisher needs it.
-func published(l *run.Loaded) publish.Run {
+func published(l *project.Loaded) publish.Run {
 	return publish.Run{Manifest: l.Manifest, Report: &l.Report, Redact: l.Redactor.RedactPaths, Secrets: l.Secrets}
 }
 
 // closeReports writes the report files and all output that needs every report.
 // A file that cannot be written changes how each manifest ended. It returns
 // whether all files were written.
-func (a *app) closeReports(show *publish.Publisher, all []*run.Loaded, endings []exit.Ending) bool {
+func (a *app) closeReports(show *publish.Publisher, j *run.Request, all []*project.Loaded, endings []exit.Ending) bool {
 	var families []render.Family
 	if show.Wants("metrics") {
 		var tallies []*run.Tally
 		for _, l := range all {
-			tallies = append(tallies, l.FinishTally())
+			tallies = append(tallies, j.FinishTally(l))
 		}
 		families = listFamilies(tallies)
 	}

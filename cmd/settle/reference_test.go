@@ -16,7 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"

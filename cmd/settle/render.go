@@ -4,13 +4,11 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 type renderCommand struct {
@@ -38,11 +36,11 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "render", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "render", Strict: c.Strict}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "render", Strict: c.Strict}, c.valueFlags)
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	text, problems, warnings := manifests.Render(typetable.ShareBudget(l.Source, resources.World{}))
+	text, problems, warnings := project.Render(l.Source)
 	if len(problems) > 0 { // an included file has changed, or the budget is exhausted only now
 		l.Report.Problems = problems
 		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Source.Path, model.CountNoun(len(problems), "problem")))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -42,7 +43,7 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 		j.LastingLogin = a.guest.Login().User()
 	}
 	o := j.LoadOptions(a.inputs(ctx, j.values, paths...))
-	var all []*run.Loaded
+	var all []*project.Loaded
 	for _, path := range defaultToSettleYAML(paths) {
 		all = append(all, a.load(ctx, path, o))
 	}
@@ -55,7 +56,7 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 
 // runManifests runs the manifests in turn. When one of them is refused, none is run,
 // and the report of each says why.
-func (a *app) runManifests(ctx context.Context, j *job, all []*run.Loaded) []exit.Ending {
+func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) []exit.Ending {
 	show := a.newPublisher(j.Mode, j.report, len(all) > 1)
 	for _, l := range all {
 		if l.Whole == nil {
@@ -70,7 +71,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*run.Loaded) []exi
 	}
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, j.Grace) })
 	defer a.signals.Announce(nil)
-	blocker := run.FindRefused(all)
+	blocker := project.FindRefused(all)
 	endings := make([]exit.Ending, len(all))
 	for i, l := range all {
 		l.Report.Labels = j.Labels
@@ -86,7 +87,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*run.Loaded) []exi
 			blocker = l
 		}
 	}
-	if !a.closeReports(show, all, endings) && j.Mode == "apply" {
+	if !a.closeReports(show, &j.Request, all, endings) && j.Mode == "apply" {
 		for i, l := range all {
 			if l.Refused == nil {
 				j.RecordLateError(ctx, l, endings[i])

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 )
 
@@ -31,9 +31,9 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 		j.unreadPlan = refused
 		return a.runRemote(j, &c.Remote, paths, false)
 	case refused != nil:
-		l := &run.Loaded{Report: newReport(j.Mode, c.Plan)}
+		l := &project.Loaded{Report: newReport(j.Mode, c.Plan)}
 		l.Refuse(refused)
-		return a.runManifests(context.Background(), j, []*run.Loaded{l})
+		return a.runManifests(context.Background(), j, []*project.Loaded{l})
 	}
 	return a.walk(j, paths)
 }

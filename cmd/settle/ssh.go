@@ -11,9 +11,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -35,7 +35,7 @@ func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flag
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
 		Payload: payload.Options{
 			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
-			Private: append(values.files(), in.Files...), Loader: newLoader(),
+			Private: append(values.files(), in.Files...),
 		},
 	}
 }

@@ -53,7 +53,7 @@ func (a *app) listRelease(path string, lists []string) error {
 	}
 	in := a.inputs(ctx, valueFlags{}, path)
 	in.AllowMissingKey()
-	listing, err := payload.ListRelease(ctx, payload.Options{Path: path, Inputs: in.Inputs, Vault: in.Vault, Loader: newLoader()}, variants)
+	listing, err := payload.ListRelease(ctx, payload.Options{Path: path, Inputs: in.Inputs, Vault: in.Vault}, variants)
 	if err != nil {
 		listing.Error = err.Error()
 	}
@@ -101,7 +101,7 @@ func (a *app) serve() error {
 	}
 	report := newReport(g.Args[0], g.Site.Manifest)
 	var e exit.Ending
-	if report.Problems, e.Refused = g.Enter(newLoader(), b.inputs(ctx, values).Inputs); e.Refused == nil {
+	if report.Problems, e.Refused = g.Enter(b.inputs(ctx, values).Inputs); e.Refused == nil {
 		e = b.runCommand(nil, c)[0]
 	}
 	if e.Report == nil {
@@ -120,7 +120,7 @@ func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command)
 	a.err = terminal.NewConsole(&said, terminal.Options{Color: "never", Quiet: general.Quiet, Verbose: general.Verbose})
 	report := newReport(a.guest.Args[0], a.guest.Site.Manifest)
 	e := exit.Ending{Report: &report}
-	if _, e.Refused = a.guest.Enter(newLoader(), a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
+	if _, e.Refused = a.guest.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
 		e = append(a.runCommand(nil, c), e)[0]
 	}
 	e.Report = &report

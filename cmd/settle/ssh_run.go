@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/providers/posix"
 )
 

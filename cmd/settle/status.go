@@ -9,10 +9,11 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/status"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 )
 
@@ -85,19 +86,19 @@ func (c *statusCommand) askHosts(a *app, path string) (site status.Site, end exi
 
 // askMachine reads the status of this machine. The site has no host after a refusal.
 func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Ending) {
-	o := a.openByName(stateQuery{mode: "status", path: path, name: c.Name, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	o := a.openState(stateQuery{mode: "status", path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
 		return status.Site{}, o.end
 	}
-	h := status.Read(context.Background(), o.store, status.Options{
+	h := status.Read(context.Background(), o.Store, status.Options{
 		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
-	if visit := identity.DecodeVisit(o.store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
+	if visit := identity.DecodeVisit(o.Store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
 		h.KnownAs, h.IsMistaken = visit.OwnName(), visit.IsMistaken(a.guest.Host, a.guest.LeadsElsewhere)
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == render.HostNew { // perhaps only sudo is missing
-		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
+		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}
 	}

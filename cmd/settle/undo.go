@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -121,9 +122,9 @@ func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending
 	if a.guest != nil {
 		j.Gate = a.guest.OpenGate(false) // an undo asks no checks, and may go back to a run that failed too
 	}
-	l := &run.Loaded{Report: newReport(mode, c.Name), Manifest: &model.Manifest{Identity: c.Name}}
+	l := project.FromName(newReport(mode, c.Name), c.Name, "")
 	if c.Name == "" {
-		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true, MayBeBroken: true}, valueFlags{})
+		l = a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode, Needs: project.NeedsNameLine}, valueFlags{})
 	}
 	ctx, stop := a.signals.Watch(context.Background(), grace)
 	defer stop()
@@ -135,6 +136,6 @@ func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending
 	show.Begin(current)
 	endings := []exit.Ending{j.RunUndo(ctx, l, publish.Progress{Publisher: show}, q)}
 	show.End(l.Redactor.Redact)
-	a.closeReports(show, nil, endings)
+	a.closeReports(show, j, nil, endings)
 	return endings
 }

@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -46,14 +47,14 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	a.previewed = c.As
-	o := run.LoadOptions{Version: version, Mode: "validate", Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
+	o := project.LoadOptions{Version: version, Mode: "validate", Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))
 	for i, path := range paths {
 		found[i], wrong[i] = argfiles.ListManifests(path)
 	}
 	o.Elsewhere = a.declaredByOthers(ctx, slices.Concat(found...))
-	var all []*run.Loaded
+	var all []*project.Loaded
 	for i, path := range paths {
 		if wrong[i] != nil {
 			all = append(all, o.RefuseUnreadable(path, wrong[i]))
@@ -73,15 +74,15 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 		show.End(l.Redactor.Redact)
 		endings = append(endings, e)
 	}
-	a.closeReports(show, all, endings)
+	a.closeReports(show, new(run.Request), all, endings)
 	return endings
 }
 
 // dropIncluded leaves out files that another file includes. Such a file need not be
 // valid alone, and its problems are reported there. Of files that include each other
 // the first one stays.
-func dropIncluded(all []*run.Loaded) []*run.Loaded {
-	var kept []*run.Loaded
+func dropIncluded(all []*project.Loaded) []*project.Loaded {
+	var kept []*project.Loaded
 	for i, l := range all {
 		part := false
 		for j, other := range all {
@@ -95,7 +96,7 @@ func dropIncluded(all []*run.Loaded) []*run.Loaded {
 }
 
 // includes reports whether a manifest has read another file.
-func includes(l, part *run.Loaded) bool {
+func includes(l, part *project.Loaded) bool {
 	if l.Files == nil {
 		return false
 	}
@@ -105,8 +106,8 @@ func includes(l, part *run.Loaded) bool {
 
 // loadListed loads the manifests of a directory, or one file. Files that others of them
 // include are left out.
-func (a *app) loadListed(ctx context.Context, files []string, o run.LoadOptions) []*run.Loaded {
-	var all []*run.Loaded
+func (a *app) loadListed(ctx context.Context, files []string, o project.LoadOptions) []*project.Loaded {
+	var all []*project.Loaded
 	for _, file := range files {
 		all = append(all, a.load(ctx, file, o))
 	}

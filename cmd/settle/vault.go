@@ -7,8 +7,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 )
 
 // vaultFlags give the passwords of ansible-vault.

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/model"
@@ -19,7 +20,7 @@ import (
 const accessTopic = "access-guide"
 
 // TestAccess makes the tests of the key access for a manifest of Prepare. It returns no rows after refusing the manifest.
-func (j *Request) TestAccess(ctx context.Context, l *Loaded) (rows model.AccessRows, violations model.Openings) {
+func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model.AccessRows, violations model.Openings) {
 	switch {
 	case l.Refused != nil:
 	case l.Whole.Access == nil:
@@ -27,7 +28,7 @@ func (j *Request) TestAccess(ctx context.Context, l *Loaded) (rows model.AccessR
 	case os.Geteuid() != 0:
 		l.Refuse(refuseUnprivileged(l.Whole.Access))
 	case l.Whole.Access.IsUnknown:
-		l.Refuse(l.refuseAccess(describeUnknown(l.Whole.Access)))
+		l.Refuse(refuseAccess(l, describeUnknown(l.Whole.Access)))
 	default:
 		var beside sync.WaitGroup
 		beside.Go(func() { violations = j.findViolations(ctx, l) })
@@ -38,9 +39,9 @@ func (j *Request) TestAccess(ctx context.Context, l *Loaded) (rows model.AccessR
 }
 
 // findViolations reads from the state which keys and addresses have gone.
-func (j *Request) findViolations(ctx context.Context, l *Loaded) model.Openings {
+func (j *Request) findViolations(ctx context.Context, l *project.Loaded) model.Openings {
 	var former tested.Memory
-	if store, err := j.findState(l); err == nil && l.Whole.Identity != "" {
+	if store, err := l.LocateState(j.StateDir); err == nil && l.Whole.Identity != "" {
 		former = tested.DecodeMemory(store.ReadAccess())
 	}
 	machine := j.describeMachine()
@@ -57,7 +58,7 @@ func describeUnknown(list *model.Access) model.Problem {
 	}}
 }
 
-func (l *Loaded) refuseAccess(problems ...model.Problem) *exit.Refusal {
+func refuseAccess(l *project.Loaded, problems ...model.Problem) *exit.Refusal {
 	if len(problems) == 0 {
 		return nil
 	}
@@ -104,12 +105,12 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	case r.Machine == nil && os.Geteuid() != 0 && (r.Mode == "apply" || r.isRehearsal()):
 		return refuseUnprivileged(list)
 	case list.IsUnknown && !r.SkipGuards:
-		return r.l.refuseAccess(describeUnknown(list))
+		return refuseAccess(r.l, describeUnknown(list))
 	}
 	if r.l.Report.State.Dir != "" {
-		r.access = tested.DecodeMemory(r.l.locateState().ReadAccess())
+		r.access = tested.DecodeMemory(r.l.Store.ReadAccess())
 	}
-	return r.l.refuseAccess(append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
+	return refuseAccess(r.l, append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
 }
 
 // listUnknownAdmins looks up the new admins that no resource declares. A former admin who is gone must not stop each run.
@@ -141,7 +142,7 @@ func mayCreateUser(r *model.Resource, name string) bool {
 // findBlindMove refuses to replace all addresses in a run without a connection. The test believes the key from, so
 // it would pass with one typo both there and in the firewall.
 func (r *run) findBlindMove(list *model.Access) []model.Problem {
-	if !r.access.Moves(list) || r.l.options.Guest != nil || resources.HasConnection() {
+	if !r.access.Moves(list) || r.l.Guest != nil || resources.HasConnection() {
 		return nil
 	}
 	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -14,34 +16,34 @@ import (
 // lookAhead reads the declared facts for which nothing is due before the run, and loads the manifest with them.
 // It plans the resources that the facts require. It leaves all that to the run when the state says that the
 // run may have to wait, or is refused.
-func (j *Request) lookAhead(ctx context.Context, l *Loaded) {
-	if l.Refused != nil || len(l.facts.Unread) == 0 {
+func (j *Request) lookAhead(ctx context.Context, l *project.Loaded) {
+	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
 	}
 	memory, ok := j.peekState(l)
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		t.Ask.Recall = l.options.guards.Recall
+		t.Ask.Recall = l.Guards.Recall
 		return engine.Preview(ctx, t)
 	}
 	for goesOn := ok; goesOn && l.Refused == nil; {
-		l.facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
+		l.Facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
 		memory.Owe(oweByHand(l.Whole, j.Refresh, l.Report.Run))
-		readable, required := l.facts.ListReadable(j.saved)
+		readable, required := l.Facts.ListReadable(j.saved)
 		var planned []model.Result
 		if len(required) > 0 {
 			plan := &model.Plan{Manifest: model.Selection{Only: required}.Select(l.Whole), Memory: memory}
 			planned = walk.Foresee(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
-		goesOn = l.facts.ReadSettled(ctx, readable, planned)
+		goesOn = l.Facts.ReadSettled(ctx, readable, planned)
 		if goesOn || len(required) > 0 { // after a plan alone too: types keep what they have foreseen
-			l.decode(ctx)
+			l.Decode(ctx)
 		}
 	}
 }
 
 // peekState reads the state without its lock. ok is false when an apply cannot go on from it at once.
-func (j *Request) peekState(l *Loaded) (memory model.Memory, ok bool) {
-	store, err := j.findState(l)
+func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
+	store, err := l.LocateState(j.StateDir)
 	if err != nil || j.NoState || l.Manifest.Identity == "" {
 		return model.Replay(nil), true
 	}
@@ -50,7 +52,8 @@ func (j *Request) peekState(l *Loaded) (memory model.Memory, ok bool) {
 	if err != nil || j.Mode == "apply" && j.saved == nil && (snap.Active != nil || pause != nil) {
 		return memory, false
 	}
-	l.read.Load, l.lookedAt = store.ReadInputs, snap.Position()
+	l.InputFiles.Load = store.ReadInputs
+	j.lookedAt = entry.Put(j.lookedAt, l, snap.Position())
 	return snap.Memory(), true
 }
 
@@ -58,10 +61,10 @@ func (j *Request) peekState(l *Loaded) (memory model.Memory, ok bool) {
 // does not help, the resources that wait fail in the next pass.
 func (r *run) readFacts(ctx context.Context, ready []string) {
 	l := r.l
-	if !l.facts.Read(ctx, ready, r.done) { // another pass would end at the same resource
-		l.facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
+	if !l.Facts.Read(ctx, ready, r.done) { // another pass would end at the same resource
+		l.Facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
 	} else if err := r.loadAgain(ctx); err != nil {
-		l.facts.Abandon(l.Whole, err)
+		l.Facts.Abandon(l.Whole, err)
 	}
 	unfollowed := r.state.Append(r.state.followFacts(l, true), false)
 	unsaved := r.saveClaims()
@@ -71,7 +74,7 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 // loadAgain replaces the manifest by one with the facts that the run has read, if that one is valid.
 func (r *run) loadAgain(ctx context.Context) error {
 	next := *r.l
-	next.decode(ctx)
+	next.Decode(ctx)
 	if next.Refused != nil {
 		cause := next.Refused.Error()
 		if problems := next.Report.Problems; len(problems) > 0 {
@@ -82,16 +85,16 @@ func (r *run) loadAgain(ctx context.Context) error {
 	known := r.l.Report.Warnings
 	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
 	next.Report.Warnings = slices.Concat(known, added)
-	next.Manifest = next.facts.Succeed(r.l.Manifest, next.Whole, r.Selection, r.planned)
+	next.Manifest = next.Facts.Succeed(r.l.Manifest, next.Whole, r.Selection, r.planned)
 	*r.l = next
 	return nil
 }
 
 // followFacts brings the state up to date with the names that resources have with the facts so far.
 // It returns the records for the journal.
-func (m *memory) followFacts(l *Loaded, hasWalked bool) []model.Record {
+func (m *memory) followFacts(l *project.Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
-		l.facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
+		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		return nil
 	}
 	owed := m.Owed
@@ -99,5 +102,5 @@ func (m *memory) followFacts(l *Loaded, hasWalked bool) []model.Record {
 		now := m.locked.Memory()
 		owed, m.Creations = now.Owed, now.Creations
 	}
-	return append(l.facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.facts.DropLastStates(l.Whole, &m.Memory)...)
+	return append(l.Facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.Facts.DropLastStates(l.Whole, &m.Memory)...)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -37,7 +38,7 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 	if err := r.saveVisit(); err != nil {
 		return state.Refuse(err)
 	}
-	if path := manifestPath(r.l); r.state.locked != nil && path != "" && path != r.state.Manifest {
+	if path := r.l.AbsolutePath(); r.state.locked != nil && path != "" && path != r.state.Manifest {
 		r.state.locked.Precede(model.Record{Kind: model.RecordManifest, Path: path})
 	}
 	return state.Refuse(r.takeFormerName(ctx, &described.State))
@@ -51,13 +52,13 @@ func (r *run) tell(f *identity.Finding) {
 		r.note(f.Message, f.Suggestion)
 		r.show.Insist(r.l.Report.Warnings[len(r.l.Report.Warnings)-1])
 	case identity.Warns:
-		r.l.warn(f.Message, f.Suggestion)
+		r.l.Warn(f.Message, f.Suggestion)
 	case identity.WarnsOfRefusal:
 		if f.IsWaiting { // a pull is not refused, and no saved plan is rehearsed with --follow
-			r.l.warn(f.Message, f.Suggestion)
+			r.l.Warn(f.Message, f.Suggestion)
 			return
 		}
-		r.l.warn(willRefuse+f.Message, f.Suggestion)
+		r.l.Warn(willRefuse+f.Message, f.Suggestion)
 	default:
 		r.note(f.Message, f.Suggestion)
 	}
@@ -68,15 +69,15 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 	described := &identity.Run{
 		IsPlan: r.state.locked == nil, IsPartial: !r.Selection.SelectsAll(), Adopt: r.Adopt, Older: r.Older, Follow: r.Follow,
 		Started: r.l.Report.Started, Now: r.began,
-		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: manifestPath(r.l), Edition: m.Edition},
-		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.locateState().ReadVisit()),
+		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: r.l.AbsolutePath(), Edition: m.Edition},
+		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.Store.ReadVisit()),
 	}
 	described.Commit = r.describeCommit(ctx, described)
 	return described
 }
 
 func (r *run) describeState() identity.State {
-	m, opened := r.l.Whole, r.l.locateState()
+	m, opened := r.l.Whole, r.l.Store
 	s := identity.State{
 		IsOfFormerName: opened.Identity == m.FormerName, LastPath: r.state.Manifest, HasWork: hasWork(&r.state.Memory),
 		IsIdle: func(name string, since time.Time) bool { return opened.Named(name).IsIdleSince(since) },
@@ -90,7 +91,7 @@ func (r *run) describeState() identity.State {
 	if m.FormerName != "" && opened.Identity == m.Identity {
 		describeFormerName(&s, opened, opened.Named(m.FormerName))
 	}
-	if rival := journal.FindRival(s.LastPath, manifestPath(r.l)); !slices.Contains(r.together, rival) {
+	if rival := journal.FindRival(s.LastPath, r.l.AbsolutePath()); !slices.Contains(r.together, rival) {
 		s.Rival = rival
 	}
 	if !opened.HasState() && m.Name != "" {
@@ -114,12 +115,13 @@ func describeFormerName(s *identity.State, own, former journal.Store) {
 func hasWork(m *model.Memory) bool { return len(m.Owed)+len(m.Unfinished) > 0 }
 
 func (r *run) describeHost() identity.Host {
-	inv := r.l.inventory()
+	inv := r.l.Inventory()
 	h := identity.Host{
-		IsListed: inv.IsListed, HasGroups: inv.HasGroups, Values: inv.Names, ListLacking: r.l.listLacking,
-		ReadsGroups: r.l.peers.ReadsGroups, ReadsPeers: len(r.l.peers.Reads) > 0,
+		IsListed: inv.IsListed, HasGroups: inv.HasGroups, Values: inv.Names,
+		ListLacking: func(names []string) []string { return listLacking(r.l, names) },
+		ReadsGroups: r.l.Peers.ReadsGroups, ReadsPeers: len(r.l.Peers.Reads) > 0,
 	}
-	if guest := r.l.options.Guest; guest != nil {
+	if guest := r.l.Guest; guest != nil {
 		h.Name, _ = guest.Visitor()
 		h.IsOverSSH, h.LeadsElsewhere = true, guest.LeadsElsewhere
 	} else if inv.FactsFile != "" { // with --as
@@ -129,7 +131,7 @@ func (r *run) describeHost() identity.Host {
 }
 
 // listLacking is identity.Host.ListLacking. A file of values, or an inventory, stands for all of them.
-func (l *Loaded) listLacking(names []string) []string {
+func listLacking(l *project.Loaded, names []string) []string {
 	in := &l.Source
 	if len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil {
 		return nil
@@ -147,15 +149,15 @@ func (l *Loaded) listLacking(names []string) []string {
 
 // describeCommit returns the checkout of the operator, or one on the host itself. Only a host of an inventory asks git for that.
 func (r *run) describeCommit(ctx context.Context, described *identity.Run) *identity.Commit {
-	if guest := r.l.options.Guest; guest != nil {
-		_, project := guest.Visitor()
-		return &identity.Commit{Checkout: project, Has: guest.HasCommit, FindEdit: guest.FindEdit}
+	if guest := r.l.Guest; guest != nil {
+		_, visitor := guest.Visitor()
+		return &identity.Commit{Checkout: visitor, Has: guest.HasCommit, FindEdit: guest.FindEdit}
 	}
 	isOfInventory := described.Visit.Commit != "" || described.Host.Name != ""
 	if !isOfInventory || described.Manifest.Path == "" {
 		return nil
 	}
-	dir := r.l.readCheckout(ctx)
+	dir := r.l.ReadCheckout(ctx)
 	if dir.Commit == "" {
 		return nil
 	}
@@ -180,7 +182,7 @@ func (r *run) saveVisit() error {
 // finishVisit saves what is known only at the end of an apply.
 func (r *run) finishVisit() error {
 	if r.otherName != "" && r.l.Report.Summary.Count[model.Changed] > 0 {
-		r.visit.AddName(r.l.inventory().Name)
+		r.visit.AddName(r.l.Inventory().Name)
 	}
 	r.visit.IsRenamed = false
 	return r.saveVisit()
@@ -188,13 +190,13 @@ func (r *run) finishVisit() error {
 
 // DescribeNameConflict returns the warning of a command that only reads about another manifest with the same name, or "".
 // Such a command may be behind the checkout from which the state was last applied.
-func DescribeNameConflict(ctx context.Context, l *Loaded, store journal.Store, m *model.Memory) string {
-	rival := journal.FindRival(m.Manifest, manifestPath(l))
+func DescribeNameConflict(ctx context.Context, l *project.Loaded, store journal.Store, m *model.Memory) string {
+	rival := journal.FindRival(m.Manifest, l.AbsolutePath())
 	if rival == "" || store.Identity != l.Manifest.Identity {
 		return ""
 	}
 	if v := identity.DecodeVisit(store.ReadVisit()); model.JoinsCheckouts.In(v.Edition) {
-		if project := l.findCheckout(ctx); project.Commit != "" && v.IsOfFile(identity.NameFile(project, manifestPath(l)), m.Manifest) {
+		if own := l.FindCheckout(ctx); own.Commit != "" && v.IsOfFile(identity.NameFile(own, l.AbsolutePath()), m.Manifest) {
 			return ""
 		}
 	}

@@ -12,7 +12,7 @@ func (r *run) saveKeptGates() error {
 	if r.state.locked == nil {
 		return nil
 	}
-	known := r.l.locateState().ReadKeptGates()
+	known := r.l.Store.ReadKeptGates()
 	var kept []model.LeftBehind
 	for i := range r.l.Report.LeftBehind {
 		l := &r.l.Report.LeftBehind[i]

@@ -12,9 +12,9 @@ func (r *run) saveQuestions() error {
 	if r.state.locked == nil {
 		return nil
 	}
-	store := r.l.locateState()
+	store := r.l.Store
 	apply := questions.Apply{
-		Manifest: cmp.Or(r.withFacts, r.l.Whole), Types: r.l.types, Report: &r.l.Report, Secrets: r.l.Secrets,
+		Manifest: cmp.Or(r.withFacts, r.l.Whole), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).HoldWholeRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(questions.Decode(store.ReadQuestions())).Encode())

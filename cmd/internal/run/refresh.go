@@ -2,17 +2,17 @@ package run
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/model"
 )
 
 // resolveRefreshes finds the resources of --refresh and returns their references with
 // types. A resource that no manifest has, or that is not part of this run, is a mistake
 // in the command line: then all manifests are refused.
-func resolveRefreshes(all []*Loaded, refs []string) []string {
-	if len(refs) == 0 || FindRefused(all) != nil {
+func resolveRefreshes(all []*project.Loaded, refs []string) []string {
+	if len(refs) == 0 || project.FindRefused(all) != nil {
 		return refs
 	}
 	var selected, whole []*model.Manifest
@@ -68,33 +68,12 @@ func refuseInstances(manifests []*model.Manifest, refs []string) *exit.Refusal {
 func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
 	for _, m := range manifests {
 		for i := range m.Resources {
-			if r := &m.Resources[i]; r.Off != "" && isNamed(r, refs) {
+			if r := &m.Resources[i]; r.Off != "" && project.IsNamed(r, refs) {
 				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())
 			}
 		}
 	}
 	return nil
-}
-
-// isNamed reports whether one of the references, which have types, names a resource.
-func isNamed(r *model.Resource, refs []string) bool {
-	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
-}
-
-// dropRefreshed drops the warnings that nothing refreshes a resource which --refresh
-// names. With --strict they would refuse the run that refreshes it.
-func dropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
-	if len(refs) == 0 {
-		return warnings
-	}
-	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
-	refreshed := map[string]bool{}
-	for i := range m.Resources {
-		if r := &m.Resources[i]; isNamed(r, s.Only) {
-			refreshed[r.ID()] = true
-		}
-	}
-	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
 }
 
 // oweByHand returns the records that owe a refresh to each resource of --refresh.
@@ -104,7 +83,7 @@ func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Re
 	}
 	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
 	for i := range m.Resources {
-		if r := &m.Resources[i]; isNamed(r, s.Only) {
+		if r := &m.Resources[i]; project.IsNamed(r, s.Only) {
 			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: run})
 		}
 	}
@@ -113,7 +92,7 @@ func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Re
 
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
 // anything runs, so that a refresh that fails stays owed.
-func (m *memory) oweRefreshes(l *Loaded, refs []string) error {
+func (m *memory) oweRefreshes(l *project.Loaded, refs []string) error {
 	records := oweByHand(l.Manifest, refs, l.Report.Run)
 	if len(records) == 0 {
 		return nil

@@ -16,7 +16,7 @@ func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
 	if m.FormerName == "" {
 		return nil
 	}
-	former := r.l.locateState().Named(m.FormerName)
+	former := r.l.Store.Named(m.FormerName)
 	switch {
 	case s.IsTwofold && r.Adopt:
 		return r.adoptState(ctx, former)
@@ -25,7 +25,7 @@ func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
 	case s.IsOfFormerName:
 		err := r.state.locked.Rename(m.Identity)
 		if err == nil {
-			r.l.store.Identity = m.Identity
+			r.l.Store.Identity = m.Identity
 		}
 		return err
 	}

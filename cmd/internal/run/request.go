@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -61,13 +62,16 @@ type Request struct {
 	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
 	Gate func(context.Context) bool
 
-	made     *model.SavedPlan // the plan that this request has made
-	loaded   []*Loaded        // all manifests of this command
-	together []string         // absolute paths of all manifests of this command
-	saved    *model.SavedPlan // the plan that apply is held to
+	made     *model.SavedPlan  // the plan that this request has made
+	loaded   []*project.Loaded // all manifests of this command
+	together []string          // absolute paths of all manifests of this command
+	saved    *model.SavedPlan  // the plan that apply is held to
 
 	planned  map[string]model.SavedDecision // of saved, by id
 	readings map[string]model.Reading       // the facts that the plan of --confirm has read
+
+	lookedAt map[*project.Loaded]string // the position of the journal at the look-ahead
+	tallies  map[*project.Loaded]*Tally // of the manifests that were applied
 }
 
 // World returns the settings that resource types need: of this process and of the flags.
@@ -80,16 +84,16 @@ func (j *Request) World() resources.World {
 }
 
 // LoadOptions returns how to load the manifests of the request.
-func (j *Request) LoadOptions(values Values) LoadOptions {
-	return LoadOptions{Mode: j.Mode, Strict: j.Strict, refresh: j.Refresh, World: j.World(), Values: values, readings: j.readings}
+func (j *Request) LoadOptions(values project.Values) project.LoadOptions {
+	return project.LoadOptions{Mode: j.Mode, Strict: j.Strict, Refresh: j.Refresh, World: j.World(), Values: values, Readings: j.readings}
 }
 
 // Prepare selects the resources of the loaded manifests, and refuses those that cannot run. It sees
 // every manifest before any runs, so that nothing runs when one of them has a problem.
-func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
+func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 	j.loaded = all
 	for i, l := range all {
-		l.facts.SkipCommands = j.SkipGuards
+		l.Facts.SkipCommands = j.SkipGuards
 		if i == 0 || j.Mode == "plan" { // an earlier manifest may change the facts of a later one
 			j.lookAhead(ctx, l)
 		}
@@ -97,7 +101,7 @@ func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
 	for _, l := range all {
 		if l.Refused == nil {
-			j.together = append(j.together, manifestPath(l))
+			j.together = append(j.together, l.AbsolutePath())
 		}
 	}
 	j.Refresh = resolveRefreshes(all, j.Refresh)
@@ -112,7 +116,7 @@ func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
 
 // checkPermission refuses a manifest that this user, or this system, cannot run. It is
 // checked before anything runs.
-func (j *Request) checkPermission(l *Loaded) {
+func (j *Request) checkPermission(l *project.Loaded) {
 	if runtime.GOOS == "windows" {
 		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows; validate, graph, list, schema and explain do", l.Report.Manifest, j.Mode))
 		return
@@ -168,7 +172,7 @@ func (j *Request) sum(create bool) model.KeyedSum {
 // wait for commands. Without it the scheduler's monitor wakes every 20 µs to take
 // a processor from a job that waits: with two jobs on two cores that was a third
 // of all context switches and a twentieth of the CPU time. GOMAXPROCS wins.
-func addProcessor(j *Request, all []*Loaded) {
+func addProcessor(j *Request, all []*project.Loaded) {
 	most := 0
 	for _, l := range all {
 		if l.Manifest != nil {

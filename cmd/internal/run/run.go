@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
@@ -49,7 +50,7 @@ type Progress interface {
 // run is the plan or the apply of one manifest.
 type run struct {
 	*Request
-	l     *Loaded
+	l     *project.Loaded
 	show  Progress
 	state *memory
 	began time.Time
@@ -72,7 +73,7 @@ type run struct {
 
 // Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
 // leaves, and returns how it ended. The report is complete then.
-func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending {
+func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exit.Ending {
 	r := &run{Request: j, l: l, show: show, end: exit.Ending{Detailed: j.DetailedExitcode, Report: &l.Report, Began: time.Now()}}
 	r.end.Redact = r.redact
 	if !r.open(ctx) {
@@ -81,7 +82,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()
-	l.testsAccess, l.handOver = r.supervisor.Logins().TestsAccess, r.supervisor.Logins().HandOver
+	l.TestsAccess, l.HandOver = r.supervisor.Logins().TestsAccess, r.supervisor.Logins().HandOver
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())
@@ -119,8 +120,8 @@ func (r *run) open(ctx context.Context) bool {
 	if l.Refused != nil {
 		return false
 	}
-	if l.lookedAt != r.state.place { // another apply has run since the look-ahead
-		l.options.guards.Forget()
+	if r.lookedAt[l] != r.state.place { // another apply has run since the look-ahead
+		l.Guards.Forget()
 	}
 	r.sumSources()
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
@@ -157,13 +158,13 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 // walk lets the engine walk a schedule.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
-		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.facts,
+		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.Facts,
 		RunID: r.l.Report.Run, BackupDir: r.backupDir(), Strict: r.Strict && r.Mode == "apply", Again: r.Again,
 		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, ConfirmAccess: r.supervisor.Logins().ConfirmAccess,
 		Supervisor: r.supervisor, Recorder: r.supervisor.Recorder(), NeedsReversal: r.supervisor.NeedsReversal(),
 	}
-	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
-		opts.Guards = r.l.options.guards
+	if len(r.l.Facts.Readings)+len(r.l.Facts.Unread) > 0 {
+		opts.Guards = r.l.Guards
 	}
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
@@ -279,7 +280,7 @@ func (r *run) record() {
 // saveState saves all that it can of what an apply leaves for later runs. Its error includes that of the run.
 func (r *run) saveState() error {
 	history := r.saveHistory()
-	tally := r.l.count(r.results[:len(r.l.Manifest.Resources)])
+	tally := r.count(r.l, r.results[:len(r.l.Manifest.Resources)])
 	inputs := r.state.saveInputs(r.l)
 	name := r.finishVisit()
 	kept := r.saveKeptGates()

@@ -7,7 +7,8 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 )
@@ -32,7 +33,7 @@ func (j *Request) HasPlan() bool { return j.made != nil }
 // HoldToShown makes an apply follow the plan that another request has kept.
 func (j *Request) HoldToShown(plan *Request) {
 	j.followPlan(plan.made)
-	j.readings = plan.loaded[0].facts.Readings
+	j.readings = plan.loaded[0].Facts.Readings
 	j.Selection.Only, j.Refresh = plan.Selection.Only, plan.Refresh
 }
 
@@ -43,13 +44,13 @@ func (j *Request) followPlan(saved *model.SavedPlan) {
 
 // checkSavable refuses to save a plan for a manifest without state, because applying it later compares
 // the state, and one that does not know which resources exist.
-func (j *Request) checkSavable(l *Loaded) {
+func (j *Request) checkSavable(l *project.Loaded) {
 	if !j.savesPlan() || l.Refused != nil {
 		return
 	}
 	if j.Out != "" && l.Manifest.Identity == "" {
 		l.Refuse(exit.Refuse(exit.Usage, "--out: a manifest from standard input needs a name: a saved plan rests on the state"))
-	} else if err := l.facts.CheckSavable(l.Manifest); err != nil {
+	} else if err := l.Facts.CheckSavable(l.Manifest); err != nil {
 		l.Refuse(exit.Refuse(exit.Usage, "%w", err))
 	}
 }
@@ -58,7 +59,7 @@ func (j *Request) checkSavable(l *Loaded) {
 var orderOf = map[bool]string{false: "late", true: "first"}
 
 // checkSavedPlan compares a saved plan with the manifest and the state, under the lock.
-func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
+func (j *Request) checkSavedPlan(l *project.Loaded, known *memory) *exit.Refusal {
 	if j.saved == nil {
 		return nil
 	}
@@ -86,10 +87,10 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
 	}
-	if what := l.facts.DescribeChanges(j.saved, j.saved.Hash == sum(l.Manifest.Hash), sum); what != "" && j.saved.Position == place {
+	if what := l.Facts.DescribeChanges(j.saved, j.saved.Hash == sum(l.Manifest.Hash), sum); what != "" && j.saved.Position == place {
 		return j.refuseStale(what)
 	}
-	if what := j.saved.DescribeChanges(l.Manifest, l.sumFiles(sum), place, j.Selection, sum); what != "" {
+	if what := j.saved.DescribeChanges(l.Manifest, sumFiles(l, sum), place, j.Selection, sum); what != "" {
 		return j.refuseStale(what)
 	}
 	if known.locked != nil {
@@ -119,7 +120,7 @@ func (j *Request) refuseStale(cause string) *exit.Refusal {
 }
 
 // sumFiles returns the sums of the files that a manifest was read from.
-func (l *Loaded) sumFiles(sum model.KeyedSum) model.PlannedFiles {
+func sumFiles(l *project.Loaded, sum model.KeyedSum) model.PlannedFiles {
 	files := model.PlannedFiles{filepath.Base(l.Source.Path): sum(string(l.Source.Bytes))}
 	for path, text := range l.Files.Read {
 		if short, err := filepath.Rel(l.Source.Dir, path); err == nil {
@@ -154,11 +155,11 @@ func (r *run) savePlan() error {
 	if sum == nil {
 		return fmt.Errorf("save plan %s: the state directory cannot hold the key of its sums; name another one with --state-dir", j.Out)
 	}
-	saved := model.SavePlan(l.Manifest, l.sumFiles(sum), known.place, j.Selection, r.last.Decisions, sum)
+	saved := model.SavePlan(l.Manifest, sumFiles(l, sum), known.place, j.Selection, r.last.Decisions, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
 	saved.Prune, saved.LastChange, saved.Undo, saved.Again = j.Prune, known.lastChange, j.Undo, j.Again
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
-	saved.Facts, j.PlannedTerms = l.facts.Sum(sum), j.sumTerms(sum)
+	saved.Facts, j.PlannedTerms = l.Facts.Sum(sum), j.sumTerms(sum)
 	argfiles.SumHeld(saved.Decisions, l.Manifest, sum)
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources

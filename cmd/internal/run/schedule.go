@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
@@ -18,27 +19,27 @@ func (r *run) describe() schedule.Input {
 	opts := prune.Options{
 		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
 		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
-		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
+		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: l.AbsolutePath(), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 	}
 	if r.isSameProject {
 		opts.SameName = ""
 	}
 	if model.ComparesFacts.In(l.Whole.Edition) {
-		opts.Facts = l.facts.SumForPruning(opts.Sum, prune.AnyValue)
+		opts.Facts = l.Facts.SumForPruning(opts.Sum, prune.AnyValue)
 	}
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
-		opts.Last = l.locateState().ReadStanding()
+		opts.Last = l.Store.ReadStanding()
 		opts.Found = prune.ListFound(opts.Last)
 	}
-	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, slices.Concat(opts.Found, opts.Creations))
-	if guest := l.options.Guest; guest != nil {
+	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.Types, slices.Concat(opts.Found, opts.Creations))
+	if guest := l.Guest; guest != nil {
 		opts.Origin = guest.Origin()
 		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }
 	}
 	return schedule.Input{
 		Review: opts, Selected: l.Manifest, Done: r.done,
-		Unread: l.facts.Unread, Blocked: l.facts.Blocked, Waited: l.facts.Waited, LastStates: r.state.LastStates,
+		Unread: l.Facts.Unread, Blocked: l.Facts.Blocked, Waited: l.Facts.Waited, LastStates: r.state.LastStates,
 		IsPlan: r.Mode == "plan", IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
 		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.otherName,
 	}
@@ -58,7 +59,7 @@ func (r *run) saveClaims() error {
 	if prune.HasObjects(r.l.Whole) {
 		journal.Key(r.l.Report.State.Dir)(true) // for the digests; without it, objects are kept
 	}
-	if len(r.l.facts.Unread) > 0 { // the list of the last run knows more
+	if len(r.l.Facts.Unread) > 0 { // the list of the last run knows more
 		return nil
 	}
 	return r.state.locked.SaveObjects(prune.ListClaims(r.l.Whole, r.lazySum(), r.l.Redactor.Redact))
@@ -76,17 +77,17 @@ func (r *run) saveHistory() error {
 }
 
 // findSameName returns the other manifest file from which the state was last applied, or "".
-func findSameName(recorded string, l *Loaded) string {
+func findSameName(recorded string, l *project.Loaded) string {
 	if _, err := os.Stat(recorded); err == nil && l.Whole.Path == "-" {
 		return recorded
 	}
-	return journal.FindRival(recorded, manifestPath(l))
+	return journal.FindRival(recorded, l.AbsolutePath())
 }
 
 // listOtherClaims returns the claims of the other manifests of the state directory, and of those
 // that this command is going to apply.
-func (r *run) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
-	lists := slices.DeleteFunc(l.locateState().ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameManifest(list)) })
+func (r *run) listOtherClaims(l *project.Loaded, sum model.KeyedSum) [][]byte {
+	lists := slices.DeleteFunc(l.Store.ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameManifest(list)) })
 	for _, other := range r.loaded {
 		if other != l && other.Whole != nil {
 			lists = append(lists, prune.ListClaims(other.Whole, sum, other.Redactor.Redact))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -30,16 +31,8 @@ type memory struct {
 	followed   []model.Record // of followFacts; a run that is refused must not write them
 }
 
-// locateState returns the store that openState has found, for reading.
-func (l *Loaded) locateState() journal.Store { return l.store }
-
-// findState returns where the state of a loaded manifest is. Until an apply has taken it over, that is under its former name.
-func (j *Request) findState(l *Loaded) (journal.Store, error) {
-	return l.LocateByName(j.StateDir, l.Manifest.Identity)
-}
-
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
-func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*memory, *exit.Refusal) {
+func (j *Request) openState(ctx context.Context, l *project.Loaded, show Progress) (*memory, *exit.Refusal) {
 	if j.NoState || l.Manifest.Identity == "" {
 		reason := "a manifest from standard input needs a name to be remembered"
 		if j.NoState {
@@ -48,12 +41,12 @@ func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*mem
 		show.Inform("without state: " + reason)
 		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
-	store, err := j.findState(l)
+	store, err := l.LocateState(j.StateDir)
 	if err != nil {
 		return nil, state.Refuse(err)
 	}
-	l.Report.State.Dir, l.store = store.Dir, store
-	l.read.Load = func() []byte { return l.store.ReadInputs() }
+	l.Report.State.Dir, l.Store = store.Dir, store
+	l.InputFiles.Load = func() []byte { return l.Store.ReadInputs() }
 	var m *memory
 	var refused *exit.Refusal
 	if j.Mode == "plan" {
@@ -61,7 +54,7 @@ func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*mem
 	} else {
 		m, refused = lockState(ctx, j, l, store, true)
 	}
-	if now, _ := j.findState(l); now.Identity != store.Identity { // the apply that had the lock has renamed the state
+	if now, _ := l.LocateState(j.StateDir); now.Identity != store.Identity { // the apply that had the lock has renamed the state
 		if m != nil {
 			_ = m.abandon() // nothing was written
 		}
@@ -80,7 +73,7 @@ func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*mem
 
 // readPlanState reads the state for a plan. It warns of everything that would keep an apply from
 // running now.
-func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (*memory, *exit.Refusal) {
+func (j *Request) readPlanState(l *project.Loaded, store journal.Store, show Progress) (*memory, *exit.Refusal) {
 	snap, err := store.Read()
 	if err != nil {
 		return nil, state.Refuse(err)
@@ -88,23 +81,23 @@ func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (
 	l.Report.State.Found = snap.Found
 	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
 	if err := store.FindUntrusted(); err != nil {
-		l.warn(willRefuse+err.Error(), "")
+		l.Warn(willRefuse+err.Error(), "")
 	}
 	if snap.Active != nil {
 		m.isBusy = true
 		show.Inform(l.Report.Manifest + ": an apply is running: it may change what is left to do")
 	}
 	for _, message := range store.OtherUsers(os.Getenv, os.Geteuid()) {
-		l.warn(message, "")
+		l.Warn(message, "")
 	}
 	if pause, err := store.Paused(time.Now()); err == nil && pause != nil {
-		l.warn(willRefuse+pause.Error(), "")
+		l.Warn(willRefuse+pause.Error(), "")
 	}
 	return m, nil
 }
 
 // lockState locks the state and reads it, for an apply or for settle undo. A pause does not stop an undo.
-func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, isApply bool) (*memory, *exit.Refusal) {
+func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal.Store, isApply bool) (*memory, *exit.Refusal) {
 	me := j.describeRun(ctx, l)
 	me.IsPartial = me.IsPartial || !isApply
 	locked, err := store.Lock(ctx, j.LockTimeout, me)
@@ -131,7 +124,7 @@ func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, 
 }
 
 // checkPaused refuses an apply of a paused manifest.
-func checkPaused(store journal.Store, l *Loaded) *exit.Refusal {
+func checkPaused(store journal.Store, l *project.Loaded) *exit.Refusal {
 	pause, err := store.Paused(time.Now())
 	if err == nil && pause != nil {
 		l.Report.Causes = []model.Cause{{Kind: model.CausePaused}}
@@ -142,7 +135,7 @@ func checkPaused(store journal.Store, l *Loaded) *exit.Refusal {
 
 // reportOwed reads the owed refreshes into the report of an apply that has to wait.
 // A monitor of that number must not see zero.
-func reportOwed(store journal.Store, l *Loaded) {
+func reportOwed(store journal.Store, l *project.Loaded) {
 	if snap, err := store.Read(); err == nil {
 		memory := snap.Memory()
 		l.Report.State.Found = snap.Found
@@ -152,17 +145,17 @@ func reportOwed(store journal.Store, l *Loaded) {
 
 // warnOfLoss adds a warning about lost state to the report. It is printed with --quiet
 // too: this run begins a new journal, so no later run can tell.
-func warnOfLoss(l *Loaded, show Progress, message, suggestion string) {
-	l.warn(message, suggestion)
+func warnOfLoss(l *project.Loaded, show Progress, message, suggestion string) {
+	l.Warn(message, suggestion)
 	show.Insist(l.Report.Warnings[len(l.Report.Warnings)-1])
 }
 
 // handleMissingState applies on_missing_state when there is no state, and warns of
 // owed refreshes whose resource is gone.
-func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.Refusal {
+func (j *Request) handleMissingState(l *project.Loaded, m *memory, show Progress) *exit.Refusal {
 	m.followed = m.followFacts(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
-		if len(l.facts.Unread) > 0 { // a resource that waits for a fact may get this name
+		if len(l.Facts.Unread) > 0 { // a resource that waits for a fact may get this name
 			break
 		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
@@ -234,11 +227,11 @@ func (m *memory) abandon() error {
 // RecordLateError adds an error to the history of a run that has ended already: a
 // report could not be written. If another run holds the lock by now, only the exit
 // code tells.
-func (j *Request) RecordLateError(ctx context.Context, l *Loaded, e exit.Ending) {
+func (j *Request) RecordLateError(ctx context.Context, l *project.Loaded, e exit.Ending) {
 	if j.NoState || l.Manifest.Identity == "" {
 		return
 	}
-	store, err := j.findState(l)
+	store, err := l.LocateState(j.StateDir)
 	if err != nil {
 		return
 	}
@@ -266,11 +259,11 @@ func (m *memory) replay() model.Memory {
 }
 
 // saveInputs saves which input files the commands of the manifest have read.
-func (m *memory) saveInputs(l *Loaded) error {
-	if m.locked == nil || !l.read.HasChanged() {
+func (m *memory) saveInputs(l *project.Loaded) error {
+	if m.locked == nil || !l.InputFiles.HasChanged() {
 		return nil
 	}
-	return m.locked.SaveInputs(l.read.Encode(l.Whole.ListIDs()))
+	return m.locked.SaveInputs(l.InputFiles.Encode(l.Whole.ListIDs()))
 }
 
 // close saves the report of an apply and releases the lock. A report that cannot be

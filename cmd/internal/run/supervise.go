@@ -16,14 +16,14 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	return supervisor.New(supervisor.Options{
 		Mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), Selection: r.Selection, Rollout: r.Rollout, Login: r.Login,
 		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again, HasNextLogin: r.HasNextLogin,
-		State: l.locateState(), Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
+		State: l.Store, Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
 		Logins:       r.describeLogins(),
 		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform, Await: r.show.Await,
-		Note: r.note, Alert: r.alert, Warn: l.warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
+		Note: r.note, Alert: r.alert, Warn: l.Warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
 		Project: func() supervisor.Project {
 			return supervisor.Project{
-				Whole: l.Whole, Selected: l.Manifest, Types: l.types,
-				Secrets: l.Secrets, Redactor: l.Redactor, IsComplete: len(l.facts.Unread) == 0,
+				Whole: l.Whole, Selected: l.Manifest, Types: l.Types,
+				Secrets: l.Secrets, Redactor: l.Redactor, IsComplete: len(l.Facts.Unread) == 0,
 			}
 		},
 		RestoreCheck: func(form []byte) (model.FactReader, error) { return r.newTable(l.Redactor).RestoreCheck(form) },
@@ -53,14 +53,14 @@ func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest)
 	}
 	for ctx.Err() == nil {
 		var ids []string
-		for _, fact := range next.facts.Unread {
+		for _, fact := range next.Facts.Unread {
 			ids = append(ids, fact.ID)
 		}
-		hasRead := next.facts.Read(ctx, ids, done)
+		hasRead := next.Facts.Read(ctx, ids, done)
 		if !hasRead {
 			break
 		}
-		next.decode(ctx)
+		next.Decode(ctx)
 		if next.Refused != nil {
 			break
 		}
@@ -76,6 +76,6 @@ func (r *run) hasUnfinishedUndo() bool {
 	if r.l.Report.State.Dir == "" {
 		return false
 	}
-	open, _ := undo.Locate(r.l.locateState()).FindOpen() // the apply reports an error
+	open, _ := undo.Locate(r.l.Store).FindOpen() // the apply reports an error
 	return open.Unfinished() != nil && open.Unfinished().Layer == 0
 }

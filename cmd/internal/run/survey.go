@@ -4,19 +4,20 @@ import (
 	"context"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
 
 // Survey finds what an admin has made on this machine beside a manifest of Prepare.
-func (j *Request) Survey(ctx context.Context, l *Loaded, ask model.SurveyAsk) (model.Capture, error) {
+func (j *Request) Survey(ctx context.Context, l *project.Loaded, ask model.SurveyAsk) (model.Capture, error) {
 	// The types that have decoded the manifest know its objects. The others list too.
 	unused, problems := manifests.ReadTypes(typetable.ShareBudget(l.Source, j.World()))
-	ask.Manifest, ask.Secrets, ask.Types = l.Whole, l.Secrets, slices.Clone(l.types)
+	ask.Manifest, ask.Secrets, ask.Types = l.Whole, l.Secrets, slices.Clone(l.Types)
 	for _, t := range unused {
-		if !slices.ContainsFunc(l.types, func(used model.Type) bool { return used.Name == t.Name }) {
+		if !slices.ContainsFunc(l.Types, func(used model.Type) bool { return used.Name == t.Name }) {
 			ask.Types = append(ask.Types, t)
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/replace"
@@ -80,27 +82,28 @@ func (t *Tally) Pause() {
 }
 
 // count adds a run to the counters of the manifest's helpers.
-func (l *Loaded) count(results []model.Result) error {
-	l.tally = l.readTally()
-	return l.tally.Add(l.Manifest, results)
+func (j *Request) count(l *project.Loaded, results []model.Result) error {
+	j.tallies = entry.Put(j.tallies, l, readTallyOf(l))
+	return j.tallies[l].Add(l.Manifest, results)
 }
 
 // FinishTally returns the counters for a report, also for a run that was refused.
-func (l *Loaded) FinishTally() *Tally {
-	if l.tally == nil {
-		l.tally = l.readTally()
-		if l.Refused != nil && errors.As(l.Refused, new(*journal.Pause)) {
-			l.tally.Pause()
-		}
+func (j *Request) FinishTally(l *project.Loaded) *Tally {
+	if counted := j.tallies[l]; counted != nil {
+		return counted
 	}
-	return l.tally
+	t := readTallyOf(l)
+	if l.Refused != nil && errors.As(l.Refused, new(*journal.Pause)) {
+		t.Pause()
+	}
+	return t
 }
 
-// readTally reads the counters of earlier runs, which are kept beside the journal.
-func (l *Loaded) readTally() *Tally {
+// readTallyOf reads the counters of earlier runs, which are kept beside the journal.
+func readTallyOf(l *project.Loaded) *Tally {
 	file := ""
 	if l.Manifest != nil && l.Report.State.Dir != "" {
-		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.store.Identity, l.Manifest.Identity)}.Path(), "helpers.json")
+		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.Store.Identity, l.Manifest.Identity)}.Path(), "helpers.json")
 	}
 	return readTally(l.Report.Manifest, l.Manifest, file)
 }

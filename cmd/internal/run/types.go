@@ -1,22 +1,12 @@
 package run
 
 import (
-	"context"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
-
-// noteSubmodules returns the notes on outdated submodules. Over ssh the operator gives them.
-func (l *Loaded) noteSubmodules(ctx context.Context) model.Problems {
-	if l.options.Guest != nil {
-		return nil
-	}
-	return checkout.NoteSubmodules(ctx, l.Report.Manifest, l.Files.Paths)
-}
 
 // addFirewalls returns the types of a manifest, and those of the firewalls on this machine that it does not use.
 func addFirewalls(src manifests.Source, types []model.Type) []model.Type {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -24,7 +25,7 @@ type UndoRequest struct {
 }
 
 // RunUndo takes back one run of a manifest of which only the name is loaded, or plans that.
-func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoRequest) exit.Ending {
+func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress, q UndoRequest) exit.Ending {
 	r := &run{Request: j, l: l, show: show, end: exit.Ending{Report: &l.Report, Began: time.Now()}}
 	r.end.Redact = r.redact
 	var record *undo.Record
@@ -45,7 +46,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
-		RunID: l.Report.Run, State: l.locateState(),
+		RunID: l.Report.Run, State: l.Store,
 		Journal: r.state.locked, Memory: r.state.Memory,
 		Reversers: r.newReversers(l.Redactor), Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
@@ -72,7 +73,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 // noteUnaskedChecks says that nothing has judged what settle undo has changed. It has not loaded the checks.
 func (r *run) noteUnaskedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
-	if hasChanged && r.l.locateState().ReadChecks() != nil {
+	if hasChanged && r.l.Store.ReadChecks() != nil {
 		r.note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
 	}
 }
@@ -100,15 +101,11 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 // openRecord opens the state, also a paused one, and returns the record to undo. Without one the state is closed again.
 func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *exit.Refusal) {
 	l := r.l
-	if l.Manifest.Identity == "" {
-		return nil, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.Report.Manifest)
+	refused := l.OpenState(r.StateDir)
+	if refused != nil {
+		return nil, refused
 	}
-	store, err := r.findState(l)
-	if err != nil {
-		return nil, state.Refuse(err)
-	}
-	l.Report.State.Dir, l.store = store.Dir, store
-	var refused *exit.Refusal
+	store := l.Store
 	if r.Mode == "plan" {
 		snap, err := store.Read()
 		if err != nil {
@@ -128,7 +125,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 	return record, refused
 }
 
-func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *exit.Refusal) {
+func findRecord(records undo.Store, l *project.Loaded, q *UndoRequest) (*undo.Record, *exit.Refusal) {
 	record, err := records.FindNext(q.Force)
 	isMeant := record != nil && (q.Run == "" || record.Run() == q.Run)
 	switch {
@@ -156,6 +153,6 @@ func (r *run) newReversers(redactor *secret.Redactor) map[string]model.Reverser 
 
 func (r *run) newTable(redactor *secret.Redactor) resources.Table {
 	w := r.World()
-	w.Run, w.Redact, w.TestsAccess = r.l.Report.Run, redactor.Stream, r.l.testsAccess
+	w.Run, w.Redact, w.TestsAccess = r.l.Report.Run, redactor.Stream, r.l.TestsAccess
 	return resources.NewTable(w)
 }

@@ -11,9 +11,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/schema"

@@ -14,7 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"

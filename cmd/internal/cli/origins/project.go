@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -34,7 +34,7 @@ func Open(ctx context.Context, manifest, version string) (*Project, error) {
 	if err != nil && manifest != "" {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", manifest, err)
 	}
-	for _, dir := range site.ReadHead(src).Types {
+	for _, dir := range project.ReadHead(src).Types {
 		if !filepath.IsAbs(dir) {
 			dir = filepath.Join(p.dir, dir)
 		}

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/model"
 )
 

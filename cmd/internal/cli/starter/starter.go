@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )

@@ -7,9 +7,10 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/timer"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -66,7 +67,8 @@ func (p *past) findTimerRun() (heard model.RunRecord) {
 // askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.
 func askPackaged(ctx context.Context, identity string) *timer.State {
 	text, err := os.ReadFile(timer.PackagedManifest)
-	if name, _ := argfiles.ReadPlainName(text); err == nil && identity != name && identity != timer.PackagedManifest {
+	name := project.RecoverHead(manifests.Source{Bytes: text}).PlainName
+	if err == nil && identity != name && identity != timer.PackagedManifest {
 		return nil
 	}
 	found := timer.Ask(ctx, timer.Packaged)

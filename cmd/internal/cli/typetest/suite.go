@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -88,7 +88,7 @@ func listTypeDirs(ctx context.Context, manifest string) (dirs []string) {
 		manifest = argfiles.DefaultManifest
 	}
 	data, _ := argfiles.ReadFile(ctx, manifest, strings.NewReader("")) // a project needs no manifest yet
-	for _, dir := range append([]string{"types"}, site.ReadHead(manifests.Source{Bytes: data}).Types...) {
+	for _, dir := range append([]string{"types"}, project.ReadHead(manifests.Source{Bytes: data}).Types...) {
 		if !filepath.IsAbs(dir) {
 			dir = filepath.Join(filepath.Dir(manifest), dir)
 		}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -28,17 +28,17 @@ type Plan struct {
 
 // plannedFlags are the flags that an apply takes from its plan. Values and commands may be secret, and are not among them.
 type plannedFlags struct {
-	SSH           []string           `json:"ssh,omitempty"`
-	Hosts         []string           `json:"hosts,omitempty"`
-	Limit         []string           `json:"limit,omitempty"`
-	Sudo          bool               `json:"sudo,omitempty"`
-	AskSudo       bool               `json:"ask_sudo,omitempty"`
-	NextLogin     *string            `json:"next_login,omitempty"`
-	AllowRelative bool               `json:"allow_relative,omitempty"`
-	Order         []string           `json:"order,omitzero"`
-	Batch         *string            `json:"batch,omitempty"`
-	MaxFailures   *site.FailureLimit `json:"max_failures,omitempty"`
-	Unreachable   *string            `json:"unreachable,omitempty"`
+	SSH           []string              `json:"ssh,omitempty"`
+	Hosts         []string              `json:"hosts,omitempty"`
+	Limit         []string              `json:"limit,omitempty"`
+	Sudo          bool                  `json:"sudo,omitempty"`
+	AskSudo       bool                  `json:"ask_sudo,omitempty"`
+	NextLogin     *string               `json:"next_login,omitempty"`
+	AllowRelative bool                  `json:"allow_relative,omitempty"`
+	Order         []string              `json:"order,omitzero"`
+	Batch         *string               `json:"batch,omitempty"`
+	MaxFailures   *project.FailureLimit `json:"max_failures,omitempty"`
+	Unreachable   *string               `json:"unreachable,omitempty"`
 }
 
 type plannedHost struct {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -27,7 +27,7 @@ func (p Preview) Supply(in *manifests.Inputs) {
 }
 
 // OpenPreview checks a manifest with the values of each of its hosts, or only with those of the host as.
-func OpenPreview(ctx context.Context, head site.Head, as *string, o payload.Options) (p Preview, refused *exit.Refusal) {
+func OpenPreview(ctx context.Context, head project.Head, as *string, o payload.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), As: as, isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
 	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions a run goes on without the values of such a vault

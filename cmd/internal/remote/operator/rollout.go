@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
@@ -21,10 +21,10 @@ import (
 
 // Pace says in which order the hosts go, how many at a time, and what stops them.
 type Pace struct {
-	Order       []string           `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
-	Batch       *string            `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
-	MaxFailures *site.FailureLimit `placeholder:"N" help:"Go on after a batch in which at most N hosts failed, or a share of it such as 25%. Default: max_failures in the manifest, or 0."`
-	Unreachable *string            `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
+	Order       []string              `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
+	Batch       *string               `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
+	MaxFailures *project.FailureLimit `placeholder:"N" help:"Go on after a batch in which at most N hosts failed, or a share of it such as 25%. Default: max_failures in the manifest, or 0."`
+	Unreachable *string               `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
 }
 
 // Rollout is the flags of a command that changes hosts, in place of the keys under hosts.
@@ -35,7 +35,7 @@ type Rollout struct {
 }
 
 // newHooks returns the hooks of the flags, or else of the manifest.
-func (c *Command) newHooks(r site.Rollout) rollout.Hooks {
+func (c *Command) newHooks(r project.Rollout) rollout.Hooks {
 	choose := func(name, text string, flag *string) rollout.Hook {
 		if flag != nil {
 			return rollout.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}, IsOmitted: *flag == "" && text != ""}
@@ -55,7 +55,7 @@ func (c *Command) newHooks(r site.Rollout) rollout.Hooks {
 }
 
 // override returns a rollout with the flags in place of its keys.
-func (p *Pace) override(r site.Rollout) (_ site.Rollout, err error) {
+func (p *Pace) override(r project.Rollout) (_ project.Rollout, err error) {
 	if p.Order != nil {
 		r.Order = slices.DeleteFunc(slices.Clone(p.Order), func(pattern string) bool { return strings.TrimSpace(pattern) == "" })
 	}
@@ -63,20 +63,22 @@ func (p *Pace) override(r site.Rollout) (_ site.Rollout, err error) {
 		r.Unreachable = *p.Unreachable
 	}
 	if p.Batch != nil {
-		if r.Batch, err = site.ParseBatch(*p.Batch); err != nil {
+		if r.Batch, err = project.ParseBatch(*p.Batch); err != nil {
 			return r, fmt.Errorf("--batch %w", err)
 		}
 	}
 	if p.MaxFailures != nil && len(r.Batch)+len(r.Order) == 0 {
 		return r, errors.New("--max-failures needs --batch or --order")
 	}
-	r.MaxFailures = cmp.Or(p.MaxFailures, r.MaxFailures, &site.FailureLimit{})
+	r.MaxFailures = cmp.Or(p.MaxFailures, r.MaxFailures, &project.FailureLimit{})
 	return r, nil
 }
 
 // selectHosts selects the hosts of the manifest that --limit leaves. The hosts of --ssh have no groups, and stand for themselves.
 func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
 	r := &inv.rollout
+	r.Limit = slices.Clone(r.Limit) // the readers of a head share its lists
+	r.Order = slices.Clone(r.Order)
 	if t.SSH != nil {
 		r.Limit, r.Order = nil, nil
 	}
@@ -152,7 +154,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
 	} else { // the rollout is for changes
-		inv.rollout = site.Rollout{}
+		inv.rollout = project.Rollout{}
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
 	c.pace = c.batches

@@ -1,7 +1,6 @@
 package operator
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -13,10 +12,10 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -55,16 +54,18 @@ func FleetInventory() *manifests.Inventory {
 }
 
 // ReadHosts returns the head of a manifest if the manifest is meant for other machines. On a host and in a fleet it has arrived.
-func ReadHosts(src manifests.Source) (site.Head, bool) {
-	mayHaveKey := bytes.Contains(src.Bytes, []byte("hosts")) && hostsKey().Match(src.Bytes) || bytes.IndexByte(src.Bytes, 0) >= 0 // in UTF-16
-	if !mayHaveKey || os.Getenv(machineVariable) != "" || isSent(src.Dir) {
-		return site.Head{}, false
-	}
-	head := site.ReadHead(src)
-	return head, head.HasHosts
+func ReadHosts(src manifests.Source) (project.Head, bool) {
+	return new(Targets).findHosts(src)
 }
 
-var hostsKey = model.Pattern(`(^|[\s{,"'\x{FEFF}])hosts["']?\s*:`)
+// findHosts is ReadHosts for a command that may allow a broken manifest.
+func (t *Targets) findHosts(src manifests.Source) (project.Head, bool) {
+	if !project.MayHaveHosts(src) || os.Getenv(machineVariable) != "" || isSent(src.Dir) {
+		return project.Head{}, false
+	}
+	head := t.readHead(src)
+	return head, head.HasHosts
+}
 
 // isSent reports whether a directory is one that a host keeps for operators.
 func isSent(dir string) bool {
@@ -84,12 +85,13 @@ func peek(path string) manifests.Source {
 }
 
 // peekHead returns the head of a manifest. Without a manifest, an ansible.cfg among the sources of hosts selects the edition that reads it.
-func peekHead(manifest string, sources []string) site.Head {
-	return readHead(peek(manifest), sources)
+func peekHead(manifest string, sources []string) project.Head {
+	return new(Targets).peekHead(manifest, sources)
 }
 
-func readHead(src manifests.Source, sources []string) site.Head {
-	head := site.ReadHead(src)
+func (t *Targets) peekHead(manifest string, sources []string) project.Head {
+	src := peek(manifest)
+	head := t.readHead(src)
 	if src.Bytes == nil && slices.ContainsFunc(sources, ansiblecfg.IsConfig) {
 		head.Edition = ansiblecfg.Edition
 	}
@@ -108,7 +110,7 @@ func (t *Targets) Resolve(paths ...string) error {
 		paths = []string{argfiles.DefaultManifest}
 	}
 	for i := 0; i < len(paths) && !t.Local && !t.IsRemote(); i++ {
-		if head, ok := ReadHosts(t.peek(paths[i])); ok {
+		if head, ok := t.findHosts(peek(paths[i])); ok {
 			if t.Hosts, t.isOfManifest = head.Hosts, true; len(t.Hosts) == 0 {
 				return explainNoFile(paths[i], head)
 			}
@@ -117,7 +119,7 @@ func (t *Targets) Resolve(paths ...string) error {
 	return t.check()
 }
 
-func explainNoFile(manifest string, head site.Head) error {
+func explainNoFile(manifest string, head project.Head) error {
 	switch {
 	case len(head.Rollout.Problems) > 0:
 		return head.Rollout.Problems
@@ -152,7 +154,7 @@ func (t *Targets) isSudo() bool { return t.Sudo || t.AskSudo }
 type inventory struct {
 	*hosts.Inventory
 	selected []hosts.Host
-	rollout  site.Rollout
+	rollout  project.Rollout
 	edition  int      // of the manifest
 	files    []string // that list them
 
@@ -167,7 +169,7 @@ func (inv *inventory) isInLimit(h *hosts.Host) bool { return inv.own == nil || i
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
-	head := readHead(t.peek(manifest), t.Hosts)
+	head := t.peekHead(manifest, t.Hosts)
 	inv.rollout, inv.edition = head.Rollout, head.Edition
 	if len(inv.rollout.Problems) > 0 {
 		return inv, exit.Refuse(exit.Invalid, "%w", inv.rollout.Problems)
@@ -212,7 +214,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	return inv, nil
 }
 
-func readsConfig(head site.Head) bool {
+func readsConfig(head project.Head) bool {
 	return model.ReadsAnsibleConfig.In(head.Edition) || head.Ansible != ""
 }
 

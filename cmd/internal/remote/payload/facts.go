@@ -7,10 +7,10 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -73,7 +73,7 @@ func (f *inspection) findNewName() string {
 	if f.hostname == "" || f.Manifest == nil || !model.UsesNewHostname.In(f.Manifest.Edition) {
 		return ""
 	}
-	r := schedule.FindHostname(f.Manifest)
+	r := project.FindHostname(f.Manifest)
 	if r == nil || r.Name == f.hostname {
 		return ""
 	}

@@ -1,9 +1,9 @@
 package payload
 
 import (
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/factsfile"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -33,7 +33,7 @@ func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue 
 
 // CheckWithoutHosts refuses a manifest for which facts have been gathered, in a run without its file of hosts.
 // A load cannot tell: without the groups, a template never comes to another host.
-func CheckWithoutHosts(manifest string, head site.Head) model.Problems {
+func CheckWithoutHosts(manifest string, head project.Head) model.Problems {
 	f := factsfile.Open(head.Hosts, manifest, head.Name).Inherit(head.FormerName)
 	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0) {
 		return model.Problems{manifests.RefuseWithoutHosts(model.Pos{File: manifest})}

@@ -19,18 +19,15 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
-// files are the files of a project, by name. A file that ends in .age is encrypted for the admin's key, and one that ends
+// files are the files of a written, by name. A file that ends in .age is encrypted for the admin's key, and one that ends
 // in .own.age for another key. A text that begins with "-> " makes a link.
 type files map[string]string
 
@@ -86,9 +83,9 @@ func encrypt(t *testing.T, text string, key *age.X25519Identity) string {
 	return data.String()
 }
 
-// enter writes a project, makes it the working directory, and returns the options of a run in it. The manifest is of
+// enter writes a written, makes it the working directory, and returns the options of a run in it. The manifest is of
 // edition 3 unless it says otherwise, and the file inventory has twoHosts unless the project has one.
-func enter(t *testing.T, project files) Options {
+func enter(t *testing.T, written files) Options {
 	t.Helper()
 	top := t.TempDir()
 	t.Setenv("PATH", "") // without git, the .gitignore of the project decides
@@ -100,7 +97,7 @@ func enter(t *testing.T, project files) Options {
 	must(t, os.WriteFile("../key", []byte(key.String()), 0o600))
 	must(t, os.WriteFile("../password", []byte(password), 0o600))
 	must(t, os.WriteFile("inventory", []byte(twoHosts), 0o600))
-	for name, text := range project {
+	for name, text := range written {
 		must(t, os.MkdirAll(filepath.Dir(name), 0o700))
 		target, isLink := strings.CutPrefix(text, "-> ")
 		switch {
@@ -121,9 +118,6 @@ func enter(t *testing.T, project files) Options {
 	return Options{
 		Path: "settle.yaml", Sources: []string{"inventory"}, Private: []string{"inventory"}, Identities: []string{top + "/key"}, Vault: newPasswords(t, "../password"),
 		CheckSelection: func(*model.Manifest) *exit.Refusal { return nil },
-		Loader: site.Loader{Limits: run.LoadLimits(), Types: func(src manifests.Source) (manifests.Source, []model.Type) {
-			return typetable.ShareBudget(src, resources.World{})
-		}},
 	}
 }
 
@@ -146,9 +140,9 @@ func withoutPassword(t *testing.T, o *Options) {
 func withSSH(_ *testing.T, o *Options) { o.Sources = nil }
 
 // open opens a project for all of its hosts. Options may be nil.
-func open(t *testing.T, project files, options ...option) (*Payload, *exit.Refusal) {
+func open(t *testing.T, written files, options ...option) (*Payload, *exit.Refusal) {
 	t.Helper()
-	o := enter(t, project)
+	o := enter(t, written)
 	for _, change := range options {
 		if change != nil {
 			change(t, &o)
@@ -158,7 +152,7 @@ func open(t *testing.T, project files, options ...option) (*Payload, *exit.Refus
 	if o.Sources != nil {
 		manifest, _ := os.ReadFile(o.Path)
 		list, _ := os.ReadFile(o.Sources[0])
-		edition := site.ReadHead(manifests.Source{Bytes: manifest}).Edition
+		edition := project.ReadHead(manifests.Source{Bytes: manifest}).Edition
 		inv, err = hosts.Read(hosts.Options{Edition: edition, VarsDirs: []string{"."}, Vault: o.Vault}, hosts.File{Path: o.Sources[0], Data: list})
 	}
 	must(t, err)
@@ -171,9 +165,9 @@ func open(t *testing.T, project files, options ...option) (*Payload, *exit.Refus
 }
 
 // openValid is open for a project that passes the check.
-func openValid(t *testing.T, project files, options ...option) *Payload {
+func openValid(t *testing.T, written files, options ...option) *Payload {
 	t.Helper()
-	p, refused := open(t, project, options...)
+	p, refused := open(t, written, options...)
 	var problems model.Problems
 	if refused == nil {
 		problems, refused = p.Check(t.Context())

@@ -12,17 +12,16 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
 // inspector loads a manifest on this machine as a host will load it.
 type inspector struct {
-	loader  site.Loader
 	src     manifests.Source
 	site    *site.Site
 	given   manifests.Inputs // of the command line
@@ -193,12 +192,12 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	}
 	src.Inputs = in
 	given := src
-	if found.Inspection, src, err = i.site.Inspect(ctx, i.loader, given); err != nil || found.Manifest == nil {
+	if found.Inspection, src, err = i.site.Inspect(ctx, given); err != nil || found.Manifest == nil {
 		return found, err
 	}
 	i.keepOffFilesBehind(ctx, given, found)
 	if machine == nil && !i.isLocal {
-		found.relative, err = i.loader.FindRelative(ctx, src, "")
+		found.relative, err = site.FindRelative(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
 			return found.Incomplete && p.Property == "creates" // its cwd may be unknown
 		})

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -99,7 +99,7 @@ func (i *inspector) keepOffFilesBehind(ctx context.Context, src manifests.Source
 		}
 		return read(path)
 	}
-	if without, _, err := i.site.Inspect(ctx, i.loader, src); err == nil && haveSameResources(found.Manifest, without.Manifest) {
+	if without, _, err := i.site.Inspect(ctx, src); err == nil && haveSameResources(found.Manifest, without.Manifest) {
 		found.Named = without.Named
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
@@ -22,7 +24,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -44,7 +45,6 @@ type Options struct {
 	IsLenient     bool     // the command works for a manifest with problems, or reports them itself
 	IsLocal       bool     // the only host is this machine, so nothing is sent
 
-	Loader site.Loader
 	// CheckSelection refuses names of resources in flags that a manifest does not have.
 	CheckSelection func(*model.Manifest) *exit.Refusal
 }
@@ -72,7 +72,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	managed := o.findManaged(inv)
 	o.Inputs.AnsibleManaged = func(string) outside.Managed { return managed }
 	i := &inspector{
-		loader: o.Loader, vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
+		vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
 	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
@@ -95,7 +95,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	if !o.IsLocal && hasHome(i.src.Dir) {
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
-	head := site.ReadHead(i.src)
+	head := project.ReadHead(i.src)
 	i.peers.facts = factsfile.Open(o.Sources, o.Path, head.Name).Inherit(head.FormerName)
 	given, passwords := o.Vault.Files()
 	kept := site.Options{Head: head, Private: slices.Concat(o.Private, listHostFiles(head), given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
@@ -122,7 +122,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 
 // listHostFiles returns the files under the key hosts, and those of the inventory of an ansible.cfg among them.
 // They stay behind also when the flags name other hosts.
-func listHostFiles(head site.Head) []string {
+func listHostFiles(head project.Head) []string {
 	files := slices.Clone(head.Hosts)
 	for _, path := range head.Hosts {
 		if !ansiblecfg.IsConfig(path) {

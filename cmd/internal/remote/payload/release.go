@@ -9,9 +9,10 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -26,7 +27,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	if err != nil {
 		return listing, err
 	}
-	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
+	kept := site.Options{Head: project.ReadHead(src), SendsKeys: true}
 	if CheckWithoutHosts(o.Path, kept.Head) != nil {
 		return listing, errNoPeers
 	}
@@ -83,7 +84,7 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 			}
 		}
 		src.Inputs = in
-		found, _, err := s.Inspect(ctx, o.Loader, src)
+		found, _, err := s.Inspect(ctx, src)
 		if err != nil {
 			return needs, err
 		}

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 // Batches say in which order the hosts run, how many at a time, and what stops the run.
 type Batches struct {
-	Stages             map[string]int    // by the id of a host; Run.Hosts is sorted by them
-	Sizes              []site.BatchSize  // within a stage; without any, a stage is one batch
-	MaxFailures        site.FailureLimit // in a batch
+	Stages             map[string]int       // by the id of a host; Run.Hosts is sorted by them
+	Sizes              []project.BatchSize  // within a stage; without any, a stage is one batch
+	MaxFailures        project.FailureLimit // in a batch
 	StopsAtUnreachable bool
 }
 

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
@@ -54,7 +54,7 @@ func newRollout(t *testing.T, words, batch, maxFailures string) (r *Run, b Batch
 	}
 	err := b.MaxFailures.UnmarshalText([]byte(cmp.Or(maxFailures, "0")))
 	if err == nil && batch != "" {
-		b.Sizes, err = site.ParseBatch(batch)
+		b.Sizes, err = project.ParseBatch(batch)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -10,8 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -94,7 +95,7 @@ func (g *Guest) findUses(root string) (uses Uses) {
 	if err != nil {
 		return uses
 	}
-	result, paths, err := g.loader.ReadPaths(g.signals, g.withInputs(src))
+	result, paths, err := site.ReadPaths(g.signals, g.withInputs(src))
 	if err != nil || result.Manifest == nil {
 		return uses
 	}

@@ -35,7 +35,6 @@ type Guest struct {
 	mark      string // as in wire.Machine
 	newName   string // of the site, while the host has to learn that it keeps its directory under a former name
 	inventory *manifests.Inventory
-	loader    site.Loader
 	inputs    manifests.Inputs
 	keys      *encrypted.Keys
 	opened    map[string]wire.Clear // by the digest of the encrypted file
@@ -78,11 +77,11 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 
 // Enter puts the manifest's directory in place, and refuses managed paths in it. The operator
 // has checked only those that are the same on every host. Other problems are left to the run.
-func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, *exit.Refusal) {
+func (g *Guest) Enter(in manifests.Inputs) (model.Problems, *exit.Refusal) {
 	if g.site == nil {
 		return nil, nil
 	}
-	g.loader, g.inputs, g.site.FindUses = loader, in, g.findUses
+	g.inputs, g.site.FindUses = in, g.findUses
 	g.enter()
 	if refused := g.Supply(&in); refused != nil || g.AllowRelative {
 		return nil, refused
@@ -90,7 +89,7 @@ func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, 
 	var problems model.Problems
 	src, _, err := g.ReadManifest(g.signals, g.Site.Manifest)
 	if err == nil {
-		problems, err = loader.FindRelative(g.signals, g.withInputs(src), g.site.Root)
+		problems, err = site.FindRelative(g.signals, g.withInputs(src), g.site.Root)
 	}
 	switch {
 	case err != nil:

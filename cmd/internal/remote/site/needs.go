@@ -65,11 +65,11 @@ type inspector struct {
 
 // Inspect loads a manifest with only the files that a host can get, and notes which it needs.
 // It returns the source as it was loaded.
-func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source) (*Inspection, manifests.Source, error) {
+func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, manifests.Source, error) {
 	i := &inspector{Site: s, files: src.Inputs, Inspection: Inspection{Texts: [][]byte{src.Bytes}, Needs: Needs{Named: []string{src.Identity}}}}
 	src.Dir, src.Identity = elsewhere+src.Dir, elsewhere+src.Identity
 	src.Include, src.List, src.Follow, src.Peek = i.read, i.list, i.follow, i.peek
-	result, bodies, err := loader.ReadPaths(ctx, src)
+	result, bodies, err := ReadPaths(ctx, src)
 	if err != nil {
 		return nil, src, err
 	}

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/model"
 )
@@ -53,7 +54,7 @@ func (f Fate) Explain() string {
 
 // Options say what stays behind.
 type Options struct {
-	Head
+	project.Head
 	Private []string // files that no host gets, under whatever name
 	// Passwords are the files of vaults' passwords. Before edition 3 a host gets one that the manifest names itself.
 	Passwords []string

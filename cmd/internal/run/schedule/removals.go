@@ -50,17 +50,6 @@ func Purges(r *model.Resource) bool { return r.Footprint.Purge != nil && r.Off =
 // HasProgram reports whether the object of a leftover is none of the kinds that settle removes itself.
 func HasProgram(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
 
-// FindHostname returns the resource that names the machine, or nil.
-func FindHostname(m *model.Manifest) *model.Resource {
-	for i := range m.Resources {
-		r := &m.Resources[i]
-		if r.Type == "hostname" && RunsProgram(r) {
-			return r
-		}
-	}
-	return nil
-}
-
 // RunsProgram reports whether a resource is the program of a type, and neither off nor waiting for a fact.
 func RunsProgram(r *model.Resource) bool {
 	if _, waits := r.Spec.(*model.Waiting); waits {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/manifests"
@@ -75,10 +76,10 @@ func (s server) apply(words string) string {
 	if err := os.WriteFile(path, []byte("edition: 3\nname: site\n"+access+declared+resources), 0o600); err != nil {
 		s.t.Fatal(err)
 	}
-	opts := request.LoadOptions(run.Values{})
+	opts := request.LoadOptions(project.Values{})
 	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
-	l := run.Load(s.t.Context(), path, opts)
-	request.Prepare(s.t.Context(), []*run.Loaded{l})
+	l := project.Load(s.t.Context(), path, opts)
+	request.Prepare(s.t.Context(), []*project.Loaded{l})
 	if end := request.Run(s.t.Context(), l, silence{}); end.Refused != nil || end.Unwritten != nil {
 		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
 	}

@@ -1,21 +1,18 @@
-package run
+package project
 
 import (
 	"context"
 	"io"
 	"os"
-	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
-	"github.com/settle-cm/settle/cmd/internal/run/typetable"
 	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -29,46 +26,46 @@ import (
 
 // Loaded is one manifest with everything that a command knows about it.
 type Loaded struct {
-	Report   model.Report
-	Manifest *model.Manifest // the selected resources; nil when the manifest was refused
-	Whole    *model.Manifest
-	Source   manifests.Source
-	types    []model.Type    // that have decoded it
-	Files    *argfiles.Files // reads the manifest and its includes
-	Refused  *exit.Refusal
-	Secrets  []string           // the values of the manifest's secrets
-	tally    *Tally             // of its helpers; nil before it is counted
-	Redactor *secret.Redactor   // of the secrets; nil without secrets
-	read     *inputfiles.Memory // the input files of its commands
+	Report     model.Report
+	Manifest   *model.Manifest // the selected resources; nil when the manifest was refused
+	Whole      *model.Manifest
+	Source     manifests.Source
+	Types      []model.Type    // that have decoded it
+	Files      *argfiles.Files // reads the manifest and its includes
+	Refused    *exit.Refusal
+	Excused    *exit.Refusal      // what NeedsResourcesOrName has passed over; then only the name is loaded
+	Secrets    []string           // the values of the manifest's secrets
+	Redactor   *secret.Redactor   // of the secrets; nil without secrets
+	InputFiles *inputfiles.Memory // the input files of its commands
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
-	options  LoadOptions
-	facts    declaredfacts.Facts
-	peers    manifests.Peers
-	shared   map[string]manifests.SharedFact
-	lookedAt string        // the position of the journal at the look-ahead
-	checkout *checkout.Dir // see readCheckout
-	store    journal.Store // see locateState
+	Facts  declaredfacts.Facts
+	Guards *declaredfacts.Guards // their answers outlast a further load
+	Peers  manifests.Peers
+	Shared map[string]manifests.SharedFact
+	Guest  Guest         // as in LoadOptions
+	Store  journal.Store // set when the state is opened
 
-	testsAccess func() bool                              // as in resources.World; nil until the state is open
-	handOver    func(context.Context, bool) (bool, bool) // the same
+	TestsAccess func() bool                              // as in resources.World; nil until a run has opened the state
+	HandOver    func(context.Context, bool) (bool, bool) // the same
+
+	options    LoadOptions
+	checkout   *checkout.Dir // see ReadCheckout
+	formerName string        // set by FromName
 }
 
 // LoadOptions say how to load a manifest.
 type LoadOptions struct {
-	Version     string // of settle
-	Mode        string
-	Strict      bool
-	refresh     []string // the resources of --refresh
-	World       resources.World
-	types       []model.Type             // set by read
-	folders     manifests.Folders        // the same
-	Named       bool                     // load only its name: it may have problems, and missing includes
-	MayBeBroken bool                     // with Named: the line with the name is enough
-	readings    map[string]model.Reading // of declared facts, from an earlier load
-	guards      *declaredfacts.Guards    // set by Load
-	Values                               // for its expressions
+	Version  string // of settle
+	Mode     string
+	Strict   bool
+	Refresh  []string // the resources of --refresh
+	World    resources.World
+	Needs    Need
+	IsLocal  bool                     // with NeedsPlainName: the key hosts does not count
+	Readings map[string]model.Reading // of declared facts, from an earlier load
+	Values                            // for its expressions
 
 	Gathers []string // the facts that settle gather asks for
 
@@ -96,6 +93,14 @@ type Guest interface {
 
 // Load reads and decodes one manifest. The result holds its problems.
 func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
+	l := load(ctx, path, o)
+	if l.Refused != nil {
+		l.fallBackToName(&o)
+	}
+	return l
+}
+
+func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	if path == "" {
 		path = argfiles.DefaultManifest
 	}
@@ -112,44 +117,43 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 		return l
 	}
 	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
-	if o.Named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
+	if o.Needs.IsName() || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
 		o.AllowMissingKey()
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == "validate"
-	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, read: &inputfiles.Memory{}}
-	o.World.Run, o.World.Inputs = l.Report.Run, l.read
+	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
+	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
-	o.World.TestsAccess = func() bool { return l.testsAccess != nil && l.testsAccess() }
+	o.World.TestsAccess = func() bool { return l.TestsAccess != nil && l.TestsAccess() }
 	o.World.HandOver = func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
-		if l.handOver == nil {
+		if l.HandOver == nil {
 			return false, false
 		}
-		return l.handOver(ctx, isPreview)
+		return l.HandOver(ctx, isPreview)
 	}
 	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
-	o.guards = &declaredfacts.Guards{}
-	l.options, l.facts.Readings = o, o.readings
+	l.options, l.Facts.Readings = o, o.Readings
 	l.wantShared()
 	l.decodeWithHostname(ctx)
 	return l
 }
 
-// decode decodes a manifest that was read, with the facts that are known by now.
-func (l *Loaded) decode(ctx context.Context) {
-	l.Manifest, l.Whole, l.Source.Readings = nil, nil, l.facts.Readings
+// Decode decodes a manifest that was read, with the facts that are known by now.
+func (l *Loaded) Decode(ctx context.Context) {
+	l.Manifest, l.Whole, l.Source.Readings = nil, nil, l.Facts.Readings
 	o, src, files, path := l.options, l.Source, l.Files, l.Report.Manifest
-	read, err := watchdog.Run(ctx, LoadLimits(), func() manifests.Result { return o.read(src) })
+	read, err := l.read(ctx)
 	if err != nil {
 		*l = *o.newAbandoned(ctx, path, err)
 		return
 	}
-	l.types, l.Source.Folders = o.types, o.folders
+	l.Types = read.Types
 	l.IsIncomplete = read.Incomplete
 	m, problems, warnings := read.Manifest, l.checkPeers(&read), read.Warnings
 	if m != nil {
-		warnings = dropRefreshed(warnings, m, o.refresh)
+		warnings = dropRefreshed(warnings, m, o.Refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
-		for _, err := range l.facts.Loaded(m, read.Facts) {
+		for _, err := range l.Facts.Loaded(m, read.Facts) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
 		}
 	}
@@ -176,6 +180,29 @@ func (l *Loaded) decode(ctx context.Context) {
 	default:
 		l.Manifest, l.Whole = m, m
 	}
+}
+
+// read loads the manifest, or only its name.
+func (l *Loaded) read(ctx context.Context) (manifests.Result, error) {
+	src, need, guards := l.Source, l.options.Needs, l.Guards // an abandoned load goes on, and must not touch l
+	if need.IsName() {
+		return watchdog.Run(ctx, findLimits(), func() manifests.Result { return need.readName(src) })
+	}
+	defer tuneCollector(len(src.Bytes))()
+	usual := debug.SetMemoryLimit(-1) // only reads it
+	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
+		debug.SetMemoryLimit(loadMemory)
+	}
+	var folders manifests.Folders
+	read, err := Read(ctx, src, ReadOptions{World: l.options.World, Adjust: func(src *manifests.Source, _ []model.Type) {
+		src.Folders.Guards = guards.Remember(src.Folders.Guards)
+		folders = src.Folders
+	}})
+	if err == nil { // an abandoned load still needs its limit
+		debug.SetMemoryLimit(usual)
+		l.Source.Folders = folders
+	}
+	return read, err
 }
 
 // readManifest reads a manifest of this machine, or the one that an operator has sent.
@@ -206,16 +233,6 @@ const largeManifest = 4 << 20
 // manifests near the limits reach it.
 const loadMemory = 560 << 20
 
-// LoadLimits returns the limits for work that the budget of a manifest misses. The time is far
-// above that of the budget, so that slow machines load large manifests too.
-func LoadLimits() watchdog.Limits {
-	limits := watchdog.Limits{Time: 30 * time.Second, Memory: 660 << 20}
-	if os.Getenv(budget.LargeVariable) != "" || os.Getenv("GOMEMLIMIT") != "" {
-		limits.Time, limits.Memory = budget.LargeTimes*limits.Time, budget.LargeTimes*limits.Memory
-	}
-	return limits
-}
-
 // newAbandoned returns a manifest that is refused because its loading was interrupted, or
 // exceeded a limit.
 func (o *LoadOptions) newAbandoned(ctx context.Context, path string, err error) *Loaded {
@@ -225,29 +242,6 @@ func (o *LoadOptions) newAbandoned(ctx context.Context, path string, err error) 
 		l.Refuse(exit.Refuse(exit.Invalid, "%s: 1 problem", path))
 	}
 	return l
-}
-
-var nameLine = regexp.MustCompile(`(?m)^name:.*$`)
-
-// read loads the manifest, or only its name.
-func (o *LoadOptions) read(src manifests.Source) manifests.Result {
-	if o.Named {
-		m, problems := manifests.Identify(src)
-		if m == nil && o.MayBeBroken {
-			src.Bytes = nameLine.Find(src.Bytes)
-			m, problems = manifests.Identify(src)
-		}
-		return manifests.Result{Manifest: m, Problems: problems}
-	}
-	defer tuneCollector(len(src.Bytes))()
-	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
-		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
-	}
-	src, types := typetable.ShareBudget(src, o.World)
-	src.Folders.Guards = o.guards.Remember(src.Folders.Guards)
-	read := manifests.Read(src, types)
-	o.types, o.folders = read.Types, src.Folders
-	return read
 }
 
 // Refuse returns a manifest that is refused before it is decoded.
@@ -313,24 +307,6 @@ func (l *Loaded) warnNamedSecrets(m *model.Manifest) []model.Problem {
 	return warnings
 }
 
-// Refuse records why the manifest is not run.
-func (l *Loaded) Refuse(r *exit.Refusal) { l.Refused = r }
-
-// Code returns the exit code for this manifest alone.
-func (l *Loaded) Code() int {
-	return exit.Code(exit.Ending{Refused: l.Refused, Report: &l.Report})
-}
-
-// newWarning returns a warning about the manifest as a whole.
-func (l *Loaded) newWarning(message, suggestion string) model.Problem {
-	return model.Problem{Pos: model.Pos{File: l.Report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
-}
-
-// warn adds a warning about the whole run to the report.
-func (l *Loaded) warn(message, suggestion string) {
-	l.Report.Warnings = append(l.Report.Warnings, l.newWarning(message, suggestion))
-}
-
 // FindRefused returns the first manifest that is refused, or nil.
 func FindRefused(all []*Loaded) *Loaded {
 	for _, l := range all {
@@ -341,11 +317,19 @@ func FindRefused(all []*Loaded) *Loaded {
 	return nil
 }
 
-// manifestPath returns the absolute path of a manifest as the user names it. It is ""
+// AbsolutePath returns the absolute path of a manifest as the user names it. It is ""
 // for standard input, and for a manifest without a name, whose path is its identity.
-func manifestPath(l *Loaded) string {
+func (l *Loaded) AbsolutePath() string {
 	if l.Manifest.Name == "" || l.Manifest.Path == "-" {
 		return ""
 	}
 	return l.Source.Identity
+}
+
+// RecoverSource reads the manifest of a run that was refused before it read that file, as for a missing --var-file.
+func (l *Loaded) RecoverSource(ctx context.Context) {
+	info, err := os.Stat(l.Report.Manifest)
+	if l.Source.Bytes == nil && err == nil && info.Mode().IsRegular() {
+		l.Source, _, _ = argfiles.ReadManifest(ctx, l.Report.Manifest, strings.NewReader("")) // without it, the run is not stored
+	}
 }

@@ -1,11 +1,12 @@
-package run
+package project
 
 import (
 	"context"
 	"os"
+	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
 	machine "github.com/settle-cm/settle/providers/facts"
 )
 
@@ -16,11 +17,11 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if host != nil {
 		l.Source.Host = func() (map[string]any, error) { usesFacts = true; return host() }
 	}
-	l.decode(ctx)
+	l.Decode(ctx)
 	if l.Refused != nil || !usesFacts {
 		return
 	}
-	r := schedule.FindHostname(l.Whole)
+	r := FindHostname(l.Whole)
 	present, _ := os.Hostname() // a machine without a name has an empty one
 	if r == nil || r.Name == present {
 		return
@@ -28,7 +29,7 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if model.UsesNewHostname.In(l.Whole.Edition) && !r.Spec.About().Guarded && !r.IgnoreFailure {
 		next := *l
 		next.Source.Host, next.Source.AnsibleFact = machine.Rename(ctx, r.Name, host, ansible)
-		next.decode(ctx)
+		next.Decode(ctx)
 		if next.Refused != nil || hasHostname(next.Whole, r.Name) {
 			*l = next
 			return
@@ -42,6 +43,19 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 
 // hasHostname reports whether a manifest gives the machine a name. It may do so only for as long as that has another one.
 func hasHostname(m *model.Manifest, name string) bool {
-	r := schedule.FindHostname(m)
+	r := FindHostname(m)
 	return r != nil && r.Name == name
+}
+
+// FindHostname returns the resource that names the machine, or nil. One that is off or waits for a fact does not count.
+func FindHostname(m *model.Manifest) *model.Resource {
+	isName := func(c model.Claim) bool { return c.Kind == program.KindOf("hostname") }
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		_, waits := r.Spec.(*model.Waiting)
+		if r.Type == "hostname" && !waits && slices.ContainsFunc(r.Objects, isName) {
+			return r
+		}
+	}
+	return nil
 }

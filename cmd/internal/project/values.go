@@ -1,4 +1,4 @@
-package run
+package project
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted"

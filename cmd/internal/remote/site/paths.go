@@ -3,17 +3,11 @@ package site
 import (
 	"context"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
-
-// Loader loads a manifest to look at it, within the limits of every load.
-type Loader struct {
-	Limits watchdog.Limits
-	Types  func(manifests.Source) (manifests.Source, []model.Type) // gives a source its budget and its types
-}
 
 // Paths are the paths of resources that a loaded manifest no longer has.
 type Paths struct {
@@ -22,18 +16,16 @@ type Paths struct {
 }
 
 // ReadPaths loads a manifest. The error says that a limit or the context has ended that.
-func (l Loader) ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Paths, error) {
+func ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Paths, error) {
 	paths := &Paths{}
-	result, err := watchdog.Run(ctx, l.Limits, func() manifests.Result {
-		src, types := l.Types(src)
+	result, err := project.Read(ctx, src, project.ReadOptions{Adjust: func(_ *manifests.Source, types []model.Type) {
 		for i, t := range types {
 			types[i].Decode = func(b *model.Body) model.Spec {
 				defer paths.note(b)
 				return t.Decode(b)
 			}
 		}
-		return manifests.Read(src, types)
-	})
+	}})
 	return result, paths, err
 }
 
@@ -55,17 +47,15 @@ func (p *Paths) note(b *model.Body) {
 // FindRelative returns a problem for each managed path in the manifest's directory, and none for
 // a manifest that has other problems. dir is the directory on a host, and "" for the operator:
 // there an absolute path of the host may happen to be in it.
-func (l Loader) FindRelative(ctx context.Context, src manifests.Source, dir string) (model.Problems, error) {
-	return watchdog.Run(ctx, l.Limits, func() model.Problems {
-		text, _, _ := manifests.Render(l.Types(src))
-		if text == nil {
-			return nil
-		}
-		problems := bundle.FindManaged(manifests.JSON(text), dir)
-		for i := range problems {
-			problems[i].File = src.Path
-			problems[i].Suggestion = "on the hosts that is a directory of settle: write an absolute path, or give --allow-relative"
-		}
-		return problems
-	})
+func FindRelative(ctx context.Context, src manifests.Source, dir string) (model.Problems, error) {
+	text, err := project.RenderWithinLimits(ctx, src)
+	if text == nil {
+		return nil, err
+	}
+	problems := bundle.FindManaged(manifests.JSON(text), dir)
+	for i := range problems {
+		problems[i].File = src.Path
+		problems[i].Suggestion = "on the hosts that is a directory of settle: write an absolute path, or give --allow-relative"
+	}
+	return problems, nil
 }

@@ -1,5 +1,4 @@
 // Package typetable gives the loader the resource types: the built-in ones, the library, and the folders of a project.
-// It stands apart from run, so that the commands which only read types do not depend on the whole run.
 package typetable
 
 import (
@@ -11,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/catalogue"
-	"github.com/settle-cm/settle/cmd/internal/run/argfiles"
+	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"

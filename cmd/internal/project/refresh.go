@@ -1,0 +1,28 @@
+package project
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// IsNamed reports whether one of the references, which have types, names a resource.
+func IsNamed(r *model.Resource, refs []string) bool {
+	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
+}
+
+// dropRefreshed drops the warnings that nothing refreshes a resource which --refresh
+// names. With --strict they would refuse the run that refreshes it.
+func dropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
+	if len(refs) == 0 {
+		return warnings
+	}
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
+	refreshed := map[string]bool{}
+	for i := range m.Resources {
+		if r := &m.Resources[i]; IsNamed(r, s.Only) {
+			refreshed[r.ID()] = true
+		}
+	}
+	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
+}

@@ -1,0 +1,51 @@
+package project
+
+import (
+	"crypto/rand"
+	"os"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// NewReport returns the report of a manifest of which nothing is known yet.
+func NewReport(version, mode, path string) model.Report {
+	host, _ := os.Hostname() // a machine without a name has an empty one
+	now := time.Now().UTC().Truncate(time.Second)
+	return model.Report{
+		Schema: model.ReportSchema, Version: version, Mode: mode, Manifest: path,
+		Run: NewID(now), Host: host, Started: now,
+		Summary: model.Summary{Plan: mode == "plan"},
+	}
+}
+
+// NewID returns an id for a run that sorts by time and that people can read,
+// e.g. 20260102T030405Z-k3pd7q.
+func NewID(now time.Time) string {
+	const letters = "23456789abcdefghjkmnpqrstvwxyz" // none that look alike
+	tail := make([]byte, 6)
+	_, _ = rand.Read(tail) // never fails: crypto/rand ends the program instead
+	for i := range tail {
+		tail[i] = letters[int(tail[i])%len(letters)]
+	}
+	return now.Format("20060102T150405Z") + "-" + string(tail)
+}
+
+// newWarning returns a warning about the manifest as a whole.
+func (l *Loaded) newWarning(message, suggestion string) model.Problem {
+	return model.Problem{Pos: model.Pos{File: l.Report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+}
+
+// Warn adds a warning about the whole run to the report.
+func (l *Loaded) Warn(message, suggestion string) {
+	l.Report.Warnings = append(l.Report.Warnings, l.newWarning(message, suggestion))
+}
+
+// Refuse records why the manifest is not run.
+func (l *Loaded) Refuse(r *exit.Refusal) { l.Refused = r }
+
+// Code returns the exit code for this manifest alone.
+func (l *Loaded) Code() int {
+	return exit.Code(exit.Ending{Refused: l.Refused, Report: &l.Report})
+}
