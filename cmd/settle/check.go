@@ -6,8 +6,9 @@ import (
 	"errors"
 	"os"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/check"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/health/examine"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -85,11 +86,11 @@ func (c *checkCommand) checkReports(path string) error {
 }
 
 // askHosts collects the faults of each host. The manifest is loaded and sent only if its name depends on the host.
-func (c *checkCommand) askHosts(a *app, path string) (site check.Site, end exit.Ending) {
+func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, end exit.Ending) {
 	name := cmp.Or(c.Name, operator.PeekName(path))
 	r := relayed{mode: "check", manifest: path, values: c.valueFlags, format: c.Output, noManifest: name != "" || c.Declaring != ""}
 	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
-		remote.Collect = site.Receive
+		remote.Collect = operator.CollectFaults(&site)
 		if c.Name == "" && c.Declaring == "" {
 			remote.Payload.Args = append(remote.Payload.Args, "--name="+name)
 		}
@@ -98,27 +99,27 @@ func (c *checkCommand) askHosts(a *app, path string) (site check.Site, end exit.
 }
 
 // askMachine asks this machine. The site has no host after a refusal.
-func (c *checkCommand) askMachine(a *app, path string) (check.Site, exit.Ending) {
+func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.Ending) {
 	world, name := (&run.Request{StateDir: c.StateDir}).World(), c.Name
 	if c.Declaring != "" {
-		name = check.FindDeclaring(world.StateDir, c.Declaring)
+		name = examine.FindDeclaring(world.StateDir, c.Declaring)
 	}
 	if c.Declaring != "" && name == "" {
 		report := newReport("check", path)
-		fault := check.NewUnapplied(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
-		h := render.HostFaults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
-		return check.Site{Hosts: []render.HostFaults{h}}, exit.Ending{}
+		fault := examine.NewUnapplied(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
+		h := health.Faults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
+		return health.SiteFaults{Hosts: []health.Faults{h}}, exit.Ending{}
 	}
 	o := a.openState(stateQuery{mode: "check", path: path, name: name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
-		return check.Site{}, o.end
+		return health.SiteFaults{}, o.end
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	world.Run = o.Report.Run
-	h := check.Read(ctx, o.Store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
+	h := examine.FindFaults(ctx, o.Store, world, o.Report.Started, func(err error) { a.err.Warn("the age of new faults is not saved: " + err.Error()) })
 	if ctx.Err() != nil {
-		return check.Site{}, exit.Ending{Cause: context.Cause(ctx)}
+		return health.SiteFaults{}, exit.Ending{Cause: context.Cause(ctx)}
 	}
 	if !o.Store.Exists() { // perhaps only sudo is missing
 		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
@@ -126,5 +127,5 @@ func (c *checkCommand) askMachine(a *app, path string) (check.Site, exit.Ending)
 		}
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
-	return check.Site{Hosts: []render.HostFaults{h}}, o.end
+	return health.SiteFaults{Hosts: []health.Faults{h}}, o.end
 }

@@ -43,11 +43,15 @@ var rooms = map[string][]string{
 		"cmd/internal/run/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
 	},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo"},
-	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo"},
-	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
-	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo", "cmd/internal/health"},
+	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo", "cmd/internal/health"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health"},
+	"cmd/internal/health": {
+		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/runinfo",
+		"cmd/internal/project", "cmd/internal/run/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",
+	},
+	"cmd/internal/cli": {"model", "providers", "manifests", "resources", "cmd/internal"},
+	"cmd/settle":       {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
 	// the second program knows settle from outside only
 	"cmd/settle-fleet": {"model", "providers", "cmd/internal/signals/abort", "cmd/internal/bounded", "cmd/internal/remote/bundle", "cmd/internal/report/escape"},
@@ -163,6 +167,13 @@ func TestImports(t *testing.T) {
 // A name with a slash at its end stands for everything below it too.
 var unreached = map[string][]string{
 	"cmd/internal/remote/wire": {"cmd/internal/run/", "cmd/internal/report/"},
+
+	// the run and the reports get the data of health, and not the work that finds it
+	"cmd/internal/health":          {"cmd/internal/run/", "cmd/internal/health/timer", "manifests/", "resources"},
+	"cmd/internal/health/examine":  {"cmd/internal/run", "cmd/internal/remote/", "cmd/internal/report/"},
+	"cmd/internal/run":             {"cmd/internal/health/examine"},
+	"cmd/internal/remote/operator": {"cmd/internal/health/examine"},
+	"cmd/internal/report/publish":  {"cmd/internal/health/examine", "cmd/internal/health/timer"},
 }
 
 // listReached returns a package, and all of ours that it depends on.

@@ -7,8 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/status"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/health/examine"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -58,7 +59,7 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 		a.print(render.Document(site.Hosts[0]))
 		return nil
 	}
-	site.CompareCommits(context.Background(), filepath.Dir(path))
+	examine.CompareCommits(context.Background(), site.Hosts, filepath.Dir(path))
 	switch c.Output {
 	case "json":
 		a.print(escape.Invisible(render.Document(site)))
@@ -72,35 +73,35 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 
 // askHosts collects the status of each host. A name is all that a host needs. The manifest is loaded and sent only
 // if its name depends on the host, or to know the secrets that the reports on the page must not show.
-func (c *statusCommand) askHosts(a *app, path string) (site status.Site, end exit.Ending) {
+func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, end exit.Ending) {
 	name := cmp.Or(c.Name, operator.PeekName(path))
 	_, missing := os.Stat(path)
 	needsManifest := name == "" || c.Output == "html" && missing == nil
 	r := relayed{mode: "status", manifest: path, values: c.valueFlags, format: c.Output, noManifest: !needsManifest}
 	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
-		remote.Collect = site.Receive
+		remote.Collect = operator.CollectStatus(&site)
 		remote.Payload.Args = append(remote.Payload.Args, "--name="+name)
 	})
 	return site, end
 }
 
 // askMachine reads the status of this machine. The site has no host after a refusal.
-func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Ending) {
+func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit.Ending) {
 	o := a.openState(stateQuery{mode: "status", path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
-		return status.Site{}, o.end
+		return health.SiteStatus{}, o.end
 	}
-	h := status.Read(context.Background(), o.Store, status.Options{
+	h := examine.ReadStatus(context.Background(), o.Store, examine.StatusOptions{
 		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
 	if visit := identity.DecodeVisit(o.Store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
 		h.KnownAs, h.IsMistaken = visit.OwnName(), visit.IsMistaken(a.guest.Host, a.guest.LeadsElsewhere)
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
-	if h.State == render.HostNew { // perhaps only sudo is missing
+	if h.State == health.HostNew { // perhaps only sudo is missing
 		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}
 	}
-	return status.Site{Hosts: []render.HostStatus{h}}, o.end
+	return health.SiteStatus{Hosts: []health.Status{h}}, o.end
 }

@@ -71,22 +71,7 @@ func (j *Request) describeMachine() lockout.Machine {
 	if j.Machine != nil {
 		return *j.Machine
 	}
-	return DescribeMachine(j.World())
-}
-
-// DescribeMachine returns the tests of the key access on this machine.
-func DescribeMachine(w resources.World) lockout.Machine {
-	return lockout.Machine{
-		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {
-			return resources.TestAccess(ctx, w, list)
-		},
-		Survey: func(ctx context.Context, admins []string) model.AccessSurvey {
-			return resources.SurveyAccess(ctx, w, admins)
-		},
-		FindOpenings: func(ctx context.Context, q model.OpeningQuery) model.Openings {
-			return resources.FindOpenings(ctx, w, q)
-		},
-	}
+	return lockout.NewMachine(j.World())
 }
 
 func (r *run) describeLogins() lockout.Machine {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
+	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
-	"github.com/settle-cm/settle/cmd/internal/run/timer"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )

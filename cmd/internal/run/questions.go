@@ -3,7 +3,7 @@ package run
 import (
 	"cmp"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
@@ -13,9 +13,9 @@ func (r *run) saveQuestions() error {
 		return nil
 	}
 	store := r.l.Store
-	apply := questions.Apply{
+	apply := health.Apply{
 		Manifest: cmp.Or(r.withFacts, r.l.Whole), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).HoldWholeRuns(),
 	}
-	return r.state.locked.SaveQuestions(apply.Update(questions.Decode(store.ReadQuestions())).Encode())
+	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
@@ -11,7 +12,7 @@ import (
 func (p *Place) checkFaults(want []string) {
 	out, _ := p.Run(p.Command + " check -o json 2>/dev/null")
 	var found struct {
-		Hosts []render.HostFaults `json:"hosts"`
+		Hosts []health.Faults `json:"hosts"`
 	}
 	if json.Unmarshal([]byte(out), &found) != nil || len(found.Hosts) != 1 {
 		out, _ = p.Run(p.Command + " check")

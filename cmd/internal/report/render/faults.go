@@ -7,30 +7,14 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
 
-// HostFaults is what settle check has found on one host, and its JSON object.
-type HostFaults struct {
-	Host     string    `json:"host"`
-	Manifest string    `json:"manifest"` // its name, or without one its path
-	ExitCode int       `json:"exit_code"`
-	Error    string    `json:"error"`         // why the host was not asked
-	Time     time.Time `json:"time,omitzero"` // by the clock of the host
-
-	Questions int           `json:"questions"` // that were asked
-	Faults    []model.Fault `json:"faults"`
-	Pending   []model.Fault `json:"pending,omitempty"`   // alerts that have not failed for their time yet
-	NotAsked  []string      `json:"not_asked,omitempty"` // ids
-
-	IsApplying bool `json:"applying,omitempty"`
-	IsPaused   bool `json:"paused,omitempty"`
-}
-
 // FaultsText returns a line for each host, and below it one for each fault. Quiet leaves out all that is no fault.
-func FaultsText(hosts []HostFaults, o Options) (text []byte) {
+func FaultsText(hosts []health.Faults, o Options) (text []byte) {
 	width := 0
 	for i := range hosts {
 		width = max(width, columns.Cells(escape.Text(hosts[i].Host)))
@@ -40,23 +24,23 @@ func FaultsText(hosts []HostFaults, o Options) (text []byte) {
 		if o.Quiet && h.ExitCode == exit.OK {
 			continue
 		}
-		text = fmt.Appendf(text, "%s  %s\n", padCell(escape.Text(h.Host), width), h.sumUp(o))
-		text = append(text, formatRows(h.listRows(o.Quiet))...)
+		text = fmt.Appendf(text, "%s  %s\n", padCell(escape.Text(h.Host), width), sumUpFaults(h, o))
+		text = append(text, formatRows(listFaultRows(h, o.Quiet))...)
 	}
 	return text
 }
 
-func (h *HostFaults) sumUp(o Options) string {
+func sumUpFaults(h *health.Faults, o Options) string {
 	var line string
-	switch {
-	case h.ExitCode == exit.Later:
-		return o.paint(yellow, string(HostUnreachable)) + "  " + escape.Text(h.Error)
-	case h.Error != "":
-		return o.paint(red, string(HostUnknown)) + "  " + escape.Text(h.Error)
-	case len(h.Faults) > 0:
+	switch state := h.Judge(); state {
+	case health.HostUnreachable:
+		return o.paint(yellow, string(state)) + "  " + escape.Text(h.Error)
+	case health.HostUnknown:
+		return o.paint(red, string(state)) + "  " + escape.Text(h.Error)
+	case health.HostFaulty:
 		line = o.paint(red, model.CountNoun(len(h.Faults), "fault"))
 	default:
-		line = o.paint(green, string(HostOK)) + "  " + model.CountNoun(h.Questions, "question")
+		line = o.paint(green, string(state)) + "  " + model.CountNoun(h.Questions, "question")
 	}
 	return line + textIf(h.IsApplying, "; an apply is running") + textIf(h.IsPaused, "; paused")
 }
@@ -64,9 +48,9 @@ func (h *HostFaults) sumUp(o Options) string {
 // faultRow has an id, an age and a text.
 type faultRow [3]string
 
-func (h *HostFaults) listRows(isQuiet bool) (rows []faultRow) {
+func listFaultRows(h *health.Faults, isQuiet bool) (rows []faultRow) {
 	for _, f := range h.Faults {
-		also := textIf(len(f.Also) > 0, " (also fails: "+listSome(f.Also)+")")
+		also := textIf(len(f.Also) > 0, " (also fails: "+health.ListSome(f.Also)+")")
 		rows = append(rows, faultRow{f.ID, describeSpan(h.Time.Sub(f.Since)), f.Text + also})
 	}
 	if isQuiet {
@@ -106,7 +90,7 @@ func describeSpan(age time.Duration) string {
 }
 
 // FaultMetrics returns the hosts for the textfile collector of node_exporter. byHost adds the label host.
-func FaultMetrics(hosts []HostFaults, manifest string, byHost bool) []byte {
+func FaultMetrics(hosts []health.Faults, manifest string, byHost bool) []byte {
 	code := Family{Name: "settle_check_exit_code", Type: "gauge", Help: "Exit code of the last settle check."}
 	asked := Family{Name: "settle_check_timestamp_seconds", Type: "gauge", Help: "When settle check has last asked, in seconds since 1970."}
 	count := Family{Name: "settle_faults", Type: "gauge", Help: "Faults that the last settle check has found."}

@@ -1,6 +1,9 @@
 package render
 
-import "github.com/settle-cm/settle/model"
+import (
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/model"
+)
 
 // listQuietNotes returns the notes that --quiet prints too: alerts, and the notes of the objects that are marked as new.
 func listQuietNotes(r *model.Report, o Options) (texts []string) {
@@ -17,6 +20,6 @@ func listQuietNotes(r *model.Report, o Options) (texts []string) {
 	return texts
 }
 
-func remarkOnKept(h *HostStatus) string {
-	return textIf(len(h.Kept) > 0, "left behind to keep ssh open: "+listSome(nameLeftBehind(h.Kept)))
+func remarkOnKept(h *health.Status) string {
+	return textIf(len(h.Kept) > 0, "left behind to keep ssh open: "+health.ListSome(nameLeftBehind(h.Kept)))
 }

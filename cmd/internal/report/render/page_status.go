@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -31,7 +32,7 @@ type pageHost struct {
 }
 
 // StatusPage returns the hosts of a site as one page. Each host leads to its runs, and each run to its report.
-func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
+func StatusPage(name string, now time.Time, hosts []health.Status) []byte {
 	site := &pageSite{
 		Heading: escape.Text(name), Counts: countStates(hosts),
 		Line: model.CountNoun(len(hosts), "host") + ", asked at " + now.UTC().Format(time.DateTime) + " UTC",
@@ -39,7 +40,7 @@ func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
 	first := 0
 	for i := range hosts {
 		h := &hosts[i]
-		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.showState()).tone}
+		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.Judge()).tone}
 		host.Runs = host.Index.addRuns(name, h.Runs, first, maxIndexResources/len(hosts))
 		first += len(h.Runs)
 		for n := range host.Runs {
@@ -59,12 +60,12 @@ func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
 }
 
 // countStates counts the hosts by state, the worst state first.
-func countStates(hosts []HostStatus) (counts []stateCount) {
-	byState := map[HostState]int{}
+func countStates(hosts []health.Status) (counts []stateCount) {
+	byState := map[health.HostState]int{}
 	for i := range hosts {
-		byState[hosts[i].showState()]++
+		byState[hosts[i].Judge()]++
 	}
-	for _, state := range []HostState{HostFailed, HostHeld, hostFaulty, HostUnknown, HostUnreachable, HostNew, HostDeferred, HostOK} {
+	for _, state := range []health.HostState{health.HostFailed, health.HostHeld, health.HostFaulty, health.HostUnknown, health.HostUnreachable, health.HostNew, health.HostDeferred, health.HostOK} {
 		if n := byState[state]; n > 0 {
 			counts = append(counts, stateCount{styleState(state).tone, fmt.Sprintf("%d %s", n, state)})
 		}

@@ -7,34 +7,35 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
-var remarks = []func(*HostStatus) string{
+var remarks = []func(*health.Status) string{
 	remarkOnName, remarkOnTwin, remarkOnFailure, remarkOnHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
-func remarkOnName(h *HostStatus) string {
+func remarkOnName(h *health.Status) string {
 	if h.IsMistaken {
 		return "this is the machine of " + h.KnownAs + ", whose name now leads elsewhere: correct the addresses, or apply with --adopt"
 	}
 	return textIf(h.KnownAs != "", "it was applied as "+h.KnownAs+": apply with --adopt to rename it")
 }
 
-func remarkOnTwin(h *HostStatus) string {
+func remarkOnTwin(h *health.Status) string {
 	return textIf(h.Twin != "", "the manifest "+h.Twin+" has most of these objects too: if that is the former name, write renamed_from")
 }
 
-func remarkOnFailure(h *HostStatus) string {
+func remarkOnFailure(h *health.Status) string {
 	switch {
 	case h.Problem != nil, h.Error != "":
 		return runinfo.DescribeRefusal(h.Error, h.Problem)
 	case len(h.Failed) > 0:
-		return listSome(h.Failed) + " failed"
-	case h.State != HostFailed || h.Last == nil:
+		return health.ListSome(h.Failed) + " failed"
+	case h.State != health.HostFailed || h.Last == nil:
 		return ""
 	case h.Last.ExitCode == nil:
 		return "the apply was killed"
@@ -42,37 +43,11 @@ func remarkOnFailure(h *HostStatus) string {
 	return "the apply ended with " + endOfRun(h.Last)
 }
 
-func remarkOnHold(h *HostStatus) string {
-	return textIf(h.Held != nil, DescribeHold(h)+"; correct the manifest and apply")
+func remarkOnHold(h *health.Status) string {
+	return textIf(h.Held != nil, h.DescribeHold()+"; correct the manifest and apply")
 }
 
-// DescribeHold says what an undo has taken back, or returns "".
-func DescribeHold(h *HostStatus) string {
-	if h.Held == nil {
-		return ""
-	}
-	var texts []string
-	for _, held := range h.Held.ListHolds() {
-		texts = append(texts, describeUndone(&held))
-	}
-	return strings.Join(texts, "; ")
-}
-
-func describeUndone(h *model.SingleHold) string {
-	if h.HasFailed {
-		return listSome(h.Resources) + " has failed, and is held"
-	}
-	text := listSome(h.Resources) + " were undone"
-	if len(h.Resources) == 1 {
-		text = h.Resources[0] + " was undone"
-	}
-	if len(h.Worse) > 0 {
-		text += ": " + listSome(h.Worse) + " failed"
-	}
-	return text
-}
-
-func remarkOnFaults(h *HostStatus) string {
+func remarkOnFaults(h *health.Status) string {
 	const maxShown = 3
 	var texts []string
 	for _, f := range h.Faults[:min(len(h.Faults), maxShown)] {
@@ -88,14 +63,14 @@ func remarkOnFaults(h *HostStatus) string {
 }
 
 // remarkOnUnits leaves the service of the manifest's own timer to remarkOnTimer.
-func remarkOnUnits(h *HostStatus) string {
+func remarkOnUnits(h *health.Status) string {
 	units := slices.DeleteFunc(slices.Clone(h.FailedUnits), func(unit string) bool {
-		return h.Timer != nil && h.Timer.State == TimerFailed && unit == h.Timer.Service
+		return h.Timer != nil && h.Timer.State == health.TimerFailed && unit == h.Timer.Service
 	})
-	return textIf(len(units) > 0, "systemd reports "+listSome(units)+" as failed")
+	return textIf(len(units) > 0, "systemd reports "+health.ListSome(units)+" as failed")
 }
 
-func remarkOnRejected(h *HostStatus) string {
+func remarkOnRejected(h *health.Status) string {
 	r := h.Rejected
 	if r == nil {
 		return ""
@@ -107,11 +82,11 @@ func remarkOnRejected(h *HostStatus) string {
 	return "an apply was refused " + origin + ": " + r.Error
 }
 
-func remarkOnFacts(h *HostStatus) string {
-	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+listSome(h.DifferingFacts)+": gather and apply")
+func remarkOnFacts(h *health.Status) string {
+	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+health.ListSome(h.DifferingFacts)+": gather and apply")
 }
 
-func remarkOnPartial(h *HostStatus) string {
+func remarkOnPartial(h *health.Status) string {
 	p := h.Partial
 	if p == nil {
 		return ""
@@ -123,14 +98,14 @@ func remarkOnPartial(h *HostStatus) string {
 	return text
 }
 
-func remarkOnRunning(h *HostStatus) string {
+func remarkOnRunning(h *health.Status) string {
 	if h.Running == nil {
 		return ""
 	}
 	return fmt.Sprintf("an apply is running (%s, started %s)", nameStarter(h.Running), describeAge(h.Time.Sub(h.Running.Started)))
 }
 
-func remarkOnPause(h *HostStatus) string {
+func remarkOnPause(h *health.Status) string {
 	if h.Pause == nil {
 		return ""
 	}
@@ -144,30 +119,30 @@ func remarkOnPause(h *HostStatus) string {
 	return text
 }
 
-func remarkOnService(h *HostStatus) string { return textIf(h.IsOutOfService, "out of service") }
+func remarkOnService(h *health.Status) string { return textIf(h.IsOutOfService, "out of service") }
 
-func remarkOnOwed(h *HostStatus) string {
-	return textIf(len(h.Owed) > 0, "a refresh is owed to "+listSome(h.Owed))
+func remarkOnOwed(h *health.Status) string {
+	return textIf(len(h.Owed) > 0, "a refresh is owed to "+health.ListSome(h.Owed))
 }
 
-func remarkOnReboot(h *HostStatus) string { return textIf(h.NeedsReboot, "a reboot is due") }
+func remarkOnReboot(h *health.Status) string { return textIf(h.NeedsReboot, "a reboot is due") }
 
-func remarkOnTimer(h *HostStatus) string {
+func remarkOnTimer(h *health.Status) string {
 	if h.Timer == nil {
 		return ""
 	}
 	switch h.Timer.State {
-	case TimerFailed:
+	case health.TimerFailed:
 		return "the last run of " + h.Timer.Service + " has failed"
-	case TimerStopped:
+	case health.TimerStopped:
 		return h.Timer.Unit + " is enabled, but stopped"
-	case TimerSilent:
+	case health.TimerSilent:
 		return h.Timer.Unit + " is silent: it was due, and no apply has followed"
 	}
 	return ""
 }
 
-func remarkOnRepairs(h *HostStatus) string {
+func remarkOnRepairs(h *health.Status) string {
 	const maxNamed = 5
 	names := strings.Join(h.Repaired[:min(len(h.Repaired), maxNamed)], ", ") + textIf(len(h.Repaired) > maxNamed, ", …")
 	return textIf(len(h.Repaired) > 0, fmt.Sprintf("%d repaired since yesterday: %s", len(h.Repaired), names))
@@ -178,12 +153,4 @@ func textIf(holds bool, text string) string {
 		return text
 	}
 	return ""
-}
-
-// listSome names one or two ids, and counts a longer list: the line of a host is short.
-func listSome(ids []string) string {
-	if len(ids) > 2 {
-		return fmt.Sprintf("%s and %d more", ids[0], len(ids)-1)
-	}
-	return strings.Join(ids, " and ")
 }

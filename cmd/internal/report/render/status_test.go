@@ -5,13 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
 
 var morning = time.Date(2026, 1, 2, 8, 0, 0, 0, time.UTC)
 
-func siteOfFour() []HostStatus {
+func siteOfFour() []health.Status {
 	ran := func(ago time.Duration, code int, origin model.RunOrigin) *model.RunRecord {
 		at := morning.Add(-ago)
 		return &model.RunRecord{Run: at.Format("20060102T150405Z") + "-k3pd7q", Started: at, User: "root", ExitCode: &code, RunOrigin: origin}
@@ -19,18 +20,18 @@ func siteOfFour() []HostStatus {
 	db := ran(12*time.Minute, 0, model.RunOrigin{Timer: "settle.timer", Commit: "a1b2c3d4"})
 	held := ran(2*time.Hour, 1, model.RunOrigin{Operator: "ana@laptop", Commit: "a1b2c3d4"})
 	refused := ran(72*time.Hour, 65, model.RunOrigin{Timer: "cron", Commit: "9f8e7d6c"})
-	return []HostStatus{
-		{Host: "db1", State: HostOK, Time: morning, Last: db, Repaired: []string{"a", "b", "c"}, NeedsReboot: true, Runs: []runinfo.PastRun{{RunRecord: *db}}},
+	return []health.Status{
+		{Host: "db1", State: health.HostOK, Time: morning, Last: db, Repaired: []string{"a", "b", "c"}, NeedsReboot: true, Runs: []runinfo.PastRun{{RunRecord: *db}}},
 		{
-			Host: "web1", State: HostHeld, ExitCode: 1, Time: morning, Last: held,
+			Host: "web1", State: health.HostHeld, ExitCode: 1, Time: morning, Last: held,
 			Held: &model.Held{Resources: []string{"file#app"}, Worse: []string{"check:site"}},
 			Runs: []runinfo.PastRun{{RunRecord: *held, Report: new(applyReport())}, {RunRecord: *ran(3*time.Hour, 0, db.RunOrigin)}},
 		},
 		{
-			Host: "web2", State: HostFailed, ExitCode: 1, Time: morning, Last: refused, Behind: 2,
+			Host: "web2", State: health.HostFailed, ExitCode: 1, Time: morning, Last: refused, Behind: 2,
 			Problem: &model.Pos{File: "settle.yaml", Line: 4, Column: 7}, Runs: []runinfo.PastRun{{RunRecord: *refused, Refusal: "the manifest does not load"}},
 		},
-		{Host: "web3", State: HostUnreachable, ExitCode: 75, Error: "<img src=x>"},
+		{Host: "web3", State: health.HostUnreachable, ExitCode: 75, Error: "<img src=x>"},
 	}
 }
 
@@ -55,8 +56,8 @@ web3  unreachable                                      <img src=x>
 }
 
 func TestQuietStatusShowsABadTimer(t *testing.T) {
-	for state, want := range map[TimerState]string{TimerOK: "", TimerFailed: "db1  ok  the last run of settle.service has failed\n"} {
-		hosts := []HostStatus{{Host: "db1", State: HostOK, Timer: &TimerStatus{Service: "settle.service", State: state}}}
+	for state, want := range map[health.TimerState]string{health.TimerOK: "", health.TimerFailed: "db1  ok  the last run of settle.service has failed\n"} {
+		hosts := []health.Status{{Host: "db1", State: health.HostOK, Timer: &health.TimerStatus{Service: "settle.service", State: state}}}
 		if got := string(StatusText(hosts, Options{Quiet: true})); got != want {
 			t.Errorf("%s: got %q, want %q", state, got, want)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
@@ -163,18 +164,15 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
-// HoldAdvice says how a hold ends. The correction comes first, because --again brings the bad change back.
-const HoldAdvice = "correct the manifest and apply; apply --again would repeat the same change"
-
 // describeHold says what a run has skipped, and how that ends.
 func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
-	advice := fmt.Sprintf("%s, as would again: %d in the manifest", HoldAdvice, h.Again)
+	advice := fmt.Sprintf("%s, as would again: %d in the manifest", health.HoldAdvice, h.Again)
 	switch {
 	case h.HasFailed:
 		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; %s", model.ListPaths(h.Resources), h.Run, advice)
 	case len(h.Worse) == 0:
-		return held + "; " + HoldAdvice
+		return held + "; " + health.HoldAdvice
 	}
 	return fmt.Sprintf("%s, which made %s fail; %s", held, model.ListPaths(h.Worse), advice)
 }

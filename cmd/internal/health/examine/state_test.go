@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"cmp"
@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -135,15 +135,15 @@ func (h held) writeTo(s *state) {
 type asks []model.Question
 
 func (a asks) writeTo(s *state) {
-	apply := questions.Apply{Manifest: &model.Manifest{Identity: s.Identity}, Report: &model.Report{}, Secrets: []string{"hunter2-secret"}}
-	stored := apply.Update(&questions.Stored{Questions: a})
+	apply := health.Apply{Manifest: &model.Manifest{Identity: s.Identity}, Report: &model.Report{}, Secrets: []string{"hunter2-secret"}}
+	stored := apply.Update(&health.Questions{Questions: a})
 	s.save(func(j *journal.Journal) error { return j.SaveQuestions(stored.Encode()) })
 }
 
-type answered questions.Answers
+type answered health.Answers
 
 func (a answered) writeTo(s *state) {
-	answers := questions.Answers(a)
+	answers := health.Answers(a)
 	s.must(s.SaveAnswers(answers.Encode()))
 }
 

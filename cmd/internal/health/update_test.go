@@ -1,11 +1,11 @@
-package questions_test
+package health_test
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -24,8 +24,8 @@ func (f form) Form() []byte {
 
 // newApply reads words such as "service#a=2:failed": an id, the form of its question, and what the apply has made of it.
 // Without a form, the manifest has no question of that id.
-func newApply(text string) *questions.Apply {
-	a := &questions.Apply{Manifest: &model.Manifest{}, Report: &model.Report{}, IsWhole: !strings.Contains(text, "part"), IsHeld: strings.Contains(text, "held")}
+func newApply(text string) *health.Apply {
+	a := &health.Apply{Manifest: &model.Manifest{}, Report: &model.Report{}, IsWhole: !strings.Contains(text, "part"), IsHeld: strings.Contains(text, "held")}
 	var services []model.Question
 	for word := range strings.FieldsSeq(text) {
 		id, rest, _ := strings.Cut(word, "=")
@@ -91,9 +91,9 @@ func TestWhatAnApplyStores(t *testing.T) {
 }
 
 // store returns the questions in the state after some applies, with ">" between them.
-func store(applies string) (stored *questions.Stored) {
+func store(applies string) (stored *health.Questions) {
 	for text := range strings.SplitSeq(applies, ">") {
-		stored = questions.Decode(newApply(text).Update(stored).Encode())
+		stored = health.DecodeQuestions(newApply(text).Update(stored).Encode())
 	}
 	return stored
 }
@@ -145,7 +145,7 @@ func TestWhichFaultsExplainACheck(t *testing.T) {
 	}
 }
 
-func spell(stored *questions.Stored) string {
+func spell(stored *health.Questions) string {
 	if stored == nil {
 		return "nothing"
 	}
@@ -161,7 +161,7 @@ func TestSumsHideSecrets(t *testing.T) {
 	a := newApply("alert:a=1")
 	a.Secrets = []string{"hunter 2&x", long, "first line\nsecond line", "abcd", "cdef"}
 	text := a.Update(nil).Encode()
-	stored := questions.Decode(text)
+	stored := health.DecodeQuestions(text)
 	if again := a.Update(stored).Encode(); !slices.Equal(again, text) || strings.Contains(string(text), "hunter") {
 		t.Errorf("the second apply stores:\n%s\nthe first:\n%s", again, text)
 	}

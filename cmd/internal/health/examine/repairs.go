@@ -1,10 +1,10 @@
-package status
+package examine
 
 import (
 	"slices"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -36,7 +36,7 @@ func repeats(run, before *model.RunRecord) bool {
 	if run.Timer == "" || run.Commit == "" {
 		return false
 	}
-	return run.Commit == before.Commit && before.IsWhole() && judgeRun(before) == render.HostOK
+	return run.Commit == before.Commit && before.IsWhole() && judgeRun(before) == health.HostOK
 }
 
 func isRepair(r *model.ResourceReport, isRepeated bool) bool {

@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"context"
@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -103,7 +103,7 @@ func askInTime(ctx context.Context, ask func(context.Context) error) error {
 }
 
 // shorten returns a text as one line without secrets.
-func shorten(text string, secrets questions.Sums) string {
+func shorten(text string, secrets health.Sums) string {
 	const margin = 64 // a secret that begins before the cut has to be seen, and is then hidden to its end
 	isLong := len(text) > maxText+margin
 	if isLong {

@@ -1,5 +1,4 @@
-// Package questions holds the two files of settle check: the questions that an apply stores, and the answers of the last check.
-package questions
+package health
 
 import (
 	"encoding/json"
@@ -10,14 +9,14 @@ import (
 
 const format = "settle.questions/v1"
 
-// Stored are the questions of one manifest.
-type Stored struct {
+// Questions are what an apply has stored for settle check, of one manifest.
+type Questions struct {
 	Name      string // the identity of the state
 	Questions []model.Question
 	Secrets   Sums // of the secrets that an answer may show
 }
 
-// file is Stored as the state has it. Only new keys may be added.
+// file is Questions as the state has it. Only new keys may be added.
 type file struct {
 	Format    string   `json:"format"`
 	Name      string   `json:"name"`
@@ -31,13 +30,13 @@ type entry struct {
 	ProgramNumber int `json:"program,omitempty"` // in Programs, from 1
 }
 
-// Decode reverses Encode. It returns nil for a text that is empty or damaged, or has another format.
-func Decode(text []byte) *Stored {
+// DecodeQuestions reverses Encode. It returns nil for a text that is empty or damaged, or has another format.
+func DecodeQuestions(text []byte) *Questions {
 	var f file
 	if json.Unmarshal(text, &f) != nil || f.Format != format {
 		return nil
 	}
-	s := &Stored{Name: f.Name, Secrets: f.Secrets}
+	s := &Questions{Name: f.Name, Secrets: f.Secrets}
 	for _, e := range f.Questions {
 		if e.ProgramNumber > 0 && e.ProgramNumber <= len(f.Programs) {
 			e.Program = f.Programs[e.ProgramNumber-1]
@@ -48,7 +47,7 @@ func Decode(text []byte) *Stored {
 }
 
 // Encode returns the text for the state, which is nil for nil.
-func (s *Stored) Encode() []byte {
+func (s *Questions) Encode() []byte {
 	if s == nil {
 		return nil
 	}
@@ -64,11 +63,11 @@ func (s *Stored) Encode() []byte {
 }
 
 // Asks reports whether settle check asks a check as the last apply has asked it.
-func (s *Stored) Asks(id string) bool {
+func (s *Questions) Asks(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id && q.Form != nil && !q.IsFormer })
 }
 
 // Has reports whether a question has an id. Nil has none.
-func (s *Stored) Has(id string) bool {
+func (s *Questions) Has(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id })
 }

@@ -1,6 +1,4 @@
-// Package check is the work of settle check: it asks the questions that the last apply has stored, and turns
-// their answers into faults. It loads no manifest, takes no lock, and writes only its own answers.
-package check
+package examine
 
 import (
 	"cmp"
@@ -9,31 +7,30 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
 )
 
-// Read asks this machine about one manifest. The result lacks the name of the host. It calls warn when the answers
+// FindFaults asks this machine about one manifest. The result lacks the name of the host. It calls warn when the answers
 // cannot be saved, which is to be expected on a full disk.
-func Read(ctx context.Context, store journal.Store, w resources.World, now time.Time, warn func(error)) render.HostFaults {
-	h := render.HostFaults{Manifest: store.Identity, Time: now, Faults: []model.Fault{}}
+func FindFaults(ctx context.Context, store journal.Store, w resources.World, now time.Time, warn func(error)) health.Faults {
+	h := health.Faults{Manifest: store.Identity, Time: now, Faults: []model.Fault{}}
 	if err := store.FindUntrusted(); err != nil { // its questions are commands
 		h.ExitCode, h.Error = exit.Failed, err.Error()
 		return h
 	}
-	stored := questions.Decode(store.ReadQuestions())
-	runs := readRuns(store, stored, now)
+	stored := health.DecodeQuestions(store.ReadQuestions())
+	runs := findRunFaults(store, stored, now)
 	h.IsApplying, h.IsPaused = runs.isApplying, runs.isPaused
 	if stored == nil {
 		h.Faults = append(runs.faults, NewUnapplied(now, "no apply has stored what to ask"))
 		h.ExitCode = exit.Failed
 		return h
 	}
-	last := questions.DecodeAnswers(store.ReadAnswers())
-	next := questions.Answers{Time: now, Failing: map[string]time.Time{}}
+	last := health.DecodeAnswers(store.ReadAnswers())
+	next := health.Answers{Time: now, Failing: map[string]time.Time{}}
 	access := newAccessTest(store, last.AccessPassed, runs.changed, now)
 	failures := askAll(ctx, w, stored.Questions, access)
 	if ctx.Err() != nil {
@@ -70,7 +67,7 @@ func NewUnapplied(now time.Time, why string) model.Fault {
 // Of several, it is the one that was applied last.
 func FindDeclaring(dir, id string) string {
 	for _, text := range (journal.Store{Dir: dir}).ReadAllQuestions() {
-		if stored := questions.Decode(text); stored.Has(id) {
+		if stored := health.DecodeQuestions(text); stored.Has(id) {
 			return stored.Name
 		}
 	}

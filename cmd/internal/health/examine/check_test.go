@@ -1,18 +1,15 @@
-package check
+package examine
 
 import (
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
-	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
@@ -36,12 +33,12 @@ func waiting(line string, covers ...string) model.Question {
 	return q
 }
 
-func (s *state) check(now time.Time) render.HostFaults {
-	return Read(s.t.Context(), s.Store, resources.World{}, now, s.must)
+func (s *state) check(now time.Time) health.Faults {
+	return FindFaults(s.t.Context(), s.Store, resources.World{}, now, s.must)
 }
 
 // sumUpFaults returns the exit code, the faults with their ages and what they explain, and the other keys that are set.
-func sumUpFaults(h *render.HostFaults) string {
+func sumUpFaults(h *health.Faults) string {
 	text := fmt.Sprint(h.ExitCode)
 	for _, f := range h.Faults {
 		text += fmt.Sprintf(" %s@%.0fm", f.ID, h.Time.Sub(f.Since).Minutes())
@@ -141,7 +138,7 @@ func TestTheTimeOfAnAlert(t *testing.T) {
 	} {
 		t.Run(c.rule, func(t *testing.T) {
 			s := newState(t, applied{})
-			var h render.HostFaults
+			var h health.Faults
 			for i, round := range c.rounds {
 				s.add(round...)
 				h = s.check(noon.Add(time.Duration(i) * 30 * time.Minute))
@@ -156,7 +153,7 @@ func TestTheTimeOfAnAlert(t *testing.T) {
 func TestAFaultHasTheLastLineWithoutSecrets(t *testing.T) {
 	s := newState(t, applied{}, asks{command("check:a", "echo first; echo wrong password hunter2-secret; false")})
 	h := s.check(noon)
-	stored := questions.DecodeAnswers(s.ReadAnswers())
+	stored := health.DecodeAnswers(s.ReadAnswers())
 	for where, faults := range map[string][]model.Fault{"the result": h.Faults, "the state": stored.Faults} {
 		if len(faults) != 1 || faults[0].Text != "wrong password ***" {
 			t.Errorf("%s has %+v", where, faults)
@@ -186,7 +183,7 @@ func TestAnInterruptedCheckLeavesTheAnswers(t *testing.T) {
 	s := newState(t, applied{}, asks{command("check:a", "true")})
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if h := Read(ctx, s.Store, resources.World{}, noon, s.must); len(h.Faults) > 0 || len(s.ReadAnswers()) > 0 {
+	if h := FindFaults(ctx, s.Store, resources.World{}, noon, s.must); len(h.Faults) > 0 || len(s.ReadAnswers()) > 0 {
 		t.Errorf("got %+v, and the answers %s", h.Faults, s.ReadAnswers())
 	}
 }
@@ -195,7 +192,7 @@ func TestAnswersThatCannotBeSavedGiveAWarning(t *testing.T) {
 	s := newState(t, applied{}, asks{command("check:a", "false")})
 	s.must(os.MkdirAll(filepath.Join(s.Path(), "answers", "in-the-way"), 0o700))
 	var warning error
-	h := Read(t.Context(), s.Store, resources.World{}, noon, func(err error) { warning = err })
+	h := FindFaults(t.Context(), s.Store, resources.World{}, noon, func(err error) { warning = err })
 	if warning == nil || len(h.Faults) != 1 {
 		t.Errorf("got the warning %v and %+v", warning, h)
 	}
@@ -208,30 +205,6 @@ func TestTheManifestThatDeclaresAnIDIsTheLastApplied(t *testing.T) {
 	for id, want := range map[string]string{"check:both": "wiki", "check:shop": "shop", "check:none": ""} {
 		if got := FindDeclaring(shop.Dir, id); got != want {
 			t.Errorf("%s: got %q, want %q", id, got, want)
-		}
-	}
-}
-
-func TestTheFaultsThatAHostSends(t *testing.T) {
-	const good = `{"host": "other", "exit_code": 1, "faults": [{"id": "check:a"}]}`
-	for _, c := range []struct {
-		rule    string
-		outcome runinfo.HostRun
-		answer  string
-		want    string
-	}{
-		{"the answer counts, under the name that the user gave", runinfo.HostRun{}, good, "web1 1 faults=1 error=false"},
-		{"the host is unreachable", runinfo.HostRun{Connection: runinfo.Unreachable, Report: model.Report{Error: "refused"}}, "", "web1 75 faults=0 error=true"},
-		{"the command has failed there", runinfo.HostRun{Report: model.Report{ExitCode: exit.Denied}}, good, "web1 1 faults=0 error=true"},
-		{"the answer is no JSON", runinfo.HostRun{}, "Welcome", "web1 1 faults=0 error=true"},
-	} {
-		var site Site
-		c.outcome.Host = "web1"
-		site.Receive(&c.outcome, c.answer, strings.Clone)
-		h := site.Hosts[0]
-		got := fmt.Sprintf("%s %d faults=%d error=%t", h.Host, site.Ending().Refused.Code, len(h.Faults), h.Error != "")
-		if got != c.want || h.Faults == nil { // the JSON always has a list
-			t.Errorf("%s: got %q, want %q: %+v", c.rule, got, c.want, h)
 		}
 	}
 }

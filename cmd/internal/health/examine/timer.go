@@ -1,4 +1,4 @@
-package status
+package examine
 
 import (
 	"context"
@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/cmd/internal/project"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/timer"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
-// judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled. rejected is as in render.HostStatus.
-func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.RefusedRun) *render.TimerStatus {
+// judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled. rejected is as in health.Status.
+func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.RefusedRun) *health.TimerStatus {
 	heard := p.findTimerRun()
 	unit := heard.Timer
 	found := timer.Ask(ctx, unit)
@@ -28,24 +28,24 @@ func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.
 	if found == nil {
 		return nil
 	}
-	return &render.TimerStatus{Unit: unit, Service: found.Service, State: chooseTimerState(found, &heard, rejected)}
+	return &health.TimerStatus{Unit: unit, Service: found.Service, State: chooseTimerState(found, &heard, rejected)}
 }
 
 // chooseTimerState compares what systemd knows of a timer with the last run that was heard of it.
-func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *model.RefusedRun) render.TimerState {
+func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *model.RefusedRun) health.TimerState {
 	isHeard := !heard.Started.Before(found.Tried) // else the last try has not come as far as settle
 	// During a rollout, a timer has an older checkout. That is past when an apply has followed.
 	isPastRejection := rejected == nil && heard.ExitCode != nil && *heard.ExitCode == exit.Stale
 	switch {
 	case found.IsStopped:
-		return render.TimerStopped
+		return health.TimerStopped
 	case isHeard && isPastRejection: // systemd keeps the failure until the next try
 	case found.HasFailed:
-		return render.TimerFailed
+		return health.TimerFailed
 	case !found.IsRunning && !isHeard:
-		return render.TimerSilent
+		return health.TimerSilent
 	}
-	return render.TimerOK
+	return health.TimerOK
 }
 
 // findTimerRun returns the last run of a timer. If no run names a timer,
@@ -81,15 +81,15 @@ func askPackaged(ctx context.Context, identity string) *timer.State {
 // pullPrefix begins the name of a timer of the role pull.
 const pullPrefix = "job-settle-pull-"
 
-// IsPullTimer reports whether an id is that of the timer of the role pull.
-func IsPullTimer(id string) bool { return strings.HasPrefix(id, "service#"+pullPrefix) }
+// isPullTimer reports whether an id is that of the timer of the role pull.
+func isPullTimer(id string) bool { return strings.HasPrefix(id, "service#"+pullPrefix) }
 
 // askPulling returns the timer of the role pull that the manifest has enabled, or nil. No run names that timer
 // until one of its fetches has succeeded.
 func (p *past) askPulling(ctx context.Context) (string, *timer.State) {
 	for _, created := range p.snap.Memory().Creations {
 		unit := strings.TrimPrefix(created.ID, "service#")
-		if !IsPullTimer(created.ID) {
+		if !isPullTimer(created.ID) {
 			continue
 		}
 		if found := timer.Ask(ctx, unit); found != nil {

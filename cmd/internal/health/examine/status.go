@@ -1,6 +1,4 @@
-// Package status is the work of settle status. Read derives the line of one host from its state, and a Site
-// collects the lines of all hosts. Nothing here loads a resource, takes the lock, or writes.
-package status
+package examine
 
 import (
 	"context"
@@ -9,7 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -19,8 +17,8 @@ import (
 // rebootFlag is the file by which the packages of Debian and Ubuntu ask for a reboot.
 const rebootFlag = "/run/reboot-required"
 
-// Options say what Read cannot find in the state.
-type Options struct {
+// StatusOptions say what ReadStatus cannot find in the state.
+type StatusOptions struct {
 	Now            time.Time
 	IsOutOfService bool // the command after of a rollout is owed
 	WithRuns       bool // add the history with its reports, for the page
@@ -33,8 +31,8 @@ type past struct {
 	refused []model.RefusedRun // oldest first
 }
 
-// Read returns the status of this machine for one manifest, without the name of the host.
-func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus {
+// ReadStatus returns the status of this machine for one manifest, without the name of the host.
+func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) health.Status {
 	h, p := readRuns(store, o.Now)
 	if p == nil {
 		return h
@@ -53,17 +51,17 @@ func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus
 }
 
 // readRuns returns what the state says of the applies. past is nil for a state that cannot be read.
-func readRuns(store journal.Store, now time.Time) (render.HostStatus, *past) {
+func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 	snap, err := store.Read()
 	if err != nil {
-		return newUnknown(err.Error()), nil
+		return health.NewUnknown(err.Error()), nil
 	}
 	if snap.Lost {
-		return newUnknown("the journal in " + store.Dir + " is empty or gone"), nil
+		return health.NewUnknown("the journal in " + store.Dir + " is empty or gone"), nil
 	}
-	h := render.HostStatus{Time: now}
+	h := health.Status{Time: now}
 	if h.Pause, err = store.Paused(now); err != nil {
-		return newUnknown(err.Error()), nil
+		return health.NewUnknown(err.Error()), nil
 	}
 	p := &past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
 	p.addLastApply(&h)
@@ -72,16 +70,12 @@ func readRuns(store journal.Store, now time.Time) (render.HostStatus, *past) {
 	return h, p
 }
 
-func newUnknown(reason string) render.HostStatus {
-	return render.HostStatus{State: render.HostUnknown, ExitCode: exit.Failed, Error: reason}
-}
-
 // addLastApply sets the state by the last apply without a selection.
-func (p *past) addLastApply(h *render.HostStatus) {
+func (p *past) addLastApply(h *health.Status) {
 	h.Last = p.snap.LastWhole()
 	h.Rejected = p.findRefusedAfter(h.Last, isRejection)
 	if refused := p.findRefusedAfter(h.Last, isFailure); refused != nil {
-		h.State, h.Last, h.IsRefused = render.HostFailed, &refused.RunRecord, true
+		h.State, h.Last, h.IsRefused = health.HostFailed, &refused.RunRecord, true
 		h.Error, h.Problem = refused.Error, refused.Problem
 		return
 	}
@@ -91,18 +85,18 @@ func (p *past) addLastApply(h *render.HostStatus) {
 	}
 }
 
-func judgeRun(run *model.RunRecord) render.HostState {
+func judgeRun(run *model.RunRecord) health.HostState {
 	switch {
 	case run == nil:
-		return render.HostNew
+		return health.HostNew
 	case run.ExitCode == nil:
-		return render.HostFailed
+		return health.HostFailed
 	case exit.IsSuccess(*run.ExitCode):
-		return render.HostOK
+		return health.HostOK
 	case *run.ExitCode == exit.Later:
-		return render.HostDeferred
+		return health.HostDeferred
 	}
-	return render.HostFailed
+	return health.HostFailed
 }
 
 // isRejection reports whether the caller was at fault: by an older checkout or plan, or by a command line that a person has typed.
@@ -140,7 +134,7 @@ func (p *past) readReport(run *model.RunRecord) *model.Report {
 }
 
 // addReport adds what only the report of the last apply has.
-func addReport(h *render.HostStatus, report *model.Report) {
+func addReport(h *health.Status, report *model.Report) {
 	h.Error = report.Error
 	for i := range report.Resources {
 		if r := &report.Resources[i]; r.Status == model.Failed && !r.Ignored {
@@ -155,7 +149,7 @@ func addReport(h *render.HostStatus, report *model.Report) {
 }
 
 // addLaterRun adds the newest run, if that is still running or had a selection. The hold tells of an undo.
-func (p *past) addLaterRun(h *render.HostStatus) {
+func (p *past) addLaterRun(h *health.Status) {
 	if len(p.runs) == 0 {
 		return
 	}
@@ -168,7 +162,7 @@ func (p *past) addLaterRun(h *render.HostStatus) {
 }
 
 // addHolds adds what undos have taken back. The host is held if the next whole apply would skip that.
-func addHolds(h *render.HostStatus, holds undo.Holds) {
+func addHolds(h *health.Status, holds undo.Holds) {
 	var all []model.SingleHold
 	for _, hold := range holds {
 		held := hold.Describe(hold.ListHeld())
@@ -180,11 +174,11 @@ func addHolds(h *render.HostStatus, holds undo.Holds) {
 	}
 	h.Held = model.JoinHolds(all)
 	if holds.HoldWholeRuns() && !h.IsRefused {
-		h.State = render.HostHeld
+		h.State = health.HostHeld
 	}
 }
 
-func addDueWork(h *render.HostStatus, memory model.Memory) {
+func addDueWork(h *health.Status, memory model.Memory) {
 	for _, owed := range memory.Owed {
 		h.Owed = append(h.Owed, owed.ID)
 	}
@@ -195,15 +189,15 @@ func addDueWork(h *render.HostStatus, memory model.Memory) {
 }
 
 // chooseExitCode returns 1 for a host that needs a person, and 75 for one on which an apply has to wait.
-func chooseExitCode(h *render.HostStatus) int {
+func chooseExitCode(h *health.Status) int {
 	switch {
-	case h.State == render.HostFailed, h.State == render.HostHeld:
+	case h.State == health.HostFailed, h.State == health.HostHeld:
 		return exit.Failed
 	case h.Running != nil:
 		return exit.Later
-	case h.State == render.HostNew, h.IsOutOfService:
+	case h.State == health.HostNew, h.IsOutOfService:
 		return exit.Failed
-	case h.State == render.HostDeferred, h.Pause != nil:
+	case h.State == health.HostDeferred, h.Pause != nil:
 		return exit.Later
 	}
 	return exit.OK

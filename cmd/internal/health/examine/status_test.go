@@ -1,4 +1,4 @@
-package status
+package examine
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -16,8 +16,8 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-func (s *state) readStatus() render.HostStatus {
-	return Read(s.t.Context(), s.Store, Options{Now: noon})
+func (s *state) readStatus() health.Status {
+	return ReadStatus(s.t.Context(), s.Store, StatusOptions{Now: noon})
 }
 
 // numberRun reverses nameRun.
@@ -27,7 +27,7 @@ func numberRun(r *model.RunRecord) string {
 }
 
 // sumUpStatus returns the state, the exit code, and the keys of the JSON that tell of the runs.
-func sumUpStatus(h *render.HostStatus) string {
+func sumUpStatus(h *health.Status) string {
 	text := fmt.Sprint(h.State, " ", h.ExitCode)
 	if h.Last != nil {
 		text += " last=" + numberRun(h.Last)
@@ -116,7 +116,7 @@ func TestTheStateOfAHost(t *testing.T) {
 }
 
 func TestAHostThatIsOutOfServiceNeedsAPerson(t *testing.T) {
-	h := Read(t.Context(), newState(t, applied{}).Store, Options{Now: noon, IsOutOfService: true})
+	h := ReadStatus(t.Context(), newState(t, applied{}).Store, StatusOptions{Now: noon, IsOutOfService: true})
 	if !h.IsOutOfService || sumUpStatus(&h) != "ok 1 last=1" {
 		t.Errorf("got %+v", h)
 	}
@@ -225,7 +225,7 @@ func TestARuleIsKeptWhileThisManifestRemembersIt(t *testing.T) {
 func TestThePageGetsTheRunsNewestFirst(t *testing.T) {
 	s := newState(t, applied{ago: day, resources: having("file#a", model.Changed)}, refused{ago: time.Hour, code: exit.Invalid}, refused{code: exit.Later}, applied{})
 	var got []string
-	for _, run := range Read(t.Context(), s.Store, Options{Now: noon, WithRuns: true}).Runs {
+	for _, run := range ReadStatus(t.Context(), s.Store, StatusOptions{Now: noon, WithRuns: true}).Runs {
 		got = append(got, fmt.Sprintf("%s report=%t refusal=%s", numberRun(&run.RunRecord), run.Report != nil, run.Refusal))
 	}
 	if want := []string{"4 report=false refusal=", "2 report=false refusal=no way", "1 report=true refusal="}; !slices.Equal(got, want) {
@@ -240,24 +240,8 @@ func TestThePageGetsNoReportsBeyondItsLimit(t *testing.T) {
 	tier.RequireLong(t, "it stores a large report")
 	small := applied{ago: 3 * day, resources: having("file#a", model.Changed)}
 	large := applied{ago: 2 * day, resources: slices.Repeat(small.resources, maxResources)}
-	runs := Read(t.Context(), newState(t, small, large).Store, Options{Now: noon, WithRuns: true}).Runs
+	runs := ReadStatus(t.Context(), newState(t, small, large).Store, StatusOptions{Now: noon, WithRuns: true}).Runs
 	if runs[0].Report == nil || runs[1].Report != nil {
 		t.Errorf("the large run has a report: %t, and the run before it: %t", runs[0].Report != nil, runs[1].Report != nil)
-	}
-}
-
-func TestWhenAnApplyHasLastChangedSomething(t *testing.T) {
-	change := applied{ago: day, resources: having("file#a", model.Changed)}
-	for _, c := range []struct {
-		rule string
-		past events
-		want time.Time
-	}{
-		{"a converged apply does not count", events{change, applied{}}, noon.Add(-day)},
-		{"a state that cannot be read does not tell", events{change, overwritten{"journal", ""}}, time.Time{}},
-	} {
-		if _, _, got := ReadRuns(newState(t, c.past...).Store, noon); !got.Equal(c.want) {
-			t.Errorf("%s: got %v, want %v", c.rule, got, c.want)
-		}
 	}
 }

@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -84,14 +84,14 @@ func TestAQuestionThatHangsHasFailed(t *testing.T) {
 }
 
 func TestATextIsOneShortLine(t *testing.T) {
-	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), questions.Sums{})
+	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), health.Sums{})
 	if !strings.HasPrefix(got, "a b é") || !strings.HasSuffix(got, "é…") || len(got) > maxText+len("…") {
 		t.Errorf("got %q", got)
 	}
 }
 
 func TestALongTextShowsNoPartOfASecret(t *testing.T) {
-	secrets := questions.Decode(newState(t, asks{command("check:a", "true")}).ReadQuestions()).Secrets
+	secrets := health.DecodeQuestions(newState(t, asks{command("check:a", "true")}).ReadQuestions()).Secrets
 	for _, at := range []int{maxText - 5, maxText + 55} { // across the cut, and across the end of the margin
 		text := strings.Repeat("x", at) + "hunter2-secret" + strings.Repeat("y", 200)
 		if got := shorten(text, secrets); strings.Contains(got, "h") {

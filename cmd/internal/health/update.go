@@ -1,4 +1,4 @@
-package questions
+package health
 
 import (
 	"bytes"
@@ -20,13 +20,13 @@ type Apply struct {
 }
 
 // Update returns the questions after an apply. former and the result are nil until a whole apply has stored some.
-func (a *Apply) Update(former *Stored) *Stored {
+func (a *Apply) Update(former *Questions) *Questions {
 	u := update{Apply: *a, former: map[string]model.Question{}, results: map[string]*model.ResourceReport{}, answers: map[string]model.CheckStatus{}}
 	switch {
 	case a.Report.IsUndone(), former == nil && !a.IsWhole:
 		return former
 	case former == nil:
-		former = &Stored{Name: a.Manifest.Identity}
+		former = &Questions{Name: a.Manifest.Identity}
 	case a.IsHeld:
 		u.IsWhole = false
 	}
@@ -43,7 +43,7 @@ func (a *Apply) Update(former *Stored) *Stored {
 	u.addChecks()
 	u.keepUnreached(a.IsWhole)
 	slices.SortFunc(u.next, func(p, q model.Question) int { return strings.Compare(p.ID, q.ID) })
-	next := &Stored{Name: a.Manifest.Identity, Questions: u.next}
+	next := &Questions{Name: a.Manifest.Identity, Questions: u.next}
 	if slices.ContainsFunc(u.next, mayPrint) {
 		next.Secrets = former.Secrets.next(a.Secrets, u.keepsFormer)
 	}

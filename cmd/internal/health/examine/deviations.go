@@ -1,16 +1,16 @@
-package status
+package examine
 
 import (
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 // addDeviations adds where a host differs from the project, although its apply may have ended well.
-func (p *past) addDeviations(h *render.HostStatus, store journal.Store) {
+func (p *past) addDeviations(h *health.Status, store journal.Store) {
 	visit := identity.DecodeVisit(store.ReadVisit())
 	h.DifferingFacts = visit.Differing
 	if visit.Twin != "" && store.Named(visit.Twin).IsIdleSince(visit.TwinSince) {

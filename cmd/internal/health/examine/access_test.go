@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"maps"
@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -58,7 +58,7 @@ func TestWhenAccessIsTestedAgain(t *testing.T) {
 		{"when the clock was set back", -time.Minute, change(day), true},
 	} {
 		s := newState(t, c.last)
-		test := newAccessTest(s.Store, noon.Add(-c.passed), readRuns(s.Store, nil, noon).changed, noon)
+		test := newAccessTest(s.Store, noon.Add(-c.passed), findRunFaults(s.Store, nil, noon).changed, noon)
 		if test.passed.IsZero() != c.isDue {
 			t.Errorf("%s: it counts as passed at %v", c.rule, test.passed)
 		}
@@ -74,7 +74,7 @@ func TestAccessIsOneQuestionAlsoWhenItIsNotDue(t *testing.T) {
 	memory := tested.Memory{List: &model.Access{}}
 	s.save(func(j *journal.Journal) error { return j.SaveAccess(memory.Encode()) })
 	h := s.check(noon)
-	if got := questions.DecodeAnswers(s.ReadAnswers()).AccessPassed; h.Questions != 2 || !got.Equal(passed) {
+	if got := health.DecodeAnswers(s.ReadAnswers()).AccessPassed; h.Questions != 2 || !got.Equal(passed) {
 		t.Errorf("with the key: got %d questions, and it has passed at %v", h.Questions, got)
 	}
 }

@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"cmp"
@@ -6,9 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/status"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -41,23 +39,24 @@ type runs struct {
 	changed              time.Time // the end of the last run that has changed something
 }
 
-func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *runs {
-	h, report, changed := status.ReadRuns(store, now)
-	r := &runs{causes: map[string]string{}, isApplying: h.Running != nil, isPaused: h.Pause != nil, changed: changed}
-	if h.State == render.HostUnknown {
+func findRunFaults(store journal.Store, stored *health.Questions, now time.Time) *runs {
+	h, p := readRuns(store, now)
+	r := &runs{causes: map[string]string{}, isApplying: h.Running != nil, isPaused: h.Pause != nil}
+	if h.State == health.HostUnknown {
 		r.add(idState, now, h.Error)
 		return r
 	}
+	r.changed = p.findLastChange()
 	if h.IsRefused {
 		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+runinfo.DescribeRefusal(h.Error, h.Problem))
 	}
-	if h.State == render.HostHeld {
-		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), render.DescribeHold(&h)+"; "+render.HoldAdvice)
+	if h.State == health.HostHeld {
+		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), h.DescribeHold()+"; "+health.HoldAdvice)
 		for _, id := range h.Held.Resources {
 			r.causes[id] = idHeld
 		}
 	}
-	if report != nil {
+	if report := p.readReport(h.Last); report != nil {
 		r.addFailed(report, stored, h.Last.Ended())
 	}
 	if since := findWait(&h); !since.IsZero() && now.Sub(since) >= maxWait {
@@ -72,8 +71,18 @@ func readRuns(store journal.Store, stored *questions.Stored, now time.Time) *run
 	return r
 }
 
+// findLastChange returns the end of the last run that has changed something, or zero.
+func (p *past) findLastChange() time.Time {
+	for _, run := range slices.Backward(p.runs) {
+		if !run.Converged() {
+			return run.Ended()
+		}
+	}
+	return time.Time{}
+}
+
 // findWait returns since when pulls wait for the commit of a person, or zero.
-func findWait(h *render.HostStatus) time.Time {
+func findWait(h *health.Status) time.Time {
 	if h.Rejected == nil {
 		return time.Time{}
 	}
@@ -81,12 +90,12 @@ func findWait(h *render.HostStatus) time.Time {
 }
 
 func (r *runs) add(id string, since time.Time, text string) {
-	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, questions.Sums{})}) // the state has it redacted
+	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, health.Sums{})}) // the state has it redacted
 }
 
 // addFailed adds the resources that have failed in the last apply, and such checks as are not asked again.
 // A hold tells of a run that was undone.
-func (r *runs) addFailed(report *model.Report, stored *questions.Stored, ended time.Time) {
+func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended time.Time) {
 	if report.Undo != nil && len(r.causes) > 0 {
 		return
 	}
@@ -143,7 +152,7 @@ func (r *runs) listWaiting() []string {
 func (r *runs) findCause(f failure, faults []model.Fault) *model.Fault {
 	for _, id := range append([]string{f.ID}, f.Causes...) {
 		cause := r.causes[id]
-		if cause == "" && id != f.ID && status.IsPullTimer(id) { // each pull of a manifest that does not load fails
+		if cause == "" && id != f.ID && isPullTimer(id) { // each pull of a manifest that does not load fails
 			cause = idManifest
 		}
 		if cause == "" || cause == idHeld { // a machine has to work after an undo

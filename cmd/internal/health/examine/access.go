@@ -1,4 +1,4 @@
-package check
+package examine
 
 import (
 	"context"
@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -62,7 +62,7 @@ func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]erro
 func (t *accessTest) test(ctx context.Context, w resources.World) map[string]error {
 	list := *t.memory.List
 	list.Login = false // a login each hour would fill the logs, and hide the real ones
-	machine := run.DescribeMachine(w)
+	machine := lockout.NewMachine(w)
 	rows := machine.TestAccess(ctx, &list)
 	return judgeAccess(rows, machine.FindViolations(ctx, &list, t.memory))
 }

@@ -1,12 +1,12 @@
-package status
+package examine
 
 import (
 	"testing"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/timer"
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -18,17 +18,17 @@ func TestHowATimerIsDoing(t *testing.T) {
 		found    timer.State
 		heard    model.RunRecord
 		rejected *model.RefusedRun
-		want     render.TimerState
+		want     health.TimerState
 	}{
-		{"an apply has followed its last try", timer.State{Tried: noon}, ended(exit.OK), nil, render.TimerOK},
-		{"it was not due since the boot", timer.State{}, model.RunRecord{}, nil, render.TimerOK},
-		{"it is enabled, but stopped", timer.State{IsStopped: true, HasFailed: true}, ended(exit.OK), nil, render.TimerStopped},
-		{"the last run of its service has failed", timer.State{Tried: noon, HasFailed: true}, ended(exit.Failed), nil, render.TimerFailed},
-		{"it was due, but no apply has run", timer.State{Tried: later}, ended(exit.OK), nil, render.TimerSilent},
-		{"its service is still at work", timer.State{Tried: later, IsRunning: true}, ended(exit.OK), nil, render.TimerOK},
-		{"its apply was rejected", timer.State{Tried: noon, HasFailed: true}, ended(exit.Stale), &model.RefusedRun{}, render.TimerFailed},
-		{"an apply has followed that rejection", timer.State{Tried: noon, HasFailed: true}, ended(exit.Stale), nil, render.TimerOK},
-		{"its service has failed again before it started settle", timer.State{Tried: later, HasFailed: true}, ended(exit.Stale), nil, render.TimerFailed},
+		{"an apply has followed its last try", timer.State{Tried: noon}, ended(exit.OK), nil, health.TimerOK},
+		{"it was not due since the boot", timer.State{}, model.RunRecord{}, nil, health.TimerOK},
+		{"it is enabled, but stopped", timer.State{IsStopped: true, HasFailed: true}, ended(exit.OK), nil, health.TimerStopped},
+		{"the last run of its service has failed", timer.State{Tried: noon, HasFailed: true}, ended(exit.Failed), nil, health.TimerFailed},
+		{"it was due, but no apply has run", timer.State{Tried: later}, ended(exit.OK), nil, health.TimerSilent},
+		{"its service is still at work", timer.State{Tried: later, IsRunning: true}, ended(exit.OK), nil, health.TimerOK},
+		{"its apply was rejected", timer.State{Tried: noon, HasFailed: true}, ended(exit.Stale), &model.RefusedRun{}, health.TimerFailed},
+		{"an apply has followed that rejection", timer.State{Tried: noon, HasFailed: true}, ended(exit.Stale), nil, health.TimerOK},
+		{"its service has failed again before it started settle", timer.State{Tried: later, HasFailed: true}, ended(exit.Stale), nil, health.TimerFailed},
 	} {
 		if got := chooseTimerState(&c.found, &c.heard, c.rejected); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.rule, got, c.want)

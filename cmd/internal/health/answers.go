@@ -1,4 +1,4 @@
-package questions
+package health
 
 import (
 	"encoding/json"

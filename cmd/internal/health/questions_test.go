@@ -1,4 +1,4 @@
-package questions_test
+package health_test
 
 import (
 	"reflect"
@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/questions"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/model"
 )
 
 func TestTheObjectsOfOneTypeShareItsProgram(t *testing.T) {
-	stored := &questions.Stored{Name: "shop", Questions: []model.Question{
+	stored := &health.Questions{Name: "shop", Questions: []model.Question{
 		{ID: "check:site"},
 		{ID: "container#app", Program: "of containers"},
 		{ID: "container#db", Program: "of containers"},
@@ -21,7 +21,7 @@ func TestTheObjectsOfOneTypeShareItsProgram(t *testing.T) {
 	if copies := strings.Count(string(text), "of containers"); copies != 1 {
 		t.Errorf("the state has %d copies of the program: %s", copies, text)
 	}
-	if got := questions.Decode(text); !reflect.DeepEqual(got, stored) {
+	if got := health.DecodeQuestions(text); !reflect.DeepEqual(got, stored) {
 		t.Errorf("got %+v, want %+v", got, stored)
 	}
 }
@@ -33,7 +33,7 @@ func TestWhatIsLeftOfDamagedQuestions(t *testing.T) {
 		{"it has another format", `{"format":"settle.questions/v2","questions":[{"id":"a"}]}`, "nothing"},
 		{"a program is missing", `{"format":"settle.questions/v1","questions":[{"id":"a","program":1}]}`, "a="},
 	} {
-		if got := spell(questions.Decode([]byte(c.text))); got != c.want {
+		if got := spell(health.DecodeQuestions([]byte(c.text))); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.situation, got, c.want)
 		}
 	}
@@ -41,20 +41,20 @@ func TestWhatIsLeftOfDamagedQuestions(t *testing.T) {
 
 func TestWhatIsReadOfTheAnswers(t *testing.T) {
 	now := time.Date(2026, time.May, 20, 12, 0, 0, 0, time.UTC)
-	all := questions.Answers{
+	all := health.Answers{
 		Time: now, AccessPassed: now,
 		Faults:  []model.Fault{{ID: "check:site", Text: "502", Since: now}},
 		Failing: map[string]time.Time{"check:site": now},
 	}
 	for _, c := range []struct {
 		situation, text string
-		want            questions.Answers
+		want            health.Answers
 	}{
 		{"all that the last check has stored", string(all.Encode()), all},
-		{"nothing before the first check", "", questions.Answers{}},
-		{"no part of a damaged file", `{"access_passed":"2026-05-20T12:00:00Z","faults":7}`, questions.Answers{}},
+		{"nothing before the first check", "", health.Answers{}},
+		{"no part of a damaged file", `{"access_passed":"2026-05-20T12:00:00Z","faults":7}`, health.Answers{}},
 	} {
-		if got := questions.DecodeAnswers([]byte(c.text)); !reflect.DeepEqual(got, c.want) {
+		if got := health.DecodeAnswers([]byte(c.text)); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s: got %+v, want %+v", c.situation, got, c.want)
 		}
 	}

@@ -1,0 +1,31 @@
+package examine
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+)
+
+// CompareCommits finds how far the hosts are behind the checkout of a directory. It asks git once for each commit.
+func CompareCommits(ctx context.Context, all []health.Status, dir string) {
+	byCommit := map[string][]*health.Status{}
+	for i := range all {
+		if h := &all[i]; h.Last != nil && h.Last.Commit != "" {
+			byCommit[h.Last.Commit] = append(byCommit[h.Last.Commit], h)
+		}
+	}
+	if len(byCommit) == 0 {
+		return
+	}
+	project := checkout.Read(ctx, dir)
+	if project.Commit == "" {
+		return
+	}
+	for commit, hosts := range byCommit {
+		behind, descends := project.CountBehind(ctx, commit)
+		for _, h := range hosts {
+			h.Behind, h.LacksCommit = behind, !descends
+		}
+	}
+}

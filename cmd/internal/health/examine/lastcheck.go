@@ -1,0 +1,40 @@
+package examine
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/health/timer"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// addFaults adds what the last settle check has found, and the declared units that systemd reports as failed.
+func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
+	stored := health.DecodeQuestions(store.ReadQuestions())
+	if stored == nil {
+		return
+	}
+	answers := health.DecodeAnswers(store.ReadAnswers())
+	isAppliedSince := h.State == health.HostOK && h.Last.Started.After(answers.Time)
+	h.Faults = slices.DeleteFunc(answers.Faults, func(f model.Fault) bool {
+		if strings.HasPrefix(f.ID, model.CheckPrefix+"settle/") { // only some applies test access
+			return false
+		}
+		return !stored.Has(f.ID) || isAppliedSince && !strings.HasPrefix(f.ID, model.AlertPrefix)
+	})
+	if len(h.Faults) > 0 {
+		h.Checked = answers.Time
+	}
+	var declared []string
+	for _, q := range stored.Questions {
+		if q.Unit != "" {
+			declared = append(declared, q.Unit)
+		}
+	}
+	h.FailedUnits = slices.DeleteFunc(timer.ListFailed(ctx, declared), func(unit string) bool {
+		return h.Timer != nil && unit == h.Timer.Service && h.Timer.State == health.TimerOK // an apply has followed its rejection
+	})
+}
