@@ -95,7 +95,7 @@ func (j *Journal) checkInPlace() error {
 		if file == nil {
 			continue
 		}
-		same, err := isCurrent(file, j.store.file(filepath.Base(file.Name()))) // the state may have been renamed
+		same, err := isCurrent(file, filepath.Join(j.store.Path(), filepath.Base(file.Name()))) // the state may have been renamed
 		if err == nil && (!same || file == j.file && !hasSize(file, j.size)) {
 			err = errRemoved
 		}
@@ -114,7 +114,7 @@ func hasSize(file *os.File, size int64) bool {
 
 func (j *Journal) writeLines(records []model.Record) error {
 	if err := j.openFile(); err != nil {
-		return j.store.explain("save state", j.store.file("journal"), err)
+		return j.store.explain("save state", j.store.Locate(journalFile), err)
 	}
 	var text []byte
 	if j.size == 0 {
@@ -147,7 +147,7 @@ func (j *Journal) openFile() error {
 	if j.file != nil {
 		return nil
 	}
-	path := j.store.file("journal")
+	path := j.store.Locate(journalFile)
 	if j.size > compactAbove && j.self.Run != "" {
 		if err := j.compact(path); err != nil {
 			j.err = err

@@ -17,7 +17,7 @@ func BackupDir(dir, run string) string {
 	if dir == "" {
 		return ""
 	}
-	return filepath.Join(dir, ".backup", run)
+	return filepath.Join(Store{Dir: dir}.Locate(backupsDir), run)
 }
 
 // backupLife is how long a backup stays at least, unless --keep limits the history. A longer

@@ -64,7 +64,7 @@ type storedReport struct {
 	Times []model.Times `json:"times,omitempty"`
 }
 
-func (s Store) reportFile(run string) string { return filepath.Join(s.Path(), "runs", run+".json") }
+func (s Store) reportFile(run string) string { return filepath.Join(s.Locate(runsDir), run+".json") }
 
 func (j *Journal) saveReport(report *model.Report) error {
 	path := j.store.reportFile(j.self.Run)

@@ -7,16 +7,7 @@
 // belongs to package model, which replays them. A reader never writes and never
 // locks; a writer always holds the lock.
 //
-//	<state>/<identity, escaped>/journal
-//	<state>/<identity, escaped>/lock
-//	<state>/<identity, escaped>/objects
-//	<state>/<identity, escaped>/paused
-//	<state>/<identity, escaped>/runs/<run>.json
-//	<state>/<identity, escaped>/refused/…       runs that ended before their first resource; written without the lock
-//	<state>/.paused                             for every identity
-//	<state>/.renamed/<identity, escaped>        the new name of a manifest that had this one
-//	<state>/.key                                of every identity, the key of sums, so that a text cannot be guessed from its sum
-//	<state>/.backup/<run>/…                     files that the run has replaced, kept as long as its report
+// The table layout in entries.go names every file.
 package journal
 
 import (
@@ -69,8 +60,6 @@ type Snapshot struct {
 // Path returns the directory of the identity's state.
 func (s Store) Path() string { return filepath.Join(s.Dir, escape(s.Identity)) }
 
-func (s Store) file(name string) string { return filepath.Join(s.Path(), name) }
-
 // Read returns the state. Missing state is no error.
 func (s Store) Read() (*Snapshot, error) {
 	before := s.holder()
@@ -92,7 +81,7 @@ func (s Store) Read() (*Snapshot, error) {
 // read reads the journal until it is consistent: while a writer repairs a torn
 // line, a reader may see parts of two versions.
 func (s Store) read() (*Snapshot, error) {
-	path, look := s.file("journal"), readFile
+	path, look := s.Locate(journalFile), readFile
 	if s.readJournal != nil {
 		look = s.readJournal
 	}
@@ -167,14 +156,11 @@ func (s Store) isAlive(h *Holder) bool { return s.Alive != nil && s.Alive(h.Proc
 
 // ReadInputs returns the text that SaveInputs saved, nil without one. It is no part of
 // the state: without it the next run only has more to do.
-func (s Store) ReadInputs() []byte {
-	text, _ := readFile(s.file("inputs"))
-	return text
-}
+func (s Store) ReadInputs() []byte { return s.readEntry(inputsFile) }
 
 // SaveInputs saves what commands have read, for ReadInputs.
 func (j *Journal) SaveInputs(text []byte) error {
-	path := j.store.file("inputs")
+	path := j.store.Locate(inputsFile)
 	if err := replaceFile(path, text); err != nil {
 		return j.store.explain("save inputs", path, err)
 	}

@@ -2,7 +2,6 @@ package journal
 
 import (
 	"crypto/rand"
-	"path/filepath"
 	"sync"
 )
 
@@ -22,7 +21,7 @@ func Key(dir string) func(create bool) []byte {
 		if key != nil || dir == "" {
 			return key
 		}
-		path := filepath.Join(dir, ".key") // no identity's directory begins with a dot
+		path := Store{Dir: dir}.Locate(keyFile)
 		if key = readKey(path); key == nil && create {
 			fresh := make([]byte, keyLen)
 			_, _ = rand.Read(fresh)      // never fails

@@ -58,7 +58,7 @@ func (s Store) Lock(ctx context.Context, wait time.Duration, me Holder) (*Journa
 			return s.open(file, me)
 		}
 		if !errors.Is(err, errLocked) {
-			return nil, s.explain("lock state", s.file("lock"), err)
+			return nil, s.explain("lock state", s.Locate(holderFile), err)
 		}
 		left := time.Until(deadline)
 		if left <= 0 {
@@ -80,7 +80,7 @@ func (s Store) Lock(ctx context.Context, wait time.Duration, me Holder) (*Journa
 // steps, the lock protects nothing, so it starts over.
 func (s Store) tryLock() (*os.File, error) {
 	for {
-		file, err := openFile(s.file("lock"), os.O_RDWR)
+		file, err := openFile(s.Locate(holderFile), os.O_RDWR)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +130,7 @@ func (s Store) heldError() *Held {
 // holder returns the name in the lock file, whether that process is alive or dead;
 // nil when the file is empty.
 func (s Store) holder() *Holder {
-	text, err := readFile(s.file("lock"))
+	text, err := readFile(s.Locate(holderFile))
 	if err != nil {
 		return nil // no lock, or none of our business
 	}

@@ -11,7 +11,7 @@ func FindManifestOf(dir, run string) string {
 	entries, _ := os.ReadDir(dir) // the caller has read a backup there
 	for _, entry := range entries {
 		var report struct{ Name, Manifest string }
-		text, _ := readFile(filepath.Join(dir, entry.Name(), "runs", run+".json")) // the other manifests lack it
+		text, _ := readFile(filepath.Join(locateIn(dir, entry.Name(), runsDir), run+".json")) // the other manifests lack it
 		switch {
 		case json.Unmarshal(text, &report) != nil:
 		case report.Name != "":

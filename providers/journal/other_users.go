@@ -27,7 +27,7 @@ func (s Store) checkOtherStore(dir, who string) []string {
 		return nil
 	}
 	other := Store{Dir: dir, Identity: s.Identity}
-	switch _, err := os.Stat(other.file("journal")); {
+	switch _, err := os.Stat(other.Locate(journalFile)); {
 	case err == nil:
 		return []string{fmt.Sprintf("%s has state of this manifest too, in %s: what is owed there is not known here", who, other.Path())}
 	case errors.Is(err, fs.ErrPermission):

@@ -45,9 +45,9 @@ func (p *Pause) Error() string {
 
 func (s Store) pauseFile(all bool) string {
 	if all {
-		return filepath.Join(s.Dir, ".paused") // no identity's directory begins with a dot
+		return s.Locate(pauseOfAll)
 	}
-	return s.file("paused")
+	return s.Locate(pauseOfOne)
 }
 
 // Paused returns the pause in force: that of all identities, or of this one; nil without one.

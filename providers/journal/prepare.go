@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 
 	"github.com/settle-cm/settle/providers/replace"
@@ -33,7 +32,7 @@ func (s Store) prepare() error {
 	if err := checkWritable(dir); err != nil {
 		return s.explain("write to state directory", dir, err)
 	}
-	if err := s.checkEntries(dir, ownEntries); err != nil {
+	if err := s.checkEntries(false); err != nil {
 		return err
 	}
 	return s.checkContents()
@@ -43,7 +42,7 @@ func (s Store) prepare() error {
 // written. Finding out at the first record is too late: resources would have run
 // that the journal does not know.
 func (s Store) checkContents() error {
-	path := s.file("journal")
+	path := s.Locate(journalFile)
 	file, err := openRegular(path, os.O_WRONLY)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -52,7 +51,7 @@ func (s Store) checkContents() error {
 	default:
 		_ = file.Close() // nothing was written
 	}
-	runs := filepath.Dir(s.reportFile(""))
+	runs := s.Locate(runsDir)
 	if _, err := os.Lstat(runs); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -73,36 +72,31 @@ func (s Store) prepareDir() error {
 	if err := s.checkTrust(s.Dir, true); err != nil {
 		return err
 	}
-	return s.checkEntries(s.Dir, sharedEntries)
+	return s.checkEntries(true)
 }
-
-// The entries that settle relies on, in the state directory and in that of an identity.
-// Directories end with a slash.
-var (
-	sharedEntries = []string{".key", ".paused", ".backup/", ".provision/", renamedDir + "/"}
-	ownEntries    = []string{"journal", "lock", "paused", "inputs", "objects", "runs/", "refused/"}
-)
 
 // FindUntrusted returns why Lock would not trust the state, or nil. It changes nothing.
 func (s Store) FindUntrusted() error {
-	err := cmp.Or(s.checkTrust(s.Dir, true), s.checkEntries(s.Dir, sharedEntries),
-		s.checkTrust(s.Path(), false), s.checkEntries(s.Path(), ownEntries))
+	err := cmp.Or(s.checkTrust(s.Dir, true), s.checkEntries(true), s.checkTrust(s.Path(), false), s.checkEntries(false))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return err
 }
 
-// checkEntries refuses entries of a directory that another user may have written. A file
-// that is missing or not regular is left to openRegular.
-func (s Store) checkEntries(dir string, names []string) error {
-	for _, name := range names {
-		path := filepath.Join(dir, name)
+// checkEntries refuses the shared entries, or those of the identity, that another user may have written.
+// A file that is missing or not regular is left to openRegular.
+func (s Store) checkEntries(shared bool) error {
+	for e, r := range layout {
+		if r.isShared() != shared {
+			continue
+		}
+		path := s.Locate(Entry(e))
 		info, err := os.Lstat(path)
 		switch {
 		case err != nil:
 			continue
-		case strings.HasSuffix(name, "/"):
+		case r.isDir:
 			err = s.checkTrust(path, false)
 		case info.Mode().IsRegular():
 			err = checkOwn(path, info)
@@ -263,10 +257,13 @@ func readFile(path string) ([]byte, error) {
 	return text.Bytes(), err
 }
 
+// newSuffix ends the name of the file that will replace one of ours.
+const newSuffix = ".new"
+
 // replaceFile replaces one of our files in one step. The next attempt reuses the file that
 // a killed one left.
 func replaceFile(path string, text []byte) error {
-	temp, err := openFile(path+".new", os.O_WRONLY|os.O_TRUNC)
+	temp, err := openFile(path+newSuffix, os.O_WRONLY|os.O_TRUNC)
 	if err != nil {
 		return err
 	}

@@ -30,7 +30,7 @@ func (s Store) SaveRefused(run model.RefusedRun) error {
 	if err := s.prepare(); err != nil {
 		return err
 	}
-	dir := s.file("refused")
+	dir := s.Locate(refusedDir)
 	if err := makeDir(dir); err != nil {
 		return s.explain("save state", dir, err)
 	}
@@ -69,7 +69,7 @@ func nameSort(run *model.RefusedRun) string {
 var refusedName = model.Pattern(`^\d{8}_.+\.json$`)
 
 func (s Store) listRefused() (names []string) {
-	entries, _ := os.ReadDir(s.file("refused")) // most manifests have none
+	entries, _ := os.ReadDir(s.Locate(refusedDir)) // most manifests have none
 	for _, entry := range entries {
 		if refusedName().MatchString(entry.Name()) {
 			names = append(names, entry.Name())
@@ -82,7 +82,7 @@ func (s Store) listRefused() (names []string) {
 func (s Store) ReadRefused() (runs []model.RefusedRun) {
 	for _, name := range s.listRefused() {
 		var run model.RefusedRun
-		text, _ := readFile(filepath.Join(s.file("refused"), name)) // another run may have removed it
+		text, _ := readFile(filepath.Join(s.Locate(refusedDir), name)) // another run may have removed it
 		if json.Unmarshal(text, &run) == nil && run.ExitCode != nil {
 			runs = append(runs, run)
 		}

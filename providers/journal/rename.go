@@ -11,9 +11,6 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// renamedDir has a marker for each name that a manifest has given up. The marker holds the new name.
-const renamedDir = ".renamed"
-
 // finalMark follows in the marker of a name that was given up on the way back to a former one. Its checkouts
 // all have renamed_from, and must not take the state again.
 const finalMark = "\nfinal"
@@ -26,17 +23,18 @@ func (s Store) Named(identity string) Store {
 
 // HasState reports whether an apply has run under the identity.
 func (s Store) HasState() bool {
-	info, err := os.Lstat(s.file("journal"))
+	info, err := os.Lstat(s.Locate(journalFile))
 	return err == nil && info.Size() > 0 || s.hasReports()
 }
 
 // IsIdleSince reports whether the identity has a journal to which nothing has been written since a time.
 func (s Store) IsIdleSince(since time.Time) bool {
-	info, err := os.Lstat(s.file("journal"))
+	info, err := os.Lstat(s.Locate(journalFile))
 	return err == nil && info.ModTime().Before(since)
 }
 
-func (s Store) markerFile() string { return filepath.Join(s.Dir, renamedDir, escape(s.Identity)) }
+// markerFile returns the marker of a name that a manifest has given up. The marker holds the new name.
+func (s Store) markerFile() string { return filepath.Join(s.Locate(renamedDir), escape(s.Identity)) }
 
 // ReadNewName returns the name for which the identity was given up, or "".
 func (s Store) ReadNewName() string {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"path/filepath"
 
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
@@ -43,5 +44,5 @@ func (s *server) pendingPath(path string) string {
 		return ""
 	}
 	sum := sha256.Sum256([]byte(s.identity + "\x00" + path))
-	return filepath.Join(s.w.StateDir, ".provision", hex.EncodeToString(sum[:16]))
+	return filepath.Join(journal.Store{Dir: s.w.StateDir}.Locate(journal.Provisions), hex.EncodeToString(sum[:16]))
 }

@@ -6,38 +6,35 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/replace"
 	"github.com/settle-cm/settle/resources/provision"
 )
 
 // Tally holds the counters of the helpers of one manifest.
 type Tally struct {
 	Manifest string
-	file     string   // keeps the counters between runs; "" keeps none
-	Sites    []string // of its provisions; none: there is nothing to tell
+	store    journal.Store // keeps the counters between runs, unless it has no Dir
+	Sites    []string      // of its provisions; none: there is nothing to tell
 	Counts   map[string]provision.Counts
 	Paused   map[string]bool
 }
 
-// readTally reads the counters of earlier runs from a file. An unreadable file counts from zero
+// readTally reads the counters of earlier runs. An unreadable file counts from zero
 // again, which readers of counters expect. m is nil for a manifest that was refused.
-func readTally(path string, m *model.Manifest, file string) *Tally {
-	t := &Tally{Manifest: path, file: file, Counts: map[string]provision.Counts{}, Paused: map[string]bool{}}
+func readTally(path string, m *model.Manifest, store journal.Store) *Tally {
+	t := &Tally{Manifest: path, store: store, Counts: map[string]provision.Counts{}, Paused: map[string]bool{}}
 	if m == nil {
 		return t
 	}
-	if t.Sites = listSites(m); len(t.Sites) == 0 || file == "" {
+	if t.Sites = listSites(m); len(t.Sites) == 0 || store.Dir == "" {
 		return t
 	}
-	if text, err := os.ReadFile(file); err != nil || json.Unmarshal(text, &t.Counts) != nil || t.Counts == nil {
+	if json.Unmarshal(store.ReadHelperCounts(), &t.Counts) != nil || t.Counts == nil {
 		t.Counts = map[string]provision.Counts{}
 	}
 	return t
@@ -61,12 +58,12 @@ func (t *Tally) Add(m *model.Manifest, results []model.Result) error {
 	}
 	before := maps.Clone(t.Counts)
 	t.Paused = provision.Count(t.Counts, m, results)
-	if t.file == "" || maps.Equal(before, t.Counts) {
+	if t.store.Dir == "" || maps.Equal(before, t.Counts) {
 		return nil
 	}
 	text, err := json.Marshal(t.Counts)
 	if err == nil {
-		err = replace.File(t.file, text, 0o600)
+		err = t.store.SaveHelperCounts(text)
 	}
 	if err != nil {
 		return fmt.Errorf("keep the counts of helpers: %w", err)
@@ -101,9 +98,9 @@ func (j *Request) FinishTally(l *project.Loaded) *Tally {
 
 // readTallyOf reads the counters of earlier runs, which are kept beside the journal.
 func readTallyOf(l *project.Loaded) *Tally {
-	file := ""
+	var store journal.Store
 	if l.Manifest != nil && l.Report.State.Dir != "" {
-		file = filepath.Join(journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.Store.Identity, l.Manifest.Identity)}.Path(), "helpers.json")
+		store = journal.Store{Dir: l.Report.State.Dir, Identity: cmp.Or(l.Store.Identity, l.Manifest.Identity)}
 	}
-	return readTally(l.Report.Manifest, l.Manifest, file)
+	return readTally(l.Report.Manifest, l.Manifest, store)
 }

@@ -63,6 +63,7 @@ func eachRelease(t *testing.T, test func(s site)) {
 			}
 			s.run(0, "touch repaired")
 			test(s)
+			s.checkStateIsKnown()
 		})
 	}
 }

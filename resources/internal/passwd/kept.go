@@ -7,14 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// keptHomes is the file in the state directory that lists the homes of pruned users, one a line.
-const keptHomes = ".kept-homes"
-
-// leavers is the file in the state directory with a line for each account that was pruned or closed: name, uid, gid and expiry.
-const leavers = ".leavers"
+// locate returns the path of a file of the state. journal.KeptHomes has a home on each line, and journal.Leavers
+// the name, uid, gid and expiry of an account.
+func locate(env *kit.Env, e journal.Entry) string { return journal.Store{Dir: env.StateDir}.Locate(e) }
 
 // Leaver is an account as it was before it was pruned or closed.
 type Leaver struct {
@@ -25,9 +24,9 @@ type Leaver struct {
 
 // NoteLeaver remembers the ids, the expiry and the home of a user that is about to be pruned or closed.
 func NoteLeaver(env *kit.Env, u *User) error {
-	err := appendLine(env, leavers, fmt.Sprint(u.Name, " ", u.UID, " ", u.GID, " ", u.Expires))
+	err := appendLine(env, journal.Leavers, fmt.Sprint(u.Name, " ", u.UID, " ", u.GID, " ", u.Expires))
 	if home := path.Clean(u.Home); err == nil && path.Dir(home) != ReadDefaults().Homes { // see listKeptIDs
-		return appendLine(env, keptHomes, home)
+		return appendLine(env, journal.KeptHomes, home)
 	}
 	return err
 }
@@ -37,7 +36,7 @@ const groupMark = "%"
 
 // NoteGroup remembers the gid of a group that is about to be pruned.
 func (db *Database) NoteGroup(g *Group) error {
-	return appendLine(db.env, leavers, fmt.Sprint(groupMark+g.Name, " 0 ", g.GID, " ", Never))
+	return appendLine(db.env, journal.Leavers, fmt.Sprint(groupMark+g.Name, " 0 ", g.GID, " ", Never))
 }
 
 // FindFormerGID returns the gid that a pruned group had last, if it can have that again.
@@ -54,7 +53,7 @@ func (db *Database) FindFormerGID(t *Table, name string, system bool) (uint32, b
 
 // ListLeavers returns what NoteLeaver has remembered, the newest first.
 func ListLeavers(env *kit.Env) (list []Leaver) {
-	text, _ := os.ReadFile(path.Join(env.StateDir, leavers)) // most machines have none
+	text, _ := os.ReadFile(locate(env, journal.Leavers)) // most machines have none
 	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
 		var l Leaver
 		if _, err := fmt.Sscan(line, &l.Name, &l.UID, &l.GID, &l.Expires); err == nil {
@@ -64,11 +63,11 @@ func ListLeavers(env *kit.Env) (list []Leaver) {
 	return list
 }
 
-func appendLine(env *kit.Env, name, line string) error {
+func appendLine(env *kit.Env, e journal.Entry, line string) error {
 	if env.StateDir == "" {
 		return nil
 	}
-	file, err := os.OpenFile(path.Join(env.StateDir, name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	file, err := os.OpenFile(locate(env, e), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
@@ -85,7 +84,7 @@ func listKeptIDs(env *kit.Env, kind string) (ids []uint32) {
 	}
 	dir := ReadDefaults().Homes
 	entries, _ := os.ReadDir(dir) // a machine may have none
-	text, _ := os.ReadFile(path.Join(env.StateDir, keptHomes))
+	text, _ := os.ReadFile(locate(env, journal.KeptHomes))
 	homes := strings.Split(string(text), "\n")
 	for _, entry := range entries {
 		homes = append(homes, path.Join(dir, entry.Name()))

@@ -34,7 +34,7 @@ const (
 )
 
 // Locate returns the store in the state of a manifest.
-func Locate(state journal.Store) Store { return Store(filepath.Join(state.Path(), "undo")) }
+func Locate(state journal.Store) Store { return Store(state.Locate(journal.Undo)) }
 
 // log is the file of a record.
 type log struct {
