@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
@@ -66,7 +67,7 @@ func (p *past) findTimerRun() (heard model.RunRecord) {
 
 // askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.
 func askPackaged(ctx context.Context, identity string) *timer.State {
-	text, err := os.ReadFile(timer.PackagedManifest)
+	text, err := bounded.ReadFile(timer.PackagedManifest, bounded.Text)
 	name := project.RecoverHead(manifests.Source{Bytes: text}).PlainName
 	if err == nil && identity != name && identity != timer.PackagedManifest {
 		return nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
@@ -76,9 +77,8 @@ func isSent(dir string) bool {
 
 // peek returns a manifest that can be read again. Loading reports one that cannot be read.
 func peek(path string) manifests.Source {
-	src := manifests.Source{Path: path}
-	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= manifests.MaxSize {
-		src.Bytes, _ = os.ReadFile(path)
+	src := manifests.Source{Path: path, Bytes: bounded.ReadSmall(path, manifests.MaxSize)}
+	if src.Bytes != nil {
 		src.Dir, _ = filepath.Abs(filepath.Dir(path))
 	}
 	return src
