@@ -1,5 +1,5 @@
 // Package run is one run of a manifest, from the request to the report. Request.Run has its stages in order.
-// The packages below it decide:
+// Package project has loaded the manifest by then. The packages below run decide:
 //
 //	identity    whose state, machine and commit this is
 //	prune       which objects have left the manifest, and which of them stay

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"filippo.io/age"
+
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -66,6 +68,7 @@ func TestValuesOfAnotherHost(t *testing.T) {
 		{name: "none if no file reads other hosts", text: "zone", variable: "zone", want: unnamed},
 		{name: "the groups of a host need no name", text: "hostvars", variable: "group_names", want: "db"},
 		{name: "a fact with a computed name is not set", text: "hostvars", variable: "ansible_eth0", want: "{}"},
+		{name: "a variable that the host lacks is not set", text: "hostvars other", variable: "other", want: "{}"},
 		{name: "a gathered fact", text: "hostvars", variable: outside.FactVariable + "hostname", more: files{"inventory.facts.yaml": gathered}, want: "the-db"},
 		{name: "no secret variable", text: "hostvars", variable: "token", want: "is secret"},
 		{name: "no password of Ansible", text: "hostvars ansible_password", variable: "ansible_password", want: "is secret"},
@@ -93,11 +96,8 @@ func TestValuesOfAnotherHost(t *testing.T) {
 }
 
 func TestWhatAHostKnowsOfTheInventory(t *testing.T) {
-	project := files{"settle.yaml": "edition: 2\n" + writes("groups"), "inventory": "[web]\nana@web1:2222\n", "group_vars/all.yml": seal("a: 1", password)}
+	project := files{"settle.yaml": "edition: 2\n" + writes("groups"), "group_vars/all.yml": seal("a: 1", password)}
 	v := prepareHost(t, openValid(t, project, withoutPassword), 0)
-	if got := v.Inventory; !slices.Contains(got.Names, "ansible_port") || !slices.Contains(got.Names, "ansible_user") {
-		t.Errorf("its variables are %q", got.Names)
-	}
 	if got := fmt.Sprint(v.Inventory.ClosedVaults); got != "[group_vars/all.yml]" {
 		t.Errorf("the closed vaults are %s", got)
 	}
@@ -143,6 +143,7 @@ func TestHostsThatAreStopped(t *testing.T) {
 
 func TestWarningsOfTheInventory(t *testing.T) {
 	const first, third = "edition: 1\nvars: {domain: a}\n", "vars: {domain: a}\n"
+	const sops = "domain: ENC[AES256_GCM,data:YQ==,iv:YQ==,tag:YQ==,type:str]"
 	inEnvironment := func(t *testing.T, _ *Options) {
 		t.Helper()
 		t.Setenv("SETTLE_VAR_domain", "b")
@@ -164,12 +165,14 @@ func TestWarningsOfTheInventory(t *testing.T) {
 		{name: "edition 1 does not read a declared variable", manifest: first, values: "domain: b", want: "write edition: 2, or give it with --var", isWarning: true},
 		{name: "unless the environment gives it anyway", manifest: first, values: "domain: b", option: inEnvironment},
 		{name: "or the manifest reads the file itself", manifest: first + "vars_from: group_vars/all.yml\n", values: "domain: b"},
+		{name: "no edition reads a value of sops", manifest: first + "vars_from: own.yaml\n", values: sops},
+		{name: "a value of sops that nothing else gives", manifest: first, values: sops, want: "does not read domain", isWarning: true},
 		{name: "edition 1 does not read ansible_become", manifest: first, values: "ansible_become: true", want: "give --sudo"},
 		{name: "edition 1 does not read options of ssh", manifest: first, values: "ansible_ssh_common_args: -4", want: "as ~/.ssh/config says"},
 		{name: "edition 3 reads both", manifest: third, values: "ansible_become: true\nansible_ssh_common_args: -4"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got := openValid(t, files{"settle.yaml": c.manifest, "group_vars/all.yml": c.values}, c.option).WarnOfInventory(false)
+			got := openValid(t, files{"settle.yaml": c.manifest, "group_vars/all.yml": c.values, "own.yaml": "domain: c"}, c.option).WarnOfInventory(false)
 			wantOne(t, got, c.want)
 			if len(got) > 0 && got[0].Note == c.isWarning {
 				t.Errorf("it is a note: %t", got[0].Note)
@@ -209,4 +212,42 @@ func TestTwoNamesForOneLogin(t *testing.T) {
 			wantOne(t, openValid(t, files{"settle.yaml": "", "inventory": c.inventory}).FindDoubles(), c.want)
 		})
 	}
+}
+
+func TestTheLoginInSettlesYAML(t *testing.T) {
+	p := openValid(t, files{"settle.yaml": "", "hosts.yaml": "hosts: {web1: {user: ana, port: 2222, vars_from: a.yaml.age}}", "a.yaml.age": "ansible_host: other"}, withYAMLHosts)
+	if err := p.selected[0].Stopped; err != nil {
+		t.Errorf("a variable is no login setting there, but: %v", err)
+	}
+	if got := prepareHost(t, p, 0).Inventory.Names; !slices.Contains(got, "ansible_port") || !slices.Contains(got, "ansible_user") {
+		t.Errorf("a template can read only %q", got)
+	}
+}
+
+func TestWithSSHAnsibleManagedIsThatOfTheManifest(t *testing.T) {
+	p := openValid(t, files{"settle.yaml": ""}, withSSH, func(_ *testing.T, o *Options) {
+		o.Inputs.AnsibleManaged = func(manifest string) outside.Managed { return outside.Managed{Text: "beside " + manifest} }
+	})
+	if got := prepareHost(t, p, 0).Inventory.Managed.Text; got != "beside settle.yaml" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestHashBehaviourMergeReachesAHostWithoutValues(t *testing.T) {
+	p := openValid(t, files{"settle.yaml": ""})
+	p.selected[0].MergedBy = "ansible.cfg"
+	if got := prepareHost(t, p, 0).VarFiles; len(got) != 1 || !got[0].MergesMaps {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestAFileForAnOutdatedListOfRecipientsHasANote(t *testing.T) {
+	var list string
+	for range 2 {
+		key, err := age.GenerateX25519Identity()
+		must(t, err)
+		list += key.Recipient().String() + "\n"
+	}
+	p := openValid(t, files{"settle.yaml": "", "group_vars/.recipients": list, "group_vars/all.yml.age": "a: 1"})
+	wantOne(t, p.WarnOfInventory(false), "rekey")
 }

@@ -3,6 +3,7 @@ package payload
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -53,6 +55,7 @@ func TestWhatIsRefusedBeforeTheManifestIsLoaded(t *testing.T) {
 func TestSettleFirstValidatesTheManifestOnTheAdminsMachine(t *testing.T) {
 	relative := files{"settle.yaml": declares("file", "out: {path: out, content: a}")}
 	doubtful := files{"settle.yaml": declares("exec", "a: {command: 'true', refreshonly: true}")}
+	copiesPassword := files{"settle.yaml": declares("file", "/out: {ensure: directory, source: etc, recurse: true}"), "etc/.vault_pass": "abc"}
 	readsFact := "name: shop\n" + writes("${inventory.hosts.db1.facts.hostname}")
 	for _, c := range []struct {
 		name    string
@@ -69,12 +72,15 @@ func TestSettleFirstValidatesTheManifestOnTheAdminsMachine(t *testing.T) {
 		{"--strict refuses a warning", doubtful, func(_ *testing.T, o *Options) { o.Strict = true }, "refresh"},
 		{"an absolute path refers to a file on the host", files{"settle.yaml": "include: /etc/site.yaml\n"}, nil, ""},
 		{"a file that is never sent is an error", files{"settle.yaml": declares("file", "/out: {source: inventory}")}, nil, "the hosts do not get this file"},
-		{"a copied directory with a possible password is an error", files{"settle.yaml": declares("file", "/out: {ensure: directory, source: etc, recurse: true}"), "etc/.vault_pass": "abc"}, nil, "may hold the password"},
+		{"a copied directory with a possible password is an error", copiesPassword, nil, "may hold the password"},
 		{"facts of other hosts work with the inventory file", files{"settle.yaml": readsFact, "inventory.facts.yaml": gathered}, nil, ""},
 		{"a fact that was not gathered fails only its resources", files{"settle.yaml": readsFact}, nil, ""},
 		{"settle refuses facts of other hosts with --ssh", files{"settle.yaml": readsFact}, withSSH, "other hosts"},
 		{"with --ssh, a facts file shows that a template reads them", files{"settle.yaml": "name: shop\nhosts: inventory\n", "inventory.facts.yaml": gathered}, withSSH, "other hosts"},
-		{"a broken facts file stops all hosts", files{"settle.yaml": readsFact, "inventory.facts.yaml": gathered + "=======\n"}, nil, "merge conflict"},
+		{"the facts file is never sent", files{"settle.yaml": declares("file", "/out: {source: inventory.facts.yaml}"), "inventory.facts.yaml": gathered}, nil, "the hosts do not get this file"},
+		{"a stopped host is not loaded", files{"settle.yaml": "vars: {a: {required: true}}\n", "inventory": "web1 a=1\ndb1 ansible_connection=docker\n"}, nil, ""},
+		{"a local run sends no file, so it misses none", copiesPassword, func(_ *testing.T, o *Options) { o.IsLocal = true }, ""},
+		{"a broken facts file stops all hosts", files{"settle.yaml": writes("a"), "inventory.facts.yaml": gathered + "=======\n"}, nil, "merge conflict"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p, refused := open(t, c.project, c.option)
@@ -187,6 +193,7 @@ func TestFilesOfARelease(t *testing.T) {
 		{"no inventory, and no values of one", files{"settle.yaml": "", "group_vars/all.yml": "a: 1"}, "[settle.yaml] [] <nil>"},
 		{"edition 1 keeps back no inventory", files{"settle.yaml": "edition: 1\n"}, "[inventory settle.yaml] [] <nil>"},
 		{"a link that leads out stays behind", files{"settle.yaml": "", "out": "-> ../key"}, "[settle.yaml] [out: the hosts do not get this file, because it is a link"},
+		{"a template finds no other host", files{"settle.yaml": rendersJinja, "out.j2": "{% for h in groups.all %}{{ hostvars[h].inventory_hostname }}{% endfor %}"}, "finds only itself"},
 		{"the manifest must not be ignored", files{"settle.yaml": "", ".settleignore": "*.yaml"}, "[] [] .settleignore names the manifest"},
 		{"settle-fleet refuses facts of other hosts", files{"settle.yaml": writes("${inventory.hosts.db1.facts.hostname}")}, "reads facts of other hosts"},
 		{"also if only the facts file shows that", files{"settle.yaml": "name: shop\nhosts: inventory\n", "inventory.facts.yaml": gathered}, "reads facts of other hosts"},
@@ -201,5 +208,41 @@ func TestFilesOfARelease(t *testing.T) {
 				t.Errorf("got %s, want %s", got, c.want)
 			}
 		})
+	}
+}
+
+func TestAReleaseNeedsTheFileThatSetsAnsibleManaged(t *testing.T) {
+	for config, isRefused := range map[string]bool{"ansible.cfg": false, "../ansible.cfg": true} {
+		o := enter(t, files{"settle.yaml": "ansible: '2.19'\n" + rendersJinja, "out.j2": "{{ ansible_managed }}", config: ""})
+		o.Inputs.AnsibleManaged = func(string) outside.Managed { return outside.Managed{Text: "ours", Place: config + ":2"} }
+		if _, err := ListRelease(t.Context(), o, [][]string{nil}); (err != nil) != isRefused {
+			t.Errorf("%s: got %v", config, err)
+		}
+	}
+}
+
+func TestHostsWithEqualValuesShareALoad(t *testing.T) {
+	for text, want := range map[string]bool{"a": true, "${inventory.name}": false} {
+		p := openValid(t, files{"settle.yaml": writes(text)})
+		if isShared := p.checked["web1"] == p.checked["db1"]; isShared != want {
+			t.Errorf("%s: the load is shared: %t", text, isShared)
+		}
+	}
+}
+
+func TestAHostAsksAboutTheCheckout(t *testing.T) {
+	path := os.Getenv("PATH")
+	p := openValid(t, files{"settle.yaml": ""}, func(t *testing.T, _ *Options) {
+		t.Helper()
+		t.Setenv("PATH", path)
+		const script = "git init -q && git add . && git -c user.name=ana -c user.email=ana@example.test commit -qm first && echo >>settle.yaml"
+		must(t, exec.Command("sh", "-c", script).Run())
+	})
+	v := prepareHost(t, p, 0)
+	if got := v.Answer(wire.Question{Commit: v.Checkout.Commit}); got.HasCommit != model.Yes {
+		t.Errorf("its own commit %q: got %v", v.Checkout.Commit, got.HasCommit)
+	}
+	if got := v.Answer(wire.Question{Edit: true}).EditedFile; got != "settle.yaml" {
+		t.Errorf("the edited file is %q", got)
 	}
 }

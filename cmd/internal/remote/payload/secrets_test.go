@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/manifests/outside"
 )
 
 // askForAll has a host ask for the clear text of each file of a project and of some !vault values. It returns all answers.
@@ -57,7 +58,12 @@ func TestDecryptedValuesThatAHostGets(t *testing.T) {
 			name: "of a disabled loop that filters by a secret, all values, with a note", want: "abc admin ana", note: "its resources that are off need some of them to load: users",
 			manifest: declares("file", `"/home/${each.value.name}": {content: "${each.value.password}", for_each: "${filter(var.users, .role == 'the-' + 'admin')}", when: false}`),
 		},
-		{name: "with a fact of your own, every variable that its files mention", manifest: ownFact + writes("${var.a} ${host.stage}"), want: "a abc admin ana b c db1 gone web1", note: onlyHost},
+		{name: "with a fact of your own, every variable that its files mention", manifest: ownFact + writes("${var.a} ${host.stage}"), want: "a abc admin ana b c db1 gone web1", note: onlyHost + ", such as a declared fact: b, c, keys and 2 more"},
+		{name: "also then, no source of a disabled resource", manifest: ownFact + declares("file", `/a: {content: "${host.stage}"}`, "/key: {source: tls.key.age, decrypt: true, when: false}"), want: "a abc admin ana b c db1 gone web1", note: onlyHost},
+		{
+			name: "a template sees the new host name too", manifest: rendersJinja + rename, want: "a abc admin ana b c db1 gone web1", note: onlyHost,
+			more: files{"out.j2": "{{ host.hostname }} {{ b if ansible_fqdn == 'new' else a }}"},
+		},
 		{name: "after a new host name with the same values, only those", manifest: writes("${var.a} ${host.hostname}") + rename, want: "a"},
 		{
 			name: "if other values apply to the new host name, every variable that its files mention", want: "a abc admin ana b c db1 gone web1", note: onlyHost,
@@ -108,7 +114,8 @@ func TestVaultValues(t *testing.T) {
 		t.Errorf("the host gets %q", got)
 	}
 
-	// A host can redact only the secrets that it has received.
+	// A host can redact only the secrets that it has received. A message that quotes nothing of it may come first.
+	v.Redact(&wire.Message{})
 	line := wire.Message{Log: "the-used the-off the-unread the-plain"}
 	v.Redact(&line)
 	if got := listMarked(line.Log); got != "plain" {
@@ -143,5 +150,37 @@ func TestWhyAHostGetsNoClearText(t *testing.T) {
 				t.Errorf("got %+v, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestVaultValuesInAMapOfTheManifest(t *testing.T) {
+	own, other := seal("the-own", password), seal("the-other", password)
+	project := files{
+		"settle.yaml": "vars: {keys: {}}\nvars_from: keys.yaml\n" + writes("${var.keys[inventory.name]}"),
+		"keys.yaml":   "keys:\n  web1: " + inline(own) + "\n  db1: " + inline(other) + "\n",
+	}
+	v := prepareHost(t, openValid(t, project), 0)
+	if got := string(v.Decrypt(site.Digest([]byte(other))).Text); got != outside.Withheld {
+		t.Errorf("the entry of another host is %q", got)
+	}
+	if got := listMarked(askForAll(t, v, project, own)); got != "own" {
+		t.Errorf("the host gets %q", got)
+	}
+}
+
+func TestFactsSelectTheEncryptedFilesOfAHierarchy(t *testing.T) {
+	project := files{
+		"settle.yaml":        "vars: {a: none}\nhierarchy: ['${host.hostname}']\noverrides_from: data\n" + writes("${var.a}"),
+		"data/web1.yaml.age": "a: the-own",
+		"data/db1.yaml.age":  "a: the-other",
+	}
+	v := prepareHost(t, openValid(t, project), 0)
+	if got := listMarked(askForAll(t, v, project)); got != "own" {
+		t.Errorf("the host gets %q", got)
+	}
+	line := wire.Message{Log: "the-own"}
+	v.Redact(&line)
+	if line.Log != "***" {
+		t.Errorf("the output shows %q", line.Log)
 	}
 }
