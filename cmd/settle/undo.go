@@ -40,7 +40,7 @@ type undoCommand struct {
 func (*undoCommand) Help() string {
 	return `Takes back the newest run that has changed something and is not undone yet. Given again, it takes back the one before. It shows its plan and asks. It needs only the name of the manifest, so it works when that file is broken.
 
-Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, apply skips the undone resources until they would make another change, or until apply --again.
+Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them.
 
 Examples:
 
@@ -49,7 +49,7 @@ Examples:
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal
 
-Exits 1 when a step fails, or when a change is kept that --force would take back.`
+Exits 1 when a step fails, or when a change is not undone that --force would take back.`
 }
 
 // Validate refuses flags that exclude each other. kong calls it.
