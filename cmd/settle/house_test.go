@@ -47,7 +47,7 @@ var rooms = map[string][]string{
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo", "cmd/internal/health"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health"},
 	"cmd/internal/health": {
-		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/runinfo",
+		"model", "providers", "manifests", "resources", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo",
 		"cmd/internal/project", "cmd/internal/run/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",
 	},
 	"cmd/internal/cli": {"model", "providers", "manifests", "resources", "cmd/internal"},
