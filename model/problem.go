@@ -68,6 +68,8 @@ type Problem struct {
 
 	Excerpt Excerpt `json:"-"` // zero when the line must not be shown
 	Values  string  `json:"-"` // that expressions put in at its place, which the advice may quote in part; "" after loading
+
+	Variable string `json:"-"` // in whose Jinja the mistake is, if the resource has read that; else ""
 }
 
 // Excerpt is the line of a manifest that has a problem, split at the problem's

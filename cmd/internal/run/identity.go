@@ -58,7 +58,7 @@ func (r *run) tell(f *identity.Finding) {
 			r.l.Warn(f.Message, f.Suggestion)
 			return
 		}
-		r.l.Warn(willRefuse+f.Message, f.Suggestion)
+		r.state.warnOfRefusal(r.l, f.Message, f.Suggestion)
 	default:
 		r.note(f.Message, f.Suggestion)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -14,8 +15,13 @@ import (
 // A rehearsal is a plan that is held to a saved plan. It finds what the apply would refuse at the
 // turn of a resource, so a run over ssh can stop before its first host changes.
 
-// willRefuse begins the warnings of a plan about what keeps an apply from starting.
-const willRefuse = "apply will refuse: "
+// warnOfRefusal adds the warning of a plan about what keeps an apply from starting.
+func (m *memory) warnOfRefusal(l *project.Loaded, message, suggestion string) {
+	l.Warn("apply will refuse: "+message, suggestion)
+	if m.refusal == nil {
+		m.refusal = new(l.Report.Warnings[len(l.Report.Warnings)-1])
+	}
+}
 
 // Plan returns the plan that a request with KeepPlan has made, nil without a complete one.
 func (j *Request) Plan() *model.SavedPlan { return j.made }
@@ -61,10 +67,8 @@ func (r *run) rehearse(ctx context.Context, t engine.Task) (model.Result, engine
 
 // checkRehearsal refuses a saved plan that the apply would not carry out as it is.
 func (r *run) checkRehearsal() *exit.Refusal {
-	for _, w := range r.l.Report.Warnings {
-		if strings.HasPrefix(w.Message, willRefuse) {
-			return exit.Refuse(exit.Stale, "%s", w.String())
-		}
+	if r.state.refusal != nil {
+		return exit.Refuse(exit.Stale, "%s", r.state.refusal.String())
 	}
 	if r.state.isBusy && r.LockTimeout == 0 {
 		return exit.Refuse(exit.Stale, "another apply is running: try again later, or give --lock-timeout")

@@ -29,6 +29,7 @@ type memory struct {
 
 	lastChange string         // as in model.SavedPlan
 	followed   []model.Record // of followFacts; a run that is refused must not write them
+	refusal    *model.Problem // the first warning of a plan that the apply will refuse to start
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -81,7 +82,7 @@ func (j *Request) readPlanState(l *project.Loaded, store journal.Store, show Pro
 	l.Report.State.Found = snap.Found
 	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
 	if err := store.FindUntrusted(); err != nil {
-		l.Warn(willRefuse+err.Error(), "")
+		m.warnOfRefusal(l, err.Error(), "")
 	}
 	if snap.Active != nil {
 		m.isBusy = true
@@ -91,7 +92,7 @@ func (j *Request) readPlanState(l *project.Loaded, store journal.Store, show Pro
 		l.Warn(message, "")
 	}
 	if pause, err := store.Paused(time.Now()); err == nil && pause != nil {
-		l.Warn(willRefuse+pause.Error(), "")
+		m.warnOfRefusal(l, pause.Error(), "")
 	}
 	return m, nil
 }

@@ -68,6 +68,7 @@ type Error struct {
 	IsSyntax  bool   // it does not depend on the values
 	Undefined string // the variable that is missing, if that is the mistake
 	IsMissing bool   // a variable, a key or an item is undefined, also in Ansible
+	Variable  string // as in model.Problem
 
 	isOfValue bool // it has arisen in a value that the template reads
 }

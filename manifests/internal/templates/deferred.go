@@ -229,10 +229,12 @@ func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error)
 		panic(failure)
 	}
 	if !failure.IsMissing {
+		placed := &jinja.Error{Pos: d.File.Pos(n), Advice: failure.Advice}
 		if !d.IsOfTask {
-			failure.Message = d.Name + ": " + failure.Message
+			placed.Variable = d.Name
+			placed.Message = d.Name + ": " + failure.Message
 		}
-		panic(&jinja.Error{Pos: d.File.Pos(n), Advice: failure.Advice})
+		panic(placed)
 	}
 	hint := fmt.Sprintf("%s (%s) has no value: %s", d.Name, d.File.Pos(n), failure.Message)
 	if d.IsOfTask {

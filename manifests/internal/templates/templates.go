@@ -173,6 +173,7 @@ var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
 
 func (r *rendering) describe(failure *jinja.Error, mayShowSecret bool) model.Problem {
 	p := r.Problem(failure.Pos, failure.Message, failure.Suggestion)
+	p.Variable = failure.Variable
 	if name := failure.Undefined; name != "" && r.set.encrypted[failure.File] { // it may be a part of a password
 		p.Message, p.Suggestion = "the name at this place of the encrypted template is undefined", "declare it under vars, or keep the text between {% raw %} and {% endraw %}"
 	} else if name != "" {

@@ -229,8 +229,7 @@ func (p *Project) isAbout(problem model.Problem, d *draft, e *entry) bool {
 
 // isReaderOf reports whether a problem is one of an entry whose name Jinja computes, in a variable that its step reads.
 func (s *step) isReaderOf(problem model.Problem, e *entry) bool {
-	variable, _, _ := strings.Cut(problem.Message, ":")
-	return playbook.IsTemplate(e.name) && strings.HasPrefix(problem.ID, e.typ+"#") && slices.Contains(s.reads, variable)
+	return playbook.IsTemplate(e.name) && strings.HasPrefix(problem.ID, e.typ+"#") && slices.Contains(s.reads, problem.Variable)
 }
 
 func (p *Project) findDraftAt(path string) (*draft, bool) {

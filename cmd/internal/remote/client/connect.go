@@ -66,7 +66,8 @@ func (d *Dialer) explainStart(c *conn, err error, doing string, login hosts.Logi
 	case !d.UsesSudo(login):
 	case strings.Contains(failure.Said, "is not allowed to execute"):
 		failure.Message, failure.Said = doing+": sudoers does not allow this user to run sh as root", ""
-	case d.PasswordFor(login) == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
+		failure.isDeniedBySudoers = true
+	case d.PasswordFor(login) == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(lastLine(failure.Said), "required"):
 		failure.Message += "; use --ask-sudo"
 	}
 	return failure

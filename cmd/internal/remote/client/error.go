@@ -22,6 +22,13 @@ type Error struct {
 	Stage   Stage
 	Message string // one line
 	Said    string // the last words of ssh, the host's shell or sudo; several lines
+
+	isDeniedBySudoers bool // Message says so in place of Said
+}
+
+// IsOfSudo reports whether the login has failed at sudo.
+func (e *Error) IsOfSudo() bool {
+	return e.isDeniedBySudoers || strings.Contains(lastLine(e.Said), "sudo")
 }
 
 // Error returns the message. Said may be long, and is left to the caller.

@@ -91,7 +91,7 @@ func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
 	}
 	var err error
 	if inv.selected, err = inv.Limit(t.Limit); err != nil {
-		return exit.Refuse(exit.Usage, "--limit: %w", err)
+		return exit.Refuse(exit.Usage, "%w: %w", errLimit, err)
 	}
 	if r.Limit != nil {
 		if inv.own, err = inv.FindIDs(r.Limit); err != nil {
@@ -109,7 +109,7 @@ func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
 	}
 	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !inv.isInLimit(&h) })
 	if len(inv.selected) == 0 {
-		return exit.Refuse(exit.Usage, "--limit: it selects no host of %s, which has limit: %s", manifest, strings.Join(r.Limit, ","))
+		return exit.Refuse(exit.Usage, "%w: it selects no host of %s, which has limit: %s", errLimit, manifest, strings.Join(r.Limit, ","))
 	}
 	return nil
 }

@@ -18,13 +18,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// errLimit is a part of the refusal of a --limit that does not fit the hosts.
+var errLimit = errors.New("--limit")
+
 // compareHosts refuses a selection that has other hosts than the plan. refused is what the selection itself has met.
 func (c *Command) compareHosts(refused *exit.Refusal) *exit.Refusal {
 	if c.Plan == nil {
 		return refused
 	}
 	if refused != nil {
-		if strings.HasPrefix(refused.Err.Error(), "--limit") && slices.Equal(c.Flags.Limit, c.Plan.Flags.Limit) { // it named hosts for the plan
+		if errors.Is(refused, errLimit) && slices.Equal(c.Flags.Limit, c.Plan.Flags.Limit) { // it named hosts for the plan
 			return state.RefuseStale(c.PlanFile, refused.Err.Error())
 		}
 		return refused

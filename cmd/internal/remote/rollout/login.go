@@ -123,7 +123,7 @@ func (r *Run) advise(w *watch, failure *client.Error) string {
 	switch {
 	case len(w.logins) == 1:
 		return "; if the run is meant to move the login, give --next-login and --again"
-	case r.Dialer.PasswordFor(w.next()) == nil && strings.Contains(failure.Message, "sudo"):
+	case r.Dialer.PasswordFor(w.next()) == nil && failure.IsOfSudo():
 		return "; the next login needs sudo: grant it, or give --ask-sudo for its password, and apply --again"
 	}
 	return ""

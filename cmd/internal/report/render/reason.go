@@ -9,6 +9,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// This file only words a reason, and may get it from a stored report. Such a report has causes for few
+// of its phrases, so the phrases that are named here have to stay as releases have stored them.
+
 // phraseEnd separates the phrases of a reason.
 const phraseEnd = "; "
 
