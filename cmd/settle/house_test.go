@@ -174,6 +174,9 @@ var unreached = map[string][]string{
 	"cmd/internal/run":             {"cmd/internal/health/examine"},
 	"cmd/internal/remote/operator": {"cmd/internal/health/examine"},
 	"cmd/internal/report/publish":  {"cmd/internal/health/examine", "cmd/internal/health/timer"},
+
+	// The parts of a run import their scope, and not the other way round.
+	"cmd/internal/run/scope": {"cmd/internal/run", "cmd/internal/run/supervisor", "cmd/internal/run/lockout/", "cmd/internal/run/verdict", "cmd/internal/run/walk"},
 }
 
 // listReached returns a package, and all of ours that it depends on.

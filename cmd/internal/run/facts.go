@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
@@ -63,31 +62,12 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	l := r.l
 	if !l.Facts.Read(ctx, ready, r.done) { // another pass would end at the same resource
 		l.Facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
-	} else if err := r.loadAgain(ctx); err != nil {
+	} else if err := r.scope.LoadAgain(ctx); err != nil {
 		l.Facts.Abandon(l.Whole, err)
 	}
 	unfollowed := r.state.Append(r.state.followFacts(l, true), false)
 	unsaved := r.saveClaims()
 	r.err = errors.Join(unfollowed, unsaved)
-}
-
-// loadAgain replaces the manifest by one with the facts that the run has read, if that one is valid.
-func (r *run) loadAgain(ctx context.Context) error {
-	next := *r.l
-	next.Decode(ctx)
-	if next.Refused != nil {
-		cause := next.Refused.Error()
-		if problems := next.Report.Problems; len(problems) > 0 {
-			cause = problems[0].Pos.String() + ": " + problems[0].Advice.String()
-		}
-		return errors.New("the manifest is not valid with the facts: " + cause)
-	}
-	known := r.l.Report.Warnings
-	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
-	next.Report.Warnings = slices.Concat(known, added)
-	next.Manifest = next.Facts.Succeed(r.l.Manifest, next.Whole, r.Selection, r.planned)
-	*r.l = next
-	return nil
 }
 
 // followFacts brings the state up to date with the names that resources have with the facts so far.

@@ -47,12 +47,12 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 func (r *run) tell(f *identity.Finding) {
 	switch f.Level {
 	case identity.Alerts:
-		r.alert(f.Message, f.Suggestion)
+		r.scope.Alert(f.Message, f.Suggestion)
 	case identity.Insists:
-		r.note(f.Message, f.Suggestion)
+		r.scope.Note(f.Message, f.Suggestion)
 		r.show.Insist(r.l.Report.Warnings[len(r.l.Report.Warnings)-1])
 	case identity.Warns:
-		r.l.Warn(f.Message, f.Suggestion)
+		r.scope.Warn(f.Message, f.Suggestion)
 	case identity.WarnsOfRefusal:
 		if f.IsWaiting { // a pull is not refused, and no saved plan is rehearsed with --follow
 			r.l.Warn(f.Message, f.Suggestion)
@@ -60,7 +60,7 @@ func (r *run) tell(f *identity.Finding) {
 		}
 		r.state.warnOfRefusal(r.l, f.Message, f.Suggestion)
 	default:
-		r.note(f.Message, f.Suggestion)
+		r.scope.Note(f.Message, f.Suggestion)
 	}
 }
 

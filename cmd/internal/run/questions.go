@@ -1,8 +1,6 @@
 package run
 
 import (
-	"cmp"
-
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
@@ -14,7 +12,7 @@ func (r *run) saveQuestions() error {
 	}
 	store := r.l.Store
 	apply := health.Apply{
-		Manifest: cmp.Or(r.withFacts, r.l.Whole), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
+		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
 		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).HoldWholeRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())

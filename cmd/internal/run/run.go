@@ -5,7 +5,9 @@
 //	prune       which objects have left the manifest, and which of them stay
 //	schedule    what waits for what
 //	walk        what happens at the turn of a resource or a removal
-//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, access, undo and logins
+//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, undo and lockout
+//
+// The supervisor, its helpers and the walks share one [scope.Run].
 package run
 
 import (
@@ -21,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
@@ -33,18 +36,14 @@ import (
 
 // Progress shows a run while it goes on.
 type Progress interface {
+	scope.Progress
+
 	// Watch is called before each pass, with the resources that the report is going to have. done
 	// has the results of the earlier passes.
 	Watch(reported []model.Resource, done map[string]model.Result) engine.Watch
 	// ReportResources and Times return the parts of the report that the watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times
-	// Await shows that the run waits for a check, until the returned function is called.
-	Await(check string) (done func())
-	// Inform prints a message that is no part of the report.
-	Inform(message string)
-	// Insist prints a warning of the report also when the report is not shown.
-	Insist(warning model.Problem)
 }
 
 // run is the plan or the apply of one manifest.
@@ -52,6 +51,7 @@ type run struct {
 	*Request
 	l     *project.Loaded
 	show  Progress
+	scope *scope.Run
 	state *memory
 	began time.Time
 	end   exit.Ending
@@ -62,9 +62,8 @@ type run struct {
 	access     tested.Memory
 	visit      identity.Visit
 	last       *walk.Walk
-	withFacts  *model.Manifest // see readFactsOfChecks
-	results    []model.Result  // of the last walk, with those of done
-	err        error           // that has stopped the run
+	results    []model.Result // of the last walk, with those of done
+	err        error          // that has stopped the run
 
 	isSameProject bool      // as in identity.Admission
 	otherName     string    // the same
@@ -74,15 +73,14 @@ type run struct {
 // Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
 // leaves, and returns how it ended. The report is complete then.
 func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exit.Ending {
-	r := &run{Request: j, l: l, show: show, end: exit.Ending{Detailed: j.DetailedExitcode, Report: &l.Report, Began: time.Now()}}
-	r.end.Redact = r.redact
+	r := j.newRun(l, show)
+	r.end.Detailed = j.DetailedExitcode
 	if !r.open(ctx) {
 		r.end.Finish()
 		r.recordRefusal(ctx)
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()
-	l.TestsAccess, l.HandOver = r.supervisor.Logins().TestsAccess, r.supervisor.Logins().HandOver
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())
@@ -101,11 +99,21 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 	return r.end
 }
 
+func (j *Request) newRun(l *project.Loaded, show Progress) *run {
+	shared := &scope.Run{
+		Project: l, World: j.World(), Progress: show,
+		IsPlan: j.Mode == "plan", Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == "apply",
+		HasSavedPlan: j.saved != nil, Planned: j.planned, Rollout: j.Rollout, HasNextLogin: j.HasNextLogin, Gate: j.Gate,
+	}
+	end := exit.Ending{Report: &l.Report, Began: time.Now(), Redact: shared.Redact}
+	return &run{Request: j, l: l, show: show, scope: shared, end: end}
+}
+
 // open opens the state, and reports whether the run may begin.
 func (r *run) open(ctx context.Context) bool {
 	l := r.l
 	if l.Refused == nil {
-		r.state, l.Refused = r.openState(ctx, l, r.show)
+		r.state, l.Refused = r.openState(ctx)
 		if l.Refused != nil && ctx.Err() != nil {
 			r.end.Cause = context.Cause(ctx)
 		}
@@ -158,15 +166,12 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 // walk lets the engine walk a schedule.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
-		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.Facts,
-		RunID: r.l.Report.Run, BackupDir: r.backupDir(), Strict: r.Strict && r.Mode == "apply", Again: r.Again,
-		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate, ConfirmAccess: r.supervisor.Logins().ConfirmAccess,
-		Supervisor: r.supervisor, Recorder: r.supervisor.Recorder(), NeedsReversal: r.supervisor.NeedsReversal(),
+		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, BackupDir: r.backupDir(), Supervisor: r.supervisor,
 	}
 	if len(r.l.Facts.Readings)+len(r.l.Facts.Unread) > 0 {
 		opts.Guards = r.l.Guards
 	}
-	r.last = walk.New(s, opts)
+	r.last = walk.New(r.scope, s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }
 
@@ -240,7 +245,7 @@ func (r *run) report(ctx context.Context) {
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}
-	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.NeedsVerdict()) {
+	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.scope.NeedsVerdict()) {
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied = exit.AllDenied(r.results)
@@ -257,6 +262,14 @@ func (r *run) report(ctx context.Context) {
 			cause += fmt.Sprintf(" (planned in %s, applied in %s)", planned, r.l.Source.Dir)
 		}
 		r.end.Refused = r.refuseStale(cause)
+		r.err = nil
+	}
+}
+
+// reportGate makes a closed gate the reason why the run has ended.
+func (r *run) reportGate() {
+	if errors.Is(r.err, scope.ErrBarred) {
+		r.end.Refused = &exit.Refusal{Code: exit.Failed, Err: scope.ErrBarred}
 		r.err = nil
 	}
 }

@@ -33,16 +33,17 @@ type memory struct {
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
-func (j *Request) openState(ctx context.Context, l *project.Loaded, show Progress) (*memory, *exit.Refusal) {
-	if j.NoState || l.Manifest.Identity == "" {
+func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
+	l := r.l
+	if r.NoState || l.Manifest.Identity == "" {
 		reason := "a manifest from standard input needs a name to be remembered"
-		if j.NoState {
+		if r.NoState {
 			reason = "nothing is remembered and nothing is locked (--no-state)"
 		}
-		show.Inform("without state: " + reason)
+		r.show.Inform("without state: " + reason)
 		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
-	store, err := l.LocateState(j.StateDir)
+	store, err := l.LocateState(r.StateDir)
 	if err != nil {
 		return nil, state.Refuse(err)
 	}
@@ -50,22 +51,22 @@ func (j *Request) openState(ctx context.Context, l *project.Loaded, show Progres
 	l.InputFiles.Load = func() []byte { return l.Store.ReadInputs() }
 	var m *memory
 	var refused *exit.Refusal
-	if j.Mode == "plan" {
-		m, refused = j.readPlanState(l, store, show)
+	if r.Mode == "plan" {
+		m, refused = r.readPlanState(store)
 	} else {
-		m, refused = lockState(ctx, j, l, store, true)
+		m, refused = lockState(ctx, r.Request, l, store, true)
 	}
-	if now, _ := l.LocateState(j.StateDir); now.Identity != store.Identity { // the apply that had the lock has renamed the state
+	if now, _ := l.LocateState(r.StateDir); now.Identity != store.Identity { // the apply that had the lock has renamed the state
 		if m != nil {
 			_ = m.abandon() // nothing was written
 		}
 		l.Report.Causes = nil
-		return j.openState(ctx, l, show)
+		return r.openState(ctx)
 	}
 	if refused != nil {
 		return nil, refused
 	}
-	if refused := j.handleMissingState(l, m, show); refused != nil {
+	if refused := r.handleMissingState(m); refused != nil {
 		_ = m.abandon() // nothing was written
 		return nil, refused
 	}
@@ -74,7 +75,8 @@ func (j *Request) openState(ctx context.Context, l *project.Loaded, show Progres
 
 // readPlanState reads the state for a plan. It warns of everything that would keep an apply from
 // running now.
-func (j *Request) readPlanState(l *project.Loaded, store journal.Store, show Progress) (*memory, *exit.Refusal) {
+func (r *run) readPlanState(store journal.Store) (*memory, *exit.Refusal) {
+	l := r.l
 	snap, err := store.Read()
 	if err != nil {
 		return nil, state.Refuse(err)
@@ -86,7 +88,7 @@ func (j *Request) readPlanState(l *project.Loaded, store journal.Store, show Pro
 	}
 	if snap.Active != nil {
 		m.isBusy = true
-		show.Inform(l.Report.Manifest + ": an apply is running: it may change what is left to do")
+		r.show.Inform(l.Report.Manifest + ": an apply is running: it may change what is left to do")
 	}
 	for _, message := range store.OtherUsers(os.Getenv, os.Geteuid()) {
 		l.Warn(message, "")
@@ -144,16 +146,10 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 	}
 }
 
-// warnOfLoss adds a warning about lost state to the report. It is printed with --quiet
-// too: this run begins a new journal, so no later run can tell.
-func warnOfLoss(l *project.Loaded, show Progress, message, suggestion string) {
-	l.Warn(message, suggestion)
-	show.Insist(l.Report.Warnings[len(l.Report.Warnings)-1])
-}
-
 // handleMissingState applies on_missing_state when there is no state, and warns of
 // owed refreshes whose resource is gone.
-func (j *Request) handleMissingState(l *project.Loaded, m *memory, show Progress) *exit.Refusal {
+func (r *run) handleMissingState(m *memory) *exit.Refusal {
+	l := r.l
 	m.followed = m.followFacts(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
 		if len(l.Facts.Unread) > 0 { // a resource that waits for a fact may get this name
@@ -167,23 +163,23 @@ func (j *Request) handleMissingState(l *project.Loaded, m *memory, show Progress
 		})
 	}
 	if m.lost {
-		warnOfLoss(l, show, state.DescribeLostJournal(l.Report.State.Dir),
+		r.scope.Insist(state.DescribeLostJournal(l.Report.State.Dir),
 			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
 	}
 	if l.Report.State.Found {
 		return nil
 	}
 	run := l.Report.Run
-	if j.Mode == "plan" { // no later run can find it
+	if r.Mode == "plan" { // no later run can find it
 		run = ""
 	}
 	owed := model.OweAll(l.Whole, run)
 	if len(owed) == 0 {
 		return nil
 	}
-	action := cmp.Or(j.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
-	if action == "" && !m.lost && j.InPipeline {
-		warnOfLoss(l, show, "no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
+	action := cmp.Or(r.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
+	if action == "" && !m.lost && r.InPipeline {
+		r.scope.Insist("no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
 			"if this is the first run, give --on-missing-state ignore; otherwise --on-missing-state refresh refreshes every subscriber once")
 	}
 	switch action {

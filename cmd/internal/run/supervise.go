@@ -5,37 +5,31 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
 
-// newSupervisor returns the supervisor of a run whose state is open.
+// newSupervisor completes the scope of a run whose state is open, and returns its supervisor.
 func (r *run) newSupervisor() *supervisor.Supervisor {
-	l := r.l
-	return supervisor.New(supervisor.Options{
-		Mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), Selection: r.Selection, Rollout: r.Rollout, Login: r.Login,
-		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again, HasNextLogin: r.HasNextLogin,
-		State: l.Store, Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
-		Logins:       r.describeLogins(),
-		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform, Await: r.show.Await,
-		Note: r.note, Alert: r.alert, Warn: l.Warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
-		Project: func() supervisor.Project {
-			return supervisor.Project{
-				Whole: l.Whole, Selected: l.Manifest, Types: l.Types,
-				Secrets: l.Secrets, Redactor: l.Redactor, IsComplete: len(l.Facts.Unread) == 0,
-			}
-		},
-		RestoreCheck: func(form []byte) (model.FactReader, error) { return r.newTable(l.Redactor).RestoreCheck(form) },
-		Reload:       func(ctx context.Context) { _ = r.loadAgain(ctx) }, // it was valid a moment ago, and stays as it is otherwise
-	})
+	r.scope.Journal = r.state.locked
+	r.scope.Memory = &r.state.Memory
+	r.scope.Undo = model.UndoNever
+	if r.l.Store.Dir != "" {
+		r.scope.Undo = cmp.Or(r.Undo, r.l.Whole.Undo, model.UndoNever)
+	}
+	logins := lockout.New(r.scope, r.describeLogins(), r.Login)
+	r.l.TestsAccess = r.scope.TestsAccess.Load
+	r.l.HandOver = logins.HandOver
+	return supervisor.New(r.scope, logins)
 }
 
 // judgeAndUndo has the supervisor give its verdict on the changes. That takes back a run which has made the machine worse.
 func (r *run) judgeAndUndo(ctx context.Context) {
-	walked := supervisor.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
-	r.withFacts = r.readFactsOfChecks(ctx)
-	walked.WithFacts = r.withFacts
+	walked := scope.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
+	walked.WithFacts = r.readFactsOfChecks(ctx)
 	err := r.supervisor.JudgeAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)
 }

@@ -3,12 +3,12 @@ package run
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -26,14 +26,13 @@ type UndoRequest struct {
 
 // RunUndo takes back one run of a manifest of which only the name is loaded, or plans that.
 func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress, q UndoRequest) exit.Ending {
-	r := &run{Request: j, l: l, show: show, end: exit.Ending{Report: &l.Report, Began: time.Now()}}
-	r.end.Redact = r.redact
+	r := j.newRun(l, show)
 	var record *undo.Record
 	if l.Refused == nil {
 		record, l.Refused = r.openRecord(ctx, &q)
 	}
-	if record != nil && r.passGate(ctx) != nil {
-		record, l.Refused = nil, &exit.Refusal{Code: exit.Failed, Err: ErrBarred}
+	if record != nil && r.scope.PassGate(ctx) != nil {
+		record, l.Refused = nil, &exit.Refusal{Code: exit.Failed, Err: scope.ErrBarred}
 		r.end.Unwritten = r.state.abandon()
 	}
 	r.end.Refused = l.Refused
@@ -48,7 +47,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
 		RunID: l.Report.Run, State: l.Store,
 		Journal: r.state.locked, Memory: r.state.Memory,
-		Reversers: r.newReversers(l.Redactor), Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
+		Reversers: r.scope.NewTable(l.Redactor).Reversers, Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
 	})
 	results := undone.Results
@@ -74,7 +73,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 func (r *run) noteUnaskedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.Store.ReadChecks() != nil {
-		r.note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
+		r.scope.Note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
 	}
 }
 
@@ -83,16 +82,13 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 	if r.Mode == "plan" {
 		return func() {}
 	}
-	m, types := &model.Manifest{}, resources.Types(r.World())
-	judge := verdict.New(verdict.Options{
-		Current:  func() (*model.Manifest, []model.Type) { return m, types },
-		HasLogin: func() bool { return false },
-	})
+	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // an undo has not loaded the manifest
+	judge := verdict.New(&scope.Run{Project: onlyTypes}, verdict.Options{})
 	judge.Begin(ctx)
 	return func() {
 		for _, a := range judge.Ask(ctx) {
 			if judge.IsWorse(a) {
-				warnOfLoss(r.l, r.show, a.DescribeLockOut(), "repair that before you log out")
+				r.scope.Insist(a.DescribeLockOut(), "repair that before you log out")
 			}
 		}
 	}
@@ -144,15 +140,4 @@ func findRecord(records undo.Store, l *project.Loaded, q *UndoRequest) (*undo.Re
 		}
 	}
 	return record, nil
-}
-
-// newReversers returns reversers that have read nothing of the machine yet.
-func (r *run) newReversers(redactor *secret.Redactor) map[string]model.Reverser {
-	return r.newTable(redactor).Reversers
-}
-
-func (r *run) newTable(redactor *secret.Redactor) resources.Table {
-	w := r.World()
-	w.Run, w.Redact, w.TestsAccess = r.l.Report.Run, redactor.Stream, r.l.TestsAccess
-	return resources.NewTable(w)
 }

@@ -22,7 +22,6 @@ type accessState struct {
 	tests      tested.Comparison
 	begin      sync.Once
 	isFresh    atomic.Bool // nothing has changed since tests.Now
-	isTrusted  atomic.Bool // an admin got in at the last test of an earlier run, and before the first change
 	hasVerdict bool
 	mayOweUndo bool // an error has kept the run from continuing a killed undo
 	unsaved    error
@@ -30,29 +29,27 @@ type accessState struct {
 }
 
 func (p *Policy) readAccess() {
-	list := p.findManifest().Access
-	p.access.tests = tested.Comparison{Former: p.opts.Access, List: list, IsPartial: !p.opts.Selection.SelectsAll()}
-	p.outsiders.Outsiders = tested.Outsiders{Former: p.opts.Access, List: list, IsPartial: p.access.tests.IsPartial, Before: p.opts.Access.Exposure}
-	p.access.isTrusted.Store(list != nil && p.opts.Access.GetsIn && p.opts.Mode == model.UndoAuto)
+	list := p.run.Project.Whole.Access
+	p.access.tests = tested.Comparison{Former: p.machine.Access, List: list, IsPartial: !p.run.Selection.SelectsAll()}
+	p.outsiders.Outsiders = tested.Outsiders{Former: p.machine.Access, List: list, IsPartial: p.access.tests.IsPartial, Before: p.machine.Access.Exposure}
+	// An admin has to get in at the last test of an earlier run, and again before the first change.
+	p.run.TestsAccess.Store(list != nil && p.machine.Access.GetsIn && p.run.Undo == model.UndoAuto)
 }
 
-// TestsAccess reports whether the test of the key access takes the place of the guesses about logins.
-func (p *Policy) TestsAccess() bool { return p.access.isTrusted.Load() }
-
-// ConfirmAccess is TestsAccess for a change that must not rely on an earlier run. It brings the first test of an apply forward.
+// ConfirmAccess is scope.Run.TestsAccess for a change that must not rely on an earlier run. It brings the first test of an apply forward.
 func (p *Policy) ConfirmAccess(ctx context.Context) bool {
-	if p.TestsAccess() {
+	if p.run.TestsAccess.Load() {
 		p.beginAccess(ctx)
 	}
-	return p.TestsAccess()
+	return p.run.TestsAccess.Load()
 }
 
-func (p *Policy) hasAccess() bool { return p.access.tests.List != nil && !p.opts.IsPlan }
+func (p *Policy) hasAccess() bool { return p.access.tests.List != nil && !p.run.IsPlan }
 
 func (p *Policy) runAccessTest(ctx context.Context) model.AccessRows {
-	defer p.opts.Await(model.CheckAccess)()
+	defer p.run.Progress.Await(model.CheckAccess)()
 	began, tests := time.Now(), &p.access.tests
-	rows := p.opts.TestAccess(ctx, tests.Former.Join(tests.List))
+	rows := p.machine.TestAccess(ctx, tests.Former.Join(tests.List))
 	p.access.duration += time.Since(began)
 	return rows
 }
@@ -72,7 +69,7 @@ func (p *Policy) beginAccess(ctx context.Context) {
 			p.SaveOpen("")
 		}
 		if !tests.Before.Has(model.AccessRoot) {
-			p.access.isTrusted.Store(false)
+			p.run.TestsAccess.Store(false)
 		}
 	})
 }
@@ -110,10 +107,10 @@ func (p *Policy) listAccessFailures() model.AccessRows {
 
 // GiveOwedRefresh has sshd read its files if the run has left out its refresh. The test sees only these files.
 func (p *Policy) GiveOwedRefresh(ctx context.Context) {
-	if !p.hasAccess() || !p.opts.Undoes() || !p.opts.NeedsVerdict() {
+	if !p.hasAccess() || !p.run.Undoes() || !p.run.NeedsVerdict() {
 		return
 	}
-	postponed := p.opts.ListPostponed()
+	postponed := p.run.ListPostponed()
 	owed := p.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })
 	if len(owed) == 0 {
 		return
@@ -122,12 +119,12 @@ func (p *Policy) GiveOwedRefresh(ctx context.Context) {
 		return
 	}
 	if err := sshd.Reload(); err != nil {
-		p.opts.Warn("sshd has not read the files that the test of access has seen: "+err.Error(), "")
+		p.run.Warn("sshd has not read the files that the test of access has seen: "+err.Error(), "")
 	} else {
-		p.opts.Note("settle has reloaded sshd for the test of access, although the run has left out "+model.ListPaths(owed), "")
+		p.run.Note("settle has reloaded sshd for the test of access, although the run has left out "+model.ListPaths(owed), "")
 	}
 	p.access.isFresh.Store(false)
-	p.opts.Judge().Expire()
+	p.judge.Expire()
 }
 
 // judgeAccess adds the test after the last change to the checks of the report.
@@ -138,16 +135,16 @@ func (p *Policy) judgeAccess(ctx context.Context) {
 	}
 	tests, failures := &p.access.tests, p.listAccessFailures()
 	check := model.CheckReport{ID: model.CheckAccess, Pos: tests.List.Pos, Status: p.findAccessStatus(), DurationMS: p.access.duration.Milliseconds()}
-	check.Reason = p.opts.Redactor().Redact(strings.Join(tested.Describe(failures), "; "))
+	check.Reason = p.run.Redact(strings.Join(tested.Describe(failures), "; "))
 	gotIn := func(r model.AccessRow) bool { return tests.Before.OfAdmin(r.Admin).Has(model.AccessRoot) }
 	if tests.IsLockOut() && tests.Before.Has(model.AccessRoot) || slices.ContainsFunc(failures, gotIn) {
 		check.Before = model.CheckPassed
 	}
-	p.opts.Report.Checks = append(p.opts.Report.Checks, check)
+	p.run.Report().Checks = append(p.run.Report().Checks, check)
 	p.noteRows(model.AccessNo, "no access for ", failures)
 	p.noteRows(model.AccessUnknown, "settle cannot test the access of ", failures)
 	if len(tests.ListRelied()) > 0 && !tests.IsOpen() && !tests.IsLockOut() {
-		p.opts.Insist("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
+		p.run.Insist("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
 	}
 }
 
@@ -164,7 +161,7 @@ func (p *Policy) findAccessStatus() model.CheckStatus {
 func (p *Policy) noteRows(result model.AccessResult, opening string, reported model.AccessRows) {
 	isNoted := func(r model.AccessRow) bool { return r.Result == result && !slices.Contains(reported, r) }
 	for _, phrase := range tested.Describe(p.access.tests.ListRows().Filter(isNoted)) {
-		p.opts.Note(opening+phrase, "")
+		p.run.Note(opening+phrase, "")
 	}
 }
 
@@ -176,9 +173,9 @@ func (p *Policy) reportAccess(ctx context.Context) {
 	if !p.access.hasVerdict {
 		return
 	}
-	report, tests := p.opts.Report, &p.access.tests
+	report, tests := p.run.Report(), &p.access.tests
 	report.Access = tests.ListRows()
-	report.Access.Redact(p.opts.Redactor().Redact)
+	report.Access.Redact(p.run.Redact)
 	for i := range report.Checks {
 		if c := &report.Checks[i]; c.ID == model.CheckAccess && report.IsUndone() {
 			c.AfterUndo = p.findAccessStatus()
@@ -186,9 +183,9 @@ func (p *Policy) reportAccess(ctx context.Context) {
 	}
 	switch all := slices.Concat(tests.ListRows(), tests.ListRelied()); {
 	case tests.IsLockOut():
-		p.opts.Insist("no admin gets in any more", "keep any open session, and repair the cause that settle access names")
+		p.run.Insist("no admin gets in any more", "keep any open session, and repair the cause that settle access names")
 	case report.IsUndone() && tests.GetsIn() && p.findAccessStatus() == model.CheckFailed:
-		p.opts.Note("after the undo, these admins get in: "+strings.Join(tested.ListAdmins(all.Filter(tested.IsRoot)), ", "), "settle access says why the others do not")
+		p.run.Note("after the undo, these admins get in: "+strings.Join(tested.ListAdmins(all.Filter(tested.IsRoot)), ", "), "settle access says why the others do not")
 	}
 }
 
@@ -198,11 +195,11 @@ func (p *Policy) notePAM(changed, pending []model.Resource) {
 	if list := p.access.tests.List; list == nil || list.Login {
 		return
 	}
-	if ids := listOfPAM(pending); ids != nil && p.opts.IsPlan {
-		p.opts.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), advice)
+	if ids := listOfPAM(pending); ids != nil && p.run.IsPlan {
+		p.run.Note("the test of access does not run PAM, so it will not see a mistake in "+model.ListPaths(ids), advice)
 	}
 	if ids := listOfPAM(changed); ids != nil {
-		p.opts.Alert("the test of access does not run PAM, so it would not have seen a mistake in "+model.ListPaths(ids), "try a login now, and "+advice)
+		p.run.Alert("the test of access does not run PAM, so it would not have seen a mistake in "+model.ListPaths(ids), "try a login now, and "+advice)
 	}
 }
 
@@ -218,23 +215,26 @@ func listOfPAM(resources []model.Resource) (ids []string) {
 
 var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
 
+// FindUndoing returns the run whose undo an earlier run has begun and not ended, or "".
+func (p *Policy) FindUndoing() string { return p.access.tests.Former.Undoing }
+
 // SaveOpen saves what the next run needs if this one is killed. undoing is the run that is being undone, or "".
 func (p *Policy) SaveOpen(undoing string) {
-	if p.opts.Journal == nil || !p.hasAccess() {
+	if p.run.Journal == nil || !p.hasAccess() {
 		return
 	}
 	open := p.access.tests.Former
 	open.Before, open.Exposure, open.Undoing = p.access.tests.Before, p.outsiders.Before, undoing
-	p.access.unsaved = p.opts.Journal.SaveAccess(open.Encode())
+	p.access.unsaved = p.run.Journal.SaveAccess(open.Encode())
 }
 
 // Save saves the last tests. A manifest without the key has none.
 func (p *Policy) Save() error {
 	tests := &p.access.tests
 	if tests.List == nil {
-		return p.opts.Journal.SaveAccess(nil)
+		return p.run.Journal.SaveAccess(nil)
 	}
-	if !p.outsiders.isJudged || p.opts.NeedsVerdict() || p.access.mayOweUndo { // the next run judges the changes
+	if !p.outsiders.isJudged || p.run.NeedsVerdict() || p.access.mayOweUndo { // the next run judges the changes
 		return p.access.unsaved
 	}
 	next := tests.Former
@@ -242,5 +242,5 @@ func (p *Policy) Save() error {
 		next = tests.Remember()
 	}
 	p.outsiders.Remember(&next, p.outsiders.violations)
-	return p.opts.Journal.SaveAccess(next.Encode())
+	return p.run.Journal.SaveAccess(next.Encode())
 }

@@ -2,6 +2,7 @@ package lockout_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -26,15 +27,15 @@ func TestWhenTheLoginsAreTested(t *testing.T) {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.accept(ana, "ana ben")
 			s.list = c.list
-			s.opts.IsPlan = c.isPlan
+			s.isPlan = c.isPlan
 			p := s.start()
 			for range c.changes {
 				s.write(p, motd)
 			}
 			s.finish(p)
 			expect(t, "tests", s.tests, c.want)
-			expect(t, "the report has the check", len(s.opts.Report.Checks) > 0, c.want > 0)
-			expect(t, "the report has rows", len(s.opts.Report.Access) > 0, c.want > 0)
+			expect(t, "the report has the check", len(s.run.Report().Checks) > 0, c.want > 0)
+			expect(t, "the report has rows", len(s.run.Report().Access) > 0, c.want > 0)
 		})
 	}
 }
@@ -64,8 +65,8 @@ func TestWhenARunFails(t *testing.T) {
 			s.admitted = c.before
 			p := s.change(c.after)
 			s.finish(p)
-			expect(t, "status", s.opts.Report.Checks[0].Status, c.status)
-			expect(t, "status before", s.opts.Report.Checks[0].Before, c.statusBefore)
+			expect(t, "status", s.run.Report().Checks[0].Status, c.status)
+			expect(t, "status before", s.run.Report().Checks[0].Before, c.statusBefore)
 			expect(t, "lock-out", p.IsLockOut(), c.isLockOut)
 			expect(t, "messages", s.spellLevels(), c.levels)
 		})
@@ -96,11 +97,11 @@ func TestWhatTheReportShowsAfterAnUndo(t *testing.T) {
 			p := s.change("")
 			p.Judge(t.Context(), nil, nil, nil)
 			s.admitted = c.admitted
-			s.opts.Report.Undo = &model.UndoReport{Worse: []string{model.CheckAccess}}
+			s.run.Report().Undo = &model.UndoReport{Worse: []string{model.CheckAccess}}
 			p.NoteUndo(t.Context(), undo.Order{}, nil)
 			p.Finish(t.Context())
 			expect(t, "checks", s.spellChecks(), c.checks)
-			expect(t, "a row says root", s.opts.Report.Access.Has(model.AccessRoot), c.admitted != "")
+			expect(t, "a row says root", s.run.Report().Access.Has(model.AccessRoot), c.admitted != "")
 			expect(t, "messages", s.spellLevels(), c.levels)
 		})
 	}
@@ -120,7 +121,7 @@ func TestWhenTheTestTakesThePlaceOfTheGuesses(t *testing.T) {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.accept(ana, c.last)
 			s.admitted = c.now
-			s.opts.Mode = c.mode
+			s.undo = c.mode
 			expect(t, "trusted", s.start().ConfirmAccess(t.Context()), c.want)
 		})
 	}
@@ -148,11 +149,11 @@ func TestTheNoteOnPAM(t *testing.T) {
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.list = c.list
-			s.opts.IsPlan = c.isPlan
+			s.isPlan = c.isPlan
 			resource := model.Resource{Ref: model.Ref{Type: "file", Name: "it"}, Objects: []model.Claim{c.claim}}
 			s.start().Judge(t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
 			expect(t, "messages", s.spellLevels(), c.want)
-			expect(t, "it names the resource", strings.Contains(strings.Join(s.said, ""), "file#it"), c.want != "")
+			expect(t, "it names the resource", strings.Contains(fmt.Sprint(s.run.Report().Warnings), "file#it"), c.want != "")
 		})
 	}
 }
@@ -180,7 +181,7 @@ func TestTheNextRunJudgesARunThatWasStopped(t *testing.T) {
 				s.finish(p)
 			}
 			if !c.inherits {
-				must(t, s.recorder.Seal(t.Context(), undo.VerdictGiven, false))
+				must(t, s.run.Recorder.Seal(t.Context(), undo.VerdictGiven, false))
 			}
 			s.finish(s.change(c.after))
 			expect(t, "checks", s.spellChecks(), c.want)
@@ -199,14 +200,14 @@ func TestWhatTheStateKeepsOfAccess(t *testing.T) {
 		{"nothing after an apply without the key", nil, ""},
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
-			must(t, s.opts.Journal.SaveAccess([]byte("{}")))
+			must(t, s.journal.SaveAccess([]byte("{}")))
 			s.accept(c.list, "ana eve")
-			expect(t, "state", string(s.opts.State.ReadAccess()), c.want)
+			expect(t, "state", string(s.state.ReadAccess()), c.want)
 		})
 	}
 	onServer(t, "nothing with --no-state", func(t *testing.T, s *server) {
-		s.opts.Journal = nil
+		s.journal = nil
 		s.change("ana")
-		expect(t, "state", string(s.opts.State.ReadAccess()), "")
+		expect(t, "state", string(s.state.ReadAccess()), "")
 	})
 }

@@ -36,10 +36,10 @@ type LoginQuery struct {
 	IsUndone                bool
 }
 
-// loginState is what a run knows of Options.Login.
+// loginState is what a run knows of its login.
 type loginState struct {
-	proof    sync.Once
-	isProven bool
+	Login // nil unless an apply has come over ssh
+	proof sync.Once
 
 	mu           sync.Mutex // for Guard, which workers call
 	isConfirmed  bool       // nothing has changed since the last question
@@ -49,32 +49,29 @@ type loginState struct {
 	notes        []string
 }
 
-// HasLogin reports whether a new login tells of a lock-out.
-func (p *Policy) HasLogin() bool { return p.login.isProven }
-
 // ProveLogin tries a new login before the first change, once.
 func (p *Policy) ProveLogin(ctx context.Context) {
 	p.login.proof.Do(func() {
-		if p.opts.Login == nil || !p.opts.Undoes() {
+		if p.login.Login == nil || !p.run.Undoes() {
 			return
 		}
-		err := p.opts.Login.Prove(ctx, p.newLoginQuery())
+		err := p.login.Prove(ctx, p.newLoginQuery())
 		if err != nil {
 			p.login.notes = append(p.login.notes, err.Error())
 		}
-		p.login.isProven = err == nil
+		p.run.HasLogin = err == nil
 	})
 }
 
 // NoteLogin reports why the login is not checked, or not guarded.
 func (p *Policy) NoteLogin() {
 	for _, note := range p.login.notes {
-		p.opts.Note(note, "")
+		p.run.Note(note, "")
 	}
 }
 
 func (p *Policy) newLoginQuery() LoginQuery {
-	return LoginQuery{Run: p.opts.Report.Run, StateDir: p.opts.State.Dir, Identity: p.opts.State.Identity}
+	return LoginQuery{Run: p.run.Report().Run, StateDir: p.run.State().Dir, Identity: p.run.State().Identity}
 }
 
 // Guard is called before each change, after Begin. It has the host guard a change that can close the login.
@@ -82,10 +79,10 @@ func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
 	p.login.isConfirmed, p.login.isNextTried = false, false
-	if !p.HasLogin() || !mayCloseLogin(checked.Reversal) {
+	if !p.run.HasLogin || !mayCloseLogin(checked.Reversal) {
 		return
 	}
-	err := p.opts.Login.Guard(ctx)
+	err := p.login.Guard(ctx)
 	if err != nil && !slices.Contains(p.login.notes, err.Error()) {
 		p.login.notes = append(p.login.notes, err.Error())
 	}
@@ -101,28 +98,28 @@ func mayCloseLogin(how *model.Reversal) bool {
 // HandOver tells a change whether it may end the logins of the operator's account. isMeant says that the run
 // names a next login. hasWorked says that this is another account's, and has just worked; a plan assumes that.
 func (p *Policy) HandOver(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
-	if !p.opts.HasNextLogin || p.opts.Mode != model.UndoAuto {
+	if !p.run.HasNextLogin || p.run.Undo != model.UndoAuto {
 		return false, false
 	}
-	if isPreview || p.opts.Login == nil {
+	if isPreview || p.login.Login == nil {
 		return true, true
 	}
 	p.ProveLogin(ctx)
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
-	if p.HasLogin() && !p.login.isNextTried {
-		user := p.opts.Login.TryNext(ctx)
-		p.login.isNextTried, p.login.hasSuccessor = true, user != "" && user != p.opts.Login.User()
+	if p.run.HasLogin && !p.login.isNextTried {
+		user := p.login.TryNext(ctx)
+		p.login.isNextTried, p.login.hasSuccessor = true, user != "" && user != p.login.User()
 	}
 	return true, p.login.hasSuccessor
 }
 
 // confirmLogin returns why the operator can no longer log in, or nil.
 func (p *Policy) confirmLogin(ctx context.Context) error {
-	if p.HasLogin() && !p.login.isConfirmed && p.opts.NeedsVerdict() {
+	if p.run.HasLogin && !p.login.isConfirmed && p.run.NeedsVerdict() {
 		q := p.newLoginQuery()
-		q.MayClose = p.opts.Record().MayCloseLogin()
-		p.login.lost = p.opts.Login.Confirm(ctx, q)
+		q.MayClose = p.run.Record().MayCloseLogin()
+		p.login.lost = p.login.Confirm(ctx, q)
 		p.login.isConfirmed = true
 	}
 	return p.login.lost
@@ -133,12 +130,12 @@ func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
 	q := p.newLoginQuery()
 	q.IsUndone = true
 	q.MayClose = true
-	lost := p.opts.Login.Confirm(ctx, q)
+	lost := p.login.Confirm(ctx, q)
 	return p.answerLogin(ctx, lost)
 }
 
 // answerLogin returns the answer of the login, which has passed before the run.
 func (p *Policy) answerLogin(ctx context.Context, lost error) verdict.Answer {
-	p.opts.Judge().Before()[model.CheckLogin] = true
-	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.opts.Login.User()})
+	p.judge.Before()[model.CheckLogin] = true
+	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.login.User()})
 }

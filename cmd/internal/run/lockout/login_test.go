@@ -58,8 +58,8 @@ func TestWhatARunAsksOfItsLogin(t *testing.T) {
 		{"nothing with undo: manual", login{}, model.UndoManual, gates, "", "", ""},
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
-			s.opts.Login = &c.login
-			s.opts.Mode = c.mode
+			s.login = &c.login
+			s.undo = c.mode
 			p := s.start()
 			for _, change := range c.changes {
 				s.write(p, change)
@@ -77,7 +77,7 @@ func TestAChangeThatCannotBeDescribedIsRisky(t *testing.T) {
 	for name, how := range map[string]*model.Reversal{"its type has no undo": nil, "it lasts": {Lasting: "it upgrades openssh"}} {
 		onServer(t, name, func(t *testing.T, s *server) {
 			l := &login{}
-			s.opts.Login = l
+			s.login = l
 			var checked model.Result
 			checked.Reversal = how
 			s.change("ana").Guard(t.Context(), &checked)
@@ -110,9 +110,9 @@ func TestWhatIsAskedAgainAfterAnUndo(t *testing.T) {
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.users = []model.Admin{{Name: "ana", Reach: anywhere{}}}
-			s.opts.Login = c.login
+			s.login = c.login
 			p := s.change("ana")
-			s.opts.Report.Undo = &model.UndoReport{Worse: []string{c.worse}}
+			s.run.Report().Undo = &model.UndoReport{Worse: []string{c.worse}}
 			expect(t, "answers", spellIDs(p.AskAfterUndo(t.Context())), c.want)
 		})
 	}
@@ -135,9 +135,9 @@ func TestWhenTheLoginIsHandedOver(t *testing.T) {
 		{"the run would not be undone", login{next: "ben"}, model.UndoManual, true, false, "false false"},
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
-			s.opts.Login = &c.login
-			s.opts.Mode = c.mode
-			s.opts.HasNextLogin = c.hasNext
+			s.login = &c.login
+			s.undo = c.mode
+			s.hasNextLogin = c.hasNext
 			expect(t, "hand-over", fmt.Sprint(s.start().HandOver(t.Context(), c.isPreview)), c.want)
 		})
 	}

@@ -33,7 +33,7 @@ func (p *Policy) EndLayer(ctx context.Context, record *undo.Record, layer undo.L
 func (p *Policy) ListLayers(record *undo.Record) (orders []undo.Order) {
 	tests, changes := &p.access.tests, record.ListChanges()
 	order := undo.Order{
-		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: p.opts.Selection, Admins: tested.ListAdmins(tests.ListRelied()),
+		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: p.run.Selection, Admins: tested.ListAdmins(tests.ListRelied()),
 		Sight: undo.SeesFiles, // each run makes this test
 	}
 	for order.Layer < tested.LayerRest {
@@ -56,7 +56,7 @@ func (p *Policy) FindUnfinished(ctx context.Context) *undo.Record {
 		return nil
 	}
 	tests.Before = tests.Former.Before
-	record, _ := undo.Locate(p.opts.State).FindNext(true) // without it, the test at the end tells of the lock-out
+	record, _ := undo.Locate(p.run.State()).FindNext(true) // without it, the test at the end tells of the lock-out
 	if record == nil || record.Run() != tests.Former.Undoing {
 		return nil
 	}
@@ -69,15 +69,15 @@ func (p *Policy) FindUnfinished(ctx context.Context) *undo.Record {
 // CompleteOrder tells the first order of an undo who has lost access, and which way in has to stay.
 func (p *Policy) CompleteOrder(order *undo.Order, answers []verdict.Answer) {
 	p.NameLostAdmins(order, answers)
-	order.HasMoved = order.Login == "" && p.HasLogin() && p.opts.Login.HasMoved()
+	order.HasMoved = order.Login == "" && p.run.HasLogin && p.login.HasMoved()
 	p.spareLogin(order, answers)
 }
 
 // NameLostAdmins tells an order whose access may return.
 func (p *Policy) NameLostAdmins(order *undo.Order, answers []verdict.Answer) {
-	isLastResort := p.NameLost(order, answers, p.opts.Record().HasChangedAccount)
+	isLastResort := p.NameLost(order, answers, p.run.Record().HasChangedAccount)
 	if isLastResort {
-		p.opts.Insist("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
+		p.run.Insist("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
 			"let another admin in first, or apply with --again --undo manual")
 	}
 }
@@ -90,7 +90,7 @@ func (p *Policy) spareLogin(order *undo.Order, answers []verdict.Answer) {
 	order.KeepsLogin = true
 	failed := p.listSSHD(func(id string) bool { return slices.Contains(order.Worse, id) })
 	order.HasServerFailed = len(failed) > 0 || order.IsOfPort()
-	for _, a := range p.opts.Judge().ListWorse(answers) {
+	for _, a := range p.judge.ListWorse(answers) {
 		if a.ID == verdict.CheckSudoers {
 			order.Faulty = a.Covers
 		}

@@ -87,7 +87,7 @@ func TestInWhichStepsALockOutGoesBack(t *testing.T) {
 			s.write(p, c.changes...)
 			expect(t, "lock-out", p.TestLockOut(t.Context()), true)
 			var got strings.Builder
-			for _, order := range p.ListLayers(s.recorder.Record()) {
+			for _, order := range p.ListLayers(s.run.Record()) {
 				fmt.Fprint(&got, order.Layer, order.Admins, ";")
 			}
 			expect(t, "orders", got.String(), c.want)
@@ -112,7 +112,7 @@ func TestHowAStepOfTheUndoEnds(t *testing.T) {
 			p := s.start()
 			s.write(p, c.change)
 			s.admitted = c.admitted
-			expect(t, "needs more", p.EndLayer(t.Context(), s.recorder.Record(), c.layer), c.needsMore)
+			expect(t, "needs more", p.EndLayer(t.Context(), s.run.Record(), c.layer), c.needsMore)
 			expect(t, "reloads", hasReloaded(), c.reloads)
 		})
 	}
@@ -130,7 +130,7 @@ func TestWhenTheNextRunContinuesTheUndoOfALockOut(t *testing.T) {
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.accept(ana, "ana")
-			s.change("").SaveOpen(strings.ReplaceAll(c.undoing, "RUN", s.opts.Report.Run))
+			s.change("").SaveOpen(strings.ReplaceAll(c.undoing, "RUN", s.run.Report().Run))
 			s.admitted = c.admitted
 			expect(t, "continues", s.start().FindUnfinished(t.Context()) != nil, c.want)
 		})

@@ -44,7 +44,7 @@ func (p *Policy) readExposure(ctx context.Context) {
 	if o.Before != nil {
 		return
 	}
-	violations := o.ListViolations(p.opts.TestOutsiders(ctx, o))
+	violations := o.ListViolations(p.machine.TestOutsiders(ctx, o))
 	if ctx.Err() == nil { // a test that was stopped has found nothing
 		o.Before = &tested.Exposure{Survey: o.Survey, Violations: violations}
 	}
@@ -61,8 +61,8 @@ func (p *Policy) judgeOutsiders(ctx context.Context) {
 		return
 	}
 	o, began := &p.outsiders, time.Now()
-	done := p.opts.Await(model.CheckAccess)
-	openings := p.opts.TestOutsiders(ctx, &o.Outsiders)
+	done := p.run.Progress.Await(model.CheckAccess)
+	openings := p.machine.TestOutsiders(ctx, &o.Outsiders)
 	done()
 	if ctx.Err() != nil { // the next run judges this one
 		return
@@ -76,10 +76,10 @@ func (p *Policy) judgeOutsiders(ctx context.Context) {
 		p.reportViolations(model.CheckOnlyFrom, o.violations.Filter(isOfFirewall), began)
 	}
 	for _, alert := range o.ListAlerts(openings) {
-		p.opts.Alert(alert.Message, alert.Suggestion)
+		p.run.Alert(alert.Message, alert.Suggestion)
 	}
-	p.opts.Report.Violations = slices.Clone(o.violations)
-	p.opts.Report.Violations.Redact(p.opts.Redactor().Redact)
+	p.run.Report().Violations = slices.Clone(o.violations)
+	p.run.Report().Violations.Redact(p.run.Redact)
 }
 
 // reportViolations adds a check that has failed or passed. Beside a violation that only gets a note, it has done neither.
@@ -89,15 +89,15 @@ func (p *Policy) reportViolations(id string, violations model.Openings, began ti
 		if p.outsiders.Fails(v) {
 			failures = append(failures, v.Reason+"; "+v.Suggestion)
 		} else {
-			p.opts.Note(v.Reason, v.Suggestion)
+			p.run.Note(v.Reason, v.Suggestion)
 		}
 	}
 	check := model.CheckReport{ID: id, Pos: p.outsiders.List.Pos, Status: model.CheckPassed, DurationMS: time.Since(began).Milliseconds()}
 	switch {
 	case failures != nil:
-		check.Status, check.Reason = model.CheckFailed, p.opts.Redactor().Redact(strings.Join(failures, "; "))
+		check.Status, check.Reason = model.CheckFailed, p.run.Redact(strings.Join(failures, "; "))
 	case len(violations) > 0:
 		return
 	}
-	p.opts.Report.Checks = append(p.opts.Report.Checks, check)
+	p.run.Report().Checks = append(p.run.Report().Checks, check)
 }

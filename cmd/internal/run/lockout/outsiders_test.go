@@ -40,7 +40,7 @@ func TestWhatARunSaysOfOutsiders(t *testing.T) {
 			s.finish(p)
 			expect(t, "checks", s.spellChecks(), c.checks)
 			expect(t, "messages", s.spellLevels(), c.levels)
-			expect(t, "violations", len(s.opts.Report.Violations), c.violations)
+			expect(t, "violations", len(s.run.Report().Violations), c.violations)
 		})
 	}
 }
@@ -57,7 +57,7 @@ func TestWhenARunWithoutAChangeTestsOutsiders(t *testing.T) {
 			s.accept(noOthers, c.last)
 			s.admitted = "ana eve"
 			s.finish(s.start())
-			expect(t, "violations", len(s.opts.Report.Violations), c.violations)
+			expect(t, "violations", len(s.run.Report().Violations), c.violations)
 		})
 	}
 }
@@ -90,7 +90,7 @@ func TestWhichViolationsSettleAccessFinds(t *testing.T) {
 			s.admitted = "ana eve"
 			s.reached = internet
 			got := ""
-			for _, v := range s.opts.FindViolations(t.Context(), c.list, tested.Memory{}) {
+			for _, v := range s.describeMachine().FindViolations(t.Context(), c.list, tested.Memory{}) {
 				got += v.Account + v.From
 			}
 			expect(t, "violations", got, c.want)

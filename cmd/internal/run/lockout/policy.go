@@ -7,33 +7,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
-	"github.com/settle-cm/settle/providers/journal"
 )
-
-// Options are what a policy needs of its run.
-type Options struct {
-	Mode              model.UndoMode
-	Selection         model.Selection
-	IsPlan, IsOverSSH bool
-	Login             Login // nil unless an apply has come over ssh
-	HasNextLogin      bool  // the operator has named the login that is to confirm the run
-
-	State   journal.Store
-	Journal *journal.Journal // nil for a plan, and without state
-	Report  *model.Report
-
-	Machine
-	Supervisor
-
-	// Await shows that the run waits for a check, until the returned function is called.
-	Await func(check string) (done func())
-	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too, and Alert such a note.
-	Note, Warn, Insist, Alert func(message, suggestion string)
-}
 
 // Machine is what a policy knows and asks of the machine.
 type Machine struct {
@@ -41,57 +18,41 @@ type Machine struct {
 	TestAccess   func(context.Context, *model.Access) model.AccessRows
 	Survey       func(ctx context.Context, admins []string) model.AccessSurvey
 	FindOpenings func(context.Context, model.OpeningQuery) model.Openings
-	AddFirewalls func([]model.Type) []model.Type // as in guessed.Options
-}
-
-// Supervisor is what a policy asks of the run. The answers change while that goes on.
-type Supervisor struct {
-	Current   func() (*model.Manifest, []model.Type)
-	Redactor  func() *secret.Redactor
-	Creations func() []*model.Creation
-	Reversers func() map[string]model.Reverser // that have read nothing yet
-	Judge     func() *verdict.Judge
-	Record    func() *undo.Record // nil before the first change
-
-	Undoes         func() bool     // the run takes itself back when it has made the machine worse
-	NeedsVerdict   func() bool     // it has changed something, or an earlier one that was stopped
-	FollowsLockOut func() bool     // an undone lock-out has its hold
-	ListPostponed  func() []string // the resources that are owed a refresh which the run has not tried
-	IsRefreshed    func(id string) bool
+	AddFirewalls func([]model.Type) []model.Type // as in guessed.Machine
 }
 
 // Policy decides for one run whether it has locked anybody out, and what follows from that.
 type Policy struct {
 	guessed.Guesses
 
-	opts      Options
+	run     *scope.Run
+	machine Machine
+	judge   *verdict.Judge // nil until Consult
+
 	access    accessState
 	outsiders outsidersState
 	login     loginState
 }
 
-// New returns the policy of a run.
-func New(opts Options) *Policy {
-	p := &Policy{opts: opts}
+// New returns the policy of a run. login is nil unless an apply has come over ssh.
+func New(run *scope.Run, machine Machine, login Login) *Policy {
+	p := &Policy{run: run, machine: machine}
+	p.login.Login = login
 	p.readAccess()
-	p.Guesses = guessed.New(guessed.Options{
-		Current: opts.Current, Creations: opts.Creations, Reversers: opts.Reversers, AddFirewalls: opts.AddFirewalls,
-		HasAccount: guessed.HasAccount, RunsSSHD: sshd.IsActive,
-		IsOverSSH: opts.IsOverSSH, HasLogin: p.HasLogin, FollowsLockOut: opts.FollowsLockOut, IsOff: p.TestsAccess,
+	p.Guesses = guessed.New(run, guessed.Machine{
+		AddFirewalls: machine.AddFirewalls, Reversers: run.NewReversers, HasAccount: guessed.HasAccount, RunsSSHD: sshd.IsActive,
 	})
 	return p
 }
 
-func (p *Policy) findManifest() *model.Manifest {
-	whole, _ := p.opts.Current()
-	return whole
-}
+// Consult gives the policy the judge of its run, before the first change. The judge is made later, and asks the policy in turn.
+func (p *Policy) Consult(judge *verdict.Judge) { p.judge = judge }
 
 // Start is called when the record of the run is open. mayOweUndo says that an error has kept it from continuing a killed undo.
 func (p *Policy) Start(mayOweUndo bool) {
 	p.access.mayOweUndo = mayOweUndo
-	if p.opts.NeedsVerdict() { // the run has inherited changes
-		p.access.tests.Before = p.opts.Access.Before
+	if p.run.NeedsVerdict() { // the run has inherited changes
+		p.access.tests.Before = p.machine.Access.Before
 	}
 }
 
@@ -126,12 +87,12 @@ func (p *Policy) AskLogin(ctx context.Context) []verdict.Answer {
 
 // AskAfterUndo asks the login again, and what was foreseen of it.
 func (p *Policy) AskAfterUndo(ctx context.Context) (answers []verdict.Answer) {
-	if p.HasLogin() {
+	if p.run.HasLogin {
 		answers = append(answers, p.confirmLoginAfterUndo(ctx))
 	}
 	isForeseen := func(id string) bool { return id == model.CheckAdmin || id == model.CheckSudo }
-	if slices.ContainsFunc(p.opts.Report.Undo.Worse, isForeseen) {
-		answers = append(answers, p.opts.Judge().ForeseeAdmins(ctx)...)
+	if slices.ContainsFunc(p.run.Report().Undo.Worse, isForeseen) {
+		answers = append(answers, p.judge.ForeseeAdmins(ctx)...)
 	}
 	return answers
 }

@@ -12,12 +12,13 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -34,12 +35,18 @@ type server struct {
 	port     error         // why sshd will not be reached on its port
 	firewall model.LockOut
 
-	runs                 int
-	opts                 lockout.Options
-	recorder             *undo.Recorder
-	judge                *verdict.Judge
-	postponed, refreshed []string
-	said                 []string // each with its level before a colon
+	state   journal.Store
+	journal *journal.Journal
+	runs    int
+
+	// These are for the next run.
+	undo                 model.UndoMode
+	login                lockout.Login
+	isPlan, hasNextLogin bool
+
+	run      *scope.Run
+	judge    *verdict.Judge
+	insisted []model.Problem
 }
 
 var (
@@ -72,37 +79,23 @@ func newServer(t *testing.T) *server {
 	locked, err := state.Lock(t.Context(), 0, journal.Holder{})
 	must(t, err)
 	t.Cleanup(func() { _ = locked.Close() })
-	s := &server{t: t, list: ana, admitted: "ana"}
-	say := func(level string) func(string, string) {
-		return func(message, _ string) { s.said = append(s.said, level+": "+message) }
-	}
-	redactor, _ := secret.New(nil)
-	s.opts = lockout.Options{
-		Mode: model.UndoAuto, State: state, Journal: locked, Await: func(string) func() { return func() {} },
-		Note: say("note"), Warn: say("warning"), Insist: say("insists"), Alert: say("alert"),
-		Machine: lockout.Machine{
-			TestAccess: s.testAccess, FindOpenings: s.findOpenings, AddFirewalls: slices.Clone[[]model.Type],
-			Survey: func(context.Context, []string) model.AccessSurvey { return model.AccessSurvey{} },
-		},
-		Supervisor: lockout.Supervisor{
-			Current:   s.load,
-			Creations: func() []*model.Creation { return nil },
-			Redactor:  func() *secret.Redactor { return redactor },
-			Judge:     func() *verdict.Judge { return s.judge },
-			Record:    func() *undo.Record { return s.recorder.Record() },
-			Undoes:    func() bool { return s.opts.Mode == model.UndoAuto },
-			NeedsVerdict: func() bool {
-				return s.recorder.Record().HasChanged() && s.recorder.Record().Verdict == undo.VerdictNone
-			},
-			FollowsLockOut: func() bool { return false },
-			ListPostponed:  func() []string { return s.postponed },
-			IsRefreshed:    func(id string) bool { return slices.Contains(s.refreshed, id) },
-		},
-	}
-	return s
+	return &server{t: t, list: ana, admitted: "ana", state: state, journal: locked, undo: model.UndoAuto}
 }
 
-func (s *server) load() (*model.Manifest, []model.Type) {
+func (*server) Await(string) func()            { return func() {} }
+func (*server) Inform(string)                  {}
+func (s *server) Insist(warning model.Problem) { s.insisted = append(s.insisted, warning) }
+
+func (s *server) describeMachine() *lockout.Machine {
+	return &lockout.Machine{
+		Access: tested.DecodeMemory(s.state.ReadAccess()), TestAccess: s.testAccess, FindOpenings: s.findOpenings,
+		Survey:       func(context.Context, []string) model.AccessSurvey { return model.AccessSurvey{} },
+		AddFirewalls: slices.Clone[[]model.Type],
+	}
+}
+
+// load returns a manifest with two services, of which the run selects none.
+func (s *server) load() *project.Loaded {
 	sshd := model.Type{
 		ReadAdmins:  func(context.Context) []model.Admin { return slices.Clone(s.users) },
 		ReadLockOut: func(context.Context, []string) model.LockOut { return s.firewall },
@@ -110,7 +103,12 @@ func (s *server) load() (*model.Manifest, []model.Type) {
 			return []model.Sign{{ID: model.CheckPort, Err: s.port, IsFinal: true}}
 		},
 	}
-	return &model.Manifest{Access: s.list, Resources: []model.Resource{service}}, []model.Type{sshd}
+	nginx := model.Resource{Ref: model.Ref{Type: "service", Name: "nginx"}}
+	return &project.Loaded{
+		Whole: &model.Manifest{Access: s.list, Resources: []model.Resource{service, nginx}}, Manifest: &model.Manifest{},
+		Types: []model.Type{sshd}, Store: s.state,
+		Report: model.Report{Run: time.Now().UTC().Format("20060102T150405Z") + "-" + strconv.Itoa(s.runs)},
+	}
 }
 
 func (s *server) testAccess(_ context.Context, list *model.Access) (rows model.AccessRows) {
@@ -149,38 +147,48 @@ func (s *server) findOpenings(_ context.Context, q model.OpeningQuery) (found mo
 // start begins a run, with what the last one has left in the state.
 func (s *server) start() *lockout.Policy {
 	s.t.Helper()
-	s.said = nil
+	if s.run != nil {
+		must(s.t, s.run.Recorder.Close())
+	}
 	s.tests = 0
 	s.runs++
-	s.opts.Report = &model.Report{Run: time.Now().UTC().Format("20060102T150405Z") + "-" + strconv.Itoa(s.runs)}
-	s.opts.Access = tested.DecodeMemory(s.opts.State.ReadAccess())
+	s.run = &scope.Run{
+		Project: s.load(), Progress: s, Journal: s.journal, Memory: &model.Memory{},
+		Undo: s.undo, IsPlan: s.isPlan, HasNextLogin: s.hasNextLogin,
+	}
 	s.openRecord()
-	p := lockout.New(s.opts)
+	p := lockout.New(s.run, *s.describeMachine(), s.login)
 	p.Start(false)
-	s.judge = verdict.New(verdict.Options{
-		Current: s.load, HasLogin: p.HasLogin, Undoes: s.opts.Undoes(), Access: p, MayUndo: func([]string) bool { return false },
-	})
+	s.judge = verdict.New(s.run, verdict.Options{Access: p, MayUndo: func([]string) bool { return false }})
+	p.Consult(s.judge)
 	return p
+}
+
+// postpone leaves a refresh that the run owes to a service, unless its id is "".
+func (s *server) postpone(id string) {
+	s.t.Helper()
+	if id != "" {
+		must(s.t, s.journal.Append([]model.Record{{Kind: model.RecordOwed, ID: id, By: "file#it", Run: s.run.Report().Run}}, false))
+	}
 }
 
 func (s *server) openRecord() {
 	s.t.Helper()
-	must(s.t, s.recorder.Close())
-	records := undo.Locate(s.opts.State)
+	records := undo.Locate(s.state)
 	open, err := records.FindOpen()
 	must(s.t, err)
 	describe := func(context.Context, model.Subject, string) (model.Description, error) {
 		return model.Description{}, nil
 	}
-	s.recorder = &undo.Recorder{
-		Store: records, Run: s.opts.Report.Run, ReadHold: s.opts.State.ReadHold,
+	s.run.Recorder = &undo.Recorder{
+		Store: records, Run: s.run.Report().Run, ReadHold: s.state.ReadHold,
 		Reversers:     func() map[string]model.Reverser { return map[string]model.Reverser{"": {Describe: describe}} },
 		Start:         func() map[string]bool { return s.judge.Before() },
 		Current:       func() (*model.Manifest, []string) { return &model.Manifest{}, nil },
 		Redact:        strings.Clone,
 		ReadFreeSpace: func(string) (int64, bool) { return 0, false },
 	}
-	must(s.t, s.recorder.Inherit(open))
+	must(s.t, s.run.Recorder.Inherit(open))
 }
 
 // plain is the Spec of a resource that is no check and no reboot.
@@ -201,10 +209,10 @@ func (s *server) act(p *lockout.Policy, r model.Resource, changes ...undo.Change
 	s.judge.Begin(ctx)
 	p.Guard(ctx, &result)
 	r.Spec = plain{}
-	pending, err := s.recorder.Intend(ctx, &model.Manifest{Resources: []model.Resource{r}}, 0, &result)
+	pending, err := s.run.Recorder.Intend(ctx, &model.Manifest{Resources: []model.Resource{r}}, 0, &result)
 	must(s.t, err)
 	result.Status = model.Changed
-	must(s.t, s.recorder.Conclude(ctx, pending, &result, 0))
+	must(s.t, s.run.Recorder.Conclude(ctx, pending, &result, 0))
 }
 
 func (s *server) write(p *lockout.Policy, changes ...undo.Change) {
@@ -225,7 +233,7 @@ func (s *server) change(admitted string) *lockout.Policy {
 func (s *server) finish(p *lockout.Policy) {
 	s.t.Helper()
 	p.Judge(s.t.Context(), nil, nil, nil)
-	must(s.t, s.recorder.Seal(s.t.Context(), undo.VerdictGiven, false))
+	must(s.t, s.run.Recorder.Seal(s.t.Context(), undo.VerdictGiven, false))
 	p.Finish(s.t.Context())
 	must(s.t, p.Save())
 }
@@ -241,7 +249,7 @@ func (s *server) accept(list *model.Access, admitted string) {
 // spellChecks returns the checks of the report, as in "access passed, others failed".
 func (s *server) spellChecks() string {
 	var words []string
-	for _, c := range s.opts.Report.Checks {
+	for _, c := range s.run.Report().Checks {
 		words = append(words, filepath.Base(c.ID)+" "+string(cmp.Or(c.AfterUndo, c.Status)))
 	}
 	return strings.Join(words, ", ")
@@ -250,9 +258,17 @@ func (s *server) spellChecks() string {
 // spellLevels returns how loudly the run has said each of its messages.
 func (s *server) spellLevels() string {
 	var levels []string
-	for _, message := range s.said {
-		level, _, _ := strings.Cut(message, ":")
-		levels = append(levels, level)
+	for _, w := range s.run.Report().Warnings {
+		switch {
+		case slices.Contains(s.insisted, w):
+			levels = append(levels, "insists")
+		case w.IsAlert:
+			levels = append(levels, "alert")
+		case w.Note:
+			levels = append(levels, "note")
+		default:
+			levels = append(levels, "warning")
+		}
 	}
 	return strings.Join(levels, ", ")
 }

@@ -10,11 +10,11 @@ import (
 
 // noteSudoers tells of the errors in the files of sudoers that the run has written, unless they fail the run.
 func (p *Policy) noteSudoers(ctx context.Context, changed []model.Resource, answers []verdict.Answer) {
-	if slices.ContainsFunc(p.opts.Judge().ListWorse(answers), func(a verdict.Answer) bool { return a.ID == verdict.CheckSudoers }) {
+	if slices.ContainsFunc(p.judge.ListWorse(answers), func(a verdict.Answer) bool { return a.ID == verdict.CheckSudoers }) {
 		return
 	}
 	for _, e := range verdict.FindSudoersErrors(ctx, changed) {
-		p.opts.Note(p.opts.Redactor().RedactPaths("visudo refuses "+e.Message),
+		p.run.Note(p.run.Project.Redactor.RedactPaths("visudo refuses "+e.Message),
 			`correct that line; with validate: "visudo -cf %s", settle writes no such file`)
 	}
 }

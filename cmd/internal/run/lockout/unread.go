@@ -17,30 +17,30 @@ import (
 // AskChecks returns the answers of the judge after a run. While sshd waits for its refresh, its socket need not
 // have followed the port yet, and sshd has to keep the former one open.
 func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
-	answers := p.opts.Judge().Ask(ctx)
+	answers := p.judge.Ask(ctx)
 	lags := func(a verdict.Answer) bool {
-		return a.ID == model.CheckPort && !a.IsOfFirewall && p.opts.Judge().IsWorse(a)
+		return a.ID == model.CheckPort && !a.IsOfFirewall && p.judge.IsWorse(a)
 	}
-	if !slices.ContainsFunc(answers, lags) || !p.opts.NeedsVerdict() {
+	if !slices.ContainsFunc(answers, lags) || !p.run.NeedsVerdict() {
 		return answers
 	}
-	postponed := p.opts.ListPostponed()
+	postponed := p.run.ListPostponed()
 	if len(p.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })) == 0 {
 		return answers
 	}
 	hasWoken := sshd.Wake()
 	if hasWoken {
-		p.opts.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
+		p.run.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
 			"if there has been one, sshd has its new port now", "")
-		p.opts.Judge().Expire()
-		answers = p.opts.Judge().Ask(ctx)
+		p.judge.Expire()
+		answers = p.judge.Ask(ctx)
 	}
 	return slices.DeleteFunc(answers, lags)
 }
 
 // listSSHD returns the ids of the chosen resources that have a unit of sshd.
 func (p *Policy) listSSHD(isChosen func(id string) bool) (ids []string) {
-	whole := p.findManifest()
+	whole := p.run.Project.Whole
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
 		if slices.ContainsFunc(r.Objects, isUnitOfSSHD) && isChosen(r.ID()) {
@@ -58,22 +58,22 @@ func isUnitOfSSHD(c model.Claim) bool {
 // foreseeLockOut returns the failed signs of the admins, if a run over ssh has left files that lock them or its
 // caller out once sshd reads them.
 func (p *Policy) foreseeLockOut(ctx context.Context) []verdict.Answer {
-	if !p.HasLogin() || !p.opts.NeedsVerdict() {
+	if !p.run.HasLogin || !p.run.NeedsVerdict() {
 		return nil
 	}
-	if !p.opts.Record().HasChangedAfter("sshd", p.listSSHD(p.opts.IsRefreshed)) {
+	if !p.run.Record().HasChangedAfter("sshd", p.listSSHD(p.run.IsRefreshed)) {
 		return nil
 	}
-	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && p.opts.Login.HasMoved() }
-	answers := slices.DeleteFunc(p.opts.Judge().ForeseeAdmins(ctx), isOfFormerLogin)
+	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && p.login.HasMoved() }
+	answers := slices.DeleteFunc(p.judge.ForeseeAdmins(ctx), isOfFormerLogin)
 	for i := range answers {
 		a := &answers[i]
-		if err := foreseeLogin(p.opts.Login, a.Admins); err != nil {
-			a.Account = p.opts.Login.User()
+		if err := foreseeLogin(p.login.Login, a.Admins); err != nil {
+			a.Account = p.login.User()
 			a.Err = fmt.Errorf("once sshd has read its files: %w", err)
 		}
 	}
-	return p.opts.Judge().ListWorse(answers)
+	return p.judge.ListWorse(answers)
 }
 
 // foreseeLogin returns why the login that has confirmed the run will fail. The next user may have been no admin before.
@@ -106,8 +106,7 @@ func (p *Policy) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, st
 
 // mayFollowFiles reports whether sshd is to take the ports of its files.
 func (p *Policy) mayFollowFiles(ctx context.Context) bool {
-	_, types := p.opts.Current()
-	lockOut := verdict.ReadLockOut(ctx, p.opts.AddFirewalls(types))
+	lockOut := verdict.ReadLockOut(ctx, p.machine.AddFirewalls(p.run.Project.Types))
 	if lockOut.Now != nil { // it is out of reach on its present ports
 		return true
 	}

@@ -2,7 +2,6 @@ package lockout_test
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -33,9 +32,10 @@ func TestWhenSettleReloadsSSHDForTheTest(t *testing.T) {
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			t.Setenv("STATUS", c.status)
-			s.opts.Mode = c.mode
-			s.postponed = []string{c.postponed}
-			s.change(c.admitted).GiveOwedRefresh(t.Context())
+			s.undo = c.mode
+			p := s.change(c.admitted)
+			s.postpone(c.postponed)
+			p.GiveOwedRefresh(t.Context())
 			expect(t, "reloads", hasReloaded(), c.reloads)
 			expect(t, "messages", s.spellLevels(), c.levels)
 		})
@@ -57,8 +57,8 @@ func TestWhenASocketMayLagBehindTheNewPort(t *testing.T) {
 	} {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			t.Setenv("ACTIVE", c.active)
-			s.postponed = strings.Fields(c.postponed)
 			p := s.change("ana")
+			s.postpone(c.postponed)
 			s.port = c.port
 			s.firewall.Later = c.firewall
 			expect(t, "worse", spellIDs(s.judge.ListWorse(p.AskChecks(t.Context()))), c.worse)
@@ -97,13 +97,13 @@ func TestWhichLockOutIsForeseenFromFilesThatSSHDHasNotRead(t *testing.T) {
 		onServer(t, c.name, func(t *testing.T, s *server) {
 			s.list = nil
 			s.users = both
-			s.opts.Login = &c.login
+			s.login = &c.login
 			p := s.start()
 			s.write(p, c.change)
 			s.users = c.users
 			if c.isRefreshed {
 				s.act(p, service)
-				s.refreshed = []string{service.ID()}
+				s.run.NoteRefreshed(service.ID())
 			}
 			expect(t, "objection to a reboot", p.ObjectToReboot(t.Context()), c.want)
 			expect(t, "worse", spellIDs(p.AskLogin(t.Context())), c.want)

@@ -29,7 +29,7 @@ type undoneRun struct {
 func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verdict.Answer) error {
 	s.logins.CompleteOrder(&order, atEnd)
 	u := &undoneRun{order: order, atEnd: atEnd}
-	u.err = s.recorder.Seal(ctx, undo.VerdictNone, false)
+	u.err = s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
 	s.undoAndAsk(ctx, u, order)
 	for _, followUp := range followUps {
 		followUp(s, ctx, u)
@@ -51,10 +51,10 @@ func (s *Supervisor) undoRestIfBroken(ctx context.Context, u *undoneRun) {
 	}
 	rest := u.order
 	rest.Only = nil
-	steps := len(s.opts.Report.Undo.Resources)
+	steps := len(s.run.Report().Undo.Resources)
 	s.undoAndAsk(ctx, u, rest)
 	hasActed := func(step model.ResourceReport) bool { return step.Status != model.Stable }
-	if report := s.opts.Report.Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // else the rest is pinned
+	if report := s.run.Report().Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // else the rest is pinned
 		report.Broken = broken
 	}
 }
@@ -76,8 +76,8 @@ func (s *Supervisor) readmitNextAdmin(ctx context.Context, u *undoneRun) {
 		if name == "" {
 			return
 		}
-		s.opts.Insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
-		s.undoAndAsk(ctx, u, s.newOrderForRun(s.opts.Report.Undo.Worse, name))
+		s.run.Insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
+		s.undoAndAsk(ctx, u, s.newOrderForRun(s.run.Report().Undo.Worse, name))
 		tried = append(tried, name)
 	}
 }

@@ -12,7 +12,7 @@ import (
 // readForms returns these forms, by id.
 func (s *Supervisor) readForms() map[string][]byte {
 	forms := map[string][]byte{}
-	_ = json.Unmarshal(s.opts.State.ReadCheckForms(), &forms) // without them, an edited check counts as new
+	_ = json.Unmarshal(s.run.State().ReadCheckForms(), &forms) // without them, an edited check counts as new
 	return forms
 }
 
@@ -23,7 +23,7 @@ func (s *Supervisor) findForm(c model.Check) []byte {
 		return nil
 	}
 	form := storable.Form()
-	if s.opts.Project().Redactor.Redact(string(form)) != string(form) {
+	if s.run.Redact(string(form)) != string(form) {
 		return nil
 	}
 	return form
@@ -35,7 +35,7 @@ func (s *Supervisor) findFormer(c model.Check) model.FactReader {
 	if stored == nil || bytes.Equal(stored, s.findForm(c)) {
 		return nil
 	}
-	former, err := s.opts.RestoreCheck(stored)
+	former, err := s.run.NewTable(s.run.Project.Redactor).RestoreCheck(stored)
 	if err != nil { // a later version of settle has stored it
 		return nil
 	}
@@ -44,7 +44,7 @@ func (s *Supervisor) findFormer(c model.Check) model.FactReader {
 
 // saveForms replaces the form of each check that passes, and drops those that have left the manifest.
 func (s *Supervisor) saveForms() error {
-	if !s.undoes() {
+	if !s.run.Undoes() {
 		return nil
 	}
 	stored, forms := s.readForms(), map[string][]byte{}
@@ -58,8 +58,8 @@ func (s *Supervisor) saveForms() error {
 		}
 	}
 	if len(forms) == 0 {
-		return s.opts.Journal.SaveCheckForms(nil)
+		return s.run.Journal.SaveCheckForms(nil)
 	}
 	text, _ := json.Marshal(forms) // it has only bytes
-	return s.opts.Journal.SaveCheckForms(text)
+	return s.run.Journal.SaveCheckForms(text)
 }

@@ -40,11 +40,11 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	stored := found.Clone()
 	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
 	unseen := s.logins.FindUnseen(stored)
-	if unseen == nil && !stored.HoldsFor(s.opts.Selection) {
+	if unseen == nil && !stored.HoldsFor(s.run.Selection) {
 		return h
 	}
-	if s.opts.Again {
-		selected := s.opts.Project().Selected.ListIDs()
+	if s.run.Again {
+		selected := s.run.Project.Manifest.ListIDs()
 		maps.DeleteFunc(stored.Changes, func(id, _ string) bool { return selected[id] })
 	} else {
 		h.unseen = unseen
@@ -59,7 +59,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 		h.isInForce = !isLifted
 	}
 	if len(outlook.Planned) > 0 {
-		s.opts.Reload(ctx)
+		_ = s.run.LoadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
 	}
 	return h
 }
@@ -73,7 +73,7 @@ func (h *holdState) listUnseenChanges(ctx context.Context, planned []model.Resul
 
 // planHeld plans the resources that tell whether the hold ends.
 func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
-	project, stored := s.opts.Project(), h.stored
+	project, stored := s.run.Project, h.stored
 	var owners []string
 	if h.unseen != nil {
 		owners = h.unseen.ListOwners(project.Whole)
@@ -89,9 +89,9 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 		return engine.Preview(ctx, t)
 	}
 	part := stored.Select(project.Whole, owners)
-	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.opts.Memory}
-	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.opts.SkipGuards})
-	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: project.IsComplete, Sight: s.logins.Sight()}
+	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.run.Memory}
+	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.run.SkipGuards})
+	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: len(project.Facts.Unread) == 0, Sight: s.logins.Sight()}
 }
 
 // noteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.
@@ -195,22 +195,22 @@ func (s *Supervisor) isLiftedInVain(h *holdState) bool {
 }
 
 func (s *Supervisor) hasMissedChange(h *holdState) bool {
-	declared := s.opts.Project().Whole.ListIDs()
+	declared := s.run.Project.Whole.ListIDs()
 	return slices.ContainsFunc(h.stored.ListChanged(), func(id string) bool {
 		if !declared[id] { // its object may be left to prune
-			return !s.opts.Selection.SelectsAll()
+			return !s.run.Selection.SelectsAll()
 		}
-		o := s.findResult(id)
+		o := s.run.FindResult(id)
 		return o == nil || o.Blocks()
 	})
 }
 
 // hasMissedRemoval also reports a change of a held object under another id that has not succeeded.
 func (s *Supervisor) hasMissedRemoval(h *holdState) bool {
-	if len(h.stored.Removals) > 0 && !s.opts.Selection.SelectsAll() {
+	if len(h.stored.Removals) > 0 && !s.run.Selection.SelectsAll() {
 		return true
 	}
-	return slices.ContainsFunc(s.walked.Results, func(o model.Result) bool {
+	return slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
 		return o.Blocks() && (h.isNoted(o.ID, guessed.RepeatsRemoval) || h.stored.Concerns(&o))
 	})
 }
@@ -221,5 +221,5 @@ func (s *Supervisor) hasNothingLeftToHold(h *holdState) bool {
 		return false
 	}
 	blocks := func(o model.Result) bool { return o.Blocks() }
-	return s.opts.Selection.SelectsAll() && !slices.ContainsFunc(s.walked.Results, blocks)
+	return s.run.Selection.SelectsAll() && !slices.ContainsFunc(s.run.Walked.Results, blocks)
 }

@@ -15,18 +15,15 @@ func (hs *holdStates) isInForce() bool {
 	return slices.ContainsFunc(*hs, func(h *holdState) bool { return h.isInForce })
 }
 
-func (hs *holdStates) hasLockOut() bool {
-	return slices.ContainsFunc(*hs, func(h *holdState) bool { return h.stored.IsOfLockOut })
-}
-
 // findHolds reads the holds, and decides which are in force.
 func (s *Supervisor) findHolds(ctx context.Context) {
-	if liftsAll := s.opts.Again && s.opts.Selection.SelectsAll(); liftsAll {
+	if liftsAll := s.run.Again && s.run.Selection.SelectsAll(); liftsAll {
 		return
 	}
-	all := undo.DecodeHolds(s.opts.State.ReadHold())
+	all := undo.DecodeHolds(s.run.State().ReadHold())
 	for _, found := range all {
 		s.holds = append(s.holds, s.review(ctx, found, all))
+		s.run.FollowsLockOut = s.run.FollowsLockOut || found.IsOfLockOut
 	}
 }
 
@@ -67,16 +64,16 @@ func (s *Supervisor) reportHolds() {
 		}
 		held = append(held, h.stored.Describe(h.skipped))
 		if h.unseen != nil && !isExplained {
-			s.opts.Note(h.unseen.Explain())
+			s.run.Note(h.unseen.Explain())
 			isExplained = true
 		}
 	}
-	s.opts.Report.Held = model.JoinHolds(held)
+	s.run.Report().Held = model.JoinHolds(held)
 }
 
 // saveHolds saves the holds that later runs still need, and those that this run has added.
 func (s *Supervisor) saveHolds(added undo.Holds) error {
-	if hasJustUndone := s.opts.Report.Undo != nil; s.opts.Journal == nil || hasJustUndone { // that undo has saved them
+	if hasJustUndone := s.run.Report().Undo != nil; s.run.Journal == nil || hasJustUndone { // that undo has saved them
 		return nil
 	}
 	var kept undo.Holds
@@ -85,19 +82,19 @@ func (s *Supervisor) saveHolds(added undo.Holds) error {
 			kept = append(kept, hold)
 		}
 	}
-	return s.opts.Journal.SaveHold(append(kept, added...).Encode())
+	return s.run.Journal.SaveHold(append(kept, added...).Encode())
 }
 
 // holdFailures adds a hold for each failed change whose type has asked for that.
 func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
-	for n := range s.opts.Project().Selected.Resources {
-		if o := &s.walked.Decisions[n]; o.Holds && s.opts.Journal != nil {
-			added = append(added, undo.NewFailureHold(s.opts.Report.Run, s.findWhole(), &s.walked.Manifest.Resources[n], o))
-			s.opts.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the manifest and apply; apply --again would repeat the same change")
+	for n := range s.run.Project.Manifest.Resources {
+		if o := &s.run.Walked.Decisions[n]; o.Holds && s.run.Journal != nil {
+			added = append(added, undo.NewFailureHold(s.run.Report().Run, s.run.FindWhole(), &s.run.Walked.Manifest.Resources[n], o))
+			s.run.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the manifest and apply; apply --again would repeat the same change")
 		}
 	}
 	if len(added) == 0 {
 		return nil, nil
 	}
-	return added, s.opts.Journal.SaveHold(append(undo.DecodeHolds(s.opts.State.ReadHold()), added...).Encode())
+	return added, s.run.Journal.SaveHold(append(undo.DecodeHolds(s.run.State().ReadHold()), added...).Encode())
 }

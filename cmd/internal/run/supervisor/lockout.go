@@ -11,9 +11,9 @@ import (
 
 // undoLockOut lets an admin in again. Whatever is still worse after that gets the undo that it would get alone.
 func (s *Supervisor) undoLockOut(ctx context.Context) error {
-	postponed := s.listPostponed()
-	unsealed := s.recorder.Seal(ctx, undo.VerdictNone, false)
-	err := s.undoLayers(ctx, s.recorder.Record())
+	postponed := s.run.ListPostponed()
+	unsealed := s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
+	err := s.undoLayers(ctx, s.run.Record())
 	answers := s.askAfterUndo(ctx)
 	causes := slices.DeleteFunc(s.judge.ListWorse(answers), func(a verdict.Answer) bool {
 		w := s.weigh(a, postponed)
@@ -48,10 +48,10 @@ func (s *Supervisor) continueLayers(ctx context.Context) error {
 	if record == nil {
 		return nil
 	}
-	if err := s.opts.PassGate(ctx); err != nil {
+	if err := s.run.PassGate(ctx); err != nil {
 		return err
 	}
 	err := s.undoLayers(ctx, record)
-	*s.opts.Memory = s.opts.Journal.Memory()
+	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }

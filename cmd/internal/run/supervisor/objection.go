@@ -53,7 +53,7 @@ func (s *Supervisor) BeforeReboot(ctx context.Context) (string, error) {
 	if id := s.findObjectionToReboot(ctx); id != "" {
 		return id, nil
 	}
-	return "", s.recorder.Seal(ctx, undo.VerdictGiven, false)
+	return "", s.run.Recorder.Seal(ctx, undo.VerdictGiven, false)
 }
 
 func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
@@ -61,7 +61,7 @@ func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
 		return id
 	}
 	worse := s.judge.ListWorse(s.addFailures(s.judge.Ask(ctx)))
-	if len(worse) > 0 && s.undoes() {
+	if len(worse) > 0 && s.run.Undoes() {
 		return worse[0].ID
 	}
 	return s.logins.ObjectToReboot(ctx)

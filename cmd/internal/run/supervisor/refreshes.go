@@ -12,12 +12,11 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// refreshLog has what has come of the refreshes of a run. A service whose refresh has failed may still run,
+// refreshLog has the refreshes that have failed in a run. A service whose refresh has failed may still run,
 // with its former configuration. Only a process that has started since has the new configuration.
 type refreshLog struct {
 	mu     sync.Mutex
 	failed map[string]failedRefresh // by id; also those that a guard has refused
-	taken  map[string]bool
 }
 
 type failedRefresh struct {
@@ -30,12 +29,15 @@ func (f failedRefresh) precedes(a *verdict.Answer) bool { return a.Started.After
 
 // WatchRefreshes extends a watch so that the verdict learns of the refreshes.
 func (s *Supervisor) WatchRefreshes(w engine.Watch) engine.Watch {
-	if !s.undoes() {
+	if !s.run.Undoes() {
 		return w
 	}
 	finished := w.Finished
 	w.Finished = func(n int, o *model.Result) {
 		s.refreshes.note(o)
+		if o.Status == model.Changed && model.HasCause(o.Causes, model.CauseRefresh) {
+			s.run.NoteRefreshed(o.ID)
+		}
 		finished(n, o)
 	}
 	return w
@@ -45,7 +47,7 @@ func (l *refreshLog) note(o *model.Result) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.failed == nil {
-		l.failed, l.taken = map[string]failedRefresh{}, map[string]bool{}
+		l.failed = map[string]failedRefresh{}
 	}
 	isRefreshed := model.HasCause(o.Causes, model.CauseRefresh)
 	hasFailed := isRefreshed && o.Status == model.Failed && !o.Ignored
@@ -54,15 +56,6 @@ func (l *refreshLog) note(o *model.Result) {
 	} else {
 		delete(l.failed, o.ID)
 	}
-	if isRefreshed && o.Status == model.Changed {
-		l.taken[o.ID] = true
-	}
-}
-
-func (l *refreshLog) isTaken(id string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.taken[id]
 }
 
 // addFailures lets the sign of a service fail that still has the process from before its failed refresh.
@@ -75,7 +68,7 @@ func (s *Supervisor) addFailures(answers []verdict.Answer) []verdict.Answer {
 		a := &answers[i]
 		failed := l.failed[a.ID]
 		isStale := failed.err != nil && !failed.precedes(a)
-		if a.IsSign && a.Err == nil && isStale && s.recorder.Record().Refreshes(a.ID) {
+		if a.IsSign && a.Err == nil && isStale && s.run.Record().Refreshes(a.ID) {
 			a.Err = failed.err
 		}
 	}
@@ -88,7 +81,7 @@ func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 	defer s.refreshes.mu.Unlock()
 	for _, a := range answers {
 		if failed, hasFailed := s.refreshes.failed[a.ID]; hasFailed && a.Status() == model.CheckPassed && failed.precedes(&a) {
-			s.opts.Note(a.ID+" has failed, but its manager has started it again with the new configuration",
+			s.run.Note(a.ID+" has failed, but its manager has started it again with the new configuration",
 				"the next apply repeats the refresh, and applies what depends on it")
 		}
 	}
@@ -96,13 +89,13 @@ func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 
 // noteOwedRestarts names the changed objects that a service has not taken up, because a failure has kept it from its refresh.
 func (s *Supervisor) noteOwedRestarts() {
-	if s.opts.Journal == nil || !slices.ContainsFunc(s.walked.Results, func(o model.Result) bool { return o.Status == model.Failed }) {
+	if s.run.Journal == nil || !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Status == model.Failed }) {
 		return
 	}
-	declared, owed := s.opts.Project().Selected.Resources, s.opts.Journal.Memory().Owed
+	declared, owed := s.run.Project.Manifest.Resources, s.run.Journal.Memory().Owed
 	changed := s.listChangedObjects()
 	for n := range declared {
-		o := &s.walked.Results[n]
+		o := &s.run.Walked.Results[n]
 		if o.Status != model.Skipped || o.RootCause == "" || !prune.OwnsKind(&declared[n], model.ObjectUnit) {
 			continue
 		}
@@ -113,7 +106,7 @@ func (s *Supervisor) noteOwedRestarts() {
 			}
 		}
 		if len(publishers) > 0 {
-			s.opts.Note(o.ID+" was not refreshed, because "+o.RootCause+" has failed; its next start, as after a reboot, takes the new "+model.ListPaths(publishers),
+			s.run.Note(o.ID+" was not refreshed, because "+o.RootCause+" has failed; its next start, as after a reboot, takes the new "+model.ListPaths(publishers),
 				"correct the failure, or revert that change, and apply")
 		}
 	}
@@ -122,34 +115,14 @@ func (s *Supervisor) noteOwedRestarts() {
 // listChangedObjects returns the ids of the resources, other than commands, that the run has changed and not undone.
 func (s *Supervisor) listChangedObjects() map[string]bool {
 	changed := map[string]bool{}
-	for n := range s.opts.Project().Selected.Resources {
-		o := &s.walked.Results[n]
-		changed[o.ID] = o.Status == model.Changed && len(s.walked.Manifest.Resources[n].Objects) > 0
+	for n := range s.run.Project.Manifest.Resources {
+		o := &s.run.Walked.Results[n]
+		changed[o.ID] = o.Status == model.Changed && len(s.run.Walked.Manifest.Resources[n].Objects) > 0
 	}
-	if undone := s.opts.Report.Undo; undone != nil {
+	if undone := s.run.Report().Undo; undone != nil {
 		for i := range undone.Resources {
 			delete(changed, undone.Resources[i].ID)
 		}
 	}
 	return changed
-}
-
-// listPostponed returns the resources that the recorded changes owe a refresh, and that the run has not tried.
-func (s *Supervisor) listPostponed() (ids []string) {
-	for _, owed := range s.opts.Journal.Memory().Owed {
-		isOfRecord := slices.Contains(s.recorder.Record().Runs, owed.Since)
-		if isOfRecord && !slices.Contains(ids, owed.ID) && s.isUntried(owed.ID) {
-			ids = append(ids, owed.ID)
-		}
-	}
-	return ids
-}
-
-// isUntried reports whether a declared resource was not selected, or was skipped.
-func (s *Supervisor) isUntried(id string) bool {
-	o := s.findResult(id)
-	if o == nil {
-		return s.opts.Project().Whole.ListIDs()[id]
-	}
-	return o.Blocks() && o.Status != model.Failed
 }

@@ -17,9 +17,9 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 			s.reportCheck(a)
 		case !s.judge.IsWorse(a):
 			s.noteBadStart(a)
-		case !s.undoes(): // such a run reads only the signs of a lock-out
-			s.opts.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
-		case s.NeedsVerdict():
+		case !s.run.Undoes(): // such a run reads only the signs of a lock-out
+			s.run.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
+		case s.run.NeedsVerdict():
 			s.reportCheck(a)
 		}
 	}
@@ -31,10 +31,10 @@ func (s *Supervisor) noteBadStart(a verdict.Answer) {
 	if a.Status() != model.CheckFailed {
 		return
 	}
-	for n := range s.opts.Project().Selected.Resources {
-		r := &s.walked.Manifest.Resources[n]
-		if r.ID() == a.ID && schedule.RunsProgram(r) && s.walked.Results[n].Status == model.Changed {
-			s.opts.Note(a.ID+" does not stay up: "+a.Err.Error(),
+	for n := range s.run.Project.Manifest.Resources {
+		r := &s.run.Walked.Manifest.Resources[n]
+		if r.ID() == a.ID && schedule.RunsProgram(r) && s.run.Walked.Results[n].Status == model.Changed {
+			s.run.Note(a.ID+" does not stay up: "+a.Err.Error(),
 				"see its logs; that causes no undo, because it did not run steadily before")
 		}
 	}
@@ -43,7 +43,7 @@ func (s *Supervisor) noteBadStart(a verdict.Answer) {
 func (s *Supervisor) reportCheck(a verdict.Answer) {
 	c := model.CheckReport{ID: a.ID, Pos: a.Pos, Status: a.Status(), DurationMS: a.Duration.Milliseconds()}
 	if c.Status == model.CheckFailed {
-		c.Reason = s.opts.Project().Redactor.RedactPaths(a.Err.Error())
+		c.Reason = s.run.Project.Redactor.RedactPaths(a.Err.Error())
 	}
 	switch a.Former {
 	case model.CheckPassed:
@@ -59,19 +59,19 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	case wasAsked:
 		c.Before = model.CheckFailed
 	}
-	s.opts.Report.Checks = append(s.opts.Report.Checks, c)
+	s.run.Report().Checks = append(s.run.Report().Checks, c)
 }
 
 func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {
-	s.opts.Report.Checks = append(s.opts.Report.Checks, model.CheckReport{
+	s.run.Report().Checks = append(s.run.Report().Checks, model.CheckReport{
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
-		Reason: "a part of the undo has taken the access: " + s.opts.Project().Redactor.RedactPaths(lost.Err.Error()),
+		Reason: "a part of the undo has taken the access: " + s.run.Project.Redactor.RedactPaths(lost.Err.Error()),
 	})
 }
 
 // reportAfterUndo adds the last answers to the checks of the report, and the services that the undo has left down.
 func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
-	report := s.opts.Report
+	report := s.run.Report()
 	for _, a := range s.judge.ListWorse(answers) {
 		if !slices.ContainsFunc(report.Checks, func(c model.CheckReport) bool { return c.ID == a.ID }) {
 			report.Checks = append(report.Checks, model.CheckReport{ID: a.ID, Status: model.CheckPassed, Before: model.CheckPassed})
@@ -92,8 +92,8 @@ func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 
 // reportLasting tells a plan which of its changes could not be undone.
 func (s *Supervisor) reportLasting() {
-	if s.opts.IsPlan && s.NeedsReversal() {
-		notes := undo.NoteLasting(s.walked.Manifest.Resources, s.walked.Decisions, s.opts.Project().Redactor.Redact)
-		s.opts.Report.Warnings = append(s.opts.Report.Warnings, notes...)
+	if s.run.IsPlan && s.run.NeedsReversal() {
+		notes := undo.NoteLasting(s.run.Walked.Manifest.Resources, s.run.Walked.Decisions, s.run.Redact)
+		s.run.Report().Warnings = append(s.run.Report().Warnings, notes...)
 	}
 }

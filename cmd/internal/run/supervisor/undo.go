@@ -15,12 +15,12 @@ import (
 // followOrder takes back a part of this run. What has stayed may then lock the admins out.
 func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
 	wasLockedOut := s.logins.IsLockOut()
-	s.logins.SaveOpen(s.recorder.Record().Run())
-	err := s.takeBack(ctx, s.recorder.Record(), order)
+	s.logins.SaveOpen(s.run.Record().Run())
+	err := s.takeBack(ctx, s.run.Record(), order)
 	if isLockedOut := s.logins.TestLockOut(ctx); wasLockedOut || !isLockedOut {
 		return err
 	}
-	more := s.undoLayers(ctx, s.recorder.Record())
+	more := s.undoLayers(ctx, s.run.Record())
 	return errors.Join(err, more)
 }
 
@@ -46,43 +46,43 @@ func (s *Supervisor) askAfterUndo(ctx context.Context) []verdict.Answer {
 
 // continueUndo finishes an undo that was killed, before the walk.
 func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error {
-	if err := s.opts.PassGate(ctx); err != nil {
+	if err := s.run.PassGate(ctx); err != nil {
 		return err
 	}
-	s.opts.Inform("continuing the undo of run " + open.Run())
+	s.run.Progress.Inform("continuing the undo of run " + open.Run())
 	if open.Unfinished().Layer > 0 { // as in undoLayers
 		ctx = context.WithoutCancel(ctx)
 	}
 	err := s.takeBack(ctx, open, *open.Unfinished())
-	*s.opts.Memory = s.opts.Journal.Memory()
+	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }
 
 // repeatRefreshes gives the refreshes that have failed in the undo of a hold, before the walk. Their
 // subscribers are skipped while the hold lasts.
 func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
-	hasJustUndone := s.opts.Report.Undo != nil
-	if s.opts.HasSavedPlan || hasJustUndone {
+	hasJustUndone := s.run.Report().Undo != nil
+	if s.run.HasSavedPlan || hasJustUndone {
 		return nil
 	}
 	record, order := s.findOwing()
 	if record == nil {
 		return nil
 	}
-	if s.opts.Journal == nil {
-		s.opts.Note("the apply first repeats the refreshes that have failed in the undo of run "+record.Run()+
+	if s.run.Journal == nil {
+		s.run.Note("the apply first repeats the refreshes that have failed in the undo of run "+record.Run()+
 			", which this plan does not show", "settle owed lists them")
 		return nil
 	}
 	err := s.takeBack(ctx, record, order)
-	*s.opts.Memory = s.opts.Journal.Memory()
+	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }
 
 // findOwing returns the record of a hold in force whose undo still owes a refresh, or nil.
 func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
 	for _, h := range slices.Backward(s.holds) {
-		if record, order := undo.Locate(s.opts.State).FindOwing(h.stored, s.opts.Memory.Owed); h.isInForce && record != nil {
+		if record, order := undo.Locate(s.run.State()).FindOwing(h.stored, s.run.Memory.Owed); h.isInForce && record != nil {
 			return record, order
 		}
 	}
@@ -91,24 +91,24 @@ func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
 
 // takeBack runs one undo within an apply, and adds it to Report.Undo.
 func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order undo.Order) error {
-	redactor, _ := secret.New(slices.Concat(record.Secrets, s.opts.Project().Secrets))
+	redactor, _ := secret.New(slices.Concat(record.Secrets, s.run.Project.Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
-		RunID: s.opts.Report.Run, State: s.opts.State, Journal: s.opts.Journal, Logins: lockout.RuleOnUndo, Whole: s.findWhole(),
-		Reversers: s.opts.NewReversers(redactor), Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
+		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),
+		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 	})
 	s.logins.NoteUndo(ctx, order, result.Report.Stayed)
 	for n := range result.Results {
 		step := model.NewResourceReport(&result.Steps[n], &result.Results[n], redactor.RedactPaths)
 		result.Report.Resources = append(result.Report.Resources, step)
 	}
-	s.opts.Report.Undo = joinReports(s.opts.Report.Undo, result.Report)
+	s.run.Report().Undo = joinReports(s.run.Report().Undo, result.Report)
 	return err
 }
 
 // listWaitingRemovals returns the ids of the removals that the run has skipped.
 func (s *Supervisor) listWaitingRemovals() (ids []string) {
-	for n := range s.walked.Decisions {
-		if o := &s.walked.Decisions[n]; s.walked.Manifest.Resources[n].Removal && o.Status == model.Skipped {
+	for n := range s.run.Walked.Decisions {
+		if o := &s.run.Walked.Decisions[n]; s.run.Walked.Manifest.Resources[n].Removal && o.Status == model.Skipped {
 			ids = append(ids, o.ID)
 		}
 	}

@@ -7,23 +7,15 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
 
-// Walked is what the last pass of a run has done.
-type Walked struct {
-	Manifest  *model.Manifest // the selected resources, and then the removals
-	Decisions []model.Result  // one for each resource of Manifest
-	Results   []model.Result  // the same as a report has them: a purge is a part of its directory
-	// WithFacts is the whole manifest with the facts that only its checks have waited for. It may be nil.
-	WithFacts *model.Manifest
-}
-
 // JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
-func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
-	s.walked = walked
+func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) error {
+	s.run.Walked = walked
 	failures, unheld := s.holdFailures() // the checks can take minutes, in which the run may be killed
 	s.logins.GiveOwedRefresh(ctx)
 	answers := s.askAtEnd(ctx)
@@ -31,7 +23,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.reportAnswers(answers)
 	s.noteRecovered(answers)
 	s.logins.Judge(ctx, walked.Manifest.Resources, walked.Decisions, answers)
-	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
+	if s.run.Report().IsUndone() { // the run has continued an undo before its walk
 		s.reportAfterUndo(answers)
 	}
 	s.reportLasting()
@@ -45,31 +37,25 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 
 // askAtEnd returns the answers of the checks, the services and the login.
 func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
-	if s.walked.WithFacts != nil {
+	if s.run.Walked.WithFacts != nil {
 		s.judge.Expire()
 	}
 	answers := s.addFailures(s.logins.AskChecks(ctx))
 	return append(answers, s.logins.AskLogin(ctx)...)
 }
 
-// NeedsVerdict reports whether this run has changed something, or an earlier one that was stopped.
-func (s *Supervisor) NeedsVerdict() bool {
-	r := s.recorder.Record()
-	return r.HasChanged() && r.Verdict == undo.VerdictNone
-}
-
 // giveVerdict lets the recorded changes stand, leaves them to a later run, or undoes them.
 func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) error {
-	if !s.NeedsVerdict() {
+	if !s.run.NeedsVerdict() {
 		return nil
 	}
 	if ctx.Err() != nil { // the next run judges this one
-		return s.recorder.Seal(ctx, undo.VerdictNone, false)
+		return s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
 	}
-	if s.undoes() && s.logins.IsLockOut() {
+	if s.run.Undoes() && s.logins.IsLockOut() {
 		return s.undoLockOut(ctx)
 	}
-	worse, postponed := s.judge.ListWorse(answers), s.listPostponed()
+	worse, postponed := s.judge.ListWorse(answers), s.run.ListPostponed()
 	weighed := map[weight][]verdict.Answer{}
 	for _, a := range worse {
 		w := s.weigh(a, postponed)
@@ -79,17 +65,17 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 		return s.undoRun(ctx, s.newOrder(causes), answers)
 	}
 	for _, a := range weighed[postponesVerdict] {
-		s.opts.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
+		s.run.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
 			"the next apply that changes something is judged together with this one; settle undo --dry-run shows the way back")
 	}
 	for _, a := range weighed[coversNoChange] {
-		s.opts.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
+		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
 	}
 	outcome := undo.VerdictGiven
 	if len(postponed)+len(weighed[postponesVerdict]) > 0 {
 		outcome = undo.VerdictPostponed
 	}
-	return s.recorder.Seal(ctx, outcome, len(worse) == 0)
+	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
 }
 
 // weight is what follows from an answer that is worse.
@@ -102,14 +88,14 @@ const (
 	causesUndo
 )
 
-// weigh decides what follows from an answer that is worse. postponed is the result of listPostponed.
+// weigh decides what follows from an answer that is worse. postponed is the result of ListPostponed.
 func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 	switch {
-	case !s.undoes() || !a.Undoes:
+	case !s.run.Undoes() || !a.Undoes:
 		return onlyFails
 	case a.IsOfAccess() || a.ID == model.CheckPort: // after a lock-out there may be no next run
 		return causesUndo
-	case !s.opts.Selection.SelectsAll(): // a part of the manifest need not work without the rest
+	case !s.run.Selection.SelectsAll(): // a part of the manifest need not work without the rest
 		return postponesVerdict
 	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is not complete yet
 		return postponesVerdict
@@ -120,16 +106,16 @@ func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 }
 
 func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
-	scope := s.listScope(a.ListUndone())
-	return slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
+	reach := s.listScope(a.ListUndone())
+	return slices.ContainsFunc(postponed, func(id string) bool { return reach == nil || slices.Contains(reach, id) })
 }
 
 // mayUndo reports whether the run would take something back for a check that covers some resources.
 func (s *Supervisor) mayUndo(covers []string) bool {
-	if !s.NeedsVerdict() || !s.opts.Selection.SelectsAll() {
+	if !s.run.NeedsVerdict() || !s.run.Selection.SelectsAll() {
 		return false
 	}
-	return s.recorder.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
+	return s.run.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
 }
 
 // listScope returns some resources with all that they require or subscribe to. nil stands for the run.
@@ -140,7 +126,7 @@ func (s *Supervisor) listScope(covers []string) []string {
 	if len(covers) == 0 {
 		return covers
 	}
-	upstream := model.Selection{Only: covers}.Select(s.opts.Project().Whole)
+	upstream := model.Selection{Only: covers}.Select(s.run.Project.Whole)
 	return slices.AppendSeq(slices.Clone(covers), maps.Keys(upstream.ListIDs()))
 }
 
@@ -151,9 +137,9 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 	for _, a := range causes {
 		order.Worse = append(order.Worse, a.ID)
 		order.Login = cmp.Or(a.Account, order.Login)
-		scope := s.listScope(a.ListUndone())
-		only = append(only, scope...)
-		coversRun = coversRun || scope == nil
+		reach := s.listScope(a.ListUndone())
+		only = append(only, reach...)
+		coversRun = coversRun || reach == nil
 	}
 	if !coversRun {
 		order.Only = only
@@ -163,14 +149,5 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 
 // newOrderForRun returns the order that takes back the whole run. login is the account that is locked out, or "".
 func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
-	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.opts.Selection, Sight: s.logins.Sight()}
-}
-
-// findResult returns the result of a declared resource, or nil when it is not part of the run.
-func (s *Supervisor) findResult(id string) *model.Result {
-	declared := s.walked.Results[:len(s.opts.Project().Selected.Resources)]
-	if at := slices.IndexFunc(declared, func(o model.Result) bool { return o.ID == id }); at >= 0 {
-		return &declared[at]
-	}
-	return nil
+	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Sight: s.logins.Sight()}
 }

@@ -43,7 +43,7 @@ func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lo
 // ForeseeAdmins returns the signs of the admins and of the caller for a run over ssh. A login says nothing of
 // files that sshd has not read yet.
 func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
-	if !j.opts.Undoes || !j.opts.HasLogin() {
+	if !j.run.Undoes() || !j.run.HasLogin {
 		return nil
 	}
 	admins := j.opts.Access.ForeseeAdmins(ctx, j.before)

@@ -30,7 +30,7 @@ func (j *Judge) IsEdited(id string) bool { return j.before[formerPrefix+id] }
 // askFormerForm adds the answer of its former form to an edited check that has failed.
 func (j *Judge) askFormerForm(ctx context.Context, a *Answer) {
 	a.Former = model.CheckUnasked
-	if a.Err == nil || !j.IsEdited(a.ID) || !j.opts.Undoes {
+	if a.Err == nil || !j.IsEdited(a.ID) || !j.run.Undoes() {
 		return
 	}
 	former := j.opts.FindFormer(a.Check)

@@ -52,7 +52,7 @@ func (j *Judge) announce(a *Answer) {
 	if j.IsWorse(*a) {
 		state = " passed before this run, and fails now"
 	}
-	j.opts.Inform(a.ID + state + ": asking again for " + a.Patience.String())
+	j.run.Progress.Inform(a.ID + state + ": asking again for " + a.Patience.String())
 }
 
 // findAwaited returns the most patient answer that may still pass in time, or nil.
@@ -79,7 +79,7 @@ func (j *Judge) listAnswers(isListed func(Answer) bool) []Answer {
 // isDecisive reports whether an answer would cause an undo, or tells that the undo has not helped. Each such
 // answer has its patience.
 func (j *Judge) isDecisive(a Answer) bool {
-	if !j.opts.Undoes || !a.Undoes || !j.IsWorse(a) {
+	if !j.run.Undoes() || !a.Undoes || !j.IsWorse(a) {
 		return false
 	}
 	return j.isUndone || j.opts.MayUndo(a.ListUndone())

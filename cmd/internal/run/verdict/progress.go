@@ -8,9 +8,7 @@ import (
 
 // await tells the progress that the run waits for a check while ask runs.
 func (j *Judge) await(id string, ask func()) {
-	if j.opts.Await != nil {
-		defer j.opts.Await(id)()
-	}
+	defer j.run.Progress.Await(id)()
 	ask()
 }
 

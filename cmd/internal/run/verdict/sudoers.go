@@ -106,7 +106,7 @@ func mayWriteSudoers(m *model.Manifest) bool {
 // readSudoers returns the sign CheckSudoers, which covers the writers of the wrong files. Its first reading
 // passes, and notes which files are wrong already.
 func (j *Judge) readSudoers(ctx context.Context) []Answer {
-	m, _ := j.opts.Current()
+	m := j.run.FindWhole()
 	if !mayWriteSudoers(m) {
 		return nil
 	}

@@ -7,28 +7,19 @@ import (
 	"sync"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 )
 
 // Before has what passed before the first change of a run, by id. Access adds keys of its own.
 type Before = map[string]bool
 
-// Options are what a judge needs of its run.
+// Options are what a judge needs beside its run.
 type Options struct {
-	Current   func() (*model.Manifest, []model.Type) // they change from pass to pass
-	IsPlan    bool
 	Last      []byte // of Encode, from the last run
 	Inherited Before // of an earlier run that has had no verdict; may be nil
-	// Skips reports whether a check is not asked in this run. It may be nil without checks.
-	Skips func(model.Check) bool
-	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
-	HasLogin func() bool
-	Inform   func(message string)
-	// Await shows that the run waits for a check, until the returned function is called. It may be nil.
-	Await func(check string) (done func())
 
-	// Undoes says that the run has undo: auto. Only then does the judge need the other fields.
-	Undoes bool
+	// Only a run that undoes needs the other fields.
 	Access Access
 	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
 	MayUndo func(covers []string) bool
@@ -38,6 +29,7 @@ type Options struct {
 
 // Judge is the judge of one run.
 type Judge struct {
+	run  *scope.Run
 	opts Options
 	last map[string]bool // of the checks that have ever passed: whether they passed last time
 
@@ -51,8 +43,8 @@ type Judge struct {
 }
 
 // New returns the judge of a run.
-func New(opts Options) *Judge {
-	j := &Judge{opts: opts, last: map[string]bool{}, before: opts.Inherited}
+func New(run *scope.Run, opts Options) *Judge {
+	j := &Judge{run: run, opts: opts, last: map[string]bool{}, before: opts.Inherited}
 	_ = json.Unmarshal(opts.Last, &j.last) // without it, each check counts as new
 	return j
 }
@@ -79,7 +71,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 	for _, a := range all {
 		j.before[a.ID] = j.countsAsPassed(a)
 	}
-	if j.opts.Undoes {
+	if j.run.Undoes() {
 		j.opts.Access.Remember(j.before, all)
 		j.askFormerForms(ctx)
 	}
@@ -139,11 +131,10 @@ func (j *Judge) AskAgain(ctx context.Context) []Answer {
 
 // askChecks asks each check, with all of its tries where getsTries says so.
 func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
-	m, _ := j.opts.Current()
-	for _, c := range m.Checks {
+	for _, c := range j.run.FindWhole().Checks {
 		a := Answer{Check: c}
 		switch {
-		case c.Spec == nil || j.opts.Skips(c):
+		case c.Spec == nil || j.skips(c):
 		case getsTries(c.ID):
 			j.await(c.ID, func() { a.try(ctx) })
 		default:
@@ -155,15 +146,27 @@ func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (
 	return answers
 }
 
+// skips reports whether a check is not asked: with --no-guards, or when the run has none of the resources that it covers.
+func (j *Judge) skips(c model.Check) bool {
+	if j.run.SkipGuards {
+		return true
+	}
+	if j.run.Selection.SelectsAll() || len(c.Covers) == 0 {
+		return false
+	}
+	selected := j.run.Project.Manifest.ListIDs()
+	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
+}
+
 // readSigns reads the signs. A run that does not undo reads only those of a lock-out.
 func (j *Judge) readSigns(ctx context.Context) []Answer {
 	signs := j.readSignsOf(ctx, func(t model.Type) bool {
 		if t.LocksOut {
-			return !j.opts.HasLogin() // a real login tells more
+			return !j.run.HasLogin // a real login tells more
 		}
-		return j.opts.Undoes
+		return j.run.Undoes()
 	})
-	if !j.opts.Undoes {
+	if !j.run.Undoes() {
 		return signs
 	}
 	signs = append(signs, j.readSudoers(ctx)...)
@@ -171,8 +174,7 @@ func (j *Judge) readSigns(ctx context.Context) []Answer {
 }
 
 func (j *Judge) readSignsOf(ctx context.Context, isAsked func(model.Type) bool) (answers []Answer) {
-	_, types := j.opts.Current()
-	for _, t := range types {
+	for _, t := range j.run.Project.Types {
 		if t.ReadSigns == nil || !isAsked(t) {
 			continue
 		}
@@ -185,7 +187,7 @@ func (j *Judge) readSignsOf(ctx context.Context, isAsked func(model.Type) bool) 
 
 // FindObjection returns the id of the answer that keeps a late removal from acting, or "".
 func (j *Judge) FindObjection(ctx context.Context) string {
-	if !j.opts.IsPlan {
+	if !j.run.IsPlan {
 		j.mu.Lock()
 		j.askBefore(ctx)
 		j.mu.Unlock()
@@ -203,7 +205,7 @@ func (j *Judge) objects(a Answer) bool {
 		return false
 	}
 	if a.IsSign {
-		return j.opts.Undoes && j.IsWorse(a)
+		return j.run.Undoes() && j.IsWorse(a)
 	}
 	_, hasEverPassed := j.last[a.ID]
 	isUnproven := a.Status() == model.CheckFailed && !hasEverPassed // the successor may not work yet

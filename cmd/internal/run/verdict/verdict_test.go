@@ -10,7 +10,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -63,6 +66,10 @@ type trial struct {
 	said               []string
 }
 
+func (*trial) Await(string) func()      { return func() {} }
+func (*trial) Insist(model.Problem)     {}
+func (tr *trial) Inform(message string) { tr.said = append(tr.said, message) }
+
 const patience = 5 * time.Second
 
 func (s scene) begin() *trial {
@@ -87,13 +94,15 @@ func (s scene) begin() *trial {
 			return []model.Sign{sign}
 		}}}
 	}
-	current := func() (*model.Manifest, []model.Type) { return m, types }
-	hasLogin := func() bool { return s.hasLogin }
-	access := guessed.New(guessed.Options{Current: current, HasLogin: hasLogin, AddFirewalls: slices.Clone[[]model.Type]})
-	tr.judge = verdict.New(verdict.Options{
-		Undoes: !s.isManual, IsPlan: s.isPlan, Last: []byte(s.last), Inherited: s.inherited,
-		Current: current, HasLogin: hasLogin, Access: access,
-		Skips: func(model.Check) bool { return s.isSkipped },
+	run := &scope.Run{
+		Project: &project.Loaded{Whole: m, Types: types}, Progress: tr, Undo: model.UndoAuto, Recorder: &undo.Recorder{},
+		IsPlan: s.isPlan, SkipGuards: s.isSkipped, HasLogin: s.hasLogin,
+	}
+	if s.isManual {
+		run.Undo = model.UndoManual
+	}
+	tr.judge = verdict.New(run, verdict.Options{
+		Last: []byte(s.last), Inherited: s.inherited, Access: guessed.New(run, guessed.Machine{AddFirewalls: slices.Clone[[]model.Type]}),
 		FindFormer: func(model.Check) model.FactReader {
 			if s.former == "" {
 				return nil
@@ -101,7 +110,6 @@ func (s scene) begin() *trial {
 			return reader{script: &tr.former}
 		},
 		MayUndo: func([]string) bool { return !s.hasNothingToUndo },
-		Inform:  func(message string) { tr.said = append(tr.said, message) },
 	})
 	return tr
 }

@@ -102,7 +102,7 @@ func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
 // mayNeedLeaver is false when the test of the key access says who gets in. No leaver then stays as a precaution.
 // It may make that test, so it is asked last.
 func (w *Walk) mayNeedLeaver(ctx context.Context) bool {
-	return w.opts.ConfirmAccess == nil || !w.opts.ConfirmAccess(ctx)
+	return !w.opts.Supervisor.ConfirmAccess(ctx)
 }
 
 // findAccessFailure returns the id of what may keep the other admins out, or "". counts says which nodes can.

@@ -96,11 +96,11 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun(madeDue+"which the next apply runs", "")
 		return nil
 	}
-	if w.opts.HasSavedPlan {
+	if w.run.HasSavedPlan {
 		w.noteRun(madeDue+"which the plan did not show", "apply once more")
 		return nil
 	}
-	if fact := w.opts.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
+	if fact := w.run.Project.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
 		w.noteRun(madeDue+"and "+fact+" has to be read again for that", "apply once more")
 		return nil
 	}

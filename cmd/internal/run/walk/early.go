@@ -184,7 +184,7 @@ func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
 
 // record writes the begin or the end of an early purge, of which the engine does not know. An error stops the walk.
 func (t *turn) record(record model.Record, durable bool) {
-	record.Run = t.walk.opts.RunID
+	record.Run = t.walk.run.Report().Run
 	err := t.walk.opts.Engine.Journal.Append([]model.Record{record}, durable)
 	t.result.Stop = cmp.Or(t.result.Stop, err)
 }

@@ -45,7 +45,7 @@ func (w *Walk) dropLastStates(results []model.Result) error {
 	var records []model.Record
 	for n := range w.declared {
 		if r := &w.declared[n]; r.Off != "" && isPruned[r.ID()] && w.opts.Memory.LastStateOf(r) != "" {
-			records = append(records, model.Record{Kind: model.RecordLastState, Run: w.opts.RunID, ID: r.ID()})
+			records = append(records, model.Record{Kind: model.RecordLastState, Run: w.run.Report().Run, ID: r.ID()})
 		}
 	}
 	return w.opts.Engine.Journal.Append(records, false)

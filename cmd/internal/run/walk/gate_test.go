@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
-	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -37,7 +36,7 @@ func TestAnUndoneRemovalOfARuleForSSHIsNotToBeForced(t *testing.T) {
 			in := schedule.Input{Review: s.describe(m, journal.replay().Creations)}
 			in.Review.Whole.Access = c.access
 			in.Selected = in.Review.Whole
-			w := walk.New(schedule.New(in), s.makeOptions(m, journal))
+			w := s.makeWalk(in, m, journal)
 			results, stop := w.Run(t.Context(), nil)
 			left, err := w.Finish(t.Context(), results)
 			if err != nil {

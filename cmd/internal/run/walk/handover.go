@@ -163,7 +163,7 @@ func (h *handover) precedesService(index int) bool {
 func (h *handover) repeatsFailure(r *model.Resource) bool {
 	w := h.walk
 	_, fails := w.records.FailsSince(r)
-	if !fails || w.opts.Again || !w.records.IsRepeated() {
+	if !fails || w.run.Again || !w.records.IsRepeated() {
 		return false
 	}
 	for n := range w.declared {

@@ -291,6 +291,8 @@ func (a answers) WasUndone(id string) bool { return id == a.undone }
 
 func (a answers) FindObjection(context.Context, *model.Result) string { return a.failingCheck }
 
+func (answers) ConfirmAccess(context.Context) bool { return false }
+
 func (a answers) BeforeReboot(context.Context) (string, error) { return a.failingCheck, nil }
 
 // tape is a journal in memory.

@@ -34,7 +34,7 @@ func (w *Walk) askAfter(n int, o *model.Result) model.Ask {
 // askBefore returns the ask for a probe of a removal before its turn. asking is the ask of the node that has its turn.
 func (r *removal) askBefore(asking model.Ask) model.Ask {
 	return model.Ask{
-		ID: r.resource.ID(), Preview: true, NeedsReversal: r.walk.opts.NeedsReversal,
+		ID: r.resource.ID(), Preview: true, NeedsReversal: r.walk.run.NeedsReversal(),
 		SkipGuards: asking.SkipGuards, Owner: asking.Owner,
 	}
 }

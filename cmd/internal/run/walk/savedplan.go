@@ -38,13 +38,13 @@ func (r *removal) goesWithShownAccount() bool {
 // of its account.
 func (r *removal) isUnplannedClosing() bool {
 	w := r.walk
-	if !w.opts.HasSavedPlan || w.wasShown(r.resource.ID()) {
+	if !w.run.HasSavedPlan || w.wasShown(r.resource.ID()) {
 		return false
 	}
 	return !slices.ContainsFunc(w.Schedule.ListRemovalIDs(r.left), w.wasShown)
 }
 
 func (w *Walk) wasShown(id string) bool {
-	planned, isPlanned := w.opts.Planned[id]
+	planned, isPlanned := w.run.Planned[id]
 	return isPlanned && planned.Status != model.Stable
 }

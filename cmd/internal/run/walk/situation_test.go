@@ -12,9 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -85,7 +86,7 @@ func (s situation) walk(t *testing.T) (*machine, string) {
 	in := schedule.Input{IsPlan: s.isPlan, PruneNow: s.pruneNow, FailFast: s.failFast}
 	in.Review = s.describe(m, journal.replay().Creations)
 	in.Selected = in.Review.Whole
-	w := walk.New(schedule.New(in), s.makeOptions(m, journal))
+	w := s.makeWalk(in, m, journal)
 
 	results, stop := w.Run(t.Context(), nil)
 	left, err := w.Finish(t.Context(), results)
@@ -268,11 +269,9 @@ func (s situation) describe(m *machine, creations []*model.Creation) prune.Optio
 	return opts
 }
 
-func (s situation) makeOptions(m *machine, journal *tape) walk.Options {
-	opts := walk.Options{
-		Memory: journal.replay(), Replay: journal.replay, RunID: "run", BackupDir: m.backupDir,
-		Facts: &declaredfacts.Facts{}, Supervisor: s.supervisor, Strict: s.strict, Again: s.again,
-	}
+func (s situation) makeWalk(in schedule.Input, m *machine, journal *tape) *walk.Walk {
+	run := &scope.Run{Project: &project.Loaded{Report: model.Report{Run: "run"}}, Undo: model.UndoNever, Strict: s.strict, Again: s.again}
+	opts := walk.Options{Memory: journal.replay(), Replay: journal.replay, BackupDir: m.backupDir, Supervisor: s.supervisor}
 	watch := engine.Watch{Started: func(int) {}, Finished: func(int, *model.Result) {}}
 	walking := engine.Options{Act: engine.Apply, Journal: journal, FailFast: s.failFast, Now: time.Now, Watch: watch}
 	walking.RemembersState = !s.isPlan && !s.hasNoState
@@ -280,19 +279,20 @@ func (s situation) makeOptions(m *machine, journal *tape) walk.Options {
 		walking.Act, walking.Journal = engine.Preview, engine.NoJournal{}
 	}
 	if s.savedPlan != nil {
-		opts.HasSavedPlan, opts.Planned = true, map[string]model.SavedDecision{}
+		run.HasSavedPlan = true
+		run.Planned = map[string]model.SavedDecision{}
 		for _, id := range s.savedPlan {
-			opts.Planned[id] = model.SavedDecision{Status: model.WouldRun}
+			run.Planned[id] = model.SavedDecision{Status: model.WouldRun}
 		}
 		for _, d := range s.declared {
 			if !slices.Contains(s.savedPlan, d.id) {
-				opts.Planned[d.id] = model.SavedDecision{Status: model.Stable}
+				run.Planned[d.id] = model.SavedDecision{Status: model.Stable}
 			}
 		}
-		walking.Act = engine.Hold(opts.Planned, func(text string) string { return text })
+		walking.Act = engine.Hold(run.Planned, func(text string) string { return text })
 	}
 	opts.Engine = walking
-	return opts
+	return walk.New(run, schedule.New(in), opts)
 }
 
 func describeResults(results []model.Result) (text string) {

@@ -55,10 +55,10 @@ func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
 	if waiting := w.putOffReboot(ctx, t); waiting != nil {
 		return waiting
 	}
-	if w.opts.PassGate == nil || t.Resource.Spec.About().Check {
+	if t.Resource.Spec.About().Check {
 		return nil
 	}
-	if err := w.opts.PassGate(ctx); err != nil {
+	if err := w.run.PassGate(ctx); err != nil {
 		return &model.Result{ID: t.ID, Status: model.NotReached, Stop: err}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (t *turn) attempt(ctx context.Context) {
 	w.failOnWarnings(t.task.Resource, &t.result)
 
 	ledgerErr := w.ledger.Conclude(intent, &t.result)
-	recorderErr := w.opts.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces))
+	recorderErr := w.run.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces))
 	journalErr := t.oweRestarts()
 	t.result.Stop = cmp.Or(t.result.Stop, ledgerErr, recorderErr, journalErr)
 }
@@ -130,7 +130,7 @@ func (t *turn) oweRestarts() error {
 	}
 	var records []model.Record
 	for _, id := range w.Schedule.ListRestarted(r) {
-		records = append(records, model.Record{Kind: model.RecordOwed, ID: id, By: model.ByRestart, Run: w.opts.RunID})
+		records = append(records, model.Record{Kind: model.RecordOwed, ID: id, By: model.ByRestart, Run: w.run.Report().Run})
 	}
 	if records == nil {
 		return nil
@@ -140,7 +140,7 @@ func (t *turn) oweRestarts() error {
 
 // noteStaleFact says that a fact was read before a resource that it requires has acted, as after a removal.
 func (t *turn) noteStaleFact() {
-	fact := t.walk.opts.Facts.RequiredBy[t.task.ID]
+	fact := t.walk.run.Project.Facts.RequiredBy[t.task.ID]
 	if fact != "" && t.result.Status == model.Changed {
 		t.note(fact + " was read before it acted; apply once more")
 	}
@@ -162,7 +162,7 @@ func (w *Walk) waitUntilAlone() (end func()) {
 func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	t.Ask.Owner = w.owners[t.Resource.Type]
 	t.Ask.Proof = w.ledger.FindProof
-	t.Ask.NeedsReversal = w.opts.NeedsReversal
+	t.Ask.NeedsReversal = w.run.NeedsReversal()
 	if schedule.Purges(t.Resource) {
 		typ := t.Resource.Type
 		t.Ask.Owner = func(o model.Object) string { return w.Schedule.FindOwner(o, typ, true) }
@@ -184,7 +184,7 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 // failOnWarnings makes a warning a failure of its resource, for --strict: dependents are skipped, and
 // no subscriber is refreshed.
 func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
-	if !w.opts.Strict || len(o.Warnings) == 0 || !hasSucceeded(o) {
+	if !w.run.Strict || len(o.Warnings) == 0 || !hasSucceeded(o) {
 		return
 	}
 	o.Status = model.Failed

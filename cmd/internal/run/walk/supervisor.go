@@ -24,7 +24,9 @@ type Supervisor interface {
 	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
 	// holds for further removals of plain files.
 	FindObjection(ctx context.Context, checked *model.Result) string
-	// BeforeReboot is the same for a reboot. Without an objection, the run has its verdict.
+	// ConfirmAccess reports whether the test of the key access would undo a lock-out. It may make that test.
+	ConfirmAccess(ctx context.Context) bool
+	// BeforeReboot is FindObjection for a reboot. Without an objection, the run has its verdict.
 	BeforeReboot(ctx context.Context) (string, error)
 }
 
@@ -74,7 +76,7 @@ func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 	var step undo.Pending
 	err := t.watchUnits(ctx)
 	if err == nil {
-		step, err = w.opts.Recorder.Intend(ctx, w.Schedule.Manifest, t.task.Index, &t.checked, left...)
+		step, err = w.run.Recorder.Intend(ctx, w.Schedule.Manifest, t.task.Index, &t.checked, left...)
 	}
 	if err != nil {
 		t.result = model.Result{ID: t.task.ID, Status: model.Failed, Ignored: t.task.Resource.IgnoreFailure, Acted: true}
@@ -96,7 +98,7 @@ func (t *turn) watchUnits(ctx context.Context) error {
 		return nil
 	}
 	w := t.walk
-	w.units.once.Do(func() { w.units.err = w.opts.Recorder.WatchUnits(ctx, w.Schedule.Manifest) })
+	w.units.once.Do(func() { w.units.err = w.run.Recorder.WatchUnits(ctx, w.Schedule.Manifest) })
 	return w.units.err
 }
 
@@ -104,11 +106,11 @@ func (t *turn) watchUnits(ctx context.Context) error {
 func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision) error {
 	stop := model.Result{Status: model.Changed}
 	stop.Reversal = &model.Reversal{Subjects: listUnits(d.Reversal)}
-	step, err := w.opts.Recorder.Intend(ctx, w.Schedule.Manifest, r.scheduled.Index, &stop)
+	step, err := w.run.Recorder.Intend(ctx, w.Schedule.Manifest, r.scheduled.Index, &stop)
 	if err != nil {
 		return err
 	}
-	return w.opts.Recorder.Conclude(ctx, step, &stop, 0)
+	return w.run.Recorder.Conclude(ctx, step, &stop, 0)
 }
 
 // listUnits returns the units among the subjects of a reversal, which may be nil.

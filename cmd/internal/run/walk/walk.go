@@ -9,32 +9,19 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
-	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Options are what a walk needs beside its schedule.
+// Options are what a walk needs beside its run and its schedule.
 type Options struct {
-	Engine        engine.Options // its Watch is told of the resources of Schedule.ListReported
-	Memory        model.Memory
-	RunID         string
-	Strict        bool // a warning fails its resource
-	HasSavedPlan  bool
-	Planned       map[string]model.SavedDecision // the decisions of that plan
-	BackupDir     string
-	Replay        func() model.Memory   // returns the state as it is by now
-	Guards        *declaredfacts.Guards // nil for a manifest without facts
-	Facts         *declaredfacts.Facts
-	Supervisor    Supervisor
-	Recorder      *undo.Recorder
-	NeedsReversal bool // as in model.Ask
-	Again         bool // --again
-
-	// ConfirmAccess reports whether the test of the key access would undo a lock-out. It may make that test, and may be nil.
-	ConfirmAccess func(context.Context) bool
-	// PassGate is called before a node begins to change something. An error stops the walk. It may be nil.
-	PassGate func(context.Context) error
+	Engine     engine.Options // its Watch is told of the resources of Schedule.ListReported
+	Memory     model.Memory
+	BackupDir  string
+	Replay     func() model.Memory   // returns the state as it is by now
+	Guards     *declaredfacts.Guards // nil for a manifest without facts
+	Supervisor Supervisor
 }
 
 // Walk is one pass of a run. Its nodes are numbered as the resources of Schedule.Manifest.
@@ -46,6 +33,7 @@ type Walk struct {
 	// Notes are for the report.
 	Notes model.Problems
 
+	run  *scope.Run
 	opts Options
 
 	// These are parts of Schedule.
@@ -79,9 +67,10 @@ type Walk struct {
 }
 
 // New returns the walk of a schedule.
-func New(s *schedule.Schedule, opts Options) *Walk {
+func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{
 		Schedule: s,
+		run:      run,
 		opts:     opts,
 		records:  s.Records,
 		whole:    s.Records.Options.Whole,
@@ -151,7 +140,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 
 // makePlan returns the nodes for the engine, which passes over those that have a result in done.
 func (w *Walk) makePlan(memory model.Memory, done map[string]model.Result) *model.Plan {
-	return &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.opts.RunID, Done: done}
+	return &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.run.Report().Run, Done: done}
 }
 
 // node returns the node with a number, with the edges that the schedule has added.

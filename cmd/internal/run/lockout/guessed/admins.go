@@ -42,8 +42,7 @@ func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdic
 }
 
 func (g *guesser) readUsers(ctx context.Context) (users []model.Admin) {
-	_, types := g.opts.Current()
-	for _, t := range types {
+	for _, t := range g.run.Project.Types {
 		if t.ReadAdmins != nil {
 			users = t.ReadAdmins(ctx)
 		}

@@ -18,11 +18,10 @@ type firewall struct {
 // AddSigns fails the sign of sshd's port when a firewall closes that port, and adds whether an admin is left.
 func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []verdict.Answer) []verdict.Answer {
 	p := past(before)
-	whole, types := g.opts.Current()
-	types = g.opts.AddFirewalls(types)
+	types := g.machine.AddFirewalls(g.run.Project.Types)
 	lockOut := verdict.ReadLockOut(ctx, types, p.list(reachedPrefix)...)
 	g.firewall = firewall{}
-	if model.ComparesSSHSources.In(whole.Edition) {
+	if model.ComparesSSHSources.In(g.run.Project.Whole.Edition) {
 		g.firewall.reached = lockOut.Reached
 	}
 	port := slices.IndexFunc(signs, func(a verdict.Answer) bool { return a.ID == model.CheckPort })
@@ -34,7 +33,7 @@ func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []v
 	case lockOut.Now == nil:
 		g.firewall.admitsPort = slices.ContainsFunc(types, func(t model.Type) bool { return t.ReadLockOut != nil })
 	}
-	if g.opts.HasLogin() { // it tells more
+	if g.run.HasLogin { // it tells more
 		return signs
 	}
 	return append(signs, g.askAdmins(ctx, p, lockOut.Now)...)
@@ -43,7 +42,7 @@ func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []v
 // findClosure returns the failure of the port's sign, or nil. A port that is closed now is a matter for the
 // login or the admins, as long as the run has either.
 func (g *guesser) findClosure(p past, lockOut model.LockOut) error {
-	if p[reachableKey] && !g.opts.HasLogin() {
+	if p[reachableKey] && !g.run.HasLogin {
 		return cmp.Or(lockOut.Now, lockOut.Later)
 	}
 	return lockOut.Later
@@ -51,10 +50,10 @@ func (g *guesser) findClosure(p past, lockOut model.LockOut) error {
 
 func (g *guesser) rememberFirewall(p past) {
 	p.add(reachedPrefix, g.firewall.reached)
-	hasBetterSign := g.opts.HasLogin() || p.hadAdmin() || g.isOff()
+	hasBetterSign := g.run.HasLogin || p.hadAdmin() || g.isOff()
 	if hasBetterSign || !g.firewall.admitsPort {
 		return
 	}
 	// An sshd that the run first starts behind a firewall has taken no one's login.
-	p[reachableKey] = g.opts.RunsSSHD()
+	p[reachableKey] = g.machine.RunsSSHD()
 }

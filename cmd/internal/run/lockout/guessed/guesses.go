@@ -18,6 +18,7 @@ import (
 	"os/user"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
@@ -40,37 +41,29 @@ type Guesses interface {
 	FindUnseen(hold *undo.Hold) *Unseen
 }
 
-// Options are what the guesses need of their run.
-type Options struct {
-	Current   func() (*model.Manifest, []model.Type) // they change from pass to pass
-	Creations func() []*model.Creation
-	Reversers func() map[string]model.Reverser // that have read nothing yet
+// Machine is what the guesses ask of the machine, beside the types of the run.
+type Machine struct {
 	// AddFirewalls adds the types that can lock the admins out although the manifest does not use them.
 	AddFirewalls func([]model.Type) []model.Type
+	Reversers    func() map[string]model.Reverser // that have read nothing yet
 	HasAccount   func(name string) bool
 	RunsSSHD     func() bool
-
-	IsOverSSH bool
-	// HasLogin reports whether a new login tells of a lock-out.
-	HasLogin func() bool
-	// FollowsLockOut reports whether an undone lock-out has its hold.
-	FollowsLockOut func() bool
-	// IsOff reports whether the test of the key access takes the place of the last admin. It may be nil.
-	// FindUnseen still answers: it matters only after a lock-out that this test has missed.
-	IsOff func() bool
 }
 
 // New returns the guesses of one run.
-func New(opts Options) Guesses { return &guesser{opts: opts} }
+func New(run *scope.Run, machine Machine) Guesses { return &guesser{run: run, machine: machine} }
 
 type guesser struct {
-	opts     Options
+	run      *scope.Run
+	machine  Machine
 	firewall firewall
 }
 
-func (g *guesser) isOff() bool { return g.opts.IsOff != nil && g.opts.IsOff() }
+// isOff reports whether the test of the key access takes the place of the last admin. FindUnseen still answers
+// then: it matters only after a lock-out that this test has missed.
+func (g *guesser) isOff() bool { return g.run.TestsAccess.Load() }
 
-// HasAccount is Options.HasAccount for this machine.
+// HasAccount is Machine.HasAccount for this machine.
 func HasAccount(name string) bool {
 	_, err := user.Lookup(name)
 	return err == nil
@@ -78,17 +71,16 @@ func HasAccount(name string) bool {
 
 // isLeaver reports whether a user has left the manifest. The checks are asked before the account is pruned.
 func (g *guesser) isLeaver(name string) bool {
-	return !g.opts.HasAccount(name) || g.hasLeft(model.UserObject(name))
+	return !g.machine.HasAccount(name) || g.hasLeft(model.UserObject(name))
 }
 
 // hasLeft reports whether settle has created an object that no resource asks for any more.
 func (g *guesser) hasLeft(o model.Object) bool {
-	if !slices.ContainsFunc(g.opts.Creations(), func(c *model.Creation) bool { return c.Object == o }) {
+	if !slices.ContainsFunc(g.run.Memory.Creations, func(c *model.Creation) bool { return c.Object == o }) {
 		return false
 	}
 	owns := func(c model.Claim) bool { return c.Object == o && c.Role == model.RoleOwns }
-	whole, _ := g.opts.Current()
-	return !slices.ContainsFunc(whole.Resources, func(r model.Resource) bool {
+	return !slices.ContainsFunc(g.run.Project.Whole.Resources, func(r model.Resource) bool {
 		return r.Off == "" && slices.ContainsFunc(r.Objects, owns)
 	})
 }

@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/guessed"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -88,20 +91,22 @@ func (m *machine) newGuesses() guessed.Guesses {
 		}
 		return model.Description{Grants: grants}, nil
 	}
-	return guessed.New(guessed.Options{
-		Current: func() (*model.Manifest, []model.Type) { return &model.Manifest{Edition: m.edition}, types },
-		Creations: func() (created []*model.Creation) {
-			for name := range strings.FieldsSeq(m.leavers) {
-				created = append(created, &model.Creation{Object: model.UserObject(name)}, &model.Creation{Object: model.GroupObject(name)})
-			}
-			return created
-		},
+	run := &scope.Run{
+		Project: &project.Loaded{Whole: &model.Manifest{Edition: m.edition}, Types: types}, Memory: &model.Memory{},
+		HasLogin: m.hasLogin, FollowsLockOut: m.followsLockOut,
+	}
+	if m.isOverSSH {
+		run.Rollout = time.Now()
+	}
+	for name := range strings.FieldsSeq(m.leavers) {
+		run.Memory.Creations = append(run.Memory.Creations, &model.Creation{Object: model.UserObject(name)}, &model.Creation{Object: model.GroupObject(name)})
+	}
+	return guessed.New(run, guessed.Machine{
 		HasAccount: func(name string) bool {
 			return slices.ContainsFunc(parseUsers(m.users), func(u model.Admin) bool { return u.Name == name })
 		},
 		Reversers:    func() map[string]model.Reverser { return map[string]model.Reverser{"": {Describe: describe}} },
-		AddFirewalls: slices.Clone[[]model.Type], IsOverSSH: m.isOverSSH, RunsSSHD: func() bool { return m.runsSSHD },
-		HasLogin: func() bool { return m.hasLogin }, FollowsLockOut: func() bool { return m.followsLockOut },
+		AddFirewalls: slices.Clone[[]model.Type], RunsSSHD: func() bool { return m.runsSSHD },
 	})
 }
 

@@ -41,7 +41,7 @@ func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin
 	if isAdmitted {
 		return true
 	}
-	if g.opts.FollowsLockOut() { // its undo has returned the keys of only one admin, so the others have kept the mistake
+	if g.run.FollowsLockOut { // its undo has returned the keys of only one admin, so the others have kept the mistake
 		known = append(known, "*")
 	}
 	if len(known) == 0 {

@@ -13,7 +13,7 @@ import (
 // Sight goes by how the run was started.
 func (g *guesser) Sight() undo.Sight {
 	switch {
-	case g.opts.IsOverSSH:
+	case !g.run.Rollout.IsZero():
 		return undo.SeesLogin
 	case os.Getenv("SUDO_USER")+os.Getenv("SSH_CONNECTION") != "":
 		return undo.SeesCaller
@@ -107,7 +107,7 @@ func (u *Unseen) changesRules(ctx context.Context, o *model.Result) bool {
 
 // mayBeNeeded reports whether a file of sudo may be what lets a remaining admin in.
 func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
-	now, err := u.guesser.opts.Reversers()[file.Reverser].Describe(ctx, file, "")
+	now, err := u.guesser.machine.Reversers()[file.Reverser].Describe(ctx, file, "")
 	if err != nil {
 		return true
 	}
