@@ -51,7 +51,7 @@ func History(records []Record, running string) []RunRecord {
 		if record.Kind != RecordRun && record.Kind != RecordDone {
 			continue
 		}
-		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels, Outcome: record.Outcome, RunOrigin: record.RunOrigin}
+		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: modeApply, ExitCode: record.Exit, Labels: record.Labels, Outcome: record.Outcome, RunOrigin: record.RunOrigin}
 		if record.Summary != nil {
 			run.Summary = *record.Summary
 		}

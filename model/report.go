@@ -10,6 +10,9 @@ import (
 // ReportSchema is the schema name of a report. Its version is independent of settle's.
 const ReportSchema = "settle.report/v1"
 
+// modeApply is the Mode of an apply, in its report and in the history.
+const modeApply = "apply"
+
 // Report is the result of a run, a plan or a validation. Every output format is
 // rendered from it.
 type Report struct {
@@ -102,7 +105,7 @@ func (r *Report) MarkOwed(owed []OwedRefresh) {
 	for _, o := range owed {
 		to[o.ID] = true
 	}
-	for i := 0; r.Mode == "apply" && len(to) > 0 && i < len(r.Resources); i++ {
+	for i := 0; r.Mode == modeApply && len(to) > 0 && i < len(r.Resources); i++ {
 		if o := &r.Resources[i]; to[o.ID] && (o.Status == Skipped || o.Status == NotReached || o.Status == Failed) {
 			o.Causes = append(o.Causes, Cause{Kind: CauseOwed})
 		}

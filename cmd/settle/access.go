@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -32,12 +33,12 @@ Examples:
 }
 
 func (c *accessCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "access", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Access, manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j := &run.Request{Mode: "plan", StateDir: c.StateDir}
+	j := &run.Request{Mode: mode.Plan, StateDir: c.StateDir}
 	l := a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
 	j.Prepare(ctx, []*project.Loaded{l})
 	rows, violations := j.TestAccess(ctx, l)

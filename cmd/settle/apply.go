@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 )
 
@@ -54,7 +55,7 @@ func (c *applyCommand) Validate() error {
 }
 
 func (c *applyCommand) run(a *app) []exit.Ending {
-	j := newJob("apply", c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j := newJob(mode.Apply, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
 	j.Adopt, j.PlanFile, j.Labels = c.Adopt, c.Plan, c.Label.ByKey()
 	if c.Keep != nil {
 		j.Keep = *c.Keep

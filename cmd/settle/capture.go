@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/capture"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -163,7 +164,7 @@ func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []
 	}
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j, l := &run.Request{Mode: "plan", StateDir: c.StateDir}, &project.Loaded{}
+	j, l := &run.Request{Mode: mode.Plan, StateDir: c.StateDir}, &project.Loaded{}
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
 		j.Prepare(ctx, []*project.Loaded{l})
@@ -234,7 +235,7 @@ func (a *app) printCapture(r captureReport) {
 // askHosts has the hosts do the survey. The patterns to ignore go as flags, because a new project sends no files.
 func (c *captureCommand) askHosts(a *app, ask model.SurveyAsk, adjust func(*operator.Command)) exit.Ending {
 	return a.runRelayed(c.hostFlags, relayed{
-		mode: "capture", manifest: c.Manifest, noManifest: c.Manifest == "", words: c.Words, format: c.Output, values: c.valueFlags,
+		mode: mode.Capture, manifest: c.Manifest, noManifest: c.Manifest == "", words: c.Words, format: c.Output, values: c.valueFlags,
 	}, func(remote *operator.Command) {
 		remote.Payload.Args = slices.DeleteFunc(remote.Payload.Args, func(arg string) bool { return strings.HasPrefix(arg, "--manifest=") })
 		for _, pattern := range ask.Ignore {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/capture"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -44,7 +45,7 @@ func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) 
 // readProject tells the writer what the manifest has.
 func (c *captureCommand) readProject(a *app, p *capture.Project) {
 	load := func() *project.Loaded {
-		return a.loadAlone(p.Manifest, project.LoadOptions{Mode: "validate"}, c.valueFlags)
+		return a.loadAlone(p.Manifest, project.LoadOptions{Mode: mode.Validate}, c.valueFlags)
 	}
 	p.IsOfSite = c.Remote.Hosts != nil
 	if !p.IsNew() {

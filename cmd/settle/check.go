@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/health/examine"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -88,7 +89,7 @@ func (c *checkCommand) checkReports(path string) error {
 // askHosts collects the faults of each host. The manifest is loaded and sent only if its name depends on the host.
 func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, end exit.Ending) {
 	name := cmp.Or(c.Name, operator.PeekName(path))
-	r := relayed{mode: "check", manifest: path, values: c.valueFlags, format: c.Output, noManifest: name != "" || c.Declaring != ""}
+	r := relayed{mode: mode.Check, manifest: path, values: c.valueFlags, format: c.Output, noManifest: name != "" || c.Declaring != ""}
 	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
 		remote.Collect = operator.CollectFaults(&site)
 		if c.Name == "" && c.Declaring == "" {
@@ -105,12 +106,12 @@ func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.
 		name = examine.FindDeclaring(world.StateDir, c.Declaring)
 	}
 	if c.Declaring != "" && name == "" {
-		report := newReport("check", path)
+		report := newReport(mode.Check, path)
 		fault := examine.NewUnapplied(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
 		h := health.Faults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
 		return health.SiteFaults{Hosts: []health.Faults{h}}, exit.Ending{}
 	}
-	o := a.openState(stateQuery{mode: "check", path: path, name: name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Check, path: path, name: name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
 		return health.SiteFaults{}, o.end
 	}

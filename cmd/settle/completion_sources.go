@@ -5,6 +5,7 @@ import (
 	"os"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 )
 
@@ -56,7 +57,7 @@ func (a *app) loadTyped(cl *complete.CommandLine, need project.Need) []*project.
 		if path = complete.ExpandHome(path); !isRegularFile(path) {
 			continue
 		}
-		if l := a.load(context.Background(), path, project.LoadOptions{Mode: "list", Needs: need, Values: in}); l.Refused == nil {
+		if l := a.load(context.Background(), path, project.LoadOptions{Mode: mode.List, Needs: need, Values: in}); l.Refused == nil {
 			list = append(list, l)
 		}
 	}

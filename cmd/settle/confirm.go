@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -30,7 +31,7 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 // asPlan returns the plan that comes before an apply.
 func (j *job) asPlan() *job {
 	plan := *j
-	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
+	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = mode.Plan, true, false, nil
 	return &plan
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -57,10 +58,10 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	if c.All || c.Undo {
 		path, ref = c.What, ""
 	}
-	if endings := a.relay(c.hostFlags, relayed{mode: "forget", manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Forget, manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
 		return endings
 	}
-	o := a.openState(stateQuery{mode: "forget", path: path, format: "text", dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Forget, path: path, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}

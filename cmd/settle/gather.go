@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -46,7 +47,7 @@ func (c *gatherCommand) run(a *app) []exit.Ending {
 	if err := c.findHosts(); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
-	r := relayed{mode: "gather", manifest: c.Manifest, format: c.Output, values: c.valueFlags}
+	r := relayed{mode: mode.Gather, manifest: c.Manifest, format: c.Output, values: c.valueFlags}
 	return []exit.Ending{a.runRelayed(c.hostFlags, r, func(remote *operator.Command) { remote.Gather = &operator.Gather{Check: c.Check} })}
 }
 
@@ -84,7 +85,7 @@ func (c *gatherCommand) answer(a *app) exit.Ending {
 	if refused := refuseWrongMachine(a.guest); refused != nil {
 		return a.printRefusal(refused)[0]
 	}
-	o := project.LoadOptions{Mode: "gather", World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
+	o := project.LoadOptions{Mode: mode.Gather, World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
 	l := &project.Loaded{}
 	l.Source.Inputs = o.Inputs
 	if c.Manifest != "" {

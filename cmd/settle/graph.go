@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -33,7 +34,7 @@ Examples:
 }
 
 func (c *graphCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "graph"}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Graph}, c.valueFlags)
 	e := exit.Ending{Report: &l.Report}
 	var loops [][]int
 	if l.Refused != nil && l.Refused.Code == exit.Invalid && l.Source.Bytes != nil { // an abandoned manifest has no source

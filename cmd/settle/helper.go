@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/helpertest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -73,7 +74,7 @@ func (*helperTestCommand) Help() string {
 }
 
 func (c *helperInputCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "helper", World: new(run.Request).World()}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Helper, World: new(run.Request).World()}, c.valueFlags)
 	if l.Refused == nil {
 		r, refused := findProvision(l.Manifest, c.Only)
 		if refused == nil {
@@ -170,7 +171,7 @@ func (c *helperTestCommand) Validate() error {
 }
 
 func (c *helperTestCommand) run(a *app) []exit.Ending {
-	r := newReport("helper test", c.Helper)
+	r := newReport(mode.HelperTest, c.Helper)
 	h, refused := c.helper(r.Run)
 	if refused != nil {
 		return a.printRefusal(refused)

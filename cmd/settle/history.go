@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
@@ -52,10 +53,10 @@ Examples:
 }
 
 func (c *historyCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "history", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.History, manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	o := a.openState(stateQuery{mode: "history", path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.History, path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
 	snap, _, _ := a.readState(o)
 	if snap == nil {
 		return []exit.Ending{o.end}
@@ -109,10 +110,10 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	if c.Manifest == "" && slices.Contains(argfiles.Extensions, filepath.Ext(c.Run)) { // the only argument is a manifest
 		c.Run, c.Manifest = "last", c.Run
 	}
-	if endings := a.relay(c.hostFlags, relayed{mode: "show", manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Show, manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {
 		return endings
 	}
-	o := a.openState(stateQuery{mode: "show", path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Show, path: c.Manifest, needs: project.NeedsName, format: c.Output, dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}

@@ -28,24 +28,25 @@ var rooms = map[string][]string{
 	"manifests": {"model"},
 	"resources": {"model", "providers"},
 
-	"cmd/internal/exit":       {"model", "providers"},
+	"cmd/internal/exit":       {"model", "providers", "cmd/internal/mode"},
 	"cmd/internal/signals":    {"providers"},
 	"cmd/internal/bounded":    {},
+	"cmd/internal/mode":       {},
 	"cmd/internal/catalogue":  {},
 	"cmd/internal/git":        {"model"},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
-	"cmd/internal/runinfo":    {"model", "cmd/internal/exit"},
+	"cmd/internal/runinfo":    {"model", "cmd/internal/exit", "cmd/internal/mode"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
 	// Of the packages below run, a project uses only these four, which know nothing of a run.
 	"cmd/internal/project": {
-		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded",
+		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded", "cmd/internal/mode",
 		"cmd/internal/run/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
 	},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo", "cmd/internal/health"},
-	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo", "cmd/internal/health"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/health": {
 		"model", "providers", "manifests", "resources", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo",
 		"cmd/internal/project", "cmd/internal/run/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",

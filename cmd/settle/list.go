@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -25,7 +26,7 @@ func (*listCommand) Help() string {
 }
 
 func (c *listCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "list"}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.List}, c.valueFlags)
 	run.SelectResources([]*project.Loaded{l}, c.selection())
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
@@ -40,21 +41,21 @@ func (a *app) load(ctx context.Context, path string, o project.LoadOptions) *pro
 		o.Guest = a.guest
 	}
 	l := project.Load(ctx, path, o)
-	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == "validate" && l.Files != nil {
+	if (preview.Payload != nil || preview.Warnings != nil) && o.Mode == mode.Validate && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}
 	return l
 }
 
 // newReport returns the report of a manifest of which nothing is known yet.
-func newReport(mode, path string) model.Report { return project.NewReport(version, mode, path) }
+func newReport(m mode.Mode, path string) model.Report { return project.NewReport(version, m, path) }
 
 // supplyHosts gives a manifest with hosts the values of its first host, for the commands that connect to none.
 // It refuses to run such a manifest here, when it has come through a pipe that the flags could not look into.
 func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) (p operator.Preview, refused *exit.Refusal) {
 	info, err := os.Stat(src.Identity)
-	isFile, isRun := err == nil && info.Mode().IsRegular(), o.Mode == "plan" || o.Mode == "apply"
-	if a.guest != nil || slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]string{"validate", "list", "graph"}, o.Mode) {
+	isFile, isRun := err == nil && info.Mode().IsRegular(), o.Mode == mode.Plan || o.Mode == mode.Apply
+	if a.guest != nil || slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]mode.Mode{mode.Validate, mode.List, mode.Graph}, o.Mode) {
 		return p, nil
 	}
 	switch head, hasHosts := operator.ReadHosts(src); {

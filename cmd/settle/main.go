@@ -20,6 +20,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -117,7 +118,7 @@ func (a *app) reportWithoutCommand(args []string, endings []exit.Ending) {
 	case !wantsOutput(args, "json"):
 		return
 	}
-	r := newReport("", "")
+	r := newReport(mode.None, "")
 	endings[0].Report = &r
 	endings[0].Finish()
 	a.print(format([]model.Report{r}, render.Options{}))

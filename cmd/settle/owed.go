@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
@@ -25,10 +26,10 @@ Examples:
 }
 
 func (c *owedCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "owed", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Owed, manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	o := a.openState(stateQuery{mode: "owed", path: c.Manifest, needs: project.NeedsResourcesOrName, format: c.Output, dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Owed, path: c.Manifest, needs: project.NeedsResourcesOrName, format: c.Output, dir: c.StateDir}, c.valueFlags)
 	whole := o.Excused == nil && !o.IsIncomplete
 	snap, memory, others := a.readState(o)
 	if snap == nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/providers/journal"
@@ -49,7 +50,7 @@ Examples:
 }
 
 func (c *pauseCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "pause", manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Pause, manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
 		return endings
 	}
 	me := state.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
@@ -66,7 +67,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 			return err
 		})
 	}
-	o := a.openState(stateQuery{mode: "pause", path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Pause, path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -96,7 +97,7 @@ func (*resumeCommand) Help() string {
 }
 
 func (c *resumeCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "resume", manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Resume, manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
 		return endings
 	}
 	if c.All {
@@ -105,7 +106,7 @@ func (c *resumeCommand) run(a *app) []exit.Ending {
 			return a.printResumed(was, err)
 		})
 	}
-	o := a.openState(stateQuery{mode: "resume", path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Resume, path: c.Manifest, needs: project.NeedsName, format: "text", dir: c.StateDir}, c.valueFlags)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}

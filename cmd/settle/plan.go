@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 )
 
@@ -45,7 +46,7 @@ func (c *planCommand) Validate() error {
 // run walks the manifests as apply does. Only the act differs, so a plan and its apply
 // decide alike.
 func (c *planCommand) run(a *app) []exit.Ending {
-	j := newJob("plan", c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j := newJob(mode.Plan, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
 	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
 	if c.Remote.IsRemote() {
 		return a.runRemote(j, &c.Remote, c.Manifests, false)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -11,15 +12,15 @@ import (
 
 // newPublisher returns the publisher for a command that makes reports. titled
 // says that it makes several.
-func (a *app) newPublisher(mode string, f reportFlags, titled bool) *publish.Publisher {
-	o := a.publishOptions(mode, f)
+func (a *app) newPublisher(m mode.Mode, f reportFlags, titled bool) *publish.Publisher {
+	o := a.publishOptions(m, f)
 	o.Titled = titled
 	return publish.New(o)
 }
 
-func (a *app) publishOptions(mode string, f reportFlags) publish.Options {
+func (a *app) publishOptions(m mode.Mode, f reportFlags) publish.Options {
 	return publish.Options{
-		Out: a.out, Err: a.err, Version: version, Mode: mode, Output: f.Output, CI: f.CI, Files: f.Report,
+		Out: a.out, Err: a.err, Version: version, Mode: m, Output: f.Output, CI: f.CI, Files: f.Report,
 		Quiet: a.Quiet, Verbose: a.Verbose, Color: a.color, Columns: a.columns,
 	}
 }

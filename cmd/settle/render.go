@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
@@ -33,10 +34,10 @@ Exits 0 when there is no problem, 65 when there are problems, 66 when a file can
 }
 
 func (c *renderCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "render", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Render, manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: "render", Strict: c.Strict}, c.valueFlags)
+	l := a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode.Render, Strict: c.Strict}, c.valueFlags)
 	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}

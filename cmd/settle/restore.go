@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/restore"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -44,7 +45,7 @@ func (c *restoreCommand) Validate() error {
 }
 
 func (c *restoreCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "restore", noManifest: true, values: valueFlags{vaultFlags: c.vaultFlags}, words: append([]string{c.Run}, c.Paths...)}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: mode.Restore, noManifest: true, values: valueFlags{vaultFlags: c.vaultFlags}, words: append([]string{c.Run}, c.Paths...)}); endings != nil {
 		return endings
 	}
 	dir, err := journal.Dir(c.StateDir, os.Getenv, os.Geteuid())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
@@ -23,9 +24,9 @@ type job struct {
 	unreadPlan *exit.Refusal  // why the file of --plan is none
 }
 
-func newJob(mode string, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
+func newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
 	return &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), Request: run.Request{
-		Mode: mode, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
+		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
 		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow,
@@ -39,7 +40,7 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
 	j.HasNextLogin = a.guest != nil && a.guest.HasNextLogin
-	if a.guest != nil && !a.guest.HasNextLogin && j.Mode == "plan" {
+	if a.guest != nil && !a.guest.HasNextLogin && j.Mode == mode.Plan {
 		j.LastingLogin = a.guest.Login().User()
 	}
 	o := j.LoadOptions(a.inputs(ctx, j.values, paths...))
@@ -87,7 +88,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) [
 			blocker = l
 		}
 	}
-	if !a.closeReports(show, &j.Request, all, endings) && j.Mode == "apply" {
+	if !a.closeReports(show, &j.Request, all, endings) && j.Mode == mode.Apply {
 		for i, l := range all {
 			if l.Refused == nil {
 				j.RecordLateError(ctx, l, endings[i])

@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
@@ -28,13 +29,13 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 	return []exit.Ending{c.Run(ctx)}
 }
 
-func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flags, values valueFlags) *operator.Command {
+func (a *app) newRemote(ctx context.Context, m mode.Mode, path string, f *operator.Flags, values valueFlags) *operator.Command {
 	in := a.inputs(ctx, values, append([]string{path}, f.Hosts...)...)
 	in.Elsewhere = nil // the file of hosts is no manifest, but may be standard input too
 	return &operator.Command{
-		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
+		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(m, path) },
 		Payload: payload.Options{
-			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
+			Path: path, Args: passFlags(a.commands(), m.String(), a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
 			Private: append(values.files(), in.Files...),
 		},
 	}
@@ -47,11 +48,12 @@ type hostFlags struct {
 
 // relayed is such a command.
 type relayed struct {
-	mode, manifest string
-	noManifest     bool     // it is about all manifests, so the manifest only names the hosts
-	words          []string // its arguments before the manifest
-	format         string   // of its output; "" without a choice
-	values         valueFlags
+	mode       mode.Mode
+	manifest   string
+	noManifest bool     // it is about all manifests, so the manifest only names the hosts
+	words      []string // its arguments before the manifest
+	format     string   // of its output; "" without a choice
+	values     valueFlags
 }
 
 // relay runs a command on the hosts that its flags or its manifest name. It returns nil for a command for this machine.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -99,7 +100,7 @@ func (a *app) serve() error {
 		b.serveRelayed(ctx, general, c)
 		return nil
 	}
-	report := newReport(g.Args[0], g.Site.Manifest)
+	report := newReport(mode.Parse(g.Args[0]), g.Site.Manifest)
 	var e exit.Ending
 	if report.Problems, e.Refused = g.Enter(b.inputs(ctx, values).Inputs); e.Refused == nil {
 		e = b.runCommand(nil, c)[0]
@@ -118,7 +119,7 @@ func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command)
 	var out, said strings.Builder
 	a.generalFlags, a.out = general, terminal.NewStream(&out)
 	a.err = terminal.NewConsole(&said, terminal.Options{Color: "never", Quiet: general.Quiet, Verbose: general.Verbose})
-	report := newReport(a.guest.Args[0], a.guest.Site.Manifest)
+	report := newReport(mode.Parse(a.guest.Args[0]), a.guest.Site.Manifest)
 	e := exit.Ending{Report: &report}
 	if _, e.Refused = a.guest.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
 		e = append(a.runCommand(nil, c), e)[0]

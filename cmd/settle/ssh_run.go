@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/providers/posix"
@@ -81,8 +82,8 @@ func (c *runCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	flags := &operator.Flags{Targets: c.Remote, Rollout: operator.Rollout{Pace: c.Pace}}
-	remote := a.newRemote(ctx, "run", cmp.Or(manifest, argfiles.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
-	remote.Publish = a.publishOptions("run", reportFlags{CI: "none"})
+	remote := a.newRemote(ctx, mode.Run, cmp.Or(manifest, argfiles.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
+	remote.Publish = a.publishOptions(mode.Run, reportFlags{CI: "none"})
 	remote.Format, remote.NoManifest, remote.Shell = c.Output, true, text
 	return []exit.Ending{remote.Run(ctx)}
 }

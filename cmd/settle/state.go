@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -22,7 +23,8 @@ type manifestState struct {
 
 // stateQuery says which state a command means, and how much of its manifest has to load.
 type stateQuery struct {
-	mode, path  string
+	mode        mode.Mode
+	path        string
 	name        string // of the flag, or ""; with a name, no manifest is read
 	needs       project.Need
 	format, dir string

@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/health/examine"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -77,7 +78,7 @@ func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, e
 	name := cmp.Or(c.Name, operator.PeekName(path))
 	_, missing := os.Stat(path)
 	needsManifest := name == "" || c.Output == "html" && missing == nil
-	r := relayed{mode: "status", manifest: path, values: c.valueFlags, format: c.Output, noManifest: !needsManifest}
+	r := relayed{mode: mode.Status, manifest: path, values: c.valueFlags, format: c.Output, noManifest: !needsManifest}
 	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
 		remote.Collect = operator.CollectStatus(&site)
 		remote.Payload.Args = append(remote.Payload.Args, "--name="+name)
@@ -87,7 +88,7 @@ func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, e
 
 // askMachine reads the status of this machine. The site has no host after a refusal.
 func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit.Ending) {
-	o := a.openState(stateQuery{mode: "status", path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
+	o := a.openState(stateQuery{mode: mode.Status, path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
 		return health.SiteStatus{}, o.end
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -79,15 +80,15 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 		return endings
 	}
 	if c.Yes {
-		return c.walk(a, "apply", q)
+		return c.walk(a, mode.Apply, q)
 	}
-	endings := c.walk(a, "plan", q)
+	endings := c.walk(a, mode.Plan, q)
 	plan := endings[0].Report
 	if c.DryRun || plan.Undo == nil || !a.askToApply(plan) {
 		return endings
 	}
 	q.Run = plan.Undo.Run
-	return c.walk(a, "apply", q)
+	return c.walk(a, mode.Apply, q)
 }
 
 // runRemote has the hosts of the flags or of the manifest undo their runs. It returns nil for this machine.
@@ -95,9 +96,9 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	if a.guest != nil || c.Name != "" {
 		return nil
 	}
-	mode, path := "apply", cmp.Or(c.Manifest, argfiles.DefaultManifest)
+	m, path := mode.Apply, cmp.Or(c.Manifest, argfiles.DefaultManifest)
 	if c.DryRun {
-		mode = "plan"
+		m = mode.Plan
 	}
 	flags := &operator.Flags{Targets: c.Remote, Rollout: c.Rollout}
 	if err := flags.Check([]string{path}, c.StateDir); err != nil {
@@ -108,27 +109,27 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	}
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
-	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{vaultFlags: c.vaultFlags})
+	remote := a.newRemote(ctx, mode.Undo, path, flags, valueFlags{vaultFlags: c.vaultFlags})
 	remote.Confirm, remote.Payload.IsLenient, remote.UndoesLast = !c.Yes && !c.DryRun, true, c.Run == ""
-	remote.Publish = a.publishOptions(mode, reportFlags{Output: c.Output, CI: "none"})
-	remote.Blank = func() model.Report { return newReport(mode, path) }
+	remote.Publish = a.publishOptions(m, reportFlags{Output: c.Output, CI: "none"})
+	remote.Blank = func() model.Report { return newReport(m, path) }
 	return []exit.Ending{remote.Run(ctx)}
 }
 
 // walk plans the undo, or makes it.
-func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending {
+func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
-	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
+	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
 	if a.guest != nil {
 		j.Gate = a.guest.OpenGate(false) // an undo asks no checks, and may go back to a run that failed too
 	}
-	l := project.FromName(newReport(mode, c.Name), c.Name, "")
+	l := project.FromName(newReport(m, c.Name), c.Name, "")
 	if c.Name == "" {
-		l = a.loadAlone(c.Manifest, project.LoadOptions{Mode: mode, Needs: project.NeedsNameLine}, valueFlags{})
+		l = a.loadAlone(c.Manifest, project.LoadOptions{Mode: m, Needs: project.NeedsNameLine}, valueFlags{})
 	}
 	ctx, stop := a.signals.Watch(context.Background(), grace)
 	defer stop()
-	show := a.newPublisher(mode, reportFlags{Output: c.Output, CI: "none"}, false)
+	show := a.newPublisher(m, reportFlags{Output: c.Output, CI: "none"}, false)
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, grace) })
 	defer a.signals.Announce(nil)
 	current := published(l)

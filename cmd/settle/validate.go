@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -47,7 +48,7 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
 	a.previewed = c.As
-	o := project.LoadOptions{Version: version, Mode: "validate", Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
+	o := project.LoadOptions{Version: version, Mode: mode.Validate, Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))
 	for i, path := range paths {
@@ -62,7 +63,7 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 		}
 		all = append(all, a.loadListed(ctx, found[i], o)...)
 	}
-	show := a.newPublisher("validate", c.reportFlags, len(all) > 1)
+	show := a.newPublisher(mode.Validate, c.reportFlags, len(all) > 1)
 	var endings []exit.Ending
 	for _, l := range all {
 		if l.Refused == nil {

@@ -3,6 +3,7 @@ package exit
 import (
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -43,7 +44,7 @@ func failsChecks(r *model.Report) bool {
 	switch {
 	case r == nil:
 		return false
-	case r.Mode != "apply":
+	case mode.Parse(r.Mode) != mode.Apply:
 		return r.CountFailedChecks() > 0 && r.Pending() == 0
 	}
 	needsForce := r.Undo != nil && slices.ContainsFunc(r.Undo.Stayed, func(s model.Stayed) bool { return s.NeedsForce })

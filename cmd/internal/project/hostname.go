@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
 	machine "github.com/settle-cm/settle/providers/facts"
@@ -35,7 +36,7 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 			return
 		}
 	}
-	if l.options.Mode == "plan" || l.options.Mode == "apply" {
+	if l.options.Mode == mode.Plan || l.options.Mode == mode.Apply {
 		advice := model.Advice{Message: "host.hostname and host.fqdn have the former name until the next run", Suggestion: "apply once more"}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: advice, Note: true})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
@@ -58,7 +59,7 @@ type Loaded struct {
 // LoadOptions say how to load a manifest.
 type LoadOptions struct {
 	Version  string // of settle
-	Mode     string
+	Mode     mode.Mode
 	Strict   bool
 	Refresh  []string // the resources of --refresh
 	World    resources.World
@@ -117,10 +118,10 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 		return l
 	}
 	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
-	if o.Needs.IsName() || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
+	if o.Needs.IsName() || slices.Contains([]mode.Mode{mode.Validate, mode.List, mode.Graph, mode.Owed, mode.Forget}, o.Mode) {
 		o.AllowMissingKey()
 	}
-	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == "validate"
+	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
@@ -157,10 +158,10 @@ func (l *Loaded) Decode(ctx context.Context) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
 		}
 	}
-	if os.Geteuid() == 0 && (o.Mode == "plan" || o.Mode == "apply") {
+	if os.Geteuid() == 0 && (o.Mode == mode.Plan || o.Mode == mode.Apply) {
 		warnings = append(warnings, warnOfExposed(m, slices.Concat(files.Paths, o.Files), l.Redactor.RedactPaths)...)
 	}
-	if o.Mode == "validate" || o.Mode == "plan" || o.Mode == "apply" {
+	if o.Mode == mode.Validate || o.Mode == mode.Plan || o.Mode == mode.Apply {
 		warnings = append(warnings, encrypted.NoteStale(slices.Concat(files.Paths, o.Files))...)
 		warnings = append(warnings, l.noteSubmodules(ctx)...)
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -85,14 +86,14 @@ func (l *Loaded) checkPeers(read *manifests.Result) model.Problems {
 		l.Shared = read.Shared
 	}
 	lacksHosts := l.Peers.FirstUse != model.Pos{} && l.Inventory().FactsFile == ""
-	switch mode := l.options.Mode; {
-	case lacksHosts && NeedsPeers(mode):
+	switch m := l.options.Mode; {
+	case lacksHosts && NeedsPeers(m):
 		return model.Problems{manifests.RefuseWithoutHosts(l.Peers.FirstUse)} // the others may follow from it
-	case len(l.Peers.Problems) > 0 && (mode == "validate" || mode == "render"):
+	case len(l.Peers.Problems) > 0 && (m == mode.Validate || m == mode.Render):
 		return slices.Concat(read.Problems, l.Peers.Problems).Sort()
 	}
 	return read.Problems
 }
 
 // NeedsPeers reports whether a command would give a wrong result without the facts of other hosts.
-func NeedsPeers(mode string) bool { return mode == "plan" || mode == "apply" || mode == "render" }
+func NeedsPeers(m mode.Mode) bool { return m == mode.Plan || m == mode.Apply || m == mode.Render }

@@ -6,17 +6,18 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
 
 // NewReport returns the report of a manifest of which nothing is known yet.
-func NewReport(version, mode, path string) model.Report {
+func NewReport(version string, m mode.Mode, path string) model.Report {
 	host, _ := os.Hostname() // a machine without a name has an empty one
 	now := time.Now().UTC().Truncate(time.Second)
 	return model.Report{
-		Schema: model.ReportSchema, Version: version, Mode: mode, Manifest: path,
+		Schema: model.ReportSchema, Version: version, Mode: m.String(), Manifest: path,
 		Run: NewID(now), Host: host, Started: now,
-		Summary: model.Summary{Plan: mode == "plan"},
+		Summary: model.Summary{Plan: m == mode.Plan},
 	}
 }
 

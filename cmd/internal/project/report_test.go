@@ -3,12 +3,14 @@ package project
 import (
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/mode"
 )
 
 func TestRunIDs(t *testing.T) {
 	seen := map[string]bool{}
 	for range 1000 {
-		r := NewReport("", "apply", "m.yaml")
+		r := NewReport("", mode.Apply, "m.yaml")
 		if seen[r.Run] {
 			t.Fatalf("%s is not unique", r.Run)
 		}

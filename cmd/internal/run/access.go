@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
@@ -87,7 +88,7 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	switch {
 	case list == nil:
 		return nil
-	case r.Machine == nil && os.Geteuid() != 0 && (r.Mode == "apply" || r.isRehearsal()):
+	case r.Machine == nil && os.Geteuid() != 0 && (r.Mode == mode.Apply || r.isRehearsal()):
 		return refuseUnprivileged(list)
 	case list.IsUnknown && !r.SkipGuards:
 		return refuseAccess(r.l, describeUnknown(list))

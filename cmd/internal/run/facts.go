@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -48,7 +49,7 @@ func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
 	}
 	snap, err := store.Read()
 	pause, _ := store.Paused(time.Now()) // the run reports an error
-	if err != nil || j.Mode == "apply" && j.saved == nil && (snap.Active != nil || pause != nil) {
+	if err != nil || j.Mode == mode.Apply && j.saved == nil && (snap.Active != nil || pause != nil) {
 		return memory, false
 	}
 	l.InputFiles.Load = store.ReadInputs

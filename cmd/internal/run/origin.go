@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
@@ -29,7 +30,7 @@ func (j *Request) describeRun(ctx context.Context, l *project.Loaded) journal.Ho
 // recordRefusal stores an apply that has ended before its first resource, for settle status. The run has its
 // error already, so one of storing it is not reported.
 func (r *run) recordRefusal(ctx context.Context) {
-	if r.Mode != "apply" || r.NoState {
+	if r.Mode != mode.Apply || r.NoState {
 		return
 	}
 	r.l.RecoverSource(ctx)
@@ -44,7 +45,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 	}
 	refused := model.RefusedRun{Error: report.Error, RunRecord: model.RunRecord{
 		Run: h.Run, Started: h.Since, DurationMS: report.DurationMS, User: h.User, Admin: h.Admin,
-		Mode: r.Mode, ExitCode: &report.ExitCode, RunOrigin: h.RunOrigin,
+		Mode: r.Mode.String(), ExitCode: &report.ExitCode, RunOrigin: h.RunOrigin,
 	}}
 	refused.WaitsSince = r.waitsSince
 	if len(report.Problems) > 0 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -34,7 +35,7 @@ func (j *Request) HoldToRest(saved *model.SavedPlan) {
 	j.Prune, j.PruneNow = saved.Prune, saved.Removal == orderOf[true]
 }
 
-func (j *Request) isRehearsal() bool { return j.Mode == "plan" && j.planned != nil }
+func (j *Request) isRehearsal() bool { return j.Mode == mode.Plan && j.planned != nil }
 
 // sumTerms returns the keyed sums of Terms.
 func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {

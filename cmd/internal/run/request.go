@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -21,7 +22,7 @@ import (
 
 // Request is an apply or a plan of one or several manifests. A field without a comment is the flag of its name.
 type Request struct {
-	Mode      string // apply or plan
+	Mode      mode.Mode // apply or plan
 	Selection model.Selection
 	Refresh   []string
 	Parallel  *int
@@ -94,7 +95,7 @@ func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 	j.loaded = all
 	for i, l := range all {
 		l.Facts.SkipCommands = j.SkipGuards
-		if i == 0 || j.Mode == "plan" { // an earlier manifest may change the facts of a later one
+		if i == 0 || j.Mode == mode.Plan { // an earlier manifest may change the facts of a later one
 			j.lookAhead(ctx, l)
 		}
 	}
@@ -129,7 +130,7 @@ func (j *Request) checkPermission(l *project.Loaded) {
 		user := r.Spec.About().User
 		switch {
 		case user == "", r.Off != "":
-		case j.Mode == "plan" && !j.isRehearsal():
+		case j.Mode == mode.Plan && !j.isRehearsal():
 			l.Report.Warnings = append(l.Report.Warnings, model.Problem{
 				Pos: r.Pos, ID: r.ID(), Property: "user", Advice: model.Advice{Message: fmt.Sprintf("apply has to be root to run it as %s", user)},
 			})

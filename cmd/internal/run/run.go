@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
@@ -102,7 +103,7 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 func (j *Request) newRun(l *project.Loaded, show Progress) *run {
 	shared := &scope.Run{
 		Project: l, World: j.World(), Progress: show,
-		IsPlan: j.Mode == "plan", Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == "apply",
+		IsPlan: j.Mode == mode.Plan, Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == mode.Apply,
 		HasSavedPlan: j.saved != nil, Planned: j.planned, Rollout: j.Rollout, HasNextLogin: j.HasNextLogin, Gate: j.Gate,
 	}
 	end := exit.Ending{Report: &l.Report, Began: time.Now(), Redact: shared.Redact}
@@ -132,7 +133,7 @@ func (r *run) open(ctx context.Context) bool {
 		l.Guards.Forget()
 	}
 	r.sumSources()
-	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
+	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Report.Warnings = append(l.Report.Warnings, resources.NoteLabels()...)
 	r.show.Inform(l.Manifest.PreMessage)
 	return true
@@ -179,7 +180,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	shown := s.ListReported()
 	watch := r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))
 	return engine.Options{
-		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply",
+		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,
 		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
 		Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
 	}
@@ -190,7 +191,7 @@ func (r *run) chooseAct(s *schedule.Schedule) engine.Act {
 	switch {
 	case r.isRehearsal():
 		return r.rehearse
-	case r.Mode == "plan":
+	case r.Mode == mode.Plan:
 		return engine.Preview
 	case r.saved == nil:
 		return engine.Apply
@@ -239,7 +240,7 @@ func (r *run) report(ctx context.Context) {
 	if r.state.locked != nil {
 		report.Backup, _ = backup.Measure(r.backupDir())
 	}
-	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
+	report.Summary = model.Summarize(r.Mode == mode.Plan, report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
@@ -249,7 +250,7 @@ func (r *run) report(ctx context.Context) {
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied = exit.AllDenied(r.results)
-	if r.Mode == "plan" && r.end.Denied {
+	if r.Mode == mode.Plan && r.end.Denied {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
 	r.reportGate()
@@ -280,7 +281,7 @@ func (r *run) isComplete() bool { return r.err == nil && r.end.Cause == nil && r
 // record saves a complete plan, or what an apply leaves for later runs, and closes the state.
 func (r *run) record() {
 	err := r.err
-	if r.Mode == "apply" {
+	if r.Mode == mode.Apply {
 		err = r.saveState()
 	} else if r.isComplete() {
 		err = r.savePlan()

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
@@ -40,7 +41,7 @@ func (r *run) describe() schedule.Input {
 	return schedule.Input{
 		Review: opts, Selected: l.Manifest, Done: r.done,
 		Unread: l.Facts.Unread, Blocked: l.Facts.Blocked, Waited: l.Facts.Waited, LastStates: r.state.LastStates,
-		IsPlan: r.Mode == "plan", IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
+		IsPlan: r.Mode == mode.Plan, IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
 		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.otherName,
 	}
 }

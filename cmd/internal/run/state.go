@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
@@ -51,7 +52,7 @@ func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
 	l.InputFiles.Load = func() []byte { return l.Store.ReadInputs() }
 	var m *memory
 	var refused *exit.Refusal
-	if r.Mode == "plan" {
+	if r.Mode == mode.Plan {
 		m, refused = r.readPlanState(store)
 	} else {
 		m, refused = lockState(ctx, r.Request, l, store, true)
@@ -170,7 +171,7 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 		return nil
 	}
 	run := l.Report.Run
-	if r.Mode == "plan" { // no later run can find it
+	if r.Mode == mode.Plan { // no later run can find it
 		run = ""
 	}
 	owed := model.OweAll(l.Whole, run)

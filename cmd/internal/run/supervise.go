@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
@@ -38,7 +39,7 @@ func (r *run) judgeAndUndo(ctx context.Context) {
 // manifest with these facts, or nil when it has read none.
 func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest) {
 	waits := func(c model.Check) bool { return c.Spec == nil }
-	if r.Mode == "plan" || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
+	if r.Mode == mode.Plan || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
 		return nil
 	}
 	done, next := map[string]model.Result{}, *r.l

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
@@ -40,7 +41,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		r.end.Finish()
 		return r.end
 	}
-	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
+	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == mode.Plan)...)
 	l.Secrets = record.Secrets
 	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
@@ -55,7 +56,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	noteLockOut()
 	r.noteUnaskedChecks(results)
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
-	l.Report.Summary = model.Summarize(r.Mode == "plan", l.Report.Resources, 0)
+	l.Report.Summary = model.Summarize(r.Mode == mode.Plan, l.Report.Resources, 0)
 	l.Report.Summary.SetOwed(r.state.owed())
 	if r.state.locked != nil {
 		l.Report.Backup, _ = backup.Measure(r.backupDir())
@@ -79,7 +80,7 @@ func (r *run) noteUnaskedChecks(results []model.Result) {
 
 // watchAccess returns a function that warns if the caller has lost sudo since this call.
 func (r *run) watchAccess(ctx context.Context) (warn func()) {
-	if r.Mode == "plan" {
+	if r.Mode == mode.Plan {
 		return func() {}
 	}
 	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // an undo has not loaded the manifest
@@ -102,7 +103,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 		return nil, refused
 	}
 	store := l.Store
-	if r.Mode == "plan" {
+	if r.Mode == mode.Plan {
 		snap, err := store.Read()
 		if err != nil {
 			return nil, state.Refuse(err)

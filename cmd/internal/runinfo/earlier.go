@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -35,6 +36,6 @@ func (e *Earlier) AddTo(report *model.Report) {
 	}
 	owedTo := report.Summary.OwedTo
 	report.Summary = model.Summarize(false, report.Resources, report.Summary.Owed)
-	report.Summary.OwedTo, report.Mode, report.Continues = owedTo, "apply", e.Run
+	report.Summary.OwedTo, report.Mode, report.Continues = owedTo, mode.Apply.String(), e.Run
 	report.Started = report.Started.Add(-e.Took).Truncate(time.Second)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
@@ -39,7 +40,7 @@ func (c *Command) relay(ctx context.Context, run *rollout.Run, load *payload.Pay
 	results := make([]relayed, len(run.Outcomes))
 	for n, o := range run.Outcomes {
 		said := run.Outputs[n]
-		if load != nil && c.Publish.Mode == "show" {
+		if load != nil && c.Publish.Mode == mode.Show {
 			said.Out = redactStored(said.Out, c.Format, load.Redactor(&run.Hosts[n], true).Redact)
 		}
 		c.printMessages(&o, said.Err)

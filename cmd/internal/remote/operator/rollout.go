@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/rollout"
@@ -150,7 +151,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 		c.Gather.inventory = inv
 	}
 	c.Publish.JoinsConverged = model.JoinsConvergedHosts.In(inv.edition)
-	inv.isReversed = c.Payload.Args[0] == "undo" && c.Flags.Order == nil
+	inv.isReversed = mode.Parse(c.Payload.Args[0]) == mode.Undo && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
 	} else { // the rollout is for changes
@@ -158,7 +159,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
 	c.pace = c.batches
-	if c.Publish.Mode == "plan" && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
+	if c.Publish.Mode == mode.Plan && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
 		c.batches = rollout.Batches{}
 	}
 	return inv, refused

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
@@ -184,7 +185,7 @@ func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Probl
 		problems, refused = c.warn(load.FindDoubles(), true)
 		load.StopForVaults()
 	}
-	if refused == nil && (!c.Payload.IsLenient || c.Publish.Mode == "render") {
+	if refused == nil && (!c.Payload.IsLenient || c.Publish.Mode == mode.Render) {
 		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
 	}
 	return problems, refused

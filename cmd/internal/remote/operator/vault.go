@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -55,7 +56,7 @@ func FindManaged(manifest string) outside.Managed {
 
 // noteVaults names the vaults that stay closed, for the commands that do not check the inventory.
 func (c *Command) noteVaults(selected []hosts.Host) {
-	if c.Payload.IsLenient || c.Format != "" && c.Publish.Mode != "render" {
+	if c.Payload.IsLenient || c.Format != "" && c.Publish.Mode != mode.Render {
 		_, _ = c.warn(hosts.NoteVaults(selected), false) // notes refuse nothing
 	}
 }

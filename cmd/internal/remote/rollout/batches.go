@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -63,7 +64,7 @@ func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do 
 func (r *Run) wasTried(n int) bool {
 	o := &r.Outcomes[n]
 	isChange := func(c model.ResourceReport) bool { return c.Status == model.Changed && c.Type != runinfo.HookType }
-	return slices.ContainsFunc(o.Resources, isChange) || o.Mode != "apply" && o.Error == ""
+	return slices.ContainsFunc(o.Resources, isChange) || mode.Parse(o.Mode) != mode.Apply && o.Error == ""
 }
 
 func (r *Run) countFailures(batch []int, allowed int) {

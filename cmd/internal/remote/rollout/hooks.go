@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -103,7 +104,7 @@ func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport
 // concludeHooks runs after for a host that has ended well, and adds the hooks to its outcome.
 func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 	d := &r.drains[n]
-	if o.Mode == "plan" && !d.isBegun {
+	if mode.Parse(o.Mode) == mode.Plan && !d.isBegun {
 		r.planHooks(n, o)
 		return
 	}
@@ -172,7 +173,7 @@ func (r *Run) addHooks(o *runinfo.HostRun, before, after []model.ResourceReport)
 	o.Resources = slices.Concat(before, o.Resources, after)
 	o.Times = slices.Concat(make([]model.Times, len(before)), o.Times, make([]model.Times, len(after)))
 	owedTo := o.Summary.OwedTo
-	o.Summary = model.Summarize(o.Mode == "plan", o.Resources, o.Summary.Owed)
+	o.Summary = model.Summarize(mode.Parse(o.Mode) == mode.Plan, o.Resources, o.Summary.Owed)
 	o.Summary.OwedTo = owedTo
 	if r.Hooks.IsDetailed && o.ExitCode == exit.OK {
 		o.ExitCode = exit.Pending

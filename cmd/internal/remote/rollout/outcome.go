@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -53,7 +54,7 @@ func (r *Run) adopt(ctx context.Context, report *model.Report) {
 	bound := func(ms int64) int64 { return min(max(ms, 0), longest) }
 	blank := r.Blank()
 	report.Schema, report.Manifest, report.DurationMS = blank.Schema, blank.Manifest, bound(report.DurationMS)
-	if report.Mode != "plan" {
+	if mode.Parse(report.Mode) != mode.Plan {
 		report.Mode = blank.Mode
 	}
 	if report.Started = report.Started.UTC(); report.Started.Year() < 1970 || report.Started.Year() > 9000 {

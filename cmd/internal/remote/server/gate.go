@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 )
@@ -54,7 +55,7 @@ func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 
 // awaitRelease waits for the operator's command after. Without an answer it stays owed.
 func (g *Guest) awaitRelease(report *model.Report) {
-	if report.Mode == "plan" || !exit.IsSuccess(report.ExitCode) || !g.IsDrained() {
+	if mode.Parse(report.Mode) == mode.Plan || !exit.IsSuccess(report.ExitCode) || !g.IsDrained() {
 		return
 	}
 	if order, _ := g.link.current.Load().receive(g.signals); order.Release {

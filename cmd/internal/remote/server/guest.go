@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
@@ -188,7 +189,7 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 	g.link.SendReport(*plan, true)
 	answer, _ := g.link.Receive() // the end of the connection is no
 	if answer.Confirm {
-		g.Applies = g.Args[0] == "apply" // an undo leaves the site as the run had it
+		g.Applies = mode.Parse(g.Args[0]) == mode.Apply // an undo leaves the site as the run had it
 		g.enter()
 	}
 	return answer.Confirm

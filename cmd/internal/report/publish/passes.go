@@ -1,6 +1,7 @@
 package publish
 
 import (
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -40,7 +41,7 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 func (p *Publisher) beginWalk(m *model.Manifest) {
 	p.progress.Begin(len(m.Resources))
 	p.pipeline.begin(m)
-	if p.Mode == "apply" && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
+	if p.Mode == mode.Apply && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
 		p.text = render.NewRunningText(p.run.Report, m.Resources, p.textOptions())
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))

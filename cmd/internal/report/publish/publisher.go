@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -23,7 +24,7 @@ type Options struct {
 	Err *terminal.Console
 
 	Version string
-	Mode    string // plan, apply or validate
+	Mode    mode.Mode
 	Output  string // the format of standard output: text, json or jsonl
 	CI      string // auto, github, gitlab or none
 	Files   []File
@@ -122,7 +123,7 @@ func (p *Publisher) Begin(r Run) {
 	p.pass, p.text = pass{}, nil
 	p.files.begin(r.Manifest)
 	p.writeEvent(runinfo.Event{
-		Type: runinfo.EventRunStarted, Run: r.Report.Run, Mode: p.Mode,
+		Type: runinfo.EventRunStarted, Run: r.Report.Run, Mode: p.Mode.String(),
 		Manifest: r.Report.Manifest, Name: r.Report.Name,
 	})
 }
@@ -209,7 +210,7 @@ func (p *Publisher) showsTableLater() bool {
 // printProgress writes a log line for a resource that has finished, unless the reader of
 // the log gets the text report too.
 func (p *Publisher) printProgress(r *model.ResourceReport) {
-	if !p.Err.Progress || p.Mode != "apply" || p.Output == "text" && p.Err.Terminal == (p.Columns > 0) {
+	if !p.Err.Progress || p.Mode != mode.Apply || p.Output == "text" && p.Err.Terminal == (p.Columns > 0) {
 		return
 	}
 	line := render.ResultLine(r)
@@ -288,7 +289,7 @@ func (p *Publisher) textOptions() render.Options {
 // PrintProblems writes to standard error why a manifest was not run. The problems
 // that validate finds are its result, and on standard output already.
 func PrintProblems(c *terminal.Console, r *model.Report, quiet bool) {
-	if r.Mode != "validate" && len(r.Problems) > 0 {
+	if mode.Parse(r.Mode) != mode.Validate && len(r.Problems) > 0 {
 		o := render.Options{Color: c.Color, Excerpts: c.Terminal}
 		for _, problem := range r.Problems {
 			c.PrintText(render.ProblemText(problem, o))
@@ -299,7 +300,7 @@ func PrintProblems(c *terminal.Console, r *model.Report, quiet bool) {
 			}
 		}
 	}
-	if r.Error != "" && (r.Mode != "validate" || len(r.Problems) == 0) {
+	if r.Error != "" && (mode.Parse(r.Mode) != mode.Validate || len(r.Problems) == 0) {
 		c.PrintError(render.WrapMessage(r.Error, len("settle: "), c.Columns))
 	}
 }

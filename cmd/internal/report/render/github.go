@@ -6,6 +6,7 @@ import (
 	"iter"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
@@ -165,7 +166,7 @@ func Outputs(reports []model.Report) []byte {
 	}
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "changed=%d\nfailed=%d\n", changed, failed)
-	if len(reports) > 0 && reports[0].Mode == "plan" && unknown == 0 {
+	if len(reports) > 0 && mode.Parse(reports[0].Mode) == mode.Plan && unknown == 0 {
 		fmt.Fprintf(&b, "pending=%d\nhas_changes=%t\n", pending, pending > 0)
 	}
 	return b.Bytes()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
@@ -41,17 +42,17 @@ func HostsMarkdown(runs []runinfo.HostRun) []byte {
 
 // hostsHeadline returns the overall result, the manifest's name and the counts of hosts.
 func hostsHeadline(runs []runinfo.HostRun, converged int) string {
-	emblem, mode, name := "✅", "plan", ""
+	emblem, command, name := "✅", mode.Plan.String(), ""
 	for i := range runs {
 		if outcomeColor(&runs[i].Report) == red {
 			emblem = "❌"
 		}
-		if runs[i].Mode != "plan" { // a host with nothing to confirm reports its plan
-			mode = runs[i].Mode
+		if mode.Parse(runs[i].Mode) != mode.Plan { // a host with nothing to confirm reports its plan
+			command = runs[i].Mode
 		}
 		name = cmp.Or(name, runs[i].Name)
 	}
-	text := fmt.Sprintf("%s settle %s %s: %d hosts", emblem, mode, code(cmp.Or(name, runs[0].Manifest)), len(runs))
+	text := fmt.Sprintf("%s settle %s %s: %d hosts", emblem, command, code(cmp.Or(name, runs[0].Manifest)), len(runs))
 	if converged > 0 {
 		text += fmt.Sprintf(", %d with nothing to do", converged)
 	}
@@ -65,7 +66,7 @@ func hostResult(r *model.Report) string {
 		parts[0] = "❌"
 	}
 	switch {
-	case len(r.Resources) > 0 && r.Mode != "plan":
+	case len(r.Resources) > 0 && mode.Parse(r.Mode) != mode.Plan:
 		parts = append(parts, applyCounts(r)+owedText(r)+checkCounts(r))
 	case len(r.Resources) > 0 || r.Error == "":
 		parts = append(parts, summaryLine(r))
@@ -171,7 +172,7 @@ func convergedLine(runs []runinfo.HostRun) string {
 	if len(runs) > hostsListed {
 		who = fmt.Sprintf("%d hosts", len(runs))
 	}
-	if runs[0].Mode == "plan" {
+	if mode.Parse(runs[0].Mode) == mode.Plan {
 		what = "nothing to do"
 	}
 	if slices.Min(totals) < slices.Max(totals) {

@@ -5,6 +5,7 @@ import (
 	"html"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -149,7 +150,7 @@ func headlineText(r *model.Report) string {
 	switch {
 	case len(r.Problems) > 0:
 		counts = ": " + model.CountNoun(len(r.Problems), "problem")
-	case len(r.Resources) > 0 && r.Mode == "plan":
+	case len(r.Resources) > 0 && mode.Parse(r.Mode) == mode.Plan:
 		counts = ": " + planCounts(r) + checkCounts(r)
 	case len(r.Resources) > 0:
 		counts = ": " + applyCounts(r) + checkCounts(r)

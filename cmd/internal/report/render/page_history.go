@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -66,7 +67,7 @@ func (index *pageIndex) addRuns(name string, runs []runinfo.PastRun, first, room
 // newSummaryRun returns report n of a page from the record of a run alone, and says why
 // it lists no resources.
 func newSummaryRun(name string, r *runinfo.PastRun, n int) pageRun {
-	p := newPageRun(&model.Report{Mode: "apply", Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
+	p := newPageRun(&model.Report{Mode: mode.Apply.String(), Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
 	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(describeRunUser(&r.RunRecord))}, {"result", endOfRun(&r.RunRecord)}}
 	switch {
 	case r.Refusal != "":

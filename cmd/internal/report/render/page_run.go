@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -146,13 +147,13 @@ func verdict(r *model.Report) (words, tone string) {
 		return "not run", "bad"
 	case n[model.Interrupted]+n[model.NotReached] > 0:
 		return "interrupted", "bad"
-	case r.Mode == "validate":
+	case mode.Parse(r.Mode) == mode.Validate:
 		return "valid", "run"
 	case n[model.Deferred] > 0:
 		return fmt.Sprintf("%d deferred", n[model.Deferred]), "off"
 	case countDueRemovals(r) > 0:
 		return fmt.Sprintf("%d to do, %d of them to remove", r.Pending(), countDueRemovals(r)), "remove"
-	case r.Mode == "plan" && r.Pending() > 0:
+	case mode.Parse(r.Mode) == mode.Plan && r.Pending() > 0:
 		return fmt.Sprintf("%d to do", r.Pending()), "run"
 	case n[model.Changed] > 0:
 		return fmt.Sprintf("%d changed", n[model.Changed]), "change"
@@ -334,7 +335,7 @@ func (p *pageRun) splitResources() {
 		n = changed
 	}
 	title := "Resources"
-	if p.Mode == "plan" {
+	if mode.Parse(p.Mode) == mode.Plan {
 		title = "What apply would do"
 	}
 	p.First = pageList{p.Key + "-list", title, p.Resources[:n]}

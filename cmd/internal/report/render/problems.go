@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
@@ -66,7 +67,7 @@ func allWarnings(r *model.Report) []model.Problem {
 // and all others.
 func splitWarnings(r *model.Report) (run, others []model.Problem) {
 	for _, w := range allWarnings(r) {
-		if w.Line == 0 && w.File != "" && w.ID == "" && r.Mode != "validate" {
+		if w.Line == 0 && w.File != "" && w.ID == "" && mode.Parse(r.Mode) != mode.Validate {
 			run = append(run, w)
 		} else {
 			others = append(others, w)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -14,15 +15,15 @@ import (
 // summaryLine returns the line that sums a report up.
 func summaryLine(r *model.Report) string {
 	switch {
-	case r.Mode == "validate" && r.Summary.Total == 0:
+	case mode.Parse(r.Mode) == mode.Validate && r.Summary.Total == 0:
 		return "valid: no resources"
-	case r.Mode == "validate":
+	case mode.Parse(r.Mode) == mode.Validate:
 		return "valid: " + model.CountNoun(r.Summary.Total, "resource")
 	case r.Summary.Total == 0 && r.Undo != nil:
 		return "nothing changed" + owedText(r) + checkCounts(r)
 	case r.Summary.Total == 0:
 		return "no resources" + owedText(r) + checkCounts(r)
-	case r.Mode == "plan":
+	case mode.Parse(r.Mode) == mode.Plan:
 		return planCounts(r) + owedText(r) + checkCounts(r)
 	}
 	return applySummary(r)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -108,7 +109,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	if o.Ignored {
 		line.color = yellow
 	}
-	planned := r.Mode == "plan"
+	planned := mode.Parse(r.Mode) == mode.Plan
 	if o.Description != "" && (planned || opts.Verbose) {
 		line.below = append(line.below, opts.paint(faint, escape.Text(o.Description)))
 	}

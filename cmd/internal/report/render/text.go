@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
@@ -35,7 +36,7 @@ func (t *textReport) report(r *model.Report) {
 		return
 	}
 	valid := len(r.Problems) == 0
-	if r.Error != "" && len(r.Resources) == 0 && (valid || r.Mode != "validate") {
+	if r.Error != "" && len(r.Resources) == 0 && (valid || mode.Parse(r.Mode) != mode.Validate) {
 		return // nothing ran: the caller writes the reason to standard error
 	}
 	t.title(r)
@@ -85,7 +86,7 @@ func (t *textReport) results(r *model.Report) {
 	t.failures(r)
 	t.undo(r)
 	summary := summaryLine(r)
-	if t.Verbose && r.Mode == "plan" && len(r.Resources) > 0 {
+	if t.Verbose && mode.Parse(r.Mode) == mode.Plan && len(r.Resources) > 0 {
 		t.legend()
 		summary += stateText(r)
 	}
@@ -179,7 +180,7 @@ func (t *textReport) warnings(r *model.Report, list []model.Problem) {
 		return
 	}
 	o := t.Options
-	o.Excerpts = o.Excerpts && r.Mode == "validate" // a run has enough other lines to read
+	o.Excerpts = o.Excerpts && mode.Parse(r.Mode) == mode.Validate // a run has enough other lines to read
 	for _, w := range list {
 		t.line("%s", WarningText(w, o))
 	}
@@ -333,7 +334,7 @@ func (t *textReport) field(label string, lines []string) {
 // howToShowAll returns the command that shows all details without running anything again,
 // or the flag for the next time.
 func howToShowAll(r *model.Report) string {
-	if r.State.Dir != "" && r.Mode == "apply" && r.Manifest != "-" { // the run is stored
+	if r.State.Dir != "" && mode.Parse(r.Mode) == mode.Apply && r.Manifest != "-" { // the run is stored
 		return strings.TrimSuffix("settle show -v "+escape.Text(r.Manifest), " settle.yaml")
 	}
 	return "-v"

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
@@ -81,7 +82,7 @@ const slowPlan = time.Second
 // because most bars are too narrow for a label.
 func drawTimeline(r *model.Report, target func(n int) string) string {
 	bars, end, short, fast := selectBars(r)
-	if len(bars) == 0 || r.Mode == "plan" && end < slowPlan {
+	if len(bars) == 0 || mode.Parse(r.Mode) == mode.Plan && end < slowPlan {
 		return ""
 	}
 	var b strings.Builder

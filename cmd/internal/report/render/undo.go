@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
@@ -90,7 +91,7 @@ func nameAsWritten(r *model.Report, id string) string {
 
 // introduceNotUndone begins a line that names what an undo leaves.
 func introduceNotUndone(r *model.Report) string {
-	if r.Mode == "plan" {
+	if mode.Parse(r.Mode) == mode.Plan {
 		return "would not undo: "
 	}
 	return "not undone: "
@@ -145,7 +146,7 @@ func undoLines(r *model.Report) (lines []string) {
 			lines = append(lines, "former accounts, keys or rules of sudo are in force again: "+strings.Join(u.Readmitted, ", "))
 		}
 		if len(u.Secrets) > 0 {
-			verb := map[bool]string{false: "restored", true: "would restore"}[r.Mode == "plan"]
+			verb := map[bool]string{false: "restored", true: "would restore"}[mode.Parse(r.Mode) == mode.Plan]
 			lines = append(lines, verb+" with the secrets from before the run: "+strings.Join(u.Secrets, ", "))
 		}
 		lines = append(lines, listWaysOn(r)...)
@@ -241,11 +242,11 @@ func hasUndoneNothing(r *model.Report) bool {
 func undoResult(r *model.Report) string {
 	switch {
 	case r.IsUndone():
-	case hasUndoneNothing(r) && r.Mode == "plan":
+	case hasUndoneNothing(r) && mode.Parse(r.Mode) == mode.Plan:
 		return "would undo nothing of run " + r.Undo.Run
 	case hasUndoneNothing(r):
 		return "nothing was undone of run " + r.Undo.Run
-	case r.Mode == "plan":
+	case mode.Parse(r.Mode) == mode.Plan:
 		return "would undo: run " + r.Undo.Run
 	default:
 		return undoVerb(r) + ": run " + r.Undo.Run

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
@@ -53,7 +54,7 @@ func (s server) findOpenings(_ context.Context, q model.OpeningQuery) (found mod
 // apply is that of a site, with the further words admins, others and allow.
 func (s server) apply(words string) string {
 	s.t.Helper()
-	request := &run.Request{Mode: "apply", StateDir: filepath.Join(s.dir, "state"), Keep: 1, Machine: &lockout.Machine{
+	request := &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state"), Keep: 1, Machine: &lockout.Machine{
 		TestAccess: s.testAccess, FindOpenings: s.findOpenings,
 		Survey: func(context.Context, []string) model.AccessSurvey { return model.AccessSurvey{} },
 	}}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
@@ -55,7 +56,7 @@ type site struct {
 // apply runs a manifest of some words, which may also be flags, and tells what has come of it.
 func (s site) apply(words string) string {
 	s.t.Helper()
-	request := &run.Request{Mode: "apply", StateDir: filepath.Join(s.dir, "state"), Keep: 1}
+	request := &run.Request{Mode: mode.Apply, StateDir: filepath.Join(s.dir, "state"), Keep: 1}
 	resources, declared := "resources:\n  - file: []\n", "checks:\n"
 	for word := range strings.FieldsSeq(words) {
 		switch name, value, _ := strings.Cut(word, "="); {
@@ -93,7 +94,7 @@ func (s site) setFlag(request *run.Request, name, value string) {
 	case "--undo":
 		request.Undo = model.UndoMode(value)
 	case "--plan":
-		request.Mode = "plan"
+		request.Mode = mode.Plan
 	case "--ssh":
 		request.Login = login{s.dir}
 		request.Rollout = time.Now()
