@@ -2,6 +2,7 @@ package model
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -117,6 +118,8 @@ type CheckReport struct {
 	// IsEdited says that the check fails in its new form before the run too. Before and AfterUndo are
 	// then the answers of its former form.
 	IsEdited bool `json:"edited,omitempty"`
+	// IsEarly says that a plan has asked the check of an instance that does not exist yet. People are not told that it fails.
+	IsEarly bool `json:"-"`
 }
 
 // CountFailedChecks returns how many checks of the report have failed.
@@ -127,4 +130,21 @@ func (r *Report) CountFailedChecks() (n int) {
 		}
 	}
 	return n
+}
+
+// ListEarlyChecks returns the ids of the checks with IsEarly.
+func (r *Report) ListEarlyChecks() (ids []string) {
+	for i := range r.Checks {
+		if r.Checks[i].IsEarly {
+			ids = append(ids, r.Checks[i].ID)
+		}
+	}
+	return ids
+}
+
+// MarkEarlyChecks reverses ListEarlyChecks for a report that was read from JSON.
+func (r *Report) MarkEarlyChecks(ids []string) {
+	for i := range r.Checks {
+		r.Checks[i].IsEarly = slices.Contains(ids, r.Checks[i].ID)
+	}
 }

@@ -147,9 +147,11 @@ type Resource struct {
 	IsHandler              bool       // it stands under the handlers of a type
 	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
 	Footprint              Footprint
-	Instances              []string // ids of the instances that it is part of, each before those within it
-	Sharing                *Sharing // nil unless instances with different requirements share it
-	Verbs                  Verbs    // of its type
+	Instances              []string      // ids of the instances that it is part of, each before those within it
+	Role                   *RoleInstance // the first role that declares it; nil when the manifest declares it itself
+	Defaults               []string      // of a type with a program: the properties that its declaration leaves out
+	Sharing                *Sharing      // nil unless instances with different requirements share it
+	Verbs                  Verbs         // of its type
 	Spec                   Spec
 }
 
@@ -376,6 +378,7 @@ type Decision struct {
 	// FormerDiff is Diff as a release showed it, with lines that are hidden now, or "". Only its sum is used, for the saved plans of that release.
 	FormerDiff string
 	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
+	Brief      Brief    // a type sets only Diff and Alters
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

@@ -39,6 +39,7 @@ type ResourceReport struct {
 	// Gauges are the values that its type has read for the metrics.
 	Gauges       map[string]float64 `json:"metrics,omitempty"`
 	Presentation `json:"-"`
+	Brief        Brief `json:"-"`
 }
 
 // Declaration is the part of a resource object that comes from the manifest alone.
@@ -82,6 +83,11 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	if HasCause(result.Causes, CauseChangedOutside) {
 		report.OutsideSince = result.LastRun
 	}
+	report.Brief = result.Brief
+	report.Brief.Defaults = r.Defaults
+	if r.Role != nil {
+		report.Brief.Role = *r.Role
+	}
 	report.Verb = r.Verbs.choose(result.Action)
 	if about.Check {
 		report.Action = ActionCheck
@@ -103,7 +109,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 
 // redactAll replaces the texts of a sensitive resource.
 func (r *ResourceReport) redactAll() {
-	for _, text := range []*string{&r.Command, &r.Output, &r.Diff} {
+	for _, text := range []*string{&r.Command, &r.Output, &r.Diff, &r.Brief.Diff} {
 		if *text != "" {
 			*text = redacted
 		}

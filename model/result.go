@@ -50,6 +50,7 @@ type Findings struct {
 	Finally func() string // as in Effect
 
 	Reversal *Reversal // as in Decision
+	Brief    Brief     // that of Decision, and what a preview adds
 	// IsAmended says that the result is told a second time, and only has more notes or warnings.
 	IsAmended bool
 }

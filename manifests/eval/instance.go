@@ -152,6 +152,16 @@ func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
 	return e.evaluateVariable(e.vars.find(s, name))
 }
 
+// Peek returns the value that an instance was given for a variable, and does not count as a use of it.
+// It returns nil for a secret, and for a value that is wrong or not known.
+func (s *Scope) Peek(name string) any {
+	v := s.vars[name]
+	if v == nil || v.secret || v.wrong {
+		return nil
+	}
+	return v.value
+}
+
 // Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.
 func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 

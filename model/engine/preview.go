@@ -187,8 +187,13 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 		if isWaiting || isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // it may lack an account or a service too
 			makers = t.awaited
 		}
+		words := cmp.Or(unready.Words, err.Error())
 		for _, id := range makers {
-			dependOn(o, id, fmt.Sprintf("known after %s; now: %s", model.ListPaths(makers), cmp.Or(unready.Words, err.Error())))
+			dependOn(o, id, fmt.Sprintf("known after %s; now: %s", model.ListPaths(makers), words))
+			o.Brief.Awaits = makers[0]
+		}
+		if len(d.Lacks) == 0 {
+			o.Brief.Error = words
 		}
 	case len(d.Guards) > 0:
 		dependOn(o, maker, fmt.Sprintf("depends on %s after %s runs; %s", d.Guards[len(d.Guards)-1].Property, maker, err))

@@ -61,14 +61,25 @@ func (j *Journal) Finish(report *model.Report, keep int) error {
 // are not part of the document that users get.
 type storedReport struct {
 	model.Report
-	Times []model.Times `json:"times,omitempty"`
+	Times  []model.Times          `json:"times,omitempty"`
+	Briefs map[string]model.Brief `json:"briefs,omitempty"` // of the changed resources, by id
+}
+
+func newStoredReport(report *model.Report) storedReport {
+	stored := storedReport{*report, report.Times, map[string]model.Brief{}}
+	for i := range report.Resources {
+		if o := &report.Resources[i]; o.Status == model.Changed && len(o.Instances) > 0 {
+			stored.Briefs[o.ID] = o.Brief
+		}
+	}
+	return stored
 }
 
 func (s Store) reportFile(run string) string { return filepath.Join(s.Locate(runsDir), run+".json") }
 
 func (j *Journal) saveReport(report *model.Report) error {
 	path := j.store.reportFile(j.self.Run)
-	text, err := json.Marshal(storedReport{*report, report.Times})
+	text, err := json.Marshal(newStoredReport(report))
 	if err != nil {
 		return fmt.Errorf("encode report: %w", err)
 	}
@@ -197,5 +208,8 @@ func (s Store) report(run string) (*model.Report, error) {
 		return nil, &Error{fmt.Sprintf("report is damaged: %s: %v; remove the file, it is only history", path, err), err}
 	}
 	stored.Report.Times = stored.Times
+	for i := range stored.Resources {
+		stored.Resources[i].Brief = stored.Briefs[stored.Resources[i].ID]
+	}
 	return &stored.Report, nil
 }

@@ -81,6 +81,7 @@ func (c *checking) decide(ctx context.Context) error {
 		return err
 	}
 	d.Hedged, d.Diff = v.index.stale == sourcesChanged || v.blind == pinsChange, diff(append(slices.Clone(done.steps), listSteps(c.r.selectShown(c.m, t.changes))...))
+	d.Brief = c.r.abridge(c.m, done.steps, c.r.selectShown(c.m, t.changes))
 	d.Foreseen = !d.Hedged && !d.MayChange && c.r.source == nil && !c.willChange("/etc/apt") && !c.willChange("/etc/dnf")
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {

@@ -2,6 +2,7 @@ package pkg
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -21,6 +22,46 @@ func listSteps(changes []packages.Change) []string {
 		}
 	}
 	return steps
+}
+
+// abridge returns the diff of a transaction with one line for the dependencies that it installs or upgrades.
+// done has the steps that another resource has taken for this one.
+func (r *resource) abridge(m Manager, done []string, changes []packages.Change) (brief model.Brief) {
+	var listed []packages.Change
+	var added, upgraded []string
+	for _, c := range changes {
+		brief.Alters = brief.Alters || c.Old != ""
+		switch {
+		case c.New == "" || r.names(m, c.Name):
+			listed = append(listed, c)
+		case c.Old == "":
+			added = append(added, c.Name)
+		case isUpgrade(m, c):
+			upgraded = append(upgraded, c.Name)
+		default:
+			listed = append(listed, c)
+		}
+	}
+	if len(added)+len(upgraded) > 1 {
+		brief.Diff = diff(slices.Concat(done, listSteps(listed), []string{describeDependencies(added, upgraded)}))
+	}
+	return brief
+}
+
+// isUpgrade reports whether a change replaces a version that was installed whole by a later one.
+func isUpgrade(m Manager, c packages.Change) bool {
+	return c.Old != halfWay(c.New) && m.Compare(c.Old, c.New) < 0
+}
+
+// describeDependencies returns the line of a diff for the packages that come along.
+func describeDependencies(added, upgraded []string) string {
+	switch {
+	case len(upgraded) == 0:
+		return "+ with " + model.ListPaths(added)
+	case len(added) == 0:
+		return "~ with upgrades of " + model.ListPaths(upgraded)
+	}
+	return "~ with " + model.ListPaths(added) + ", and upgrades of " + model.ListPaths(upgraded)
 }
 
 // listRemoved returns the packages that some changes remove.

@@ -39,7 +39,7 @@ func TopicOf(r *model.Report) string {
 		return "outsiders"
 	case r.Held != nil || r.Undo != nil:
 		return "undo-guide"
-	case r.CountFailedChecks() > 0:
+	case r.CountFailedChecks() > len(r.ListEarlyChecks()):
 		return "checks"
 	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
 		return "secrets"

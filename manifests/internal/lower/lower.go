@@ -48,6 +48,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	l.arrangeTasks()
 	l.merge()
 	l.add()
+	l.describeRoles()
 	l.link()
 	return *l.stages.Entries()
 }
@@ -210,6 +211,8 @@ func (l *lowering) add() {
 		for _, in := range r.instances {
 			added.Instances, in.members = append(added.Instances, in.id), append(in.members, r)
 		}
+		added.Role = r.findRole()
+		added.Defaults = r.listDefaulted()
 		added.Spec, added.Stays = guardAll(added, r.ways), added.Stays || r.staysWithInstance()
 	}
 }

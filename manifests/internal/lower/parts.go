@@ -51,6 +51,7 @@ type instance struct {
 	local   map[model.Ref]string // the ids of its parts, by their names and aliases inside
 	members []*resource          // also those of the instances within it
 	program *resource            // nil without one
+	role    *model.RoleInstance  // nil unless it is the role of a resource
 
 	exact map[string]list       // as in resource
 	added map[string][]addition // as in resource

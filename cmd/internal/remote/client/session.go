@@ -182,6 +182,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 			return Result{}, s.conn.explain(err, "run settle", Broken)
 		case m.Report != nil:
 			m.Report.Resources, m.Report.Times = resources, times
+			m.Report.MarkEarlyChecks(m.EarlyChecks)
 			if m.Report.Undo != nil {
 				m.Report.Undo.Resources = undone
 			}
@@ -192,6 +193,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 			s.order(wire.Order{Proceed: with.WillChange()})
 		case m.Resource != nil:
 			m.Resource.Report.Presentation = m.Resource.Presentation
+			m.Resource.Report.Brief = m.Resource.Brief
 			if m.Resource.IsUndo {
 				undone = append(undone, m.Resource.Report)
 			} else {

@@ -208,7 +208,7 @@ func (l *Link) ask(ctx context.Context, m wire.Message) (wire.Order, error) {
 // SendReport sends a report, one resource at a time: the operator accepts no long lines.
 func (l *Link) SendReport(r model.Report, asks bool) {
 	for i := range r.Resources {
-		part := wire.Resource{Report: r.Resources[i], Presentation: r.Resources[i].Presentation}
+		part := wire.Resource{Report: r.Resources[i], Presentation: r.Resources[i].Presentation, Brief: r.Resources[i].Brief}
 		if i < len(r.Times) {
 			part.Times = r.Times[i]
 		}
@@ -222,7 +222,7 @@ func (l *Link) SendReport(r model.Report, asks bool) {
 		undo.Resources, r.Undo = nil, &undo
 	}
 	r.Resources = nil
-	l.Send(wire.Message{Report: &r, Asks: asks})
+	l.Send(wire.Message{Report: &r, Asks: asks, EarlyChecks: r.ListEarlyChecks()})
 }
 
 // offer sends a line of progress, unless the connection hangs.

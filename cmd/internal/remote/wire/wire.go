@@ -125,6 +125,8 @@ type Message struct {
 	Report    *model.Report  `json:"report,omitempty"`   // without its resources
 	Asks      bool           `json:"asks,omitempty"`     // the report is the plan of --confirm
 
+	EarlyChecks []string `json:"early_checks,omitempty"` // beside Report: the ids of its checks with IsEarly
+
 	WillChange bool     `json:"will_change,omitempty"` // the run waits before its first change
 	Drained    *Drained `json:"drained,omitempty"`
 }
@@ -186,6 +188,7 @@ type Output struct {
 type Resource struct {
 	Report       model.ResourceReport `json:"report"`
 	Presentation model.Presentation   `json:"presentation"`
+	Brief        model.Brief          `json:"brief,omitzero"`
 	Times        model.Times          `json:"times"`
 	IsUndo       bool                 `json:"undo,omitempty"` // it is a step of the report's Undo
 }

@@ -55,7 +55,9 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 		h.p.progress.Rename(n, h.lines[n])
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
-		h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), []byte(*e.Line))
+		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
+			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), line)
+		}
 	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return
 	}

@@ -149,7 +149,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
 			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: m.Resources[n].ID(), Line: &text})
 		}
-		if p.pipeline.printOutput(n, line) {
+		if !p.showsOutput(m.Resources[n].ID(), line) || p.pipeline.printOutput(n, line) {
 			return
 		}
 		if prefixes[n] == "" {

@@ -8,17 +8,39 @@ import (
 )
 
 // checkRows returns the rows of the checks that have failed, and with isVerbose those of all.
+// Without it, one row counts the early checks.
 func checkRows(r *model.Report, isVerbose bool) (rows []row) {
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		if c.Status != model.CheckFailed && !isVerbose {
+		if !showsFailure(c) && !isVerbose {
 			continue
 		}
-		s := styleOfCheck(c.Status)
-		rows = append(rows, row{symbol: s.Marker, color: symbolColors[s.Marker], id: escape.Text(c.ID), status: s.Word, note: escape.Text(checkReason(c))})
+		s, reason := styleOfCheck(c.Status), checkReason(c)
+		if c.IsEarly {
+			s = earlyStyle
+		}
+		if !isVerbose {
+			reason = withoutSearchPath(reason)
+		}
+		rows = append(rows, row{symbol: s.Marker, color: symbolColors[s.Marker], id: escape.Text(c.ID), status: s.Word, note: escape.Text(reason)})
+	}
+	if n := len(r.ListEarlyChecks()); n > 0 && !isVerbose {
+		rows = append(rows, row{
+			symbol: earlyStyle.Marker, color: symbolColors[earlyStyle.Marker], id: model.CountNoun(n, "check"), status: earlyStyle.Word,
+			note: "the instance does not exist yet, so only the apply can tell",
+		})
 	}
 	return rows
 }
+
+// earlyStyle is that of a check whose instance does not exist yet.
+var earlyStyle = style{Marker: maySymbol, Word: "too early"}
+
+// showsFailure reports whether people are told that a check has failed.
+func showsFailure(c *model.CheckReport) bool { return c.Status == model.CheckFailed && !c.IsEarly }
+
+// countFailures returns how many checks show a failure.
+func countFailures(r *model.Report) int { return r.CountFailedChecks() - len(r.ListEarlyChecks()) }
 
 func styleOfCheck(s model.CheckStatus) style {
 	switch s {
@@ -64,9 +86,16 @@ func countChecks(r *model.Report, s model.CheckStatus) (n int) {
 func checkCounts(r *model.Report) (text string) {
 	for _, s := range checkStatuses {
 		isOutdated := s == model.CheckPassed && r.IsUndone()
-		if n := countChecks(r, s); n > 0 && !isOutdated {
+		n := countChecks(r, s)
+		if s == model.CheckFailed {
+			n = countFailures(r)
+		}
+		if n > 0 && !isOutdated {
 			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
 		}
+	}
+	if n := len(r.ListEarlyChecks()); n > 0 {
+		text += ", " + model.CountNoun(n, "check") + " " + earlyStyle.Word
 	}
 	if r.IsUndone() {
 		text += ", " + undoVerb(r) + nameLeft(r)
@@ -85,8 +114,8 @@ func describeAlarm(r *model.Report) string {
 	switch {
 	case r.IsUndone():
 		return undoVerb(r)
-	case r.CountFailedChecks() > 0:
-		return model.CountNoun(r.CountFailedChecks(), "check") + " failed"
+	case countFailures(r) > 0:
+		return model.CountNoun(countFailures(r), "check") + " failed"
 	case r.Held != nil:
 		return countHeld(len(r.Held.Resources))
 	case len(r.Withheld) > 0:
@@ -165,7 +194,7 @@ type pageCard struct {
 
 func listCards(r *model.Report) []pageCard {
 	cards := []pageCard{{Title: "Checks", Lines: rowLines(checkRows(r, true))}, {Title: "Undo", Tone: "may", Lines: describeUndo(r)}}
-	if r.CountFailedChecks() > 0 {
+	if countFailures(r) > 0 {
 		cards[0].Tone = "bad"
 	}
 	return slices.DeleteFunc(cards, func(c pageCard) bool { return len(c.Lines) == 0 })

@@ -38,7 +38,7 @@ func Annotations(reports []model.Report, place func(file string) string) []byte 
 			}
 		}
 		for n := range r.Checks {
-			if c := &r.Checks[n]; c.Status == model.CheckFailed {
+			if c := &r.Checks[n]; showsFailure(c) {
 				each = append(each, annotation("error", place, c.Pos, c.ID+" "+joinReason("failed", checkReason(c))))
 			}
 		}

@@ -127,7 +127,12 @@ func (t *hostsText) changes() {
 // what its failures tell.
 func (t *hostsText) listChanges(r *runinfo.HostRun) []row {
 	var rows []row
-	for _, o := range r.Resources {
+	counted := findCounted(&r.Report, t.Options, nil)
+	for n, o := range r.Resources {
+		rows = append(rows, counted.beginRow(n)...)
+		if counted.has(n) {
+			continue
+		}
 		if o.Attempts = 0; isListed(&o, t.Options) && !isUnresolved(&o) && (t.Verbose || o.RootCause == "" && o.Status != model.NotReached) {
 			rows = append(rows, resourceRow(&r.Report, &o, t.Options))
 		}

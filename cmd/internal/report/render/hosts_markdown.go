@@ -122,8 +122,16 @@ func listFailureParts(r *runinfo.HostRun) (parts []markdownPart) {
 }
 
 func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
-	for _, o := range r.Resources {
+	counted := findCounted(&r.Report, Options{}, nil)
+	var roles []markdownPart // last, so that their diffs take no room from the others
+	for n, o := range r.Resources {
 		o.Attempts = 0
+		if role := counted.begin(n); role != nil {
+			roles = append(roles, markdownPart{roleBlock(&r.Report, role, true), markdownRow(roleRow(&r.Report, role))})
+		}
+		if counted.has(n) {
+			continue
+		}
 		if !isListed(&o, Options{}) || isUnresolved(&o) || o.RootCause != "" || o.Status == model.NotReached {
 			continue
 		}
@@ -136,7 +144,7 @@ func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for _, row := range markdownRows(checkRows(&r.Report, false)) {
 		parts = append(parts, markdownPart{row: row})
 	}
-	return parts
+	return append(parts, roles...)
 }
 
 func listWarningParts(r *runinfo.HostRun) (parts []markdownPart) {

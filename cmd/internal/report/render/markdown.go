@@ -72,11 +72,13 @@ func (m *markdownReport) report(r *model.Report) {
 		m.block(failureDetailsBlock(r, o), half)
 	}
 	listed := make([]bool, len(r.Resources)) // with their diffs, so that the table need not repeat them
+	counted := findCounted(r, Options{}, nil)
 	for i := range r.Resources {
-		if o := &r.Resources[i]; o.Diff != "" && !isUnresolved(o) {
+		if o := &r.Resources[i]; o.Diff != "" && !isUnresolved(o) && !counted.has(i) {
 			listed[i] = m.block(diffBlock(r, o), half)
 		}
 	}
+	m.roles(counted, listed, half)
 	m.tables(r, listed)
 	for i, w := range allWarnings(r) {
 		line := "- ⚠️ " + code(w.String()) + "\n"
@@ -113,12 +115,14 @@ func (m *markdownReport) tables(r *model.Report, listed []bool) {
 	m.table(fmt.Sprintf("%d unchanged", len(unchanged)), unchanged)
 }
 
+const tableHead = "| | resource | status | reason |\n|---|---|---|---|\n"
+
 // table adds a table of rows, folded below a title if it has one.
 func (m *markdownReport) table(title string, rows []string) {
 	if len(rows) == 0 {
 		return
 	}
-	head, foot := "| | resource | status | reason |\n|---|---|---|---|\n", "\n"
+	head, foot := tableHead, "\n"
 	if title != "" {
 		head = "<details><summary>" + title + "</summary>\n\n" + head
 		foot = "\n</details>\n\n"

@@ -38,6 +38,8 @@ type pageResource struct {
 	Open       bool
 	GroupTitle string // above the first resource of a group
 	group      pageGroup
+
+	Members []pageResource // of the row of a role: the resources that it counts
 }
 
 // diffLine is a line of a diff. Class is add, del, at or empty.

@@ -278,16 +278,18 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 	if more := len(p.Failures) - maxBlocks; more > 0 {
 		p.Failures, p.MoreFailures = p.Failures[:maxBlocks], model.CountNoun(more, "more failure")
 	}
-	p.openPlanned(r)
+	counted := findCounted(r, Options{}, nil)
+	p.openPlanned(r, counted)
+	p.foldRoles(counted)
 	p.sortResources()
 }
 
 // openPlanned opens the diffs and commands of a short plan, because a reviewer has to read
 // them. The resources must still have the order of the report.
-func (p *pageRun) openPlanned(r *model.Report) {
+func (p *pageRun) openPlanned(r *model.Report, counted *countedRows) {
 	var due []int
 	for i := range r.Resources {
-		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || isDueRemoval(o) || o.Type == "exec" || possibleAction(o) != "") {
+		if o := &r.Resources[i]; !counted.has(i) && isDue(o) && (o.Diff != "" || isDueRemoval(o) || o.Type == "exec" || possibleAction(o) != "") {
 			due = append(due, i)
 		}
 	}

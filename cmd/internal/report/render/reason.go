@@ -21,12 +21,16 @@ const wordRemoves = "removes "
 // missingProgram matches the error of a guard whose program an earlier resource may bring.
 var missingProgram = model.Pattern(`now: (onlyif|unless): (\S+) not found in /[^;\s]*`)
 
+func nameMissingProgram(text string) string {
+	return missingProgram().ReplaceAllString(text, "$1 needs $2, which is not there yet")
+}
+
 // reasonText returns the escaped reason of a resource for a place beside its verb. It leaves out
 // what the verb and the diff say already, and begins with the properties of a new object.
 func reasonText(o *model.ResourceReport) string {
 	reason := o.Retell()
 	if o.Status == model.MayRun { // the search path would read as an error
-		reason = missingProgram().ReplaceAllString(reason, "$1 needs $2, which is not there yet")
+		reason = nameMissingProgram(reason)
 	}
 	phrases := strings.Split(reason, phraseEnd)
 	acts := o.IsCertain() || o.Status == model.Changed

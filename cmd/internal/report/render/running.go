@@ -2,6 +2,7 @@ package render
 
 import (
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/fold"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -10,11 +11,13 @@ import (
 type RunningText struct {
 	text   textReport
 	report *model.Report
+
+	hasAdditions bool // the row of a role is going to count something
 }
 
 // NewRunningText begins the report of a run of these resources.
 func NewRunningText(r *model.Report, resources []model.Resource, o Options) *RunningText {
-	t := &RunningText{textReport{Options: o}, r}
+	t := &RunningText{text: textReport{Options: o}, report: r}
 	t.Renumber(resources, nil)
 	t.text.title(r)
 	t.text.runWarnings(r)
@@ -36,10 +39,22 @@ func (t *RunningText) Renumber(resources []model.Resource, moved map[int]int) {
 // Add writes the row of resource n. Skipped resources wait for the end, where many with
 // one cause are one row.
 func (t *RunningText) Add(n int, o *model.ResourceReport) {
-	if isListed(o, t.text.Options) && foldKey(o) == "" {
+	if isListed(o, t.text.Options) && foldKey(o) == "" && !t.holdsBack(o) {
 		t.text.listed[n] = true
 		t.text.rows([]row{resourceRow(t.report, o, t.text.Options)})
 	}
+}
+
+// holdsBack reports whether a resource waits for the end, where the row of a role may count it.
+func (t *RunningText) holdsBack(o *model.ResourceReport) bool {
+	if t.text.Verbose {
+		return false
+	}
+	if fold.IsAddition(o) {
+		t.hasAdditions = true
+		return true
+	}
+	return t.hasAdditions && fold.MayFollow(o)
 }
 
 // End writes the rest of the report, which is complete now.

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/fold"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 )
@@ -26,6 +27,7 @@ type row struct {
 	color                    string // of symbol and status
 	below                    []string
 	diff                     []paintedLine
+	keepsDiff                bool // also beyond maxDiffs
 }
 
 // paintedLine is a line with the colour that it gets once it is wrapped.
@@ -37,11 +39,13 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 	var rows []row
 	folded := countFolded(r, opts)
 	listed := map[string]int{}
+	counted := findCounted(r, opts, before)
 	for i := range r.Resources {
 		o := &r.Resources[i]
 		key := foldKey(o)
+		rows = append(rows, counted.beginRow(i)...)
 		switch {
-		case !isListed(o, opts) && !(opts.Quiet && slices.Contains(r.Withheld, o.ID)), i < len(before) && before[i]:
+		case !isListed(o, opts) && !(opts.Quiet && slices.Contains(r.Withheld, o.ID)), i < len(before) && before[i], counted.has(i):
 			continue
 		case folded[key] > 0:
 			if listed[key]++; listed[key] > skipsListed {
@@ -103,11 +107,18 @@ func foldedRow(o *model.ResourceReport, n int) row {
 }
 
 func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
+	if !opts.Verbose {
+		o = abridge(o)
+	}
 	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o)}
 	_, line.note = trimStatus(line.status, line.note)
 	line.color = symbolColors[line.symbol]
 	if o.Ignored {
 		line.color = yellow
+	}
+	line.keepsDiff = fold.IsLoginFile(o)
+	if awaits(o) && o.Brief.Error != "" && !opts.Verbose { // in a line of its own, because the apply may end with it
+		line.below = append(line.below, opts.paint(yellow, escape.Text(withoutSearchPath(nameMissingProgram("now: "+o.Brief.Error)))))
 	}
 	planned := mode.Parse(r.Mode) == mode.Plan
 	if o.Description != "" && (planned || opts.Verbose) {
@@ -206,7 +217,7 @@ const maxDiffs = 50
 func cutDiffs(rows []row, opts Options) int {
 	n := 0
 	for i := range rows {
-		if len(rows[i].diff) == 0 || opts.Verbose {
+		if len(rows[i].diff) == 0 || rows[i].keepsDiff || opts.Verbose {
 			continue
 		}
 		if n++; n > maxDiffs {

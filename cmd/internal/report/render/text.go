@@ -310,7 +310,9 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
 	t.field(commandLabel(o), splitLines(o.Command))
 	t.field("cwd", splitLines(o.Cwd))
-	t.field("searched", splitLines(o.Searched()))
+	if t.Verbose {
+		t.field("searched", splitLines(o.Searched()))
+	}
 	if o.Attempts == 0 {
 		for _, g := range o.Guards {
 			t.field(g.Property, splitLines(guardAnswer(g)))

@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -53,6 +54,7 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	case model.CheckUnasked:
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
+	c.IsEarly = c.Status == model.CheckFailed && !s.judge.HasEverPassed(a.ID) && s.plansInstanceOf(a.ID)
 	switch passed, wasAsked := s.judge.Before()[a.ID]; {
 	case passed || c.IsEdited:
 		c.Before = model.CheckPassed
@@ -60,6 +62,19 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 		c.Before = model.CheckFailed
 	}
 	s.run.Report().Checks = append(s.run.Report().Checks, c)
+}
+
+// plansInstanceOf reports whether a plan would create a part of the instance that has a check.
+func (s *Supervisor) plansInstanceOf(check string) bool {
+	w := s.run.Walked
+	hasCheck := func(instance string) bool { return strings.HasPrefix(check, model.CheckPrefix+instance+"/") }
+	for n := range w.Decisions {
+		creates := w.Decisions[n].Pending && w.Decisions[n].Action == model.ActionCreate
+		if creates && slices.ContainsFunc(w.Manifest.Resources[n].Instances, hasCheck) {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {

@@ -33,6 +33,7 @@
     if (n > 0) run.jump.hash = run.resources.find((r) => !r.hidden).closest("section").id;
     run.none.hidden = n > 0;
     all(".group", run.root).forEach((g) => { g.hidden = filtered; });
+    all(".role", run.root).forEach((role) => { role.open = filtered; });
   };
 
   const clear = (run) => {
@@ -48,6 +49,7 @@
     if (!to || !to.classList.contains("resource")) return;
     if (to.hidden) clear(runs.find((r) => r.resources.includes(to)));
     to.open = true;
+    to.closest(".role")?.toggleAttribute("open", true);
     to.querySelector("summary").focus({ preventScroll: true });
     to.scrollIntoView({ block: "start" });
   };
@@ -61,7 +63,7 @@
     }));
     run.root.querySelector("[data-clear]")?.addEventListener("click", () => clear(run));
     all("[data-all]", run.root).forEach((b) => b.addEventListener("click", () => {
-      run.resources.forEach((r) => { if (!r.hidden) r.open = b.dataset.all === "open"; });
+      all(".role, .resource", run.root).forEach((r) => { if (!r.hidden) r.open = b.dataset.all === "open"; });
     }));
   });
 
@@ -131,8 +133,9 @@
       return;
     }
     if (event.key !== "j" && event.key !== "k") return;
-    const visible = run.resources.filter((r) => !r.hidden);
-    const at = visible.findIndex((r) => r.contains(document.activeElement));
+    const isShown = (r) => r.offsetParent && !r.parentElement.closest(".role:not([open])");
+    const visible = all(".role, .resource", run.root).filter(isShown);
+    const at = visible.findLastIndex((r) => r.contains(document.activeElement));
     const next = visible[event.key === "j" ? at + 1 : Math.max(at - 1, 0)];
     next?.querySelector("summary").focus();
     next?.scrollIntoView({ block: "nearest" });

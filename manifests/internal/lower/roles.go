@@ -1,0 +1,118 @@
+package lower
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// A report for people speaks of the roles that the manifest declares, with the properties that it gives them.
+
+// findRole returns the first role that declares a resource, or nil when the manifest declares it too.
+func (r *resource) findRole() *model.RoleInstance {
+	if slices.ContainsFunc(r.ways, func(way []*use) bool { return findOutermost(way) == nil }) {
+		return nil
+	}
+	in := findOutermost(r.ways[0])
+	if in.role == nil {
+		in.role = &model.RoleInstance{ID: in.id}
+	}
+	return in.role
+}
+
+// findOutermost returns the role at the beginning of a way, or nil. An imported play counts as a
+// part of the manifest, and a shipped type as an ordinary resource.
+func findOutermost(way []*use) *instance {
+	at := slices.IndexFunc(way, func(u *use) bool { return !u.folder.IsPlay })
+	if at < 0 || way[at].folder.IsShipped {
+		return nil
+	}
+	return way[at].instance
+}
+
+// listDefaulted returns the properties that the instance of a program leaves out. It is nil for another resource.
+func (r *resource) listDefaulted() (names []string) {
+	if r.in == nil || r.in.program != r {
+		return nil
+	}
+	for _, v := range r.in.folder.Variables {
+		if _, isGiven := r.in.given[v.Name]; !isGiven {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
+// describeRoles gives each role the text of its properties.
+func (l *lowering) describeRoles() {
+	for _, in := range l.all {
+		if in.role != nil {
+			in.role.Properties = in.describeGiven(l.hidesValues(in))
+		}
+	}
+}
+
+// hidesValues reports whether any property of an instance may be meant for something sensitive.
+func (l *lowering) hidesValues(in *instance) bool {
+	if strings.Contains(in.folder.File.Text.All, "sensitive") { // a check or an alert is no member
+		return true
+	}
+	added := l.stages.Entries().Resources
+	return slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
+}
+
+// describeGiven returns the given properties in the order of the manifest, such as "port 8000, build".
+func (in *instance) describeGiven(hidesValues bool) string {
+	names := slices.SortedFunc(maps.Keys(in.given), func(a, b string) int {
+		first, second := in.given[a].pos(), in.given[b].pos()
+		return cmp.Or(cmp.Compare(first.Line, second.Line), cmp.Compare(first.Column, second.Column), cmp.Compare(a, b))
+	})
+	if hidesValues {
+		return strings.Join(names, ", ")
+	}
+	for i, name := range names {
+		names[i] = strings.TrimSpace(name + " " + abridge(in.scope.Peek(name)))
+	}
+	return strings.Join(names, ", ")
+}
+
+// longValue is the length from which a row leaves a value out. No value is cut, because the redactor
+// would not find a part of a secret.
+const longValue = 60
+
+// abridge returns a value if it is short, else the keys of a map if these are short, else "".
+func abridge(v any) string {
+	text := writeFlow(v)
+	if entries, isMap := v.(value.Map); isMap && !isShort(text) {
+		text = "{" + strings.Join(entries.Keys(), ", ") + "}"
+	}
+	if !isShort(text) {
+		return ""
+	}
+	return secret.HideCredentials(text)
+}
+
+func isShort(text string) bool { return len(text) < longValue && !strings.Contains(text, "\n") }
+
+// writeFlow returns a value as YAML has it in one line, but without quotes.
+func writeFlow(v any) string {
+	var items []string
+	switch v := v.(type) {
+	case []any:
+		for _, item := range v {
+			items = append(items, writeFlow(item))
+		}
+		return "[" + strings.Join(items, ", ") + "]"
+	case value.Map:
+		for _, e := range v {
+			items = append(items, e.Key+": "+writeFlow(e.Value))
+		}
+		return "{" + strings.Join(items, ", ") + "}"
+	}
+	return show(v)
+}
