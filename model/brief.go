@@ -14,7 +14,7 @@ type Brief struct {
 	Diff   string `json:"diff,omitempty"`   // a shorter form of the diff; "" for none
 	Alters bool   `json:"alters,omitempty"` // acting also changes or removes other objects that exist
 
-	// A resource of a plan whose check fails until earlier ones have run has these in place of its reason.
-	Awaits string `json:"awaits,omitempty"` // the id of the first of them
-	Error  string `json:"error,omitempty"`  // of the check; "" when it lacks a program, which a note names
+	// A resource that a plan cannot check until earlier ones have run has these in place of its reason.
+	Reason string `json:"reason,omitempty"` // it names only the first of them
+	Error  string `json:"error,omitempty"`  // of the check; "" when it lacks a program, which is installed or gets a note
 }

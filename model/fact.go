@@ -69,7 +69,11 @@ func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
 	if w.Err != nil {
 		return Decision{}, w.Err
 	}
-	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: "it uses a fact that is known after " + ListPaths(w.After)}
+	const awaits = "it uses a fact that is known after "
+	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: awaits + ListPaths(w.After)}
+	if len(w.After) > 1 && len(w.Unread) == 0 {
+		d.Brief.Reason = awaits + w.After[0]
+	}
 	if w.Path != "" {
 		d.Causes = []Cause{{Kind: CauseUnknown, Object: PathObject(w.Path)}}
 	}

@@ -378,7 +378,7 @@ type Decision struct {
 	// FormerDiff is Diff as a release showed it, with lines that are hidden now, or "". Only its sum is used, for the saved plans of that release.
 	FormerDiff string
 	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
-	Brief      Brief    // a type sets only Diff and Alters
+	Brief      Brief    // without Role and Defaults, which the resource has
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

@@ -36,7 +36,7 @@ func (r *Report) Redact(redact func(string) string) {
 // Redact is the part of Report.Redact for one resource, which is published as soon as it has finished.
 func (r *ResourceReport) Redact(redact func(string) string) {
 	redactTexts(redact, &r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff)
-	redactTexts(redact, &r.Brief.Role.Properties, &r.Brief.Diff, &r.Brief.Error)
+	redactTexts(redact, &r.Brief.Role.Properties, &r.Brief.Diff, &r.Brief.Reason, &r.Brief.Error)
 	for i := range r.Guards {
 		redactTexts(redact, &r.Guards[i].Command)
 	}

@@ -190,7 +190,7 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 		words := cmp.Or(unready.Words, err.Error())
 		for _, id := range makers {
 			dependOn(o, id, fmt.Sprintf("known after %s; now: %s", model.ListPaths(makers), words))
-			o.Brief.Awaits = makers[0]
+			o.Brief.Reason = "known after " + makers[0]
 		}
 		if len(d.Lacks) == 0 {
 			o.Brief.Error = words

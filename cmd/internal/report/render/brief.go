@@ -17,13 +17,13 @@ func abridge(o *model.ResourceReport) *model.ResourceReport {
 	}
 	short.Causes = slices.DeleteFunc(slices.Clone(o.Causes), isDefault)
 	if awaits(o) {
-		short.Reason = "known after " + o.Brief.Awaits
+		short.Reason = o.Brief.Reason
 	}
 	return &short
 }
 
 // awaits reports whether a plan cannot check a resource until an earlier one has run.
-func awaits(o *model.ResourceReport) bool { return o.Status == model.MayRun && o.Brief.Awaits != "" }
+func awaits(o *model.ResourceReport) bool { return o.Status == model.MayRun && o.Brief.Reason != "" }
 
 // searchPath matches the directories in which a program was looked for.
 var searchPath = model.Pattern(` not found in /[^\s:;]*(:[^\s:;]+)+`)

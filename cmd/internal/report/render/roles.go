@@ -13,7 +13,7 @@ import (
 // countedRows tells the resources that the row of a role counts from those that have their own.
 type countedRows struct {
 	report *model.Report
-	roles  []*fold.Role // by resource
+	roles  []*fold.Role          // by resource
 	unseen map[string]*fold.Role // the roles that begin has not returned yet, by id
 }
 
