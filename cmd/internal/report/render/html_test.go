@@ -19,7 +19,7 @@ func TestPageInBrowser(t *testing.T) {
 	c := startChromium(t)
 	for name, test := range map[string]func(*testing.T, *chromium){
 		"use": useThePage, "contrast": measureContrast, "hostile": showHostileText, "graphs": readGraphs, "files": openGraphFiles,
-		"status": walkTheSite,
+		"status": walkTheSite, "roles": openARole,
 	} {
 		t.Run(name, func(t *testing.T) {
 			defer c.serve(t)()
