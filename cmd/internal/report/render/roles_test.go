@@ -27,7 +27,7 @@ func roleReport(mode string, status model.Status) model.Report {
 
 func TestTheRowOfARoleComesBeforeItsOtherRows(t *testing.T) {
 	for want, r := range map[string]model.Report{
-		"+ site#<a> would add 2 files; would reload nginx; root </summary> + user#ana would create 3 to create": roleReport("plan", model.WouldRun),
+		"+ site#<a> would add 2 files; would reload nginx; root </summary> + user#ana would create 1 to reload": roleReport("plan", model.WouldRun),
 		"+ site#<a> added 2 files; reloaded nginx; root </summary> + user#ana created 4 changed":                roleReport("apply", model.Changed),
 	} {
 		text := string(Text([]model.Report{r}, Options{}))
