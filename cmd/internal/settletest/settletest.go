@@ -147,6 +147,7 @@ func isolate(dir, folder string) error {
 	return errors.Join(
 		os.Setenv("PATH", filepath.Join(dir, folder)+string(os.PathListSeparator)+os.Getenv("PATH")),
 		os.Setenv("HOME", filepath.Join(dir, "home")),
+		os.Setenv("XDG_CACHE_HOME", filepath.Join(dir, "cache")), // all tests share the digest of the program
 		os.Setenv("LC_ALL", "C.UTF-8"),
 		os.Setenv("TZ", "UTC"),
 		os.Setenv("GORACE", NoSleepAtExit),

@@ -68,7 +68,7 @@ func (w *docWorld) command(name string, args ...string) *exec.Cmd {
 	cmd.Env = []string{
 		"PATH=" + w.bin() + ":" + filepath.Dir(settle) + ":/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin", "HOME=" + filepath.Join(w.root, "home", "you"),
 		w.entry(), "TOP=" + repository, "TMPDIR=" + filepath.Join(w.root, "tmp"), "TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8",
-		"SETTLE_STATE_DIR=" + filepath.Join(w.root, "var", "lib", "settle"),
+		"SETTLE_STATE_DIR=" + filepath.Join(w.root, "var", "lib", "settle"), "XDG_CACHE_HOME=" + os.Getenv("XDG_CACHE_HOME"),
 	}
 	return cmd
 }

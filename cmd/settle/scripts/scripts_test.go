@@ -75,6 +75,7 @@ func runScripts(t *testing.T, folder string, timeout time.Duration) {
 			}
 			home := filepath.Join(env.WorkDir, ".home")
 			env.Setenv("HOME", home)
+			env.Setenv("XDG_CACHE_HOME", os.Getenv("XDG_CACHE_HOME"))
 			env.Setenv("SETTLE_STATE_DIR", filepath.Join(env.WorkDir, ".state"))
 			env.Setenv("TERM", "xterm-256color")
 			env.Setenv("GORACE", settletest.NoSleepAtExit)

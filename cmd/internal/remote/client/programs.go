@@ -5,17 +5,15 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
@@ -37,8 +35,10 @@ type Programs struct {
 
 // NewPrograms returns the programs of a version: this one, and those in the directory dist,
 // which may be "". It begins to read this one, which takes less time than a login.
-func NewPrograms(version, dist string) *Programs {
-	p := &Programs{version: version, dist: dist, own: sync.OnceValues(readOwn), others: map[platform]func() (*program, error){}}
+// project is the directory that the hosts get.
+func NewPrograms(version, dist, project string) *Programs {
+	own := sync.OnceValues(func() (*program, error) { return readOwn(project) })
+	p := &Programs{version: version, dist: dist, own: own, others: map[platform]func() (*program, error){}}
 	go func() { _, _ = p.own() }() // start reports the error
 	return p
 }
@@ -64,11 +64,8 @@ type program struct {
 	compressed func() ([]byte, error)
 }
 
-// newProgram hashes a program in pieces. Most hosts have it already, so it gets into memory only to be sent.
-func newProgram(from io.ReaderAt) (*program, error) {
-	hash := sha256.New()
-	size, err := io.Copy(hash, io.NewSectionReader(from, 0, math.MaxInt64))
-	p := &program{digest: hex.EncodeToString(hash.Sum(nil))}
+func newProgram(from io.ReaderAt, size int64, digest string) *program {
+	p := &program{digest: digest}
 	p.data = sync.OnceValues(func() ([]byte, error) {
 		data := make([]byte, size)
 		_, err := from.ReadAt(data, 0)
@@ -78,10 +75,10 @@ func newProgram(from io.ReaderAt) (*program, error) {
 		data, err := p.data()
 		return site.Compress(data), err
 	})
-	return p, err
+	return p
 }
 
-func readOwn() (*program, error) {
+func readOwn(project string) (*program, error) {
 	var file *os.File // it is kept open, because an upgrade may replace the program during a run
 	path, err := os.Executable()
 	if err == nil {
@@ -90,7 +87,12 @@ func readOwn() (*program, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read this program: %w", err)
 	}
-	return newProgram(file)
+	info, err := file.Stat()
+	if err != nil {
+		return nil, fmt.Errorf("read this program: %w", err)
+	}
+	digest, err := findDigest(file, findNote(path, project), time.Now())
+	return newProgram(file, info.Size(), digest), err
 }
 
 // archive returns the name that .packaging/build gives the archive of a platform.
@@ -106,7 +108,7 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 			if err != nil {
 				return nil, fmt.Errorf("read %s.tar.gz in %s (%s): %w", p.archive(of), p.dist, DistVariable, model.WithoutPath(err))
 			}
-			return newProgram(bytes.NewReader(data))
+			return newProgram(bytes.NewReader(data), int64(len(data)), site.Digest(data)), nil
 		})
 	}
 	read := p.others[of]

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"sync"
@@ -85,7 +86,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report})
 	}
 	dialer.Password = c.Flags.password
-	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
+	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable), filepath.Dir(c.Payload.Path))
 	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.Project, run.FindLogin = peekProject(c.Payload.Path), c.findLogin
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it

@@ -1,0 +1,32 @@
+//go:build linux || darwin
+
+package client
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func readStamp(file *os.File) stamp {
+	var stat unix.Stat_t
+	if unix.Fstat(int(file.Fd()), &stat) != nil {
+		return stamp{}
+	}
+	if stat.Ctim.Sec <= 1 { // an image that is built reproducibly gives all versions of a file such a time
+		return stamp{}
+	}
+	return stamp{
+		text:    fmt.Sprint(stat.Dev, stat.Ino, stat.Size, stat.Mtim.Nano(), stat.Ctim.Nano()),
+		changed: time.Unix(stat.Ctim.Unix()),
+	}
+}
+
+func isOwn(info fs.FileInfo) bool {
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	return ok && int(stat.Uid) == os.Geteuid()
+}
