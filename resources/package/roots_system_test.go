@@ -14,7 +14,7 @@ import (
 
 var roots = flag.String("roots", "", "a directory on the root file system for Debian 13 and sid (dnf5): also test these, and make them if they are missing")
 
-// TestNewerSystems is not for CI, because Debian sid moves.
+// TestNewerSystems runs only in .ci/nightly, because Debian sid moves.
 func TestNewerSystems(t *testing.T) {
 	if *roots == "" {
 		t.Skip("needs Debian 13 and sid: give -roots DIR")

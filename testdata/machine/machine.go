@@ -327,6 +327,7 @@ func (m *Machine) stop() {
 	}
 	if m.holder != nil && m.holder.Process != nil {
 		_ = m.holder.Wait() // it was killed, or could not boot
+		m.recordCPU()
 	}
 	m.pid = 0 // another process may have that number at the next call
 	m.holder = nil

@@ -51,6 +51,7 @@ func startRebootable(tb testing.TB, root, net string) *Machine {
 func (m *Machine) BootAgain(tb testing.TB) {
 	tb.Helper()
 	_ = m.holder.Wait() // a reboot ends the first process of a namespace with a signal
+	m.recordCPU()
 	m.pid = 0
 	m.removeGroups()
 	if err := m.launch(); err != nil {
