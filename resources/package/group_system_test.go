@@ -48,7 +48,8 @@ func (h rpms) testGroup() {
 	h.Shell(h.t, "unset HOME; rm -rf /root/state; rpm -e tool; rpm -i /srv/extra/noarch/own-1-1.noarch.rpm")
 	const kit = `"@kit": {repositories: extra}`
 	h.exits(1, "dnf knows no group with the id kit", "plan", `"@kit": {update: never}`)
-	h.exits(0, "    + @kit group\n    + member 1-1\n    + lib 1.0-1\n1 to install", "plan --out /root/plan.json", kit)
+	h.exits(0, "    + @kit group\n    + member 1-1\n    + lib 1.0-1\n", "plan -v", kit)
+	h.exits(0, "    + @kit group\n    + with member, lib\n1 to install", "plan --out /root/plan.json", kit)
 	h.exits(0, "1 changed", "apply --plan /root/plan.json", kit)
 	h.expect("member", "1-1")
 

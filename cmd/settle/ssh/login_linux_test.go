@@ -67,7 +67,7 @@ func TestLoginAfterARun(t *testing.T) {
 	}
 	b := startWalled(t)
 	const apply, hasty = "settle apply --ssh h --sudo", "SETTLE_TEST_BEAT=200ms settle apply --ssh h --sudo"
-	const undone = `undone`
+	const undone = `(^|[^t].)undone` // "not undone" does not count
 	for _, c := range []struct {
 		name, resources, command string
 		code                     int
