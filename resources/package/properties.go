@@ -8,7 +8,7 @@ const example = `- nginx: {}
 - postgresql-15: {ensure: 15.*, hold: true}
 - telnet: {ensure: purged}`
 
-const more = `settle looks at the package database itself, in a plan too: no guard is needed. It runs dpkg-query (with dnf: rpm) once for all packages. Where something is due, it also runs apt-cache and apt-get -s (dnf repoquery and dnf --assumeno), which change nothing: so a plan lists every package that apply will install, upgrade or remove.
+const more = `settle looks at the package database itself, in a plan too: no guard is needed. It runs dpkg-query (with dnf: rpm) once for all packages. Where something is due, it also runs apt-cache and apt-get -s (dnf repoquery and dnf --assumeno), which change nothing: so plan -v lists every package that apply will install, upgrade or remove.
 
 A package that is as declared is left alone. To upgrade it whenever there is a newer version, write ensure: latest. To keep it at a version, write that version, and hold: true, so that apt upgrade leaves it alone too. Packages that need each other in one version go in one list: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].
 
