@@ -126,12 +126,30 @@ checks:
       - sh
       - -ec
       - |
-        show() { systemctl show --value -p "$1" "$0"; }
-        first=$(show InvocationID)
-        [ "$(show SubState)" = running ] || { echo "$0 is $(show SubState); see journalctl -u $0"; exit 1; }
-        age=$(($(date +%s) - $(date -d "$(TZ=UTC show ActiveEnterTimestamp)" +%s)))
-        [ "$age" -gt 5 ] || sleep $((age < 0 ? 5 : 5 - age))
-        [ "$(show InvocationID) $(show SubState)" = "$first running" ] || { echo "$0 has ended within five seconds; see journalctl -u $0"; exit 1; }
+        read_unit() {
+          shown=$(TZ=UTC systemctl show -p InvocationID,SubState,ActiveEnterTimestamp "$0")
+          while IFS='=' read -r key value; do
+            case $key in
+            InvocationID) invocation=$value ;;
+            SubState) state=$value ;;
+            ActiveEnterTimestamp) since=$value ;;
+            esac
+          done <<END
+        $shown
+        END
+        }
+        fail() {
+          echo "$0 $1; see journalctl -u $0"
+          exit 1
+        }
+        read_unit
+        [ "$state" = running ] || fail "is $state"
+        age=$(($(date +%s) - $(date -d "$since" +%s)))
+        [ "$age" -le 5 ] || exit 0
+        first=$invocation
+        sleep $((age < 0 ? 5 : 5 - age))
+        read_unit
+        [ "$invocation $state" = "$first running" ] || fail "has ended within five seconds"
       - app-${var.name}
     covers: all
   answers:

@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -B
+#!/usr/bin/python3 -BS
 """Prepares the version of an application, and switches to it. /opt/settle-app/NAME has:
 
     commits/ID/code     a commit, built once. Beside it are the stamps built and used

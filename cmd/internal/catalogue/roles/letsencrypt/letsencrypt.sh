@@ -16,7 +16,7 @@ fail() { printf '%s\n' "$*" >&2 && exit 1; }
 read_certificate() { SSL_CERT_FILE=/dev/null openssl x509 -in "$live/cert.pem" -noout "$@"; }
 read_setting() { [ ! -f "$2" ] || sed -n "s/^$1 *= *\([^ ,]*\).*/\1/p" "$2"; }
 is_valid_for() { read_certificate -checkend $(($1 * 86400)) >/dev/null 2>&1; }
-find_obstacle() { sh "$(dirname "$0")/renewable.sh" "$name" "$SETTLE_PROP_webroot"; }
+find_obstacle() { sh "${0%/*}/renewable.sh" "$name" "$SETTLE_PROP_webroot"; }
 list_domains() { read_certificate -ext subjectAltName | grep -o 'DNS:[^,]*' | cut -c5- | sort -u; }
 
 read_webroot() {
@@ -52,12 +52,15 @@ choose_server() {
   esac
 }
 
+list_certified() { [ -z "$certified" ] || printf '%s\n' "$certified"; }
+
 describe() {
   echo ensure=present
   # certbot would store each new certificate under another name.
   [ -n "$(read_setting authenticator "$renewal")" ] || { echo "@refuse=$(find_obstacle)" && return; }
-  if [ "$(list_domains)" = "$domains" ]; then echo @same=aliases; else
-    echo aliases= && list_domains | grep -vxF "$name" | sed s/^/aliases=/
+  certified=$(list_domains)
+  if [ "$certified" = "$domains" ]; then echo @same=aliases; else
+    echo aliases= && list_certified | grep -vxF "$name" | sed s/^/aliases=/
   fi
   # An undo keeps the webroot, because the former way to renew may be one that this role lacks.
   if [ -n "${SETTLE_UNDOING-}" ] || [ "$(read_webroot)" = "$webroot" ]; then
@@ -78,12 +81,14 @@ describe() {
     echo "authority=$issuer"
     [ "$server" != $staging ] || echo "@refuse=staging would replace the certificate of $issuer by one that no browser trusts: remove authority"
   fi
-  lost=$(list_domains | grep -vxF "$domains" | xargs)
-  if [ -n "$lost" ] && [ ! -e "$managed" ]; then
+  lost=
+  [ -e "$managed" ] || lost=$(list_certified | grep -vxF "$domains" | xargs)
+  if [ -n "$lost" ]; then
     echo "@refuse=$live was made by hand, and would lose $lost: add that to aliases, or give a site these files as certificate and key"
   fi
+  if is_valid_for 10; then return; fi
   is_valid_for 0 || echo "@drift=the certificate has expired"
-  is_valid_for 10 || echo "@alert=the certificate of $name has less than ten days left; journalctl -u certbot shows why it was not renewed"
+  echo "@alert=the certificate of $name has less than ten days left; journalctl -u certbot shows why it was not renewed"
 }
 
 is_as_declared() {

@@ -2,6 +2,16 @@
 # Fails when the running cluster has a fault of which PostgreSQL tells nobody. $1 names the question, and $2 the database with its account.
 set -eu
 name=$2
+
+# Debian's clients in /usr/bin are a wrapper that takes longer than the query. It is needed only to find another socket.
+skip_wrapper() {
+  [ -S /var/run/postgresql/.s.PGSQL.5432 ] || return 0
+  for clients in /usr/lib/postgresql/[1-9][0-9]/bin; do
+    PATH=$clients:$PATH
+  done
+}
+
+skip_wrapper
 pg_isready -q || exit 0 # the service is the fault then
 
 # fail_with reads queries, and fails with the first row that they give.

@@ -74,15 +74,21 @@ checks:
       - bash
       - -c
       - |
+        url="postgresql://$0:([[:alnum:]._~%-]*)@127.0.0.1:5432/$0[\"?]"
         for file in /opt/settle-app/*/version/environment; do
-          name=$(echo "$file" | cut -d/ -f4)
+          IFS=/ read -r _ _ _ name _ <<<"$file"
+          [[ -f $file && $(<"$file") =~ $url ]] || continue
+          encoded=${BASH_REMATCH[1]}
+          [ -n "$encoded" ] || continue
           systemctl -q is-active "app-$name" || continue
-          encoded=$(grep -osE "postgresql://$0:[[:alnum:]._~%-]*@127.0.0.1:5432/$0[\"?]" "$file" | head -n 1 | cut -d: -f3 | cut -d@ -f1)
-          [ -z "$encoded" ] || PGPASSWORD=$(printf %b "$(echo "$encoded" | sed 's/%/\\x/g')") psql -Xwqh 127.0.0.1 -U "$0" -c "" "$0" ||
+          PGPASSWORD=$(printf %b "${encoded//%/\\x}") psql -Xwqh 127.0.0.1 -U "$0" -c "" "$0" ||
             { echo "the running version of $name cannot log in"; exit 1; }
         done
       - ${var.name}
-    environment: {PGCONNECT_TIMEOUT: 10}
+    environment:
+      PGCONNECT_TIMEOUT: 10
+      # /usr/bin/psql is a wrapper that takes longer than the login. It serves other versions than those of Debian 13 and 12.
+      PATH: /usr/lib/postgresql/17/bin:/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/bin:/bin
     patience: 0
     covers: all
   admits: {when: *here, command: [/usr/local/lib/settle-alert-postgres, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}

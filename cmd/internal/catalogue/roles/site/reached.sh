@@ -5,13 +5,22 @@ set -euf
 export SSL_CERT_FILE=/dev/null # nothing is verified here, and loading the authorities takes most of the time
 name=$1 schemes=${SCHEMES:?} page=${PAGE:?} certificate=${CERTIFICATE-} main=${ADDRESS-}
 [ -n "$certificate" ] || [ -e "/etc/nginx/snippets/https-$name.conf" ] || schemes=http # HTTPS follows the first certificate
-own=$(hostname -I 2>/dev/null | xargs -rn 1)
+own=$(hostname -I 2>/dev/null) || :
 
-keep_own() { grep -xF "$own" | grep .; }
+# keep_own prints each address of this machine that begins a line of its input, once. It fails without any.
+keep_own() {
+  kept=
+  while read -r candidate _; do
+    [ -n "$candidate" ] || continue
+    case " $kept " in *" $candidate "*) continue ;; esac
+    case " $own " in *" $candidate "*) kept="$kept $candidate" ;; esac
+  done
+  [ -n "$kept" ] && echo "$kept"
+}
 
 # nginx prefers a server that listens on one address, so an answer at 127.0.0.1 says nothing about a visitor.
 list_addresses() {
-  timeout 2 getent ahosts "$1" | cut -d' ' -f1 | sort -u | keep_own || echo "$main" | keep_own || echo 127.0.0.1
+  timeout 2 getent ahosts "$1" | sort | keep_own || echo "$main" | keep_own || echo 127.0.0.1
 }
 
 fail() { echo "$1" && exit 1; }
@@ -23,6 +32,7 @@ visit() {
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     answer=$(request -b "$cookies" -c "$cookies" -o /dev/null -w '%{http_code} %{redirect_url}' "$url") || :
     url=${answer#* } status=${answer%% *}
+    [ -n "$url" ] || break
     grep -rqsxF --include='site-*.conf' "    server_name $(echo "$url" | cut -d/ -f3);" /etc/nginx/conf.d || break
     status=loop
   done
