@@ -95,6 +95,7 @@ func cases(quick bool) []benchCase {
 	}
 	if !quick {
 		list = append(list, machineCases()...)
+		list = append(list, benchCase{"guides-validate", "hosts of the project of the guides, validated", []int{1, 5}, validateGuides})
 		list = append(list, benchCase{"million", "commands whose creates is there, in one manifest: more than it may hold", []int{300_000, 1_000_000}, million})
 	}
 	return list

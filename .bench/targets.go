@@ -30,6 +30,10 @@ var targets = []target{
 	{name: "guides", what: "converged, in percent of the first run", limit: 1, value: func(rs results) float64 {
 		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
 	}},
+	against("guides", settled, released, 0.7), // after a release that reaches this and the next three, write 1
+	against("guides-ssh", settled, released, 0.5),
+	againstRelease("guides-validate", 1, "one host", 0.3),
+	againstRelease("guides-validate", 5, "five hosts", 0.3),
 	most("guides-check", 0, "seconds", wall, 1),
 	against("library", settled, oneOfEach, 2.5),
 	against("ssh", settled, sshLogins, 1.3),
@@ -54,6 +58,13 @@ func hasTarget(name string) bool {
 func against(name, program, base string, limit float64) target {
 	return target{name: name, what: program + ", times " + base, limit: limit, value: func(rs results) float64 {
 		return ratio(rs.find(name, 0, program), rs.find(name, 0, base), wall)
+	}}
+}
+
+// againstRelease is a target for the wall time at one size, as a multiple of that of the last release.
+func againstRelease(name string, n int, what string, limit float64) target {
+	return target{name: name, what: what + ", times " + released, limit: limit, value: func(rs results) float64 {
+		return ratio(rs.find(name, n, settled), rs.find(name, n, released), wall)
 	}}
 }
 

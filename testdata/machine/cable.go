@@ -3,6 +3,9 @@
 package machine
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"os/exec"
 	"strconv"
 	"testing"
@@ -12,12 +15,20 @@ import (
 // the given name in this machine, and is eth0 in the other. The host's network is not changed.
 func (m *Machine) Connect(tb testing.TB, device string, other *Machine) {
 	tb.Helper()
-	if m.net == "" || other.net == "" {
-		tb.Fatal("only machines with a network of their own can be connected")
+	if err := m.Join(tb.Context(), device, other); err != nil {
+		tb.Fatal(err)
 	}
-	add := exec.CommandContext(tb.Context(), "nsenter", "-t", strconv.Itoa(m.pid), "--net",
+}
+
+// Join is Connect for a program that is not a test.
+func (m *Machine) Join(ctx context.Context, device string, other *Machine) error {
+	if m.net == "" || other.net == "" {
+		return errors.New("only machines with a network of their own can be connected")
+	}
+	add := exec.CommandContext(ctx, "nsenter", "-t", strconv.Itoa(m.pid), "--net",
 		"ip", "link", "add", device, "type", "veth", "peer", "name", "eth0", "netns", strconv.Itoa(other.pid))
 	if out, err := add.CombinedOutput(); err != nil {
-		tb.Fatalf("connect %s: %v\n%s", device, err, out)
+		return fmt.Errorf("connect %s: %w\n%s", device, err, out)
 	}
+	return nil
 }
