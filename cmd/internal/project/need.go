@@ -1,6 +1,8 @@
 package project
 
 import (
+	"strconv"
+
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -18,7 +20,7 @@ const (
 	NeedsName
 	// NeedsPlainName is NeedsName, and accepts a syntax error if the name has no expression. It is for status and check.
 	NeedsPlainName
-	// NeedsNameLine is NeedsName, and after a syntax error evaluates the line with the name alone. It is for undo.
+	// NeedsNameLine is NeedsName, and after any other mistake evaluates the line with the name alone. It is for undo.
 	NeedsNameLine
 )
 
@@ -28,9 +30,17 @@ func (n Need) IsName() bool { return n >= NeedsName }
 // readName loads the name, for a need that IsName.
 func (n Need) readName(src manifests.Source) manifests.Result {
 	read := readName(src)
-	if read.Manifest == nil && n == NeedsNameLine && ReadHead(src).isBroken {
+	if read.Manifest != nil || n != NeedsNameLine {
+		return read
+	}
+	switch head := ReadHead(src); {
+	case head.isBroken, !head.HasName:
 		src.Bytes = keepNameLine(src.Bytes)
-		return readName(src)
+	case head.Name != "": // another key may be wrong, such as edition
+		src.Bytes = []byte("name: " + strconv.Quote(head.Name))
+	}
+	if alone := readName(src); alone.Manifest != nil {
+		return alone
 	}
 	return read
 }

@@ -39,6 +39,8 @@ func TestWhichStateACommandFinds(t *testing.T) {
 		{"a missing include", "name: shop\ninclude: lost.yaml\n", "- shop shop shop shop"},
 		{"a wrong name", "name: [shop]\n", "- - - - -"},
 		{"a wrong name in JSON", `{"name": ["shop"]}`, "- - - - -"},
+		{"a wrong edition", "edition: 99\nname: shop\n", "- - - shop shop"},
+		{"a wrong edition, and no name", "edition: 99\n", "- - - path path"},
 		{"a syntax error", "name: shop\n" + syntaxError, "- - - shop shop"},
 		{"a syntax error, and no name", syntaxError, "- - - path path"},
 		{"a syntax error, and a name with an expression", "name: ${env.STAGE}\n" + syntaxError, "- - - - live"},
