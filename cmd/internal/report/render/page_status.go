@@ -65,7 +65,10 @@ func countStates(hosts []health.Status) (counts []stateCount) {
 	for i := range hosts {
 		byState[hosts[i].Judge()]++
 	}
-	for _, state := range []health.HostState{health.HostFailed, health.HostHeld, health.HostFaulty, health.HostUnknown, health.HostUnreachable, health.HostNew, health.HostDeferred, health.HostOK} {
+	for _, state := range []health.HostState{
+		health.HostMistaken, health.HostFailed, health.HostHeld, health.HostFaulty, health.HostUnknown,
+		health.HostUnreachable, health.HostNew, health.HostDeferred, health.HostOK,
+	} {
 		if n := byState[state]; n > 0 {
 			counts = append(counts, stateCount{styleState(state).tone, fmt.Sprintf("%d %s", n, state)})
 		}

@@ -55,6 +55,14 @@ web3  unreachable                                      <img src=x>
 	}
 }
 
+func TestThePageCountsAMistakenHost(t *testing.T) {
+	hosts := []health.Status{{Host: "db1", State: health.HostOK}, {Host: "web1", State: health.HostOK, KnownAs: "db1", IsMistaken: true}}
+	const want = "<title>shop: settle status, 1 mistaken, 1 ok</title>"
+	if page := string(StatusPage("shop", morning, hosts)); !strings.Contains(page, want) {
+		t.Errorf("the page lacks %s", want)
+	}
+}
+
 func TestQuietStatusShowsABadTimer(t *testing.T) {
 	for state, want := range map[health.TimerState]string{health.TimerOK: "", health.TimerFailed: "db1  ok  the last run of settle.service has failed\n"} {
 		hosts := []health.Status{{Host: "db1", State: health.HostOK, Timer: &health.TimerStatus{Service: "settle.service", State: state}}}
