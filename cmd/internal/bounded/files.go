@@ -112,3 +112,24 @@ func ReadStart(path string, size int) ([]byte, error) {
 	defer file.Close()
 	return io.ReadAll(io.LimitReader(file, int64(size)))
 }
+
+// chunk is how many bytes Contains reads at a time.
+const chunk = 256 << 10
+
+// Contains reports whether a regular file of any size has a text. A file that cannot be read has none.
+func Contains(path, text string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	size := findSize(file)
+	window := make([]byte, min(size, int64(chunk+len(text)))) // the text may lie across the end of a chunk
+	for offset := int64(0); offset < size; offset += chunk {
+		n, _ := file.ReadAt(window, offset)
+		if bytes.Contains(window[:n], []byte(text)) {
+			return true
+		}
+	}
+	return false
+}

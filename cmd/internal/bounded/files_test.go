@@ -76,3 +76,17 @@ func TestTheStartOfALargeFileIsRead(t *testing.T) {
 		t.Errorf("got %q: %v", data, err)
 	}
 }
+
+func TestATextIsFoundAnywhereInAFile(t *testing.T) {
+	for _, at := range []int{0, chunk - 1, chunk, 2*chunk + 7} {
+		path := makeFile(t, strings.Repeat(" ", at)+"key", int64(at+3))
+		if !Contains(path, "key") || Contains(path, "keys") {
+			t.Errorf("the search is wrong for a text at byte %d", at)
+		}
+	}
+	for _, path := range []string{filepath.Join(t.TempDir(), "missing"), t.TempDir()} {
+		if Contains(path, "key") {
+			t.Errorf("%s has the text", path)
+		}
+	}
+}

@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"bytes"
 	"cmp"
 	"io/fs"
 	"os"
@@ -211,7 +210,7 @@ func (c *conversion) readSources(files []string) {
 	for _, file := range files {
 		if data, _ := bounded.ReadStart(file, bounded.Text); outside.IsVault(data) { // a load reports the error
 			vaults++
-		} else if bytes.Contains(data, []byte("PRIVATE KEY-----")) {
+		} else if bounded.Contains(file, "PRIVATE KEY-----") {
 			e.set("sensitive", word("true"))
 		}
 		info, err := os.Stat(file)
