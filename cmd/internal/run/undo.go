@@ -84,7 +84,7 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 		return func() {}
 	}
 	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // an undo has not loaded the manifest
-	judge := verdict.New(&scope.Run{Project: onlyTypes}, verdict.Options{})
+	judge := verdict.New(&scope.Run{Project: onlyTypes, Progress: r.show}, verdict.Options{})
 	judge.Begin(ctx)
 	return func() {
 		for _, a := range judge.Ask(ctx) {

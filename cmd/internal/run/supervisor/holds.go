@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -90,7 +91,7 @@ func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 	for n := range s.run.Project.Manifest.Resources {
 		if o := &s.run.Walked.Decisions[n]; o.Holds && s.run.Journal != nil {
 			added = append(added, undo.NewFailureHold(s.run.Report().Run, s.run.FindWhole(), &s.run.Walked.Manifest.Resources[n], o))
-			s.run.Note(o.ID+" is now held, so that no later apply repeats this failure", "correct the manifest and apply; apply --again would repeat the same change")
+			s.run.Note(o.ID+" is now held, so that no later apply repeats this failure", health.HoldAdvice)
 		}
 	}
 	if len(added) == 0 {
