@@ -46,7 +46,7 @@ func completionSources(a *app) map[string]complete.Source {
 }
 
 // loadTyped loads the manifests of an unfinished command line. It skips those that
-// cannot be read at once or have a problem. With nameOnly it loads only their names.
+// cannot be read at once or have a problem.
 func (a *app) loadTyped(cl *complete.CommandLine, need project.Need) []*project.Loaded {
 	in, ok := a.readTypedValues(cl)
 	if !ok {

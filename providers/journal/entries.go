@@ -10,7 +10,7 @@ import (
 // Entry is a file or a directory of the state.
 type Entry int
 
-// Other packages write these entries. Their numbers mean nothing.
+// The entries of the state. Other packages write the exported ones. Their numbers mean nothing.
 const (
 	// Undo has the records for undo of an identity.
 	Undo Entry = iota

@@ -27,7 +27,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// files are the files of a written, by name. A file that ends in .age is encrypted for the admin's key, and one that ends
+// files are the files of a project, by name. A file that ends in .age is encrypted for the admin's key, and one that ends
 // in .own.age for another key. A text that begins with "-> " makes a link.
 type files map[string]string
 
@@ -83,7 +83,7 @@ func encrypt(t *testing.T, text string, key *age.X25519Identity) string {
 	return data.String()
 }
 
-// enter writes a written, makes it the working directory, and returns the options of a run in it. The manifest is of
+// enter writes a project, makes it the working directory, and returns the options of a run in it. The manifest is of
 // edition 3 unless it says otherwise, and the file inventory has twoHosts unless the project has one.
 func enter(t *testing.T, written files) Options {
 	t.Helper()
