@@ -82,8 +82,12 @@ func start(t testing.TB, net string) *Machine {
 		t.Fatal(err)
 	}
 	t.Cleanup(m.stop)
+	m.Shell(t, dropManTrigger)
 	return m
 }
+
+// dropManTrigger shortens each install. After boot.sh, the trigger of man-db starts debconf only to do nothing.
+const dropManTrigger = `if [ -e /var/lib/dpkg/triggers/File ]; then sed -i '/ man-db/d' /var/lib/dpkg/triggers/File; fi`
 
 // StartWithSettle boots a machine that has this module's settle as /share/settle.
 func StartWithSettle(t testing.TB) *Machine {
