@@ -133,7 +133,8 @@ func TestFilesThatAHostGets(t *testing.T) {
 		{"a key that a fact selects only on that host", files{"settle.yaml": declares("file", `/key: {source: "${host.hostname}.key"}`), "web1.key": privateKey, "db1.key": privateKey}, "web1.key", ""},
 		{
 			"no key that only a disabled resource looks up",
-			files{"settle.yaml": declares("file", "/out: {jinja: out.j2, when: false}"), "out.j2": "{{ lookup('file', 'a.key') }}", "a.key": privateKey}, "out.j2", "",
+			files{"settle.yaml": declares("file", "/out: {jinja: out.j2, when: false}"), "out.j2": "{{ lookup('file', 'a.key') }}", "a.key": privateKey},
+			"out.j2", "",
 		},
 		{"a note names the files that a command's directory lacks", files{"settle.yaml": runs, ".gitignore": "cache", "cache": ""}, "", "cache: the hosts do not get this file, because git ignores it; name it under inputs"},
 		{"no note on another directory", files{"settle.yaml": declares("exec", "a: {command: ./run, cwd: bin}"), "bin/run": "", "a.key": privateKey}, "bin/run", ""},

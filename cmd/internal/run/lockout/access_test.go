@@ -24,7 +24,7 @@ func TestWhenTheLoginsAreTested(t *testing.T) {
 		{"not in a plan", anaAndBen, 0, true, 0},
 		{"not without the key", nil, 1, false, 0},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(ana, "ana ben")
 			s.list = c.list
 			s.isPlan = c.isPlan
@@ -33,9 +33,9 @@ func TestWhenTheLoginsAreTested(t *testing.T) {
 				s.write(p, motd)
 			}
 			s.finish(p)
-			expect(t, "tests", s.tests, c.want)
-			expect(t, "the report has the check", len(s.run.Report().Checks) > 0, c.want > 0)
-			expect(t, "the report has rows", len(s.run.Report().Access) > 0, c.want > 0)
+			expect(s.t, "tests", s.tests, c.want)
+			expect(s.t, "the report has the check", len(s.run.Report().Checks) > 0, c.want > 0)
+			expect(s.t, "the report has rows", len(s.run.Report().Access) > 0, c.want > 0)
 		})
 	}
 }
@@ -59,30 +59,30 @@ func TestWhenARunFails(t *testing.T) {
 		{"an admin with only a certificate replaces it", "ana", "ben", "ana", "ben?", failed, passed, true, "note, insists"},
 		{"no admin got in before either", "ana", "ana", "", "", unasked, "", false, "note"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(listAdmins(c.former), c.former)
 			s.list = listAdmins(c.list)
 			s.admitted = c.before
 			p := s.change(c.after)
 			s.finish(p)
-			expect(t, "status", s.run.Report().Checks[0].Status, c.status)
-			expect(t, "status before", s.run.Report().Checks[0].Before, c.statusBefore)
-			expect(t, "lock-out", p.IsLockOut(), c.isLockOut)
-			expect(t, "messages", s.spellLevels(), c.levels)
+			expect(s.t, "status", s.run.Report().Checks[0].Status, c.status)
+			expect(s.t, "status before", s.run.Report().Checks[0].Before, c.statusBefore)
+			expect(s.t, "lock-out", p.IsLockOut(), c.isLockOut)
+			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
 	}
 }
 
 func TestALockOutIsTestedTwice(t *testing.T) {
-	onServer(t, "sshd is in the middle of a reload", func(t *testing.T, s *server) {
+	onServer(t, "sshd is in the middle of a reload", func(s *server) {
 		p := s.change("ana")
 		s.flaps = true
-		expect(t, "lock-out", p.TestLockOut(t.Context()), false)
+		expect(s.t, "lock-out", p.TestLockOut(s.t.Context()), false)
 	})
-	onServer(t, "after a signal, the test does not count", func(t *testing.T, s *server) {
-		ctx, stop := context.WithCancel(t.Context())
+	onServer(t, "after a signal, the test does not count", func(s *server) {
+		ctx, stop := context.WithCancel(s.t.Context())
 		stop()
-		expect(t, "lock-out", s.change("").TestLockOut(ctx), false)
+		expect(s.t, "lock-out", s.change("").TestLockOut(ctx), false)
 	})
 }
 
@@ -92,17 +92,17 @@ func TestWhatTheReportShowsAfterAnUndo(t *testing.T) {
 		{"a note names those who do", "ben", "access failed", "note"},
 		{"a warning says that none does", "", "access failed", "insists"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(anaAndBen, "ana ben")
 			p := s.change("")
-			p.Judge(t.Context(), nil, nil, nil)
+			p.Judge(s.t.Context(), nil, nil, nil)
 			s.admitted = c.admitted
 			s.run.Report().Undo = &model.UndoReport{Worse: []string{model.CheckAccess}}
-			p.NoteUndo(t.Context(), undo.Order{}, nil)
-			p.Finish(t.Context())
-			expect(t, "checks", s.spellChecks(), c.checks)
-			expect(t, "a row says root", s.run.Report().Access.Has(model.AccessRoot), c.admitted != "")
-			expect(t, "messages", s.spellLevels(), c.levels)
+			p.NoteUndo(s.t.Context(), undo.Order{}, nil)
+			p.Finish(s.t.Context())
+			expect(s.t, "checks", s.spellChecks(), c.checks)
+			expect(s.t, "a row says root", s.run.Report().Access.Has(model.AccessRoot), c.admitted != "")
+			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
 	}
 }
@@ -118,11 +118,11 @@ func TestWhenTheTestTakesThePlaceOfTheGuesses(t *testing.T) {
 		{"none passes at the start of this run", "ana", "", model.UndoAuto, false},
 		{"automatic undo is turned off", "ana", "ana", model.UndoManual, false},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(ana, c.last)
 			s.admitted = c.now
 			s.undo = c.mode
-			expect(t, "trusted", s.start().ConfirmAccess(t.Context()), c.want)
+			expect(s.t, "trusted", s.start().ConfirmAccess(s.t.Context()), c.want)
 		})
 	}
 }
@@ -147,13 +147,13 @@ func TestTheNoteOnPAM(t *testing.T) {
 		{"another file changes", ana, model.Claim{Object: model.PathObject("/etc/motd"), Role: model.RoleOwns}, changed, false, ""},
 		{"the resource only needs the file", ana, model.Claim{Object: pam.Object, Role: model.RoleNeeds}, changed, false, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.list = c.list
 			s.isPlan = c.isPlan
 			resource := model.Resource{Ref: model.Ref{Type: "file", Name: "it"}, Objects: []model.Claim{c.claim}}
-			s.start().Judge(t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
-			expect(t, "messages", s.spellLevels(), c.want)
-			expect(t, "it names the resource", strings.Contains(fmt.Sprint(s.run.Report().Warnings), "file#it"), c.want != "")
+			s.start().Judge(s.t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
+			expect(s.t, "messages", s.spellLevels(), c.want)
+			expect(s.t, "it names the resource", strings.Contains(fmt.Sprint(s.run.Report().Warnings), "file#it"), c.want != "")
 		})
 	}
 }
@@ -170,21 +170,21 @@ func TestTheNextRunJudgesARunThatWasStopped(t *testing.T) {
 		{"it has locked an admin out", "ana ben", "ana", true, true, "access failed, others passed"},
 		{"a run that has ended is not judged twice", "ana ben", "ana eve", false, false, "access passed"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(&model.Access{Admins: []string{"ana", "ben"}, Others: []string{}}, c.before)
 			p := s.change(c.after)
 			if c.isStopped {
-				p.Judge(t.Context(), nil, nil, nil)
-				p.Finish(t.Context())
-				must(t, p.Save())
+				p.Judge(s.t.Context(), nil, nil, nil)
+				p.Finish(s.t.Context())
+				must(s.t, p.Save())
 			} else {
 				s.finish(p)
 			}
 			if !c.inherits {
-				must(t, s.run.Recorder.Seal(t.Context(), undo.VerdictGiven, false))
+				must(s.t, s.run.Recorder.Seal(s.t.Context(), undo.VerdictGiven, false))
 			}
 			s.finish(s.change(c.after))
-			expect(t, "checks", s.spellChecks(), c.want)
+			expect(s.t, "checks", s.spellChecks(), c.want)
 		})
 	}
 }
@@ -199,15 +199,15 @@ func TestWhatTheStateKeepsOfAccess(t *testing.T) {
 		{"a violation", &model.Access{Admins: []string{"ana"}, Others: []string{}}, `{"list":{"admins":["ana"],"others":[]},"gets_in":true,"violated":true}`},
 		{"nothing after an apply without the key", nil, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
-			must(t, s.journal.SaveAccess([]byte("{}")))
+		onServer(t, c.name, func(s *server) {
+			must(s.t, s.journal.SaveAccess([]byte("{}")))
 			s.accept(c.list, "ana eve")
-			expect(t, "state", string(s.state.ReadAccess()), c.want)
+			expect(s.t, "state", string(s.state.ReadAccess()), c.want)
 		})
 	}
-	onServer(t, "nothing with --no-state", func(t *testing.T, s *server) {
+	onServer(t, "nothing with --no-state", func(s *server) {
 		s.journal = nil
 		s.change("ana")
-		expect(t, "state", string(s.state.ReadAccess()), "")
+		expect(s.t, "state", string(s.state.ReadAccess()), "")
 	})
 }

@@ -57,31 +57,31 @@ func TestWhatARunAsksOfItsLogin(t *testing.T) {
 		{"nothing without a change", login{}, model.UndoAuto, nil, "", "", ""},
 		{"nothing with undo: manual", login{}, model.UndoManual, gates, "", "", ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.login = &c.login
 			s.undo = c.mode
 			p := s.start()
 			for _, change := range c.changes {
 				s.write(p, change)
 			}
-			expect(t, "objection to a reboot", p.ObjectToReboot(t.Context()), c.failed)
-			expect(t, "worse", spellIDs(s.judge.ListWorse(p.AskLogin(t.Context()))), c.failed)
-			expect(t, "calls", strings.Join(c.login.calls, " "), c.calls)
+			expect(s.t, "objection to a reboot", p.ObjectToReboot(s.t.Context()), c.failed)
+			expect(s.t, "worse", spellIDs(s.judge.ListWorse(p.AskLogin(s.t.Context()))), c.failed)
+			expect(s.t, "calls", strings.Join(c.login.calls, " "), c.calls)
 			p.NoteLogin()
-			expect(t, "messages", s.spellLevels(), c.levels)
+			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
 	}
 }
 
 func TestAChangeThatCannotBeDescribedIsRisky(t *testing.T) {
 	for name, how := range map[string]*model.Reversal{"its type has no undo": nil, "it lasts": {Lasting: "it upgrades openssh"}} {
-		onServer(t, name, func(t *testing.T, s *server) {
+		onServer(t, name, func(s *server) {
 			l := &login{}
 			s.login = l
 			var checked model.Result
 			checked.Reversal = how
-			s.change("ana").Guard(t.Context(), &checked)
-			expect(t, "calls", strings.Join(l.calls, " "), "prove guard")
+			s.change("ana").Guard(s.t.Context(), &checked)
+			expect(s.t, "calls", strings.Join(l.calls, " "), "prove guard")
 		})
 	}
 }
@@ -91,9 +91,9 @@ func TestALostAdminKeepsARebootFromActing(t *testing.T) {
 		{"both admins get in", "ana ben", ""},
 		{"one is lost", "ana", model.CheckAccess},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(anaAndBen, "ana ben")
-			expect(t, "objection", s.change(c.after).ObjectToReboot(t.Context()), c.want)
+			expect(s.t, "objection", s.change(c.after).ObjectToReboot(s.t.Context()), c.want)
 		})
 	}
 }
@@ -108,12 +108,12 @@ func TestWhatIsAskedAgainAfterAnUndo(t *testing.T) {
 		{"and the admins, if their loss has caused the undo", &login{}, model.CheckAdmin, model.CheckLogin + " " + model.CheckAdmin},
 		{"neither in a local run", nil, model.CheckAdmin, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.users = []model.Admin{{Name: "ana", Reach: anywhere{}}}
 			s.login = c.login
 			p := s.change("ana")
 			s.run.Report().Undo = &model.UndoReport{Worse: []string{c.worse}}
-			expect(t, "answers", spellIDs(p.AskAfterUndo(t.Context())), c.want)
+			expect(s.t, "answers", spellIDs(p.AskAfterUndo(s.t.Context())), c.want)
 		})
 	}
 }
@@ -134,11 +134,11 @@ func TestWhenTheLoginIsHandedOver(t *testing.T) {
 		{"the run names no next login", login{next: "ben"}, model.UndoAuto, false, false, "false false"},
 		{"the run would not be undone", login{next: "ben"}, model.UndoManual, true, false, "false false"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.login = &c.login
 			s.undo = c.mode
 			s.hasNextLogin = c.hasNext
-			expect(t, "hand-over", fmt.Sprint(s.start().HandOver(t.Context(), c.isPreview)), c.want)
+			expect(s.t, "hand-over", fmt.Sprint(s.start().HandOver(s.t.Context(), c.isPreview)), c.want)
 		})
 	}
 }

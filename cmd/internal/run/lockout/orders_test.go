@@ -33,13 +33,13 @@ func TestWhenAnUndoSparesTheLogin(t *testing.T) {
 		{"no admin gets in", ana, "", undo.Order{}, nil, "false false []"},
 		{"the manifest lacks the key", nil, "ana", undo.Order{}, nil, "false false []"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(c.list, c.admitted)
 			p := s.change(c.admitted)
 			s.judge.Before()[verdict.CheckSudoers] = true
-			p.Judge(t.Context(), nil, nil, nil)
+			p.Judge(s.t.Context(), nil, nil, nil)
 			p.CompleteOrder(&c.order, c.answers)
-			expect(t, "order", fmt.Sprint(c.order.KeepsLogin, c.order.HasServerFailed, c.order.Faulty), c.want)
+			expect(s.t, "order", fmt.Sprint(c.order.KeepsLogin, c.order.HasServerFailed, c.order.Faulty), c.want)
 		})
 	}
 }
@@ -53,16 +53,16 @@ func TestWhenTheUndoEnablesAnAdminAgain(t *testing.T) {
 		{"the run has disabled all admins, so a warning names one", true, "ana", "insists"},
 		{"an account is still enabled", false, "", ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.list = nil
 			s.users = []model.Admin{{Name: "ana", Reach: anywhere{}}}
 			p := s.start()
 			s.write(p, keysOfAna)
 			s.users = []model.Admin{{Name: "ana", Err: errRefused, IsClosed: c.isClosed}}
 			order := undo.Order{Worse: []string{model.CheckAdmin}}
-			p.CompleteOrder(&order, p.AskChecks(t.Context()))
-			expect(t, "login", order.Login, c.login)
-			expect(t, "messages", s.spellLevels(), c.levels)
+			p.CompleteOrder(&order, p.AskChecks(s.t.Context()))
+			expect(s.t, "login", order.Login, c.login)
+			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
 	}
 }
@@ -80,17 +80,17 @@ func TestInWhichStepsALockOutGoesBack(t *testing.T) {
 		{"for a leaver only as the last resort", "ana ben", "ana", "ana ben", nil, "5 [ana];5 [ana ben];"},
 		{"for the former admin if the new one never got in", "ana", "ben", "ana", nil, "5 [ana];"},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(listAdmins(c.former), c.before)
 			s.list = listAdmins(c.list)
 			p := s.change("")
 			s.write(p, c.changes...)
-			expect(t, "lock-out", p.TestLockOut(t.Context()), true)
+			expect(s.t, "lock-out", p.TestLockOut(s.t.Context()), true)
 			var got strings.Builder
 			for _, order := range p.ListLayers(s.run.Record()) {
 				fmt.Fprint(&got, order.Layer, order.Admins, ";")
 			}
-			expect(t, "orders", got.String(), c.want)
+			expect(s.t, "orders", got.String(), c.want)
 		})
 	}
 }
@@ -108,12 +108,12 @@ func TestHowAStepOfTheUndoEnds(t *testing.T) {
 		{"a rule of sudo needs no reload", sudoers, tested.LayerLogin, "ana", false, false},
 		{"neither does the step of the firewall", sshdFile, tested.LayerNetwork, "", false, true},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			p := s.start()
 			s.write(p, c.change)
 			s.admitted = c.admitted
-			expect(t, "needs more", p.EndLayer(t.Context(), s.run.Record(), c.layer), c.needsMore)
-			expect(t, "reloads", hasReloaded(), c.reloads)
+			expect(s.t, "needs more", p.EndLayer(s.t.Context(), s.run.Record(), c.layer), c.needsMore)
+			expect(s.t, "reloads", hasReloaded(), c.reloads)
 		})
 	}
 }
@@ -128,11 +128,11 @@ func TestWhenTheNextRunContinuesTheUndoOfALockOut(t *testing.T) {
 		{"no undo had begun", "", "", false},
 		{"the record is that of another run", "earlier", "", false},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(ana, "ana")
 			s.change("").SaveOpen(strings.ReplaceAll(c.undoing, "RUN", s.run.Report().Run))
 			s.admitted = c.admitted
-			expect(t, "continues", s.start().FindUnfinished(t.Context()) != nil, c.want)
+			expect(s.t, "continues", s.start().FindUnfinished(s.t.Context()) != nil, c.want)
 		})
 	}
 }

@@ -32,15 +32,15 @@ func TestWhatARunSaysOfOutsiders(t *testing.T) {
 		{"the firewall closes sshd to other addresses", onlyOffice, onlyOffice, "ana", "ana", nil, "access passed, only_from passed", "", 0},
 		{"the run opens it", onlyOffice, onlyOffice, "ana", "ana", internet, "access passed, only_from failed", "", 1},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(c.former, c.before)
 			s.list = c.list
 			p := s.change(c.after)
 			s.reached = c.reached
 			s.finish(p)
-			expect(t, "checks", s.spellChecks(), c.checks)
-			expect(t, "messages", s.spellLevels(), c.levels)
-			expect(t, "violations", len(s.run.Report().Violations), c.violations)
+			expect(s.t, "checks", s.spellChecks(), c.checks)
+			expect(s.t, "messages", s.spellLevels(), c.levels)
+			expect(s.t, "violations", len(s.run.Report().Violations), c.violations)
 		})
 	}
 }
@@ -53,26 +53,26 @@ func TestWhenARunWithoutAChangeTestsOutsiders(t *testing.T) {
 		{"while a violation stands", "ana eve", 1},
 		{"not otherwise", "ana", 0},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.accept(noOthers, c.last)
 			s.admitted = "ana eve"
 			s.finish(s.start())
-			expect(t, "violations", len(s.run.Report().Violations), c.violations)
+			expect(s.t, "violations", len(s.run.Report().Violations), c.violations)
 		})
 	}
 }
 
 func TestASignalLeavesTheOutsidersToTheNextRun(t *testing.T) {
-	onServer(t, "it comes after the test of the admins", func(t *testing.T, s *server) {
+	onServer(t, "it comes after the test of the admins", func(s *server) {
 		s.accept(noOthers, "ana")
 		p := s.change("ana eve")
-		ctx, stop := context.WithCancel(t.Context())
+		ctx, stop := context.WithCancel(s.t.Context())
 		p.Judge(ctx, nil, nil, nil)
 		stop()
 		p.Finish(ctx)
-		expect(t, "checks", s.spellChecks(), "access passed")
+		expect(s.t, "checks", s.spellChecks(), "access passed")
 		s.finish(s.start())
-		expect(t, "checks of the next run", s.spellChecks(), "access passed, others failed")
+		expect(s.t, "checks of the next run", s.spellChecks(), "access passed, others failed")
 	})
 }
 
@@ -86,14 +86,14 @@ func TestWhichViolationsSettleAccessFinds(t *testing.T) {
 		{"an address with only_from", onlyOffice, model.DefaultAccessFrom},
 		{"none without these keys", ana, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.admitted = "ana eve"
 			s.reached = internet
 			got := ""
-			for _, v := range s.describeMachine().FindViolations(t.Context(), c.list, tested.Memory{}) {
+			for _, v := range s.describeMachine().FindViolations(s.t.Context(), c.list, tested.Memory{}) {
 				got += v.Account + v.From
 			}
-			expect(t, "violations", got, c.want)
+			expect(s.t, "violations", got, c.want)
 		})
 	}
 }

@@ -59,7 +59,7 @@ var (
 func listAdmins(names string) *model.Access { return &model.Access{Admins: strings.Fields(names)} }
 
 // onServer runs a row on a new server, whose systemctl only notes what it is asked. The pauses of a run take no time.
-func onServer(t *testing.T, name string, row func(*testing.T, *server)) {
+func onServer(t *testing.T, name string, row func(*server)) {
 	t.Helper()
 	t.Run(name, func(t *testing.T) {
 		programs, err := filepath.Abs("testdata/bin")
@@ -69,7 +69,7 @@ func onServer(t *testing.T, name string, row func(*testing.T, *server)) {
 		}
 		t.Setenv("PATH", programs)
 		t.Setenv("CALLS", filepath.Join(t.TempDir(), "calls"))
-		synctest.Test(t, func(t *testing.T) { row(t, newServer(t)) })
+		synctest.Test(t, func(t *testing.T) { row(newServer(t)) })
 	})
 }
 

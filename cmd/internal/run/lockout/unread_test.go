@@ -30,14 +30,14 @@ func TestWhenSettleReloadsSSHDForTheTest(t *testing.T) {
 		{"not for the refresh of another service", "service#nginx", "ana", works, model.UndoAuto, false, ""},
 		{"only with undo: auto", "service#ssh", "ana", works, model.UndoManual, false, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
-			t.Setenv("STATUS", c.status)
+		onServer(t, c.name, func(s *server) {
+			s.t.Setenv("STATUS", c.status)
 			s.undo = c.mode
 			p := s.change(c.admitted)
 			s.postpone(c.postponed)
-			p.GiveOwedRefresh(t.Context())
-			expect(t, "reloads", hasReloaded(), c.reloads)
-			expect(t, "messages", s.spellLevels(), c.levels)
+			p.GiveOwedRefresh(s.t.Context())
+			expect(s.t, "reloads", hasReloaded(), c.reloads)
+			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
 	}
 }
@@ -55,15 +55,15 @@ func TestWhenASocketMayLagBehindTheNewPort(t *testing.T) {
 		{"not after the refresh", "", "ssh.socket", errRefused, nil, model.CheckPort, false},
 		{"a firewall that closes the port is no lag", "service#ssh", "ssh.socket", nil, errRefused, model.CheckPort, false},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
-			t.Setenv("ACTIVE", c.active)
+		onServer(t, c.name, func(s *server) {
+			s.t.Setenv("ACTIVE", c.active)
 			p := s.change("ana")
 			s.postpone(c.postponed)
 			s.port = c.port
 			s.firewall.Later = c.firewall
-			expect(t, "worse", spellIDs(s.judge.ListWorse(p.AskChecks(t.Context()))), c.worse)
-			expect(t, "starts", hasAsked("start"), c.starts)
-			expect(t, "has a note", s.spellLevels() == "note", c.starts)
+			expect(s.t, "worse", spellIDs(s.judge.ListWorse(p.AskChecks(s.t.Context()))), c.worse)
+			expect(s.t, "starts", hasAsked("start"), c.starts)
+			expect(s.t, "has a note", s.spellLevels() == "note", c.starts)
 		})
 	}
 }
@@ -94,7 +94,7 @@ func TestWhichLockOutIsForeseenFromFilesThatSSHDHasNotRead(t *testing.T) {
 		{"and so it does of sudo", login{}, sudoers, false, withoutAna, ""},
 		{"none without a login that has worked", login{unproven: errRefused}, sshdFile, false, withoutAna, ""},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
+		onServer(t, c.name, func(s *server) {
 			s.list = nil
 			s.users = both
 			s.login = &c.login
@@ -105,8 +105,8 @@ func TestWhichLockOutIsForeseenFromFilesThatSSHDHasNotRead(t *testing.T) {
 				s.act(p, service)
 				s.run.NoteRefreshed(service.ID())
 			}
-			expect(t, "objection to a reboot", p.ObjectToReboot(t.Context()), c.want)
-			expect(t, "worse", spellIDs(p.AskLogin(t.Context())), c.want)
+			expect(s.t, "objection to a reboot", p.ObjectToReboot(s.t.Context()), c.want)
+			expect(s.t, "worse", spellIDs(p.AskLogin(s.t.Context())), c.want)
 		})
 	}
 }
@@ -125,11 +125,11 @@ func TestWhenSSHDIsReloadedAfterAnUndo(t *testing.T) {
 		{"unless the firewall closes that port", model.CheckPort, "", "ssh.socket", model.LockOut{Later: errRefused}, false},
 		{"not for a port that it has never taken", model.CheckPort, "", "", model.LockOut{}, false},
 	} {
-		onServer(t, c.name, func(t *testing.T, s *server) {
-			t.Setenv("ACTIVE", c.active)
+		onServer(t, c.name, func(s *server) {
+			s.t.Setenv("ACTIVE", c.active)
 			s.firewall = c.firewall
-			s.start().NoteUndo(t.Context(), undo.Order{Worse: []string{c.worse}}, []model.Stayed{{ID: c.stayed}})
-			expect(t, "reloads", hasReloaded(), c.want)
+			s.start().NoteUndo(s.t.Context(), undo.Order{Worse: []string{c.worse}}, []model.Stayed{{ID: c.stayed}})
+			expect(s.t, "reloads", hasReloaded(), c.want)
 		})
 	}
 }
