@@ -2,6 +2,9 @@
 // to walk, or into problems in words of its own: keys given twice, aliases that
 // stand for too much, and syntax errors at the place that a person got wrong. It
 // knows nothing of manifests beyond YAML.
+//
+// A process keeps the trees of its first small files, by their text. That is safe because a tree
+// follows from the text alone, and each caller gets a copy.
 package parse
 
 import (
@@ -51,7 +54,7 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 		return f
 	}
 	r := strings.NewReader(f.Text.All)
-	documents, err := decodeDocuments(r)
+	documents, err := decodeOnce(f.Text.All, r)
 	if err != nil {
 		if mended := mend(f.Text.All); mended != f.Text.All {
 			if f.Text.All = mended; !f.admit(len(data), sink) {

@@ -5,14 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/expr-lang/expr/ast"
-
-	"github.com/settle-cm/settle/model/meter"
 )
 
 // Cache keeps compiled code for other values of the same types, such as those of the next instance of
-// a type. The zero value is empty, and nil keeps nothing. All of its users must have the same budget.
+// a type, so that the budget is charged for it once. The zero value is empty, and nil keeps nothing. All of its users must have the same budget.
 type Cache struct {
 	sources map[sourceKey]*source
 	nodes   int // of all trees and programs
@@ -31,10 +27,8 @@ type sourceKey struct {
 
 // source is parsed code, with the programs that were compiled from it.
 type source struct {
-	tree     ast.Node
-	nodes    int
-	keys     []string                  // the strings in the code, which include each key that it names
-	programs map[string]*meter.Program // by the result of describe
+	*parsed
+	programs map[string]*program // by the result of describe
 }
 
 // find returns nil for code that the cache does not have.
@@ -46,33 +40,23 @@ func (c *Cache) find(key sourceKey) *source {
 }
 
 // add returns nil when there is no room.
-func (c *Cache) add(key sourceKey, tree ast.Node) *source {
+func (c *Cache) add(key sourceKey, code *parsed) *source {
 	if !c.hasRoom() {
 		return nil
 	}
 	if c.sources == nil {
 		c.sources = map[sourceKey]*source{}
 	}
-	s := &source{tree: tree, programs: map[string]*meter.Program{}}
-	ast.Walk(&tree, s)
-	slices.Sort(s.keys)
-	s.keys, c.sources[key] = slices.Compact(s.keys), s
+	s := &source{parsed: code, programs: map[string]*program{}}
+	c.sources[key] = s
 	c.nodes += s.nodes
 	return s
 }
 
-func (c *Cache) addProgram(s *source, types string, program *meter.Program) {
+func (c *Cache) addProgram(s *source, types string, compiled *program) {
 	if c.hasRoom() {
-		s.programs[types] = program
+		s.programs[types] = compiled
 		c.nodes += s.nodes
-	}
-}
-
-// Visit implements ast.Visitor.
-func (s *source) Visit(at *ast.Node) {
-	s.nodes++
-	if n, ok := (*at).(*ast.StringNode); ok {
-		s.keys = append(s.keys, n.Value)
 	}
 }
 

@@ -5,14 +5,20 @@
 //
 // A condition is a pure function of those values. It has no clock, no definitions
 // and no loops of its own, and package meter bounds its cost.
+//
+// A process keeps the trees and programs of its first conditions for all its loads. That is safe because a
+// program follows from the text and the types of the values, which are its key, and holds no value of a load.
 package condition
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/builtin"
 	"github.com/expr-lang/expr/conf"
 
 	"github.com/settle-cm/settle/model"
@@ -23,7 +29,7 @@ import (
 
 // Condition is a compiled condition with the values that it uses.
 type Condition struct {
-	program *meter.Program
+	program *program
 	checker *checker // has the values
 }
 
@@ -54,80 +60,89 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	if problem := checkText(text); problem != nil {
 		return nil, problem
 	}
-	var tree ast.Node
-	var options []expr.Option
 	key := sourceKey{text, forValue}
 	text, calls := markJinjaCalls(text)
+	var code *parsed
 	src := names.Cache.find(key)
-	if src == nil {
-		if tree, options, err = parse(text, forValue, names.Budget); err != nil {
+	isNew := src == nil
+	if isNew {
+		if code, err = parseOnce(key, text, names.Budget); err != nil {
 			return nil, err
 		}
-		src = names.Cache.add(key, tree)
+		src = names.Cache.add(key, code)
 	} else {
-		tree = src.tree
+		code = src.parsed
 		names.Budget.Spend(budget.Steps, stepsOfNode*src.nodes)
 	}
 	checker := newChecker(text, names)
 	checker.forValue, checker.jinja = forValue, calls
-	checker.visit(tree)
+	checker.visit(code.tree)
 	if checker.err != nil {
 		return nil, checker.err
 	}
-	if src == nil {
-		return compileChecked(checker, options)
-	}
-	types := src.describe(checker)
-	if program := src.programs[types]; program != nil {
-		return &Condition{program, checker}, nil
-	}
-	if options == nil { // each further program is charged as the first one was
-		if _, options, err = parse(text, forValue, names.Budget); err != nil {
-			return nil, err
+	var types string
+	if src != nil {
+		types = src.describe(checker)
+		if known := src.programs[types]; known != nil {
+			return &Condition{known, checker}, nil
 		}
 	}
-	c, err = compileChecked(checker, options)
-	if err == nil {
-		names.Cache.addProgram(src, types, c.program)
+	if !isNew { // each further program is charged as the first one was
+		if err := meter.ChargeParsed(text, code.tree, names.Budget); err != nil {
+			return nil, rewordError(text, err)
+		}
 	}
-	return c, err
+	compiled, err := compileOnce(checker, code)
+	if err != nil {
+		return nil, err
+	}
+	if src != nil {
+		names.Cache.addProgram(src, types, compiled)
+	}
+	return &Condition{compiled, checker}, nil
 }
 
 // stepsOfNode is the cost of checking a node of a tree.
 const stepsOfNode = 2
 
-// parse returns the tree of code, and the options that follow from the text alone. It spends the budget for compiling.
-func parse(text string, forValue bool, b *budget.Budget) (ast.Node, []expr.Option, error) {
-	options := []expr.Option{expr.DisableAllBuiltins()}
-	for _, name := range value.Functions {
-		if name != "join" { // we have our own
-			options = append(options, expr.EnableBuiltin(name))
+// listDisabled returns the functions of the library that code cannot call. The library only reads the result.
+var listDisabled = sync.OnceValue(func() map[string]bool {
+	disabled := map[string]bool{}
+	for _, f := range builtin.Builtins {
+		if f.Name == "join" || !slices.Contains(value.Functions, f.Name) { // we have our own join
+			disabled[f.Name] = true
 		}
 	}
-	config := conf.CreateNew()
-	for _, option := range options {
-		option(config)
-	}
-	for name := range config.Disabled {
-		delete(config.Builtins, name)
-	}
-	tree, err := meter.Parse(text, config, b)
+	return disabled
+})
+
+func disableBuiltins(c *conf.Config) { c.Disabled = listDisabled() }
+
+// parse returns the tree of code, and the options that follow from the text alone. It spends the budget for compiling.
+func parse(text string, forValue bool, b *budget.Budget) (*parsed, error) {
+	tree, err := meter.Parse(text, &conf.Config{MaxNodes: conf.DefaultMaxNodes, Disabled: listDisabled()}, b)
 	if err != nil {
-		return nil, nil, rewordError(text, err)
+		return nil, rewordError(text, err)
 	}
+	options := []expr.Option{disableBuiltins}
 	if typed := new(typedWords); !forValue {
 		if ast.Walk(&tree, typed); *typed {
-			options = append(options, expr.Patch(typed))
+			options = append(options, func(c *conf.Config) { expr.Patch(new(typedWords))(c) }) // a visit writes to it
 		}
 	}
 	if forValue {
 		options = append(options, findWrittenNils(tree, nilResults{}).options()...)
 	}
-	return tree, options, nil
+	code := &parsed{tree: tree, options: slices.Clip(options)}
+	ast.Walk(&tree, code)
+	slices.Sort(code.keys)
+	code.keys = slices.Compact(code.keys)
+	return code, nil
 }
 
 // compileChecked checks the types in a condition whose names are known, and compiles it.
-func compileChecked(checker *checker, options []expr.Option) (*Condition, error) {
+// The program may outlive the load, so it must not refer to the checker.
+func compileChecked(checker *checker, options []expr.Option) (*program, error) {
 	text := checker.text
 	if checker.versions {
 		options = append(options, versionOptions()...)
@@ -148,7 +163,7 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 		options = append(options, expr.Patch(checker.unset))
 	}
 	options = append(options, checker.facts.options(text)...)
-	options = append(options, checker.deferred.options()...)
+	options = append(options, new(checker.deferred).options()...)
 	options = append(options, checker.jinja.options()...)
 	if hasWord(checker.listValues()) || checker.jinja.isUsed {
 		options = append(options, wordOptions()...)
@@ -156,20 +171,20 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 		options = append(options, expr.AsBool())
 	}
 	options = append(options, expr.Env(checker.listTypes()))
-	program, err := expr.Compile(text, options...)
+	checked, err := expr.Compile(text, options...)
 	if err != nil {
 		wrong := rewordError(text, err)
 		wrong.OfValues = true // of their types
 		return nil, wrong
 	}
-	if n := findOrderedTexts(program.Node()); n != nil {
+	if n := findOrderedTexts(checked.Node()); n != nil {
 		return nil, newOrderError(text, n.Location().From, n.Operator)
 	}
-	metered, err := meter.New(program, checker.names.Budget, options...)
+	metered, err := meter.New(checked, nil, options...)
 	if err != nil {
 		return nil, rewordError(text, err)
 	}
-	return &Condition{metered, checker}, nil
+	return &program{idle: []*meter.Program{metered}, text: text, options: options}, nil
 }
 
 // Holds evaluates the condition. The error is an *Error, such as that of int() with

@@ -32,7 +32,7 @@ func (d *deferred) options() []expr.Option {
 	}
 	return []expr.Option{
 		expr.Patch(d),
-		expr.Function(refuseMissing, func(params ...any) (any, error) { return nil, d.missing[params[0].(int)] }),
+		expr.Function(refuseMissing, func(params ...any) (any, error) { return nil, new(*d.missing[params[0].(int)]) }),
 		expr.Function(refuseText, func(params ...any) (any, error) {
 			if _, isText := params[0].(string); isText {
 				return nil, newOrderError(d.text, params[1].(int), params[2].(string))

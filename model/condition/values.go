@@ -58,7 +58,7 @@ func (c *Condition) ValueOf(inputs map[string]any) (any, error) {
 
 // run evaluates the code.
 func (c *Condition) run(inputs map[string]any) (any, *Error) {
-	result, err := c.program.Run(inputs)
+	result, err := c.program.run(inputs, c.checker.names.Budget)
 	mistake, ok := errors.AsType[*Error](err)
 	switch {
 	case err == nil:

@@ -44,10 +44,7 @@ func New(checked *vm.Program, b *budget.Budget, options ...expr.Option) (p *Prog
 	for _, option := range options {
 		option(config)
 	}
-	p = &Program{budget: b, limit: maxSteps}
-	if b != nil && b.Large {
-		p.limit = mostSteps
-	}
+	p = &Program{budget: b}
 	tree := &parser.Tree{Node: checked.Node(), Source: checked.Source()}
 	ast.Walk(&tree.Node, patcher{p, map[ast.Node]bool{}})
 	p.countBody(&tree.Node)
@@ -57,12 +54,19 @@ func New(checked *vm.Program, b *budget.Budget, options ...expr.Option) (p *Prog
 
 // Run evaluates the program. Its error is ErrTooLong, that of an exhausted budget, or one
 // of the library.
-func (p *Program) Run(env any) (any, error) {
+func (p *Program) Run(env any) (any, error) { return p.RunWithin(p.budget, env) }
+
+// RunWithin is Run with another budget than that of New.
+func (p *Program) RunWithin(b *budget.Budget, env any) (any, error) {
 	p.steps = 0
+	p.limit = maxSteps
+	if b != nil && b.Large {
+		p.limit = mostSteps
+	}
 	result, err := expr.Run(p.code, env)
 	switch {
-	case !p.budget.Spend(budget.Steps, min(p.steps, p.limit)):
-		return nil, p.budget.Err()
+	case !b.Spend(budget.Steps, min(p.steps, p.limit)):
+		return nil, b.Err()
 	case p.steps > p.limit:
 		return nil, ErrTooLong
 	}

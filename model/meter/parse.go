@@ -1,6 +1,8 @@
 package meter
 
 import (
+	"errors"
+
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/parser"
@@ -19,18 +21,38 @@ const (
 // Parse parses code, and spends the budget for compiling it. config may be nil. Its errors
 // are those of Run.
 func Parse(code string, config *conf.Config, b *budget.Budget) (ast.Node, error) {
-	if !b.Spend(budget.CodeBytes, baseBytes+budget.SizeOfPattern(code)) {
+	if !spendForText(code, b) {
 		return nil, b.Err()
 	}
 	tree, err := parser.ParseWithConfig(code, config)
 	if err != nil {
 		return nil, err
 	}
-	nodes := countNodes(tree.Node)
-	if b.Spend(budget.CodeBytes, max(0, nodes-len(code)/2)) && nodes > maxNodes {
-		return nil, ErrTooLong
+	err = spendForTree(code, tree.Node, b)
+	if errors.Is(err, ErrTooLong) {
+		return nil, err
 	}
-	return tree.Node, b.Err()
+	return tree.Node, err
+}
+
+// ChargeParsed spends what Parse does, for code whose tree is at hand.
+func ChargeParsed(code string, tree ast.Node, b *budget.Budget) error {
+	if !spendForText(code, b) {
+		return b.Err()
+	}
+	return spendForTree(code, tree, b)
+}
+
+func spendForText(code string, b *budget.Budget) bool {
+	return b.Spend(budget.CodeBytes, baseBytes+budget.SizeOfPattern(code))
+}
+
+func spendForTree(code string, tree ast.Node, b *budget.Budget) error {
+	nodes := countNodes(tree)
+	if b.Spend(budget.CodeBytes, max(0, nodes-len(code)/2)) && nodes > maxNodes {
+		return ErrTooLong
+	}
+	return b.Err()
 }
 
 // countNodes returns the number of nodes in a tree with all copies, at most maxNodes+1.
