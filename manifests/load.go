@@ -56,6 +56,8 @@ type Source struct {
 
 	// RefusesDecisions makes a problem of each open decision in a type, also where no condition leads to it.
 	RefusesDecisions bool
+	// ListsPlaces asks for Result.Places.
+	ListsPlaces bool
 
 	Folders Folders
 	Inputs
@@ -130,6 +132,8 @@ type Result struct {
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
 
+	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
+
 	Peers  Peers                 // also when the manifest is invalid
 	Shared map[string]SharedFact // those of Source.Shared that the manifest declares for this host
 }
@@ -149,6 +153,7 @@ func Read(src Source, types []model.Type) Result {
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
+		r.Places = l.entries.Places
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
 	} else if name := folders.NameOf(src.Identity); name != "" && r.Name == "" {
 		r.Problems, r.Warnings = refuseDefinition(src.Path, name), nil
@@ -295,7 +300,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	}
 	l.env.WarnUnnamed()
 	l.refuseLockedName()
-	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, DecodeFact: src.DecodeFact}
+	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, ListsPlaces: src.ListsPlaces, DecodeFact: src.DecodeFact}
 	l.warnAboutEmpty(sections)
 	l.entries = l.decodeAll(sections, opts, rounds)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed

@@ -48,6 +48,15 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 	for _, path := range defaultToSettleYAML(paths) {
 		all = append(all, a.load(ctx, path, o))
 	}
+	if a.guest != nil {
+		if problems, refused := a.guest.RefuseInside(all[0].Places); refused != nil {
+			report := newReport(j.Mode, a.guest.Site.Manifest)
+			report.Problems = problems
+			e := exit.Ending{Refused: refused, Report: &report}
+			e.Finish()
+			return []exit.Ending{e}
+		}
+	}
 	j.Prepare(ctx, all)
 	if a.guest != nil {
 		j.Gate, j.Rollout = a.guest.OpenGate(j.Selection.SelectsAll()), a.guest.Rollout

@@ -102,7 +102,7 @@ func (a *app) serve() error {
 	}
 	report := newReport(mode.Parse(g.Args[0]), g.Site.Manifest)
 	var e exit.Ending
-	if report.Problems, e.Refused = g.Enter(b.inputs(ctx, values).Inputs); e.Refused == nil {
+	if e.Refused = g.Enter(b.inputs(ctx, values).Inputs); e.Refused == nil {
 		e = b.runCommand(nil, c)[0]
 	}
 	if e.Report == nil {
@@ -121,7 +121,7 @@ func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command)
 	a.err = terminal.NewConsole(&said, terminal.Options{Color: "never", Quiet: general.Quiet, Verbose: general.Verbose})
 	report := newReport(mode.Parse(a.guest.Args[0]), a.guest.Site.Manifest)
 	e := exit.Ending{Report: &report}
-	if _, e.Refused = a.guest.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
+	if e.Refused = a.guest.Enter(a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
 		e = append(a.runCommand(nil, c), e)[0]
 	}
 	e.Report = &report

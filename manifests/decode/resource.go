@@ -100,6 +100,9 @@ func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yam
 		if d.KeepBodies {
 			d.noteUnrendered(frame, v, properties, spec)
 		}
+		if d.ListsPlaces {
+			d.notePlaces(v, properties, r, spec)
+		}
 		d.add(v, body, frame.ID, off, spec, *r)
 	}
 }

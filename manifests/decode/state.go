@@ -13,10 +13,11 @@ import (
 
 // Options are what Decode knows of the manifest around the resources.
 type Options struct {
-	Types      schema.Types
-	CleanEnv   bool
-	Secrets    []string // names of secrets
-	KeepBodies bool     // for rendering
+	Types       schema.Types
+	CleanEnv    bool
+	Secrets     []string // names of secrets
+	KeepBodies  bool     // for rendering
+	ListsPlaces bool     // asks for Entries.Places
 
 	DecodeFact func(*model.Body) model.Spec // may be nil
 }

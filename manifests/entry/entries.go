@@ -38,6 +38,7 @@ type Entries struct {
 	Incomplete  map[string]bool    // types with resources of unknown names, because a for_each is wrong
 	Secrets     Secrets            // values that environments give to secrets
 	Bodies      []model.Body       // what the resources say, by index; kept for rendering only
+	Places      []Place            // kept on request
 
 	Unnamed        map[model.Ref]int // indexes of the resources whose names wait for a fact
 	Unrendered     []PathOf          // the managed paths, as they are written, of the resources that have no Body because of a fact
@@ -174,3 +175,9 @@ func (s *Secrets) Add(value string) {
 
 // Values returns the values in order.
 func (s *Secrets) Values() []string { return s.values }
+
+// Place is a path at which a resource acts. A relative one is not yet joined to the directory of its manifest.
+type Place struct {
+	Path        string
+	IsBeginning bool // the rest needs a value that is not known
+}

@@ -17,6 +17,9 @@
 // Each load passes through read.go. That gives the loader its types and a new budget, and a watchdog ends the
 // work that the budget misses. Package argfiles reads the files, and package typetable has the types.
 //
+// No load keeps a result for the next one. Only the packages manifests/parse and model/condition keep
+// trees and programs for the whole process, by their text, and they charge each budget as for new ones.
+//
 // # The state
 //
 // The state is stored under the name of the manifest, or else under its path. After a rename it stays under the

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/declaredfacts"
 	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/secret"
@@ -40,6 +41,8 @@ type Loaded struct {
 	InputFiles *inputfiles.Memory // the input files of its commands
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
+
+	Places []entry.Place // where the resources of the first load act; only for a Guest
 
 	Facts  declaredfacts.Facts
 	Guards *declaredfacts.Guards // their answers outlast a further load
@@ -122,6 +125,7 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 		o.AllowMissingKey()
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
+	src.ListsPlaces = o.Guest != nil
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
@@ -150,6 +154,10 @@ func (l *Loaded) Decode(ctx context.Context) {
 	}
 	l.Types = read.Types
 	l.IsIncomplete = read.Incomplete
+	if l.Source.ListsPlaces {
+		l.Places = read.Places
+		l.Source.ListsPlaces = false
+	}
 	m, problems, warnings := read.Manifest, l.checkPeers(&read), read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.Refresh)

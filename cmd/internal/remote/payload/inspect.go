@@ -30,6 +30,8 @@ type inspector struct {
 	vault   *vault.Passwords
 	isLocal bool // as in Options
 
+	refusesRelative bool // managed paths in the directory are problems
+
 	mu      sync.Mutex
 	files   map[string][]byte // of values, by path
 	words   map[string]bool   // in the files that loads have read
@@ -125,7 +127,7 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 
 // inspect loads the manifest with the values of a host. Without a machine, what depends on its
 // facts and its environment stays unknown. It loads again when that has shown which values the
-// manifest uses, or which of them are secret. The first load that reads closed vaults only lists
+// manifest uses, or that it has read a secret one of another host. The first load that reads closed vaults only lists
 // them, so that they are opened side by side.
 func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Machine, keys *encrypted.Keys) (*inspection, error) {
 	for hasListed := false; ; {
@@ -145,8 +147,8 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 			hasListed = true
 			continue
 		}
-		hasSecrets := i.peers.setSecrets(found.SecretNames) && len(found.answers) > 0
-		if i.learn(found) || hasSecrets {
+		hasReadSecrets := i.peers.setSecrets(found.SecretNames) && !i.peers.answersAlike(found.answers)
+		if i.learn(found) || hasReadSecrets {
 			continue
 		}
 		if !i.learnAsked(h, found, machine != nil) {
@@ -191,13 +193,14 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 		return text, err
 	}
 	src.Inputs = in
+	src.ListsPlaces = machine == nil && i.refusesRelative
 	given := src
 	if found.Inspection, src, err = i.site.Inspect(ctx, given); err != nil || found.Manifest == nil {
 		return found, err
 	}
 	i.keepOffFilesBehind(ctx, given, found)
-	if machine == nil && !i.isLocal {
-		found.relative, err = site.FindRelative(ctx, src, "")
+	if site.MayBeInside(found.Places, "") {
+		found.relative, err = site.ExplainInside(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
 			return found.Incomplete && p.Property == "creates" // its cwd may be unknown
 		})
@@ -219,14 +222,11 @@ func (i *inspector) mayNeedMore(found *inspection) bool {
 }
 
 // listProblems returns what every host with these values would refuse.
-func (f *inspection) listProblems(strict, allowRelative bool) model.Problems {
+func (f *inspection) listProblems(strict bool) model.Problems {
 	if f.NeedsHost {
 		return nil
 	}
-	problems := slices.Concat(f.Problems, f.Unsent)
-	if !allowRelative {
-		problems = append(problems, f.relative...)
-	}
+	problems := slices.Concat(f.Problems, f.Unsent, f.relative)
 	for _, w := range f.Warnings {
 		if strict && !w.Note && !f.Incomplete {
 			problems = append(problems, w)

@@ -75,6 +75,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		vault: o.Vault, given: o.Inputs, isLocal: o.IsLocal, files: map[string][]byte{}, words: map[string]bool{},
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
+	i.refusesRelative = !o.IsLocal && !o.AllowRelative && !o.IsLenient
 	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
 	i.peers = &peers{inventory: inv, managed: managed, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
 	for n := range selected {
@@ -179,7 +180,7 @@ func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 			shared[key()] = found
 		}
 		if !p.IsLenient {
-			problems = append(problems, found.listProblems(p.Strict, p.AllowRelative)...)
+			problems = append(problems, found.listProblems(p.Strict)...)
 		}
 	}
 	if first := p.checkFacts(); first != nil && !p.IsLenient {

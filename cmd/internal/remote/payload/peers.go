@@ -122,6 +122,11 @@ func (p *peers) answer(q wire.Question) wire.Answer {
 	return wire.Answer{Question: q, Values: p.values(q.Name, q.Hosts)}
 }
 
+// answersAlike reports whether the questions of a load would get the same answers now.
+func (p *peers) answersAlike(earlier []wire.Answer) bool {
+	return !slices.ContainsFunc(earlier, func(a wire.Answer) bool { return !slices.Equal(a.Values, p.answer(a.Question).Values) })
+}
+
 // answerHost is answer for a question that a host has sent. It gets only what its files name.
 func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, found *inspection) wire.Answer {
 	isMentioned := found.findMentioned(r, pack)

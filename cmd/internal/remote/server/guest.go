@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/facts"
@@ -76,21 +77,27 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	return g, err
 }
 
-// Enter puts the manifest's directory in place, and refuses managed paths in it. The operator
-// has checked only those that are the same on every host. Other problems are left to the run.
-func (g *Guest) Enter(in manifests.Inputs) (model.Problems, *exit.Refusal) {
+// Enter puts the manifest's directory in place.
+func (g *Guest) Enter(in manifests.Inputs) *exit.Refusal {
 	if g.site == nil {
-		return nil, nil
+		return nil
 	}
 	g.inputs, g.site.FindUses = in, g.findUses
 	g.enter()
-	if refused := g.Supply(&in); refused != nil || g.AllowRelative {
-		return nil, refused
+	return g.Supply(&in)
+}
+
+// RefuseInside refuses managed paths in the manifest's directory, given the places of the run's load. The
+// operator has checked only those that are the same on every host.
+func (g *Guest) RefuseInside(places []entry.Place) (model.Problems, *exit.Refusal) {
+	if g.AllowRelative || !site.MayBeInside(places, g.site.Root) {
+		return nil, nil
 	}
+	g.AllowRelative = true // the apply after a plan does not ask again
 	var problems model.Problems
 	src, _, err := g.ReadManifest(g.signals, g.Site.Manifest)
 	if err == nil {
-		problems, err = site.FindRelative(g.signals, g.withInputs(src), g.site.Root)
+		problems, err = site.ExplainInside(g.signals, g.withInputs(src), g.site.Root)
 	}
 	switch {
 	case err != nil:

@@ -82,9 +82,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 	}
 	i.findMentioned(src.Bytes)
 	i.Homes = append(i.Homes, s.pruningTypes()...)
-	for _, folder := range s.pruningTypes() {
-		i.Named = append(i.Named, listSharedFiles(folder)...)
-	}
+	i.Named = append(i.Named, s.pruningFiles()...)
 	for _, problems := range []model.Problems{i.Problems, i.Warnings} {
 		for n := range problems {
 			p := &problems[n]

@@ -2,10 +2,14 @@ package site
 
 import (
 	"context"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -44,10 +48,23 @@ func (p *Paths) note(b *model.Body) {
 	p.Managed = append(append(p.Managed, b.Makes...), b.Occupied.Path)
 }
 
-// FindRelative returns a problem for each managed path in the manifest's directory, and none for
-// a manifest that has other problems. dir is the directory on a host, and "" for the operator:
-// there an absolute path of the host may happen to be in it.
-func FindRelative(ctx context.Context, src manifests.Source, dir string) (model.Problems, error) {
+// MayBeInside reports whether one of the places of a load may be in the manifest's directory. dir is that directory
+// on a host, and "" for the operator: there an absolute path of the host may happen to be in it.
+func MayBeInside(places []entry.Place, dir string) bool {
+	return slices.ContainsFunc(places, func(p entry.Place) bool {
+		switch {
+		case !filepath.IsAbs(p.Path):
+			return true
+		case dir == "":
+			return false
+		}
+		return IsBelow(p.Path, dir) || p.IsBeginning && strings.HasPrefix(dir, p.Path)
+	})
+}
+
+// ExplainInside returns a problem for each managed path in the manifest's directory. It loads the
+// manifest again, so it is for one of which MayBeInside holds.
+func ExplainInside(ctx context.Context, src manifests.Source, dir string) (model.Problems, error) {
 	text, err := project.RenderWithinLimits(ctx, src)
 	if text == nil {
 		return nil, err

@@ -9,6 +9,13 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
+func (s *Site) listPruningFiles() (paths []string) {
+	for _, folder := range s.pruningTypes() {
+		paths = append(paths, listSharedFiles(folder)...)
+	}
+	return paths
+}
+
 // listSharedFiles returns the files that a type names under its key files. The loader reports the mistakes of a type.
 func listSharedFiles(folder string) (paths []string) {
 	var definition struct{ Files yaml.Node }

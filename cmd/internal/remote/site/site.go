@@ -80,6 +80,7 @@ type Site struct {
 	sent         map[string]bool        // the same, by name
 	archive      func() ([]byte, error) // of these: an edit during a run reaches no host
 	pruningTypes func() []string
+	pruningFiles func() []string // that these name under their key files
 
 	mu    sync.Mutex
 	packs map[string]*Pack // by what the manifest needs
@@ -108,6 +109,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	}
 	s.archive = sync.OnceValues(func() ([]byte, error) { return s.writeTar(s.common.entries) })
 	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
+	s.pruningFiles = sync.OnceValue(s.listPruningFiles)
 	return s, nil
 }
 
