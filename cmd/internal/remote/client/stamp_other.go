@@ -1,4 +1,4 @@
-//go:build !linux && !darwin
+//go:build !linux
 
 package client
 
@@ -7,6 +7,7 @@ import (
 	"os"
 )
 
+// readStamp knows no inode here, so each command hashes the program.
 func readStamp(*os.File) stamp { return stamp{} }
 
 func isOwn(fs.FileInfo) bool { return false }

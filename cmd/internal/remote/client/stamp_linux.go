@@ -1,5 +1,3 @@
-//go:build linux || darwin
-
 package client
 
 import (
@@ -8,13 +6,11 @@ import (
 	"os"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 func readStamp(file *os.File) stamp {
-	var stat unix.Stat_t
-	if unix.Fstat(int(file.Fd()), &stat) != nil {
+	var stat syscall.Stat_t
+	if syscall.Fstat(int(file.Fd()), &stat) != nil {
 		return stamp{}
 	}
 	if stat.Ctim.Sec <= 1 { // an image that is built reproducibly gives all versions of a file such a time
