@@ -53,15 +53,15 @@ func isUpgrade(m Manager, c packages.Change) bool {
 	return c.Old != halfWay(c.New) && m.Compare(c.Old, c.New) < 0
 }
 
-// describeDependencies returns the line of a diff for the packages that come along.
+// describeDependencies returns the line of a diff for the packages that come along. It names each one that exists.
 func describeDependencies(added, upgraded []string) string {
 	switch {
 	case len(upgraded) == 0:
 		return "+ with " + model.ListPaths(added)
 	case len(added) == 0:
-		return "~ with upgrades of " + model.ListPaths(upgraded)
+		return "~ with upgrades of " + strings.Join(upgraded, ", ")
 	}
-	return "~ with " + model.ListPaths(added) + ", and upgrades of " + model.ListPaths(upgraded)
+	return "~ with " + model.ListPaths(added) + ", and upgrades of " + strings.Join(upgraded, ", ")
 }
 
 // listRemoved returns the packages that some changes remove.

@@ -60,8 +60,9 @@ type instance struct {
 
 	declared map[model.Ref]bool // of a type with Jinja: the names in its file, also of the resources that are off
 
-	isAbsent      bool
-	after, before []string
+	isAbsent          bool
+	hasSensitiveCheck bool // or an instance within it has
+	after, before     []string
 }
 
 // part is an entry of a manifest or of an instance: either a resource or an instance.

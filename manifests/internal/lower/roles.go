@@ -59,17 +59,15 @@ func (l *lowering) describeRoles() {
 
 // hidesValues reports whether any property of an instance may be meant for something sensitive.
 func (l *lowering) hidesValues(in *instance) bool {
-	if strings.Contains(in.folder.File.Text.All, "sensitive") { // a check or an alert is no member
-		return true
-	}
 	added := l.stages.Entries().Resources
-	return slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
+	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
 // describeGiven returns the given properties in the order of the manifest, such as "port 8000, build".
 func (in *instance) describeGiven(hidesValues bool) string {
 	names := slices.SortedFunc(maps.Keys(in.given), func(a, b string) int {
-		first, second := in.given[a].pos(), in.given[b].pos()
+		first := in.given[a].pos()
+		second := in.given[b].pos()
 		return cmp.Or(cmp.Compare(first.Line, second.Line), cmp.Compare(first.Column, second.Column), cmp.Compare(a, b))
 	})
 	if hidesValues {
@@ -85,34 +83,26 @@ func (in *instance) describeGiven(hidesValues bool) string {
 // would not find a part of a secret.
 const longValue = 60
 
-// abridge returns a value if it is short, else the keys of a map if these are short, else "".
+// abridge returns a value for a row, or "" if it is long.
 func abridge(v any) string {
 	text := writeFlow(v)
-	if entries, isMap := v.(value.Map); isMap && !isShort(text) {
-		text = "{" + strings.Join(entries.Keys(), ", ") + "}"
-	}
-	if !isShort(text) {
+	if len(text) >= longValue || strings.Contains(text, "\n") {
 		return ""
 	}
 	return secret.HideCredentials(text)
 }
 
-func isShort(text string) bool { return len(text) < longValue && !strings.Contains(text, "\n") }
-
-// writeFlow returns a value as YAML has it in one line, but without quotes.
+// writeFlow returns a value in one line. Of a map it has only the keys, because people put passwords into an environment.
 func writeFlow(v any) string {
-	var items []string
 	switch v := v.(type) {
 	case []any:
-		for _, item := range v {
-			items = append(items, writeFlow(item))
+		items := make([]string, len(v))
+		for i, item := range v {
+			items[i] = writeFlow(item)
 		}
 		return "[" + strings.Join(items, ", ") + "]"
 	case value.Map:
-		for _, e := range v {
-			items = append(items, e.Key+": "+writeFlow(e.Value))
-		}
-		return "{" + strings.Join(items, ", ") + "}"
+		return "{" + strings.Join(v.Keys(), ", ") + "}"
 	}
 	return show(v)
 }
