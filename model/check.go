@@ -118,7 +118,8 @@ type CheckReport struct {
 	// IsEdited says that the check fails in its new form before the run too. Before and AfterUndo are
 	// then the answers of its former form.
 	IsEdited bool `json:"edited,omitempty"`
-	// IsEarly says that a plan has asked the check of an instance that does not exist yet. People are not told that it fails.
+	// IsEarly says that no apply has asked the check yet, and that the plan creates a part of its instance.
+	// People are not told that it fails.
 	IsEarly bool `json:"-"`
 }
 

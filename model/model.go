@@ -150,6 +150,7 @@ type Resource struct {
 	Instances              []string      // ids of the instances that it is part of, each before those within it
 	Role                   *RoleInstance // the first role that declares it; nil when the manifest declares it itself
 	Defaults               []string      // of a type with a program: the properties that its declaration leaves out
+	IsKnown                bool          // an earlier apply has created or started it on this machine; only set with Role
 	Sharing                *Sharing      // nil unless instances with different requirements share it
 	Verbs                  Verbs         // of its type
 	Spec                   Spec
@@ -378,7 +379,7 @@ type Decision struct {
 	// FormerDiff is Diff as a release showed it, with lines that are hidden now, or "". Only its sum is used, for the saved plans of that release.
 	FormerDiff string
 	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
-	Brief      Brief    // without Role and Defaults, which the resource has
+	Brief      Brief    // without the fields that the resource has
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

@@ -36,7 +36,7 @@ func (r *Report) Redact(redact func(string) string) {
 // Redact is the part of Report.Redact for one resource, which is published as soon as it has finished.
 func (r *ResourceReport) Redact(redact func(string) string) {
 	redactTexts(redact, &r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff)
-	redactTexts(redact, &r.Brief.Role.Properties, &r.Brief.Diff, &r.Brief.Reason, &r.Brief.Error)
+	r.Brief.redact(redact)
 	for i := range r.Guards {
 		redactTexts(redact, &r.Guards[i].Command)
 	}
@@ -53,6 +53,14 @@ func (r *ResourceReport) Redact(redact func(string) string) {
 func (rows AccessRows) Redact(redact func(string) string) {
 	for i := range rows {
 		redactTexts(redact, &rows[i].Admin, &rows[i].From, &rows[i].Reason)
+	}
+}
+
+func (b *Brief) redact(redact func(string) string) {
+	redactTexts(redact, &b.Diff, &b.Reason, &b.Error)
+	b.Role.Given = slices.Clone(b.Role.Given) // they belong to the instance
+	for i := range b.Role.Given {
+		redactTexts(redact, &b.Role.Given[i].Value)
 	}
 }
 

@@ -85,7 +85,8 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	}
 	report.Brief = result.Brief
 	report.Brief.Defaults = r.Defaults
-	if r.Role != nil {
+	report.Brief.IsKnown = r.IsKnown
+	if r.Role != nil && result.Status != Stable {
 		report.Brief.Role = *r.Role
 	}
 	report.Verb = r.Verbs.choose(result.Action)

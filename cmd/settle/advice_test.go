@@ -27,7 +27,7 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"apply -z", `unknown flag -z`},
 		{"apply --onyl a#b", `unknown flag --onyl; did you mean "--only"?`},
 		{"apply --out x", `unknown flag --out; it is a flag of settle plan`},
-		{"apply --all", `unknown flag --all; it is a flag of settle forget, pause, resume, capture`},
+		{"apply --all", `unknown flag --all; it is a flag of settle forget, pause, resume, capture, help`},
 		{"apply --json", `unknown flag --json; did you mean "--output json"?`}, // which version takes
 		{"apply --zzzzzz", `unknown flag --zzzzzz`},
 		{"plan --only", `--only: REF is missing`},

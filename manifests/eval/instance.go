@@ -153,13 +153,13 @@ func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
 }
 
 // Peek returns the value that an instance was given for a variable, and does not count as a use of it.
-// It returns nil for a secret, and for a value that is wrong or not known.
-func (s *Scope) Peek(name string) any {
+// The value is nil when it is wrong or not known.
+func (s *Scope) Peek(name string) (result any, isSecret bool) {
 	v := s.vars[name]
-	if v == nil || v.secret || v.wrong {
-		return nil
+	if v == nil || v.wrong {
+		return nil, false
 	}
-	return v.value
+	return v.value, v.secret
 }
 
 // Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.

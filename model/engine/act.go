@@ -36,11 +36,12 @@ type Task struct {
 	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 
-	walk    *walk             // for what a preview needs rarely; a worker reads only the results of resources that go first
-	awaited []string          // a preview's: the due resources that it has an edge to
-	earlier []*model.Resource // a preview's: all that go first, with or without an edge, and whose changes cannot be foreseen
-	follows bool              // another resource of the run has changed something, or still runs
-	failure string            // the first resource of the run that has failed
+	walk       *walk             // for what a preview needs rarely; a worker reads only the results of resources that go first
+	awaited    []string          // a preview's: the due resources that it has an edge to
+	isProvided bool              // they create each object that its check waits for
+	earlier    []*model.Resource // a preview's: all that go first, with or without an edge, and whose changes cannot be foreseen
+	follows    bool              // another resource of the run has changed something, or still runs
+	failure    string            // the first resource of the run that has failed
 
 	failedTurn string // an earlier owner of the same object that failed or was skipped
 }

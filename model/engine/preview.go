@@ -192,7 +192,7 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 			dependOn(o, id, fmt.Sprintf("known after %s; now: %s", model.ListPaths(makers), words))
 			o.Brief.Reason = "known after " + makers[0]
 		}
-		if len(d.Lacks) == 0 {
+		if len(d.Lacks) == 0 && !t.isProvided {
 			o.Brief.Error = words
 		}
 	case len(d.Guards) > 0:

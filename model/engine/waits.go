@@ -26,7 +26,8 @@ func excuse(t *Task, waiting model.WaitError, err error) error {
 			unprovided = append(unprovided, o)
 		}
 	}
-	if len(makers) < min(max(1, waiting.Refusals), len(waiting.Objects)) {
+	t.isProvided = len(makers) >= min(max(1, waiting.Refusals), len(waiting.Objects))
+	if !t.isProvided {
 		id := chooseOpener(t.Resource, earlier, t.walk.listDue(t.Index, true))
 		if id == "" {
 			return t.walk.adviseOrder(t.Index, unprovided, err)

@@ -178,6 +178,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 
 func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	shown := s.ListReported()
+	r.scope.MarkKnown(shown)
 	watch := r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))
 	return engine.Options{
 		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == mode.Apply,

@@ -48,11 +48,11 @@ func (r *resource) listDefaulted() (names []string) {
 	return names
 }
 
-// describeRoles gives each role the text of its properties.
+// describeRoles gives each role its properties.
 func (l *lowering) describeRoles() {
 	for _, in := range l.all {
 		if in.role != nil {
-			in.role.Properties = in.describeGiven(l.hidesValues(in))
+			in.role.Given = in.listGiven(l.hidesValues(in))
 		}
 	}
 }
@@ -63,33 +63,33 @@ func (l *lowering) hidesValues(in *instance) bool {
 	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
-// describeGiven returns the given properties in the order of the manifest, such as "port 8000, build".
-func (in *instance) describeGiven(hidesValues bool) string {
+// secretName matches the name of a property whose value a row does not show, whether or not its type calls it secret.
+var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
+
+// maxValue bounds a value, which each changed resource of the role carries. No value is cut, because the
+// redactor would not find a part of a secret.
+const maxValue = 2000
+
+// listGiven returns the given properties in the order of the manifest.
+func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	names := slices.SortedFunc(maps.Keys(in.given), func(a, b string) int {
 		first := in.given[a].pos()
 		second := in.given[b].pos()
 		return cmp.Or(cmp.Compare(first.Line, second.Line), cmp.Compare(first.Column, second.Column), cmp.Compare(a, b))
 	})
-	if hidesValues {
-		return strings.Join(names, ", ")
+	for _, name := range names {
+		v, isSecret := in.scope.Peek(name)
+		_, isSwitch := v.(bool)
+		text := secret.HideCredentials(writeFlow(v))
+		switch {
+		case isSecret, hidesValues, !isSwitch && secretName().MatchString(name):
+			text = "***"
+		case v == nil, len(text) > maxValue:
+			text = "…"
+		}
+		list = append(list, model.Given{Name: name, Value: text})
 	}
-	for i, name := range names {
-		names[i] = strings.TrimSpace(name + " " + abridge(in.scope.Peek(name)))
-	}
-	return strings.Join(names, ", ")
-}
-
-// longValue is the length from which a row leaves a value out. No value is cut, because the redactor
-// would not find a part of a secret.
-const longValue = 60
-
-// abridge returns a value for a row, or "" if it is long.
-func abridge(v any) string {
-	text := writeFlow(v)
-	if len(text) >= longValue || strings.Contains(text, "\n") {
-		return ""
-	}
-	return secret.HideCredentials(text)
+	return list
 }
 
 // writeFlow returns a value in one line. Of a map it has only the keys, because people put passwords into an environment.

@@ -1,6 +1,7 @@
 // Package fold decides which rows of a report for people are counted in the row of a role: what the
 // role only adds. That is a new file, a new package, a service that starts for the first time,
-// and the refresh of a service that follows from these. Each other resource keeps its row.
+// and the refresh of a service that follows from these. Each other resource keeps its row, also one that
+// settle has created before and now repairs.
 package fold
 
 import (
@@ -34,7 +35,7 @@ func Find(resources []model.ResourceReport, written []bool) []*Role {
 		}
 	}
 	for n := range resources {
-		if isOpen(n) && MayFollow(&resources[n]) {
+		if isOpen(n) && isFollower(&resources[n]) {
 			f.addFollower(n, &resources[n])
 		}
 	}
@@ -100,8 +101,14 @@ func IsAddition(o *model.ResourceReport) bool {
 	return o.Type == "package" && !o.Brief.Alters
 }
 
-// MayFollow reports whether a resource can be counted beside an addition.
-func MayFollow(o *model.ResourceReport) bool {
+// MayFollow reports whether a resource can be counted beside some additions, which are given by their ids.
+func MayFollow(o *model.ResourceReport, additions map[string]bool) bool {
+	isAddition := func(id string) bool { return additions[id] }
+	return isFollower(o) && (creates(o) || slices.ContainsFunc(o.RefreshedBy, isAddition))
+}
+
+// isFollower reports whether a resource is of a kind that is counted only beside an addition.
+func isFollower(o *model.ResourceReport) bool {
 	if !isPlainPart(o) {
 		return false
 	}
@@ -129,21 +136,15 @@ func isDue(o *model.ResourceReport) bool {
 	return o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun
 }
 
-// creates reports whether a resource has created its object, or is certain to.
+// creates reports whether a resource has created its object for the first time, or is certain to.
 func creates(o *model.ResourceReport) bool {
 	isCertain := o.Status == model.Changed || o.Status == model.WouldRefresh || o.IsCertain()
-	return isCertain && o.Action == model.ActionCreate
+	return isCertain && o.Action == model.ActionCreate && !o.Brief.IsKnown
 }
 
-// isFirstStart reports whether a service starts whose unit is new, or is enabled only now. A unit that
-// is enabled and does not run has stopped or failed.
 func isFirstStart(o *model.ResourceReport) bool {
-	enables := func(c model.Cause) bool { return c.Property == "enable" }
 	hasFailed := func(c model.Cause) bool { return c.Property == "ensure" && c.From == "failed" }
-	if !creates(o) || slices.ContainsFunc(o.Causes, hasFailed) {
-		return false
-	}
-	return !o.Has(model.CauseDiffers) || slices.ContainsFunc(o.Causes, enables)
+	return creates(o) && !slices.ContainsFunc(o.Causes, hasFailed)
 }
 
 // isOwnReason reports whether a cause says that something which exists is changed.

@@ -54,13 +54,14 @@ func TestWhatARoleOnlyAddsIsCounted(t *testing.T) {
 			o.Status = model.MayRun
 			o.Causes = append(o.Causes, sameOutcome)
 		}),
-		"a file whose name only contains ssh":      newFile("/etc/fail2ban/jail.d/nossh"),
-		"a new package":                            newPackage,
-		"a service whose unit is new":              part("service#shop", model.ActionCreate),
-		"a service that is enabled only now":       firstStart,
-		"a refresh that a new file causes":         refreshed("file#/etc/site.conf"),
-		"a refresh that a new file may cause":      edit(refreshed("file#/etc/site.conf"), func(o *report) { o.Status = model.MayRun }),
-		"the new object of the role's own program": part("site#a", model.ActionCreate, missing),
+		"a file whose name only contains ssh":             newFile("/etc/fail2ban/jail.d/nossh"),
+		"a new package":                                   newPackage,
+		"a service whose unit is new":                     part("service#shop", model.ActionCreate),
+		"a service that settle starts for the first time": firstStart,
+		"a refresh that a new file causes":                refreshed("file#/etc/site.conf"),
+		"a refresh that a new file may cause":             edit(refreshed("file#/etc/site.conf"), func(o *report) { o.Status = model.MayRun }),
+		"a new file's refresh of a known service":         edit(refreshed("file#/etc/site.conf"), func(o *report) { o.Brief.IsKnown = true }),
+		"the new object of the role's own program":        part("site#a", model.ActionCreate, missing),
 	} {
 		if fold.Find([]report{o, newFile("/etc/site.conf")}, nil)[0] == nil {
 			t.Errorf("%s keeps its row", name)
@@ -90,7 +91,8 @@ func TestEveryOtherRowStays(t *testing.T) {
 		"an opened port":                         part("ufw_rule#site#a/http", model.ActionCreate, missing),
 		"a command":                              part("exec#site#a/init", model.ActionCreate, missing),
 		"a command that a new file refreshes":    edit(part("exec#a", model.NoAction), func(o *report) { o.RefreshedBy = []string{"file#/etc/site.conf"} }),
-		"a service that has stopped":             part("service#shop", model.ActionCreate, differs("ensure", "inactive")),
+		"a service that was stopped by hand":     edit(firstStart, func(o *report) { o.Brief.IsKnown = true }),
+		"a package that was removed by hand":     edit(newPackage, func(o *report) { o.Brief.IsKnown = true }),
 		"a service that has failed":              part("service#shop", model.ActionCreate, differs("enable", "disabled"), differs("ensure", "failed")),
 		"a service that fails to start":          edit(firstStart, func(o *report) { o.Status = model.Failed }),
 		"a service of a role that adds nothing":  edit(firstStart, func(o *report) { o.Brief.Role.ID = "site#b" }),

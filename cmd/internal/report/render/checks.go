@@ -27,7 +27,7 @@ func checkRows(r *model.Report, isVerbose bool) (rows []row) {
 	if n := len(r.ListEarlyChecks()); n > 0 && !isVerbose {
 		rows = append(rows, row{
 			symbol: earlyStyle.Marker, color: symbolColors[earlyStyle.Marker], id: model.CountNoun(n, "check"), status: earlyStyle.Word,
-			note: "the instance does not exist yet, so only the apply can tell",
+			note: "the apply has to create what is tested",
 		})
 	}
 	return rows
@@ -193,7 +193,8 @@ type pageCard struct {
 }
 
 func listCards(r *model.Report) []pageCard {
-	cards := []pageCard{{Title: "Checks", Lines: rowLines(checkRows(r, true))}, {Title: "Undo", Tone: "may", Lines: describeUndo(r)}}
+	listsAll := len(r.ListEarlyChecks()) == 0 // the errors of early checks would stand above the changes
+	cards := []pageCard{{Title: "Checks", Lines: rowLines(checkRows(r, listsAll))}, {Title: "Undo", Tone: "may", Lines: describeUndo(r)}}
 	if countFailures(r) > 0 {
 		cards[0].Tone = "bad"
 	}

@@ -127,7 +127,8 @@ func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 	for n, o := range r.Resources {
 		o.Attempts = 0
 		if role := counted.begin(n); role != nil {
-			roles = append(roles, markdownPart{roleBlock(&r.Report, role, true), markdownRow(roleRow(&r.Report, role))})
+			parts = append(parts, markdownPart{row: markdownRow(roleRow(&r.Report, role))})
+			roles = append(roles, markdownPart{block: roleBlock(&r.Report, role, true)})
 		}
 		if counted.has(n) {
 			continue

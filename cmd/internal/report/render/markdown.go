@@ -78,8 +78,8 @@ func (m *markdownReport) report(r *model.Report) {
 			listed[i] = m.block(diffBlock(r, o), half)
 		}
 	}
-	m.roles(counted, listed, half)
 	m.tables(r, listed)
+	m.roles(counted)
 	for i, w := range allWarnings(r) {
 		line := "- ⚠️ " + code(w.String()) + "\n"
 		if i == 0 {

@@ -1,7 +1,7 @@
 package render
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -38,12 +38,9 @@ func (c *countedRows) has(n int) bool { return c.roles[n] != nil }
 
 // begin returns the role whose row comes before resource n, or nil. It returns each role once.
 func (c *countedRows) begin(n int) *fold.Role {
-	o := &c.report.Resources[n]
-	if o.Status == model.Stable { // it may be shared with a role that stands much earlier
-		return nil
-	}
-	role := c.unseen[o.Brief.Role.ID]
-	delete(c.unseen, o.Brief.Role.ID)
+	id := c.report.Resources[n].Brief.Role.ID
+	role := c.unseen[id]
+	delete(c.unseen, id)
 	return role
 }
 
@@ -57,31 +54,68 @@ func (c *countedRows) beginRow(n int) []row {
 
 // roleRow returns the row that counts what a role only adds.
 func roleRow(r *model.Report, role *fold.Role) row {
+	isDone := r.Resources[role.Members()[0]].Status == model.Changed
+	word := func(future, past string) string {
+		if isDone {
+			return past
+		}
+		return "would " + future
+	}
+	line := row{symbol: createSymbol, color: symbolColors[createSymbol], id: escape.Text(role.ID), status: word("add", "added")}
+	if len(role.Itself) > 0 {
+		line.status = word("create", "created")
+	}
+	phrases := []string{countAdditions(role)}
+	if len(role.Packages) > 0 {
+		phrases = append(phrases, word("install", "installed")+" "+namePackages(r, role))
+	}
+	for _, n := range role.Refreshed {
+		phrases = append(phrases, describeRefresh(&r.Resources[n]))
+	}
+	given, long := describeGiven(role.Given)
+	if given != "" {
+		phrases = append(phrases, given)
+	}
+	line.note = escape.Text(strings.Join(phrases, phraseEnd))
+	if !isDone { // an apply shows no diffs and commands either
+		line.below = long
+	}
+	return line
+}
+
+func countAdditions(role *fold.Role) string {
 	var counts []string
 	for i, members := range [][]int{role.Packages, role.Files, role.Services} {
 		if len(members) > 0 {
 			counts = append(counts, model.CountNoun(len(members), []string{"package", "file", "service"}[i]))
 		}
 	}
-	phrases := []string{strings.Join(counts, ", ")}
-	for _, n := range role.Refreshed {
-		phrases = append(phrases, describeRefresh(&r.Resources[n]))
+	return strings.Join(counts, ", ")
+}
+
+func namePackages(r *model.Report, role *fold.Role) string {
+	names := make([]string, len(role.Packages))
+	for i, n := range role.Packages {
+		names[i] = strings.TrimPrefix(r.Resources[n].Name, role.ID+"/")
 	}
-	if role.Properties != "" {
-		phrases = append(phrases, role.Properties)
+	return strings.Join(names, ", ")
+}
+
+// longValue is the length from which a value has lines of its own.
+const longValue = 60
+
+// describeGiven returns the properties for the row of a role, and the escaped lines of those with a long value.
+func describeGiven(given []model.Given) (short string, long []string) {
+	var texts []string
+	for _, g := range given {
+		value := g.Value
+		if len(value) >= longValue || strings.Contains(value, "\n") {
+			long = append(long, labelLines(escape.Text(g.Name), value, Options{})...)
+			value = "…"
+		}
+		texts = append(texts, g.Name+" "+cmp.Or(value, `""`))
 	}
-	verb := model.Verb{Future: "add", Past: "added"}
-	if len(role.Itself) > 0 {
-		verb = model.Verb{Future: "create", Past: "created"}
-	}
-	status := "would " + verb.Future
-	if r.Resources[role.Members()[0]].Status == model.Changed {
-		status = verb.Past
-	}
-	return row{
-		symbol: createSymbol, color: symbolColors[createSymbol], id: escape.Text(role.ID), status: status,
-		note: escape.Text(strings.Join(phrases, phraseEnd)),
-	}
+	return strings.Join(texts, ", "), long
 }
 
 // describeRefresh returns a phrase such as "reloaded nginx".
@@ -99,9 +133,10 @@ func describeRefresh(o *model.ResourceReport) string {
 	return "may " + verb.Future + " " + o.Name
 }
 
-// roles adds a block for the row of each role, with the diffs where they fit. It marks the resources in them as listed.
-func (m *markdownReport) roles(counted *countedRows, listed []bool, spare int) {
-	for n := range listed {
+// roles adds a block that opens for each role that the table counts, with the diffs where they fit.
+func (m *markdownReport) roles(counted *countedRows) {
+	const spare = 4_000 // for the warnings
+	for n := range counted.roles {
 		role := counted.begin(n)
 		if role == nil {
 			continue
@@ -110,14 +145,11 @@ func (m *markdownReport) roles(counted *countedRows, listed []bool, spare int) {
 		if len(block) > (m.left-spare)/2 { // the roles after it need room too
 			block = roleBlock(counted.report, role, false)
 		}
-		isShown := m.block(block, spare)
-		for _, member := range role.Members() {
-			listed[member] = isShown
-		}
+		m.block(block, spare)
 	}
 }
 
-// roleBlock returns the row of a role as Markdown that opens to show what it counts.
+// roleBlock returns Markdown that opens to show what the row of a role counts.
 func roleBlock(r *model.Report, role *fold.Role, hasDiffs bool) string {
 	var rows, diffs strings.Builder
 	for _, n := range role.Members() {
@@ -131,8 +163,8 @@ func roleBlock(r *model.Report, role *fold.Role, hasDiffs bool) string {
 	if rows.Len() > 0 {
 		body += tableHead + rows.String() + "\n"
 	}
-	line := roleRow(r, role)
-	return fmt.Sprintf("<details><summary>%s %s %s: %s</summary>\n\n%s</details>\n\n", emblems[line.symbol], htmlCode(role.ID), line.status, htmlCode(line.note), body)
+	summary := htmlCode(role.ID) + ": " + countAdditions(role)
+	return "<details><summary>" + summary + "</summary>\n\n" + body + "</details>\n\n"
 }
 
 // foldRoles moves the resources that a role counts into its row. They must still have the order of the report.
@@ -157,5 +189,6 @@ func (p *pageRun) newRole(r *model.Report, role *fold.Role) pageResource {
 		x.Members = append(x.Members, p.Resources[n])
 	}
 	x.group = x.Members[0].group
+	x.Values = line.below
 	return x
 }

@@ -14,7 +14,7 @@ func roleReport(mode string, status model.Status) model.Report {
 		o := outcome(id, n+1, status, "")
 		o.Command = ""
 		o.Action = model.ActionCreate
-		o.Brief.Role = model.RoleInstance{ID: "site#<a>", Properties: "root </summary>"}
+		o.Brief.Role = model.RoleInstance{ID: "site#<a>", Given: []model.Given{{Name: "root", Value: "</summary>"}}}
 		r.Resources = append(r.Resources, o)
 	}
 	nginx := &r.Resources[3]
@@ -39,10 +39,12 @@ func TestTheRowOfARoleComesBeforeItsOtherRows(t *testing.T) {
 
 func TestTheRowOfARoleOpensInMarkdown(t *testing.T) {
 	text := string(Markdown([]model.Report{roleReport("plan", model.WouldRun)}, Options{}))
-	_, block, _ := strings.Cut(text, "<code>site#&lt;a&gt;</code> would add: <code>2 files; would reload nginx; root &lt;/summary&gt;</code></summary>")
-	inside, after, _ := strings.Cut(block, "</details>")
-	if strings.Count(inside, "| `") != 3 || !strings.Contains(after, "`user#ana`") || strings.Contains(after, "file#") {
-		t.Error(text)
+	table, block, _ := strings.Cut(text, "<details><summary><code>site#&lt;a&gt;</code>: 2 files</summary>")
+	if !strings.Contains(table, "| `site#<a>` | would add |") || !strings.Contains(table, "`user#ana`") || strings.Contains(table, "file#") {
+		t.Errorf("the table is wrong:\n%s", text)
+	}
+	if strings.Count(block, "| `") != 3 {
+		t.Errorf("the role does not open to its three resources:\n%s", text)
 	}
 }
 

@@ -12,12 +12,12 @@ type RunningText struct {
 	text   textReport
 	report *model.Report
 
-	hasAdditions bool // the row of a role is going to count something
+	additions map[string]bool // the ids of the new files and packages that the row of a role is going to count
 }
 
 // NewRunningText begins the report of a run of these resources.
 func NewRunningText(r *model.Report, resources []model.Resource, o Options) *RunningText {
-	t := &RunningText{text: textReport{Options: o}, report: r}
+	t := &RunningText{text: textReport{Options: o}, report: r, additions: map[string]bool{}}
 	t.Renumber(resources, nil)
 	t.text.title(r)
 	t.text.runWarnings(r)
@@ -51,10 +51,10 @@ func (t *RunningText) holdsBack(o *model.ResourceReport) bool {
 		return false
 	}
 	if fold.IsAddition(o) {
-		t.hasAdditions = true
+		t.additions[o.ID] = true
 		return true
 	}
-	return t.hasAdditions && fold.MayFollow(o)
+	return len(t.additions) > 0 && fold.MayFollow(o, t.additions)
 }
 
 // End writes the rest of the report, which is complete now.

@@ -192,9 +192,14 @@ func commandLines(o *model.ResourceReport, opts Options) []string {
 	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != runinfo.HookType || !isDue(o)) {
 		return nil
 	}
+	return labelLines(commandLabel(o), o.Command, opts)
+}
+
+// labelLines returns the escaped lines of a text behind its name. Without -v it cuts a very long text.
+func labelLines(name, text string, opts Options) []string {
 	var lines []string
-	label, isCut := commandLabel(o)+": ", false
-	for i, line := range splitLines(o.Command) {
+	label, isCut := name+": ", false
+	for i, line := range splitLines(text) {
 		line = escape.Line(line)
 		if !opts.Verbose {
 			isCut = isCut || i == maxCommandLines || columns.Cells(line) > maxCommandCells

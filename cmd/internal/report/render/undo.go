@@ -168,7 +168,7 @@ func undoLines(r *model.Report) (lines []string) {
 // describeHold says what a run has skipped, and how that ends.
 func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
-	advice := fmt.Sprintf("%s, as would again: %d in the manifest", health.HoldAdvice, h.Again)
+	advice := fmt.Sprintf("%s. A timer repeats it after you write again: %d in the manifest", health.HoldAdvice, h.Again)
 	switch {
 	case h.HasFailed:
 		return fmt.Sprintf("held: %s has failed in run %s, which settle show prints; %s", model.ListPaths(h.Resources), h.Run, advice)

@@ -55,6 +55,8 @@ type Run struct {
 	// The policy for logins sets these.
 	HasLogin    bool        // a new login tells of a lock-out. It may be that of another user
 	TestsAccess atomic.Bool // the test of the key access takes the place of the guesses about logins
+
+	known map[string]bool // see IsKnown; nil until it is needed
 }
 
 // State returns the store of the manifest. Its Dir is "" for a run without state.

@@ -54,7 +54,7 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	case model.CheckUnasked:
 	}
 	c.IsEdited = s.judge.IsEdited(a.ID)
-	c.IsEarly = c.Status == model.CheckFailed && !s.judge.HasEverPassed(a.ID) && s.plansInstanceOf(a.ID)
+	c.IsEarly = c.Status == model.CheckFailed && s.plansInstanceOf(a.ID) && !s.run.IsKnown(a.ID)
 	switch passed, wasAsked := s.judge.Before()[a.ID]; {
 	case passed || c.IsEdited:
 		c.Before = model.CheckPassed

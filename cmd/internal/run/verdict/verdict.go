@@ -87,12 +87,6 @@ func (j *Judge) countsAsPassed(a Answer) bool {
 // Before returns what passed before the first change. It is nil until then.
 func (j *Judge) Before() Before { return j.before }
 
-// HasEverPassed reports whether a check has passed in an earlier apply.
-func (j *Judge) HasEverPassed(id string) bool {
-	_, isKnown := j.last[id]
-	return isKnown
-}
-
 // IsWorse reports whether something passed before the run's first change, and fails now.
 func (j *Judge) IsWorse(a Answer) bool {
 	return a.Status() == model.CheckFailed && (j.before[a.ID] || a.Former == model.CheckFailed)
