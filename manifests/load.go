@@ -5,6 +5,12 @@
 // (decode), and their references resolved (resolve). The packages of the stages
 // know YAML; no package knows a resource type: the properties of an entry come from
 // the table of types.
+//
+// Package outline evaluates nothing, so it can explain a wrong structure. Package shape reads a node as the kind that a
+// property asks for. Package resolve knows no YAML.
+//
+// The stages walk the tree of YAML themselves, and yaml.v3 only parses. Decoding into structs would lose positions, the
+// original text of scalars (1e3, yes) and duplicate keys, and would stop at the first error.
 package manifests
 
 import (

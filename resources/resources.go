@@ -1,6 +1,39 @@
 // Package resources is the table of resource types: each with what it runs on.
 // A new type is a folder in internal/library/types. One that needs Go is a package
 // in internal and a line in Types.
+//
+// The six oldest types are directly below this package, because their names are exported. The others are in internal,
+// where line and block share edit, library embeds the shipped folders, and programs runs the program of a type.
+//
+// # Adding a type
+//
+// A folder has its cases in cases.yaml. What several folders need is in shared. Each check of the contract test is
+// required, unless a case waives it with a reason. The command "go test ./cmd/settle -update -run Reference" writes the
+// entry of a type in the reference.
+//
+// Write a type in Go only when it needs what a program cannot have, such as one query for all resources or a plan that
+// sees ahead. internal/group is the example to read.
+//
+//  1. Create internal/NAME. Type returns a [model.Type]: name, meaning, example, the table of properties, Decode and
+//     Remove. The schema, explain and the reference come from it, and onlyif and unless are added for you.
+//  2. Put the reading of the machine, and the programs that change it, into a provider beside it, such as passwd.
+//     [Types] makes one for a run from the kit.Env, so that one query answers for all resources. Env.NeedRoot checks
+//     the rights. Env.RunSystem runs a program with the journal, the timeout and its output.
+//  3. Decode reports every mistake with Body.Refuse, and continues. It names its objects: Owns, or Removes when it is
+//     absent, and Needs and Provides for the order. The loader finds conflicts from these.
+//  4. Write one function that compares the declaration with the machine, and returns a kit.Change. kit.Driver makes
+//     Check and Run of it. Effect.Began says that something changed, also in a failure: subscribers are then owed a refresh.
+//  5. The comparison asks Ask.Ahead before it reads the machine, and says in Decision.Leaves what acting leaves. Then
+//     set About.Independent, and a plan is certain. Differences are Causes. A saved plan binds Diff and Binds, so they
+//     name every change, and nothing that the system chooses during the run. A certain failure is an error; one that an
+//     earlier resource may end is an obstacle.
+//  6. Decision.Traces says what it creates, with a proof such as the gid, and with TraceSeen what it finds in place.
+//     Remove returns the step that compares the proof and removes the object, or sets Decision.Keep. With
+//     Ask.NeedsReversal, both name their subjects in Decision.Reversal. A new kind of subject needs a reverser here.
+//  7. Add it to [Types], its cases to testdata/contract/NAME.yaml, the words of other tools to manifests/schema/advice.go
+//     and migrating.md, and a page.
+//
+// The comments in model/model.go describe what only some types need: a last state, shared work, watching after a change.
 package resources
 
 import (

@@ -4,6 +4,8 @@
 // Values are put in after YAML is read, node by node: a node with an expression is
 // replaced by one at the same place that holds the value. So a value is data. It
 // cannot change the form of the manifest, and is not searched for expressions.
+//
+// A variable gets its value in declare.go (declarations, and values given from outside), overrides.go and default.go.
 package eval
 
 import (

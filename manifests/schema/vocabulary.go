@@ -1,6 +1,12 @@
 // Package schema holds the words of a manifest: the tables of keys, the properties of each
 // type, and the words of other tools for them. From these tables it makes the JSON Schema, the
 // text of `settle explain` and the reference. It knows words only, and no YAML nodes.
+//
+// A key of the manifest is a row in keys.go. unknown.go words the error for an unknown key, type or property.
+//
+// A word of another tool is a pair in the table of its kind in synonyms.go, in lower case and with underscores. settle
+// then suggests its own word. If settle has no such type, advice.go says what to write instead. Each new word gets a
+// line in testdata/manifests/bad.
 package schema
 
 import "github.com/settle-cm/settle/model"

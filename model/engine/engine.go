@@ -1,6 +1,16 @@
 // Package engine walks a plan: one deciding goroutine, a bounded number of
 // workers. It does no IO of its own: a Spec reads and changes the machine, a
 // Journal keeps records, and a Watch receives progress.
+//
+// Workers check a resource, write its begin if that needs no sync, and run it. They change no state of the walk, so it
+// needs no lock. With one job, the walk does this work itself, because passing it to a worker costs more than most
+// checks. During a run, a resource is its index in the manifest. Names are for people and for the journal.
+//
+// There is no transitive closure: skips, refreshes and "may run" pass from one resource to its direct dependents. The
+// cost is the number of resources plus edges, even in graphs with a huge number of paths. Details that depend on timing
+// are computed after the walk, so that the report is the same with any number of jobs.
+//
+// The function foresee in preview.go decides when a plan says "may run".
 package engine
 
 import (

@@ -2,6 +2,9 @@
 // and by nothing else of sh: no variable, glob or operator means anything. What
 // a person would expect a shell to act on is refused or warned of here, since it
 // would otherwise be an argument in silence.
+//
+// go-shellquote splits the line, and a scan of our own checks the quotes. The library drops them, so it cannot tell a
+// quoted operator from a bare one.
 package posix
 
 import (

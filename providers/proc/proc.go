@@ -7,6 +7,9 @@
 // the end of the leader, a cancel and the next deadline at once. So a process that
 // holds the output cannot delay a deadline, no goroutine can leak, and a short
 // command costs hardly more than its fork.
+//
+// On Linux, processes that have left the group of the command are found by SETTLE_RUN_ID in their environment. start.go
+// starts a command, and supervise, terminate and kill in run.go end it.
 package proc
 
 import (

@@ -1,5 +1,8 @@
 // Package catalogue embeds the roles that settle type add copies into a project. No manifest
 // uses them from here, so a release may change them.
+//
+// A new role is a folder with cases.yaml in roles, a test in cmd/settle/catalogue and a row in catalogue.md. A file
+// outside templates that begins with #! is copied as executable.
 package catalogue
 
 import (

@@ -1,6 +1,13 @@
 // Package jinja renders Jinja templates as Ansible's template module does. The result is
 // either Ansible's, byte for byte, or an error: an unsupported feature is refused. The
 // package is pure. Values and other files come from the caller.
+//
+// The Go library gonja 2.9 cannot take its place, because it silently gives other results in ordinary templates: items()
+// sorts, append in a loop is lost, and 2 ** 3 is 8.0.
+//
+// A new filter is a row in package filters, and a line in testdata/cases.txt. answer.py beside that file records the
+// answer of ansible-core. Where versions of Ansible differ in a result, ask Rules.ChooseNative, and add a line to
+// testdata/cases-2.19.txt. compare.go then gives the note.
 package jinja
 
 import (

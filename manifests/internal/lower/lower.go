@@ -1,6 +1,9 @@
 // Package lower replaces the instances of types that are folders by ordinary resources, and
 // makes one resource of the declarations of one object that agree. It stands between the two
 // stages of package decode, so later stages know no instance.
+//
+// names.go gives a resource its id, and merge.go decides when two declarations merge. Demands and joined lists are in
+// meaning.go and additions.go. [model.Sharing] says what holds a shared resource back.
 package lower
 
 import (

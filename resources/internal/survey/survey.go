@@ -1,5 +1,8 @@
 // Package survey finds what an admin has made on a machine, subtracts what a manifest claims, and declares the rest.
 // It only reads, and keeps no state.
+//
+// files.go has the rules by which it lists a file, and places.go the patterns. Package dpkg knows the dates, and package
+// credentials the secrets. own.go and paragraphs.go decide which drafts get own: true.
 package survey
 
 import (

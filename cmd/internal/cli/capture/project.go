@@ -1,4 +1,7 @@
 // Package capture is the operator's half of settle capture: it prints a survey, and writes its drafts into a project.
+//
+// A capture is a survey without the manifest's claims. Package survey runs on the machine, and returns findings and
+// drafts of resources. This package encrypts and writes them where the project is.
 package capture
 
 import (

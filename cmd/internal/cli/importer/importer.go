@@ -1,5 +1,12 @@
 // Package importer converts a playbook of Ansible into a manifest and types with expressions: jinja. What it
 // converts does the same, and every other task becomes a decision. It runs nothing, and replaces no file.
+//
+// It copies Jinja, and translates none. It then loads its own result, and makes a decision of each task that the loader
+// refuses. The resources of such a type are called tasks in the code: the files tasks.go below manifests read, evaluate
+// and order them.
+//
+// Each module of Ansible has a row in table.go, which names the rule that converts it. Package playbook reads plays,
+// roles and includes.
 package importer
 
 import (

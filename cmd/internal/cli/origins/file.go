@@ -1,5 +1,8 @@
 // Package origins copies types into a project, from the catalogue or from a git repository, and
 // records where each copy has come from. Loading a manifest never reads that record.
+//
+// add.go and update.go decide, merge.go keeps edits, and write.go writes. Projects store the checksum of folder.go, so
+// it must not change.
 package origins
 
 import (

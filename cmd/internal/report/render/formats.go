@@ -1,6 +1,11 @@
 // Package render writes reports as bytes: one pure function for each format, all
 // over the same value. It decides nothing: the result of a run is in the report,
 // this package only chooses how to show it.
+//
+// A new format is a file with the function that renders it, an entry with InFile in Formats, and a name in goldenFormats
+// of formats_test.go. The flag -update of the tests then creates its golden files in testdata/reports. Pass every text
+// through escape.Text, because reports contain the output of commands. Add the name to the help of --report in
+// cmd/settle/flags.go, to that of show in history.go, and to the reference.
 package render
 
 import (

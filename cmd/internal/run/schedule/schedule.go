@@ -4,6 +4,8 @@
 // An apply has several passes when a fact has to wait for a resource (facts.go). Only the last
 // pass removes (removals.go). A removal runs as late as it can (place.go), and not after a failure
 // that concerns it (failures.go). Some runs remove nothing at all (veto.go).
+//
+// A new rule on what waits for what has a [Reason], and a row in the table test.
 package schedule
 
 import (

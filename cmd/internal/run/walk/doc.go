@@ -38,4 +38,6 @@
 //	How do results reach the report?                                 results.go, merge.go, finish.go
 //
 // The tests are tables of situations. Those with facts and several passes need a whole run, and are in testdata/script.
+//
+// New work before or after a resource acts is a line in act or work of steps.go.
 package walk
