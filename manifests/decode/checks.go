@@ -103,7 +103,6 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 	if d.KeepBodies {
 		c.Body = new(keepBody(body))
 	}
-	c.IsSensitive = body.Bool("sensitive")
 	c.IsUndecided = len(r.deciding) > 0
 	d.addCheck(c)
 }

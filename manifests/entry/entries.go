@@ -59,7 +59,6 @@ type Check struct {
 	References  []model.Value // of covers
 	HasCovers   bool          // else it covers the run
 	IsUndecided bool          // an unread fact decides whether it exists
-	IsSensitive bool
 	Body        *model.Body   // kept for rendering only
 	For         time.Duration // of an alert
 }

@@ -23,9 +23,6 @@ func (l *lowering) readChecks(in *instance, section decode.Section) {
 		if in.folder.IsShipped {
 			c.Pos = in.Pos
 		}
-		for outer := in; outer != nil && c.IsSensitive; outer = outer.in {
-			outer.hasSensitiveCheck = true
-		}
 		var references []model.Value
 		for _, ref := range c.References {
 			for _, id := range in.find(ref.Text) {

@@ -117,6 +117,7 @@ func (l *lowering) open(in *instance) {
 		in.localize(p.declaration())
 	}
 	l.readChecks(in, section)
+	in.noteSensitiveChecks()
 	in.after, in.before = l.evaluateAll(in, "after", f.After, nil), l.evaluateAll(in, "before", f.Before, nil)
 	if f.Runner != nil {
 		in.program = &resource{Declaration: in.AsResource(f.Runner), in: in, index: -1}

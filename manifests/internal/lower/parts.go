@@ -61,7 +61,7 @@ type instance struct {
 	declared map[model.Ref]bool // of a type with Jinja: the names in its file, also of the resources that are off
 
 	isAbsent          bool
-	hasSensitiveCheck bool // or an instance within it has
+	hasSensitiveCheck bool // its type has one, or that of an instance within it
 	after, before     []string
 }
 

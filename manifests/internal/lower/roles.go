@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
@@ -53,6 +54,18 @@ func (l *lowering) describeRoles() {
 	for _, in := range l.all {
 		if in.role != nil {
 			in.role.Given = in.listGiven(l.hidesValues(in))
+		}
+	}
+}
+
+// noteSensitiveChecks looks at the checks as they are written, because a load does not keep those that are off.
+func (in *instance) noteSensitiveChecks() {
+	for _, check := range parse.Pairs(parse.Lookup(in.folder.File.Root, "checks")) {
+		if parse.Lookup(check, "sensitive") == nil {
+			continue
+		}
+		for outer := in; outer != nil; outer = outer.in {
+			outer.hasSensitiveCheck = true
 		}
 	}
 }
