@@ -16,6 +16,9 @@ func (r *Run) IsKnown(id string) bool {
 
 func (r *Run) listKnown() map[string]bool {
 	known := map[string]bool{}
+	if r.State().Dir == "" {
+		return known
+	}
 	for _, c := range r.Memory.Creations {
 		known[c.ID] = true
 	}
