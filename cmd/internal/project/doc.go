@@ -17,8 +17,8 @@
 // Each load passes through read.go. That gives the loader its types and a new budget, and a watchdog ends the
 // work that the budget misses. Package argfiles reads the files, and package typetable has the types.
 //
-// No load keeps a result for the next one. Only the packages manifests/parse and model/condition keep
-// trees and programs for the whole process, by their text, and they charge each budget as for new ones.
+// Each load evaluates the manifest anew. The process keeps only what follows from a text: the last head, and the
+// trees and programs of the packages manifests/parse and model/condition. These charge each budget as for new ones.
 //
 // # The state
 //
