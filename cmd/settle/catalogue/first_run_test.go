@@ -37,7 +37,7 @@ func TestTheFirstPlanOfAWholeServer(t *testing.T) {
 	t.Parallel()
 	p := prepareWholeServer(t, "")
 	plan := p.expect(t, "settle plan --as web1", 0,
-		"+ baseline#main ", "unattended-upgrades", "admins {ana}, root_login false", "+ user#ana ", "+key ssh-ed25519 SHA256:",
+		"+ baseline#main ", "unattended-upgrades", "would start app-shop;", "admins {ana}, root_login false", "+ user#ana ", "+key ssh-ed25519 SHA256:",
 		"+ana ALL=(ALL:ALL) NOPASSWD: ALL", "+PermitRootLogin no", "port 22, protocol tcp", "port 443, protocol tcp",
 		"\n    now: ", "/srv/git/shop.git' does not appear to be a git repository",
 		"checks too early", "!check:", "!settle-alert", "!ufw is missing", "!direction in", "!bench-")

@@ -67,7 +67,10 @@ func roleRow(r *model.Report, role *fold.Role) row {
 	}
 	phrases := []string{countAdditions(role)}
 	if len(role.Packages) > 0 {
-		phrases = append(phrases, word("install", "installed")+" "+namePackages(r, role))
+		phrases = append(phrases, word("install", "installed")+" "+nameMembers(r, role, role.Packages))
+	}
+	if len(role.Services) > 0 {
+		phrases = append(phrases, word("start", "started")+" "+nameMembers(r, role, role.Services))
 	}
 	for _, n := range role.Refreshed {
 		phrases = append(phrases, describeRefresh(&r.Resources[n]))
@@ -93,9 +96,9 @@ func countAdditions(role *fold.Role) string {
 	return strings.Join(counts, ", ")
 }
 
-func namePackages(r *model.Report, role *fold.Role) string {
-	names := make([]string, len(role.Packages))
-	for i, n := range role.Packages {
+func nameMembers(r *model.Report, role *fold.Role, members []int) string {
+	names := make([]string, len(members))
+	for i, n := range members {
 		names[i] = strings.TrimPrefix(r.Resources[n].Name, role.ID+"/")
 	}
 	return strings.Join(names, ", ")
