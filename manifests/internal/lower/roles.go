@@ -76,9 +76,6 @@ func (l *lowering) hidesValues(in *instance) bool {
 	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
-// secretName matches the name of a property whose value a row does not show, whether or not its type calls it secret.
-var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
-
 // maxValue bounds a value, which each changed resource of the role carries. No value is cut, because the
 // redactor would not find a part of a secret.
 const maxValue = 2000
@@ -92,10 +89,9 @@ func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	})
 	for _, name := range names {
 		v, isSecret := in.scope.Peek(name)
-		_, isSwitch := v.(bool)
 		text := secret.HideCredentials(writeFlow(v))
 		switch {
-		case isSecret, hidesValues, !isSwitch && secretName().MatchString(name):
+		case isSecret, hidesValues:
 			text = "***"
 		case v == nil, len(text) > maxValue:
 			text = "…"

@@ -17,6 +17,8 @@ type Role struct {
 	Packages, Files, Services []int
 	Refreshed                 []int // services that run already
 	Itself                    []int // the object of the role's own program, if that is new
+
+	parts []int // all of its resources that are not stable, also those with a row
 }
 
 // Members returns the indexes of all resources that the role counts, in the order of the report.
@@ -37,6 +39,9 @@ func Find(resources []model.ResourceReport, written []bool) []*Role {
 	for n := range resources {
 		if isOpen(n) && isFollower(&resources[n]) {
 			f.addFollower(n, &resources[n])
+		}
+		if role := f.roles[resources[n].Brief.Role.ID]; role != nil {
+			role.parts = append(role.parts, n)
 		}
 	}
 	return f.counted

@@ -123,3 +123,34 @@ func TestARowThatIsWrittenIsNotCountedAgain(t *testing.T) {
 		t.Errorf("the roles are %+v", roles)
 	}
 }
+
+func TestARowShowsOnlyValuesThatAreDisclosedAnyway(t *testing.T) {
+	withMode := func(status model.Status, mode string) report {
+		return edit(newFile("/srv/shop/conf"), func(o *report) {
+			o.Status = status
+			o.Diff = `+ExecStart="cd /srv\nrm \"old\"" hunter2`
+			o.Causes = append(o.Causes, model.Cause{Kind: model.CauseInitial, Property: "mode", To: mode})
+		})
+	}
+	for _, tt := range []struct {
+		name, value string
+		file        report
+		isShown     bool
+	}{
+		{"a part of a path", "/srv/shop", withMode(model.Changed, "0600"), true},
+		{"a switch", "false", withMode(model.Changed, "0600"), true},
+		{"a secret, which is redacted", "***", withMode(model.Changed, "0600"), true},
+		{"a command that a file escapes", "cd /srv\nrm \"old\"", withMode(model.WouldRun, "0644"), true},
+		{"the content of a private file, in a plan", "hunter2", withMode(model.WouldRun, "0600"), true},
+		{"the content of a public file, in an apply", "hunter2", withMode(model.Changed, "0644"), true},
+		{"the content of a private file, in an apply", "hunter2", withMode(model.Changed, "0640"), false},
+		{"a value that no row has", "swordfish", withMode(model.WouldRun, "0644"), false},
+		{"a value of which no row has one word", "/srv/shop password=swordfish", withMode(model.WouldRun, "0644"), false},
+	} {
+		tt.file.Brief.Role.Given = []model.Given{{Name: "a", Value: tt.value}}
+		resources := []report{tt.file}
+		if got := fold.Find(resources, nil)[0].ListGiven(resources)[0].Value; (got == tt.value) != tt.isShown {
+			t.Errorf("%s is shown as %q", tt.name, got)
+		}
+	}
+}

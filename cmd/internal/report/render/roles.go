@@ -75,7 +75,7 @@ func roleRow(r *model.Report, role *fold.Role) row {
 	for _, n := range role.Refreshed {
 		phrases = append(phrases, describeRefresh(&r.Resources[n]))
 	}
-	given, long := describeGiven(role.Given)
+	given, long := describeGiven(role.ListGiven(r.Resources))
 	if given != "" {
 		phrases = append(phrases, given)
 	}
@@ -114,7 +114,7 @@ func describeGiven(given []model.Given) (short string, long []string) {
 		value := g.Value
 		if len(value) >= longValue || strings.Contains(value, "\n") {
 			long = append(long, labelLines(escape.Text(g.Name), value, Options{})...)
-			value = "…"
+			value = fold.Hidden
 		}
 		texts = append(texts, g.Name+" "+cmp.Or(value, `""`))
 	}

@@ -13,6 +13,7 @@ func roleReport(mode string, status model.Status) model.Report {
 	for n, id := range []string{"user#ana", "file#/etc/a", "file#/etc/b", "service#nginx"} {
 		o := outcome(id, n+1, status, "")
 		o.Command = ""
+		o.Causes = []model.Cause{{Kind: model.CauseMissing, To: "</summary>"}}
 		o.Action = model.ActionCreate
 		o.Brief.Role = model.RoleInstance{ID: "site#<a>", Given: []model.Given{{Name: "root", Value: "</summary>"}}}
 		r.Resources = append(r.Resources, o)
