@@ -144,6 +144,7 @@ func TestARowShowsOnlyValuesThatAreDisclosedAnyway(t *testing.T) {
 		{"the content of a private file, in a plan", "hunter2", withMode(model.WouldRun, "0600"), true},
 		{"the content of a public file, in an apply", "hunter2", withMode(model.Changed, "0644"), true},
 		{"the content of a private file, in an apply", "hunter2", withMode(model.Changed, "0640"), false},
+		{"a part of a word", "hunter", withMode(model.WouldRun, "0644"), false},
 		{"a value that no row has", "swordfish", withMode(model.WouldRun, "0644"), false},
 		{"a value of which no row has one word", "/srv/shop password=swordfish", withMode(model.WouldRun, "0644"), false},
 	} {

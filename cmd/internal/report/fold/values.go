@@ -15,23 +15,30 @@ const Hidden = "…"
 // ListGiven returns the properties for the row of a role. A property may hold a password that its type does not
 // call secret. So the row has a value only if the resources of the role disclose each of its words anyway.
 func (r *Role) ListGiven(resources []model.ResourceReport) []model.Given {
-	disclosed := []string{"true false"}
+	disclosed := map[string]bool{"true": true, "false": true}
 	for _, n := range r.parts {
-		disclosed = append(disclosed, listDisclosed(&resources[n])...)
+		for _, word := range splitWords(strings.Join(listDisclosed(&resources[n]), " ")) {
+			disclosed[word] = true
+		}
 	}
-	text := strings.Join(disclosed, "\n")
-	isNew := func(word string) bool { return !strings.Contains(text, word) }
+	isNew := func(word string) bool { return !disclosed[word] }
 	given := slices.Clone(r.Given)
 	for i := range given {
-		if slices.ContainsFunc(strings.FieldsFunc(given[i].Value, endsWord), isNew) {
+		if slices.ContainsFunc(splitWords(given[i].Value), isNew) {
 			given[i].Value = Hidden
 		}
 	}
 	return given
 }
 
-// endsWord lets a value be found in a file that quotes or escapes it.
-func endsWord(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+// escapes are what a file may have for the blanks of a value.
+var escapes = model.Pattern(`\\+[nrt]`)
+
+// splitWords returns the runs of letters and digits, so that a value is found in a file that quotes or escapes it.
+func splitWords(text string) []string {
+	endsWord := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
+	return strings.FieldsFunc(escapes().ReplaceAllString(text, " "), endsWord)
+}
 
 // listDisclosed returns the texts that the row of a resource shows. The row of an apply has no diff, but a file
 // that every user may read holds no secret.
