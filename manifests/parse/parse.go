@@ -4,7 +4,8 @@
 // knows nothing of manifests beyond YAML.
 //
 // A process keeps the trees of its first small files, by their text. That is safe because a tree
-// follows from the text alone, and each caller gets a copy. A decrypted file may thus stay in memory until the process ends.
+// follows from the text alone, and each caller gets a copy.
+// The tree of a decrypted file may also stay in memory until the process ends.
 package parse
 
 import (

@@ -18,7 +18,8 @@
 // work that the budget misses. Package argfiles reads the files, and package typetable has the types.
 //
 // Each load evaluates the manifest anew. The process keeps only what follows from a text: the last head, and the
-// trees and programs of the packages manifests/parse and model/condition. These charge each budget as for new ones.
+// trees and programs of the packages manifests/parse and model/condition.
+// A kept tree or program costs the budget of a load as much as a new one.
 //
 // # The state
 //

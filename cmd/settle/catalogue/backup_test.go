@@ -97,7 +97,7 @@ func (r rental) loseData(t *testing.T) {
 	declare("paths: [/srv/volume, /srv/app, /srv/unused], sqlite: /srv/app/app.db")
 	p.expect(t, `mkdir /srv/volume /srv/app /srv/unused; mount -t tmpfs none /srv/volume
 sqlite3 /srv/app/app.db 'CREATE TABLE notes AS SELECT randomblob(4000) FROM generate_series(1, 2000)'
-sqlite3 /srv/volume/other.db 'CREATE TABLE a (b)'; chown nobody /srv/app/app.db; settle apply
+sqlite3 /srv/volume/other.db 'CREATE TABLE a (b)'; chown nobody /srv/app/app.db; settle apply -q
 systemd-run -q --unit writer sh -c "yes 'UPDATE notes SET rowid = -rowid WHERE rowid % 50 = 0;' | nice sqlite3 -cmd '.timeout 60000' /srv/app/app.db"
 `+backUp+"\nsystemctl stop writer"+restic+`restore latest --target restored; ls -A restored/srv/app
 cd restored/var/lib/backup-data/dumps; cat word; stat -c %U sqlite-*; sqlite3 sqlite-srv-app-app.db 'PRAGMA integrity_check; SELECT count(*) FROM notes'`, 0,

@@ -61,7 +61,8 @@ func (l *lowering) describeRoles() {
 // noteSensitiveChecks looks at the checks as they are written, because a load does not keep those that are off.
 func (in *instance) noteSensitiveChecks() {
 	for _, check := range parse.Pairs(parse.Lookup(in.folder.File.Root, "checks")) {
-		if parse.Lookup(check, "sensitive") == nil {
+		flag := parse.Lookup(check, "sensitive")
+		if flag == nil || flag.Value == "false" {
 			continue
 		}
 		for outer := in; outer != nil; outer = outer.in {
@@ -76,6 +77,9 @@ func (l *lowering) hidesValues(in *instance) bool {
 	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
+// secretName matches the name of a property whose value a row does not show, whether or not its type calls it secret.
+var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
+
 // maxValue bounds a value, which each changed resource of the role carries. No value is cut, because the
 // redactor would not find a part of a secret.
 const maxValue = 2000
@@ -89,9 +93,10 @@ func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	})
 	for _, name := range names {
 		v, isSecret := in.scope.Peek(name)
+		_, isSwitch := v.(bool)
 		text := secret.HideCredentials(writeFlow(v))
 		switch {
-		case isSecret, hidesValues:
+		case isSecret, hidesValues, !isSwitch && secretName().MatchString(name):
 			text = "***"
 		case v == nil, len(text) > maxValue:
 			text = "…"

@@ -146,7 +146,8 @@ func TestARowShowsOnlyValuesThatAreDisclosedAnyway(t *testing.T) {
 		{"the content of a private file, in an apply", "hunter2", withMode(model.Changed, "0640"), false},
 		{"a part of a word", "hunter", withMode(model.WouldRun, "0644"), false},
 		{"a value that no row has", "swordfish", withMode(model.WouldRun, "0644"), false},
-		{"a value of which no row has one word", "/srv/shop password=swordfish", withMode(model.WouldRun, "0644"), false},
+		{"a value without a word", "!@#$%^", withMode(model.WouldRun, "0644"), false},
+		{"a value with one word that no row has", "/srv/shop password=swordfish", withMode(model.WouldRun, "0644"), false},
 	} {
 		tt.file.Brief.Role.Given = []model.Given{{Name: "a", Value: tt.value}}
 		resources := []report{tt.file}

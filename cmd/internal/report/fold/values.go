@@ -24,7 +24,9 @@ func (r *Role) ListGiven(resources []model.ResourceReport) []model.Given {
 	isNew := func(word string) bool { return !disclosed[word] }
 	given := slices.Clone(r.Given)
 	for i := range given {
-		if slices.ContainsFunc(splitWords(given[i].Value), isNew) {
+		words := splitWords(given[i].Value)
+		isOnlySigns := len(words) == 0 && strings.Trim(given[i].Value, "*[]{}, ") != ""
+		if isOnlySigns || slices.ContainsFunc(words, isNew) {
 			given[i].Value = Hidden
 		}
 	}
@@ -40,8 +42,8 @@ func splitWords(text string) []string {
 	return strings.FieldsFunc(escapes().ReplaceAllString(text, " "), endsWord)
 }
 
-// listDisclosed returns the texts that the row of a resource shows. The row of an apply has no diff, but a file
-// that every user may read holds no secret.
+// listDisclosed returns the texts that the row of a resource shows. The row of an apply has no diff, but the content
+// of a new file that every user may read counts as disclosed.
 func listDisclosed(o *model.ResourceReport) []string {
 	texts := []string{o.ID}
 	for _, c := range o.Causes {
@@ -50,7 +52,7 @@ func listDisclosed(o *model.ResourceReport) []string {
 	if isDue(o) {
 		return append(texts, o.Command, o.Diff)
 	}
-	if slices.ContainsFunc(o.Causes, isPublicMode) {
+	if creates(o) && slices.ContainsFunc(o.Causes, isPublicMode) {
 		return append(texts, o.Diff)
 	}
 	return texts
