@@ -23,12 +23,13 @@ var clearFields = map[string][]string{
 		"Object.Kind", "Problem.Property", "CheckReport.Status", "CheckReport.Before", "CheckReport.AfterUndo", "AccessRow.Result",
 		"Opening.Result",
 	},
+	"it is the name of a property or a variable": {"Given.Name", "Brief.Defaults", "Problem.Variable"},
 	"it is the id of a run": {
 		"Report.Run", "Report.Continues", "ResourceReport.OutsideSince", "UndoReport.Run", "Held.Run", "SingleHold.Run",
 	},
 	"it identifies a resource, and settle warns of a secret in a name": {
 		"Declaration.ID", "Declaration.Type", "Declaration.Name", "Declaration.Alias", "Declaration.Tags",
-		"Declaration.Instances", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
+		"Declaration.Instances", "RoleInstance.ID", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
 		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted", "UndoReport.Outside", "SingleHold.Resources", "SingleHold.Worse",
 	},

@@ -78,15 +78,8 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	i.refusesRelative = !o.IsLocal && !o.AllowRelative && !o.IsLenient
 	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
 	i.peers = &peers{inventory: inv, managed: managed, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
-	for n := range selected {
-		for _, l := range selected[n].Layers {
-			if _, isRead := i.files[l.Path]; l.IsFile && !l.IsAnsible && !isRead {
-				text, err := argfiles.ReadFile(ctx, l.Path, strings.NewReader(""))
-				if i.files[l.Path] = text; err != nil {
-					return nil, exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, l.Path, argfiles.ExplainError(err, ": name a file, relative to the file of hosts"))
-				}
-			}
-		}
+	if refused := i.readLayers(ctx, selected); refused != nil {
+		return nil, refused
 	}
 	i.peers.stopHidden(selected)
 	var err error
@@ -119,6 +112,21 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	}
 	p.findEdit = sync.OnceValue(func() string { return p.checkout.FindEdit(ctx) })
 	return p, nil
+}
+
+// readLayers reads the files under vars_from of some hosts.
+func (i *inspector) readLayers(ctx context.Context, selected []hosts.Host) *exit.Refusal {
+	for n := range selected {
+		for _, l := range selected[n].Layers {
+			if _, isRead := i.files[l.Path]; l.IsFile && !l.IsAnsible && !isRead {
+				text, err := argfiles.ReadFile(ctx, l.Path, strings.NewReader(""))
+				if i.files[l.Path] = text; err != nil {
+					return exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, l.Path, argfiles.ExplainError(err, ": name a file, relative to the file of hosts"))
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // listHostFiles returns the files under the key hosts, and those of the inventory of an ansible.cfg among them.
