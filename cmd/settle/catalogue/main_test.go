@@ -4,6 +4,7 @@
 package catalogue_test
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,13 @@ import (
 
 	"github.com/settle-cm/settle/testdata/machine"
 )
+
+// TestMain starts all tests at once, unless -parallel is given. The longest one is a chain of steps
+// that uses one core, and would otherwise begin late in some shuffled orders.
+func TestMain(m *testing.M) {
+	_ = flag.Set("test.parallel", "8") // the flag exists
+	m.Run()
+}
 
 // project is a directory with a manifest in a machine.
 type project struct {
