@@ -66,7 +66,11 @@ checks:
   login:
     when: &here var.server == nil || var.server == inventory.name
     command: [psql, -Xwh, 127.0.0.1, -U, "${var.name}", -c, SELECT 1, "${var.name}"]
-    environment: {PGPASSWORD: "${var.password}", PGCONNECT_TIMEOUT: 10}
+    environment:
+      PGPASSWORD: ${var.password}
+      PGCONNECT_TIMEOUT: 10
+      # /usr/bin/psql is a wrapper that takes longer than the login. It serves other versions than those of Debian 13 and 12.
+      PATH: &path /usr/lib/postgresql/17/bin:/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/bin:/bin
   # A version that fails leaves the former one running with the former password. Its health page need not notice that.
   applications:
     when: *here
@@ -85,10 +89,7 @@ checks:
             { echo "the running version of $name cannot log in"; exit 1; }
         done
       - ${var.name}
-    environment:
-      PGCONNECT_TIMEOUT: 10
-      # /usr/bin/psql is a wrapper that takes longer than the login. It serves other versions than those of Debian 13 and 12.
-      PATH: /usr/lib/postgresql/17/bin:/usr/lib/postgresql/15/bin:/usr/local/bin:/usr/bin:/bin
+    environment: {PGCONNECT_TIMEOUT: 10, PATH: *path}
     patience: 0
     covers: all
   admits: {when: *here, command: [/usr/local/lib/settle-alert-postgres, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}
