@@ -78,6 +78,8 @@ func (l *lab) needsTurn(r *result) bool {
 		return false
 	case slices.Contains(firstRuns, r.name):
 		return r.program == settled || r.program == byScript || len(r.samples) == 0
+	case slices.Contains(timedBesideRelease, r.name) && (r.program == settled || r.program == released):
+		return true
 	case slices.Contains(headline, r.name) && len(r.samples) < headlineTurns:
 		return true
 	}

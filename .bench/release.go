@@ -14,7 +14,7 @@ const released = "settle, last release"
 // unreleased lists the cases that need a command or a key which the last release lacks.
 var unreleased []string
 
-// timedBesideRelease lists the cases in which the last release is timed too. In the others it is only counted.
+// timedBesideRelease lists the cases in which the last release is always timed too. The others need --only for that.
 var timedBesideRelease = []string{"start", "guides", "guides-ssh", "guides-validate"}
 
 // isSubject reports whether a program is the one of its case that is compared with the last release.
@@ -23,7 +23,7 @@ func isSubject(name string) bool { return name == settled || name == withRecord 
 // andRelease adds the last release to the programs of a case that do not have it yet.
 // It gets the command line, the files and the state of settle.
 func (l *lab) andRelease(name string, list []program) []program {
-	if !l.counts && !slices.Contains(timedBesideRelease, name) {
+	if !l.counts && l.chosenCases == "" && !slices.Contains(timedBesideRelease, name) {
 		return slices.DeleteFunc(list, func(p program) bool { return p.name == released })
 	}
 	at := slices.IndexFunc(list, func(p program) bool { return isSubject(p.name) })
