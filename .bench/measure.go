@@ -73,12 +73,13 @@ var firstRuns = []string{"server-first", "app-first"}
 // needsTurn reports whether a program runs once more. Most programs stop when they have used their budget.
 func (l *lab) needsTurn(r *result) bool {
 	const headlineTurns = 3 // the fewest that have a median
+	isVersion := r.program == settled || r.program == released
 	switch {
 	case r.failed != "":
 		return false
 	case slices.Contains(firstRuns, r.name):
-		return r.program == settled || r.program == byScript || len(r.samples) == 0
-	case slices.Contains(timedBesideRelease, r.name) && (r.program == settled || r.program == released):
+		return isVersion || r.program == byScript || len(r.samples) == 0
+	case slices.Contains(timedBesideRelease, r.name) && isVersion:
 		return true
 	case slices.Contains(headline, r.name) && len(r.samples) < headlineTurns:
 		return true

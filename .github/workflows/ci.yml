@@ -11,7 +11,7 @@ concurrency:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90 # root begins with empty caches
+    timeout-minutes: 120 # root begins with empty caches
     strategy:
       fail-fast: false
       matrix:

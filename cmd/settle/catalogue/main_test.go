@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
-// TestMain starts all tests at once, unless -parallel is given. The longest one is a chain of steps
-// that uses one core, and would otherwise begin late in some shuffled orders.
+// TestMain lets more tests run at once than the package has, unless -parallel is given. The longest one
+// is a chain of steps that uses one core, and would otherwise begin late in some shuffled orders.
 func TestMain(m *testing.M) {
 	_ = flag.Set("test.parallel", "8") // the flag exists
 	m.Run()
