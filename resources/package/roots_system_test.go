@@ -21,12 +21,14 @@ func TestNewerSystems(t *testing.T) {
 	}
 	t.Parallel()
 	machine.Require(t)
-	t.Run("apt 3", func(t *testing.T) { testApt(t, makeRoot(t, "trixie", "python3")) })
-	t.Run("dnf5", func(t *testing.T) { testDnf(t, makeRoot(t, "sid", "dnf5,rpm,createrepo-c")) })
+	t.Run("apt 3", func(t *testing.T) { testApt(t, makeRoot(t, "trixie", "--include=python3")) })
+	// The index of sid expires after a week, and a mirror may have an older one. Its signature is still checked.
+	const takeOldIndex = `--aptopt=Acquire::Check-Valid-Until "false"`
+	t.Run("dnf5", func(t *testing.T) { testDnf(t, makeRoot(t, "sid", "--include=dnf5,rpm,createrepo-c", takeOldIndex)) })
 }
 
-// makeRoot returns the directory of a release of Debian, and makes it once.
-func makeRoot(t *testing.T, suite, packages string) string {
+// makeRoot returns the directory of a release of Debian, and makes it once, with these options of mmdebstrap.
+func makeRoot(t *testing.T, suite string, options ...string) string {
 	t.Helper()
 	dir, err := filepath.Abs(filepath.Join(*roots, suite))
 	if err == nil {
@@ -38,7 +40,8 @@ func makeRoot(t *testing.T, suite, packages string) string {
 	if _, err := os.Stat(dir + "/usr/bin/apt-get"); err == nil {
 		return dir
 	}
-	if out, err := exec.CommandContext(t.Context(), "mmdebstrap", "--variant=apt", "--include="+packages, suite, dir).CombinedOutput(); err != nil {
+	options = append(options, "--variant=apt", suite, dir)
+	if out, err := exec.CommandContext(t.Context(), "mmdebstrap", options...).CombinedOutput(); err != nil {
 		t.Fatalf("make %s: %v\n%s", dir, err, out)
 	}
 	return dir
