@@ -207,7 +207,8 @@ func seconds(d time.Duration) string { return strconv.Itoa(int(d.Seconds())) }
 // IsLocked reports whether an error of apt-get or dpkg says that another process holds a lock.
 func (Manager) IsLocked(err error) bool {
 	text := err.Error()
-	return strings.Contains(text, "Could not get lock") || strings.Contains(text, "another process")
+	// The dpkg of Debian 13 names the program in place of "another".
+	return strings.Contains(text, "Could not get lock") || strings.Contains(text, "another process") || strings.Contains(text, " was locked by ")
 }
 
 // Matches reports whether a version equals the wanted one in dpkg's order, or fits

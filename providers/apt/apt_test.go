@@ -1,6 +1,7 @@
 package apt
 
 import (
+	"errors"
 	"math/rand/v2"
 	"os/exec"
 	"strings"
@@ -181,6 +182,19 @@ func TestFirstErrorNamesTheCause(t *testing.T) {
 	} {
 		if got := FirstError(output); got != want {
 			t.Errorf("FirstError(%q) is %q, want %q", output, got, want)
+		}
+	}
+}
+
+func TestALockIsKnownByEachWording(t *testing.T) {
+	for text, want := range map[string]bool{
+		"Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 12 (apt)": true,
+		"dpkg frontend lock was locked by another process with pid 12":                   true,
+		"dpkg frontend lock was locked by /usr/bin/python3.13 process with pid 12":       true,
+		"Unable to locate package locked":                                                false,
+	} {
+		if got := (Manager{}).IsLocked(errors.New(text)); got != want {
+			t.Errorf("IsLocked(%q) is %t", text, got)
 		}
 	}
 }

@@ -210,7 +210,7 @@ chmod +x apt-mark`)
 /share/settle apply --state-dir /root/state `+path+` >/root/wait.log 2>&1 &
 settle=$!
 until grep -q 'waiting for another package manager' /root/wait.log; do
-  test -d /proc/$settle || { cat /root/wait.log; exit 1; }
+  test -d /proc/$settle || { cat /root/wait.log; kill $(cat /root/holder); exit 1; } # the later tests need the lock
   sleep 0.1
 done
 kill $(cat /root/holder)

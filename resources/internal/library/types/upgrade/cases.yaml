@@ -137,6 +137,14 @@
         lock.close(); run.communicate(); exit(run.returncode)'
       stable: true
       verify: . ./versions; versions | grep plain=4
+    # An upgrade that was interrupted begins with dpkg. That of Debian 13 names the program that has the lock.
+    - do: |
+        sh publish test t-plain 4.1; apt-get update; touch /var/lib/dpkg/updates/0000; mkdir bin
+        printf '%s\n' '#!/bin/sh' 'case "$*" in *--configure*) ;; *) exec /usr/bin/dpkg "$@" ;; esac; rm "$0"; ln -s /usr/bin/dpkg "$0"' \
+          'echo "dpkg: error: dpkg frontend lock was locked by /usr/bin/apt process with pid 12" >&2; exit 2' >bin/dpkg
+        chmod +x bin/dpkg; PATH=$PWD/bin:$PATH settle apply -v >out 2>&1 || { cat out; exit 1; }; grep 'waiting for another' out
+      stable: true
+      verify: . ./versions; versions | grep plain=4.1
     # A saved plan allows that a package does a part of the upgrade, and no version that it has not shown.
     - do: |
         sed -i 's/t-pinned:/t-victim: {}, t-fixed: {ensure: latest}, &/' settle.yaml
@@ -149,7 +157,7 @@
         settle apply 2>&1 | grep 'would remove t-victim, which the manifest declares'
         sed -i 's/t-victim: {}, //' settle.yaml
       shows: ["- t-victim 1", "- t-new 1"]
-      verify: . ./versions; test "$(versions)" = 'fixed=4 held=1 overtaken=5 phased=1 pinned=1.1 plain=4 rival=2'
+      verify: . ./versions; test "$(versions)" = 'fixed=4 held=1 overtaken=5 phased=1 pinned=1.1 plain=4.1 rival=2'
     # A removal comes after the upgrade, and leaves its dependencies to the next run.
     - do: |
         sh publish test t-app 1 'Depends: t-new'; apt-get update; apt-get -y install t-app

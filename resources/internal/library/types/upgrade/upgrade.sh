@@ -19,7 +19,7 @@ patiently() {
     rm -f "$work/failed"
     { "$@" 2>&1 || : >"$work/failed"; } | tee "$work/said"
     [ -e "$work/failed" ] || return 0
-    grep -qE 'Could not get lock|locked by another process|already locked by|Failed to obtain rpm transaction lock' "$work/said" || break
+    grep -qE 'Could not get lock|locked by .* process|already locked by|Failed to obtain rpm transaction lock' "$work/said" || break
     [ "$second" != 1 ] || echo 'waiting for another package manager'
     sleep 1
   done
