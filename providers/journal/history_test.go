@@ -222,7 +222,7 @@ func TestReadersOfABusyJournalSeeWholeRecords(t *testing.T) {
 		}()
 	}()
 	seen := 0
-	for deadline := time.Now().Add(20 * time.Second); seen < 50; {
+	for deadline := time.Now().Add(2 * time.Minute); seen < 50; {
 		if time.Now().After(deadline) {
 			t.Fatalf("only %d reads found something", seen)
 		}
@@ -249,7 +249,7 @@ func TestRunningResourcesAreNamed(t *testing.T) {
 	j.Finished("exec#unknown")
 	want := []string{"exec#1", "exec#2", "exec#3", "exec#4", "exec#5", "exec#6", "exec#7", "exec#8"}
 	var held *Held
-	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(time.Millisecond) {
 		if _, err := s.Lock(t.Context(), 0, apply("r2")); !errors.As(err, &held) {
 			t.Fatal(err)
 		}

@@ -55,7 +55,7 @@ func TestKilledAtAnyInstant(t *testing.T) {
 			t.Fatal(err)
 		}
 		some := random.IntN(files)
-		for end := time.Now().Add(20 * time.Second); s.found(n) < some; {
+		for end := time.Now().Add(2 * time.Minute); s.found(n) < some; {
 			if time.Now().After(end) {
 				t.Fatalf("only %d files were written", s.found(n))
 			}

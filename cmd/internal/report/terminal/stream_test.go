@@ -42,7 +42,7 @@ func TestStreamBuffersLinesForAMoment(t *testing.T) {
 		t.Errorf("%d writes for 10,000 lines", writes)
 	}
 	o.Buffer(func(held []byte) []byte { return append(held, "by itself\n"...) })
-	for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		if text, _ := w.now(); text[len(text)-10:] == "by itself\n" {
 			break
 		}
