@@ -207,7 +207,7 @@ func seconds(d time.Duration) string { return strconv.Itoa(int(d.Seconds())) }
 // IsLocked reports whether an error of apt-get or dpkg says that another process holds a lock.
 func (Manager) IsLocked(err error) bool {
 	text := err.Error()
-	// The dpkg of Debian 13 names the program in place of "another".
+	// The dpkg of Debian 13 says "was locked by /usr/bin/apt process".
 	return strings.Contains(text, "Could not get lock") || strings.Contains(text, "another process") || strings.Contains(text, " was locked by ")
 }
 

@@ -137,7 +137,7 @@
         lock.close(); run.communicate(); exit(run.returncode)'
       stable: true
       verify: . ./versions; versions | grep plain=4
-    # An upgrade that was interrupted begins with dpkg. That of Debian 13 names the program that has the lock.
+    # An upgrade that was interrupted begins with dpkg. On Debian 13, dpkg names the program that has the lock.
     - do: |
         sh publish test t-plain 4.1; apt-get update; touch /var/lib/dpkg/updates/0000; mkdir bin
         printf '%s\n' '#!/bin/sh' 'case "$*" in *--configure*) ;; *) exec /usr/bin/dpkg "$@" ;; esac; rm "$0"; ln -s /usr/bin/dpkg "$0"' \
