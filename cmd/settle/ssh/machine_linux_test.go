@@ -129,7 +129,9 @@ func (b box) testPage(t *testing.T) {
 				code, _ = strconv.Atoi(m[1])
 			}
 			pattern := regexp.MustCompile(`(?m)^…$`).ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(shown)), `(?s:.*)`)
-			b.expect(t, resume+command, code, `\A`+strings.ReplaceAll(pattern, "…", ".*")+`\n?\z`)
+			const progress = `(?:INFO .* still runs after .*\n)*` // a busy machine prints it before any line
+			pattern = strings.NewReplacer("…", ".*", "\n", "\n"+progress).Replace(pattern)
+			b.expect(t, resume+command, code, `\A`+progress+pattern+`\n?\z`)
 			if strings.Contains(shown, ":\n") { // after a change sshd reloads, and does not listen for a moment
 				b.expect(t, waitFor+"waitfor 'ssh web1 true && ssh web2 true'", 0)
 			}
