@@ -19,7 +19,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// convergeHuge copies a large source, and compares it.
+// convergeHuge copies a large source, compares it, and prints the status of the process.
 func convergeHuge(dir string) error {
 	m, problems := load(dir, "- file: [{"+dir+"/path: {source: large}}]")
 	if len(problems) > 0 {
@@ -31,7 +31,9 @@ func convergeHuge(dir string) error {
 	if d.Act {
 		err = errors.Join(err, errors.New(d.Reason))
 	}
-	return errors.Join(err, checkErr)
+	status, statusErr := os.ReadFile("/proc/self/status")
+	fmt.Printf("%s", status)
+	return errors.Join(err, checkErr, statusErr)
 }
 
 // walkAsNobody tells what a plan and an apply say to someone without rights.

@@ -1,12 +1,13 @@
 package file_test
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"syscall"
+	"strings"
 	"testing"
 )
 
@@ -40,10 +41,17 @@ func TestLargeSourceNeedsLittleMemory(t *testing.T) {
 	}
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), role+"=huge "+dir)
-	if out, err := cmd.CombinedOutput(); err != nil {
+	out, err := cmd.CombinedOutput()
+	if err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	peak := cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss >> 10
+	// The child's ru_maxrss would include the peak of this process, and so that of the other tests.
+	_, line, _ := strings.Cut(string(out), "VmHWM:")
+	var peak int
+	if _, err := fmt.Sscan(line, &peak); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	peak >>= 10
 	t.Logf("%d MiB: %v user, %v system, peak %d MiB", mib, cmd.ProcessState.UserTime(), cmd.ProcessState.SystemTime(), peak)
 	if peak > 100 { // the race detector alone takes 60
 		t.Errorf("peak %d MiB", peak)
