@@ -62,6 +62,7 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 	}
 	if a.guest != nil {
 		j.Login, j.Earlier = a.guest.Login(), a.guest.Earlier
+		j.Admitted = a.guest.LinkProgram
 	}
 	paths := c.Manifests
 	if a.guest != nil && a.guest.Saved != nil {

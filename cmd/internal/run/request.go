@@ -62,6 +62,8 @@ type Request struct {
 
 	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
 	Gate func(context.Context) bool
+	// Admitted is called when an apply has passed the rules that refuse a run, before its first resource. It may be nil.
+	Admitted func()
 
 	made     *model.SavedPlan  // the plan that this request has made
 	loaded   []*project.Loaded // all manifests of this command

@@ -81,6 +81,9 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 		r.recordRefusal(ctx)
 		return r.end
 	}
+	if j.Mode == mode.Apply && j.Admitted != nil {
+		j.Admitted()
+	}
 	r.supervisor = r.newSupervisor()
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {

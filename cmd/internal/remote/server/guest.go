@@ -70,7 +70,11 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	g.inventory = g.Inventory.Open(g.ask)
 	home, err := os.Getwd()
 	g.login = &Login{link: link, home: home, watched: wire.Watched{Boot: boot, Beat: g.Beat}, rejoined: make(chan struct{}, 1)}
-	if err == nil && g.Site.Name != "" {
+	if err != nil {
+		return g, err
+	}
+	linkMissingProgram(home)
+	if g.Site.Name != "" {
 		g.followRename(home)
 		g.site, err = OpenSite(home, g.Site, link)
 	}

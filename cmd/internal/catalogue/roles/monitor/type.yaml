@@ -29,7 +29,7 @@ vars:
   program:
     type: string
     pattern: '^/.+$'
-    description: the settle program. By default it is the copy that runs over ssh upload, and without that settle in PATH
+    description: the settle program. By default it is the program of the last apply over ssh, and without that settle in PATH
   arguments: {type: list, default: [], description: "more words for settle check, such as [--state-dir, /srv/state]"}
   ensure: {enum: [present], description: "to remove the monitor, delete it from the manifest and prune"}
 check:

@@ -42,7 +42,7 @@ vars:
   program:
     default: /var/lib/settle-ssh/settle
     pattern: '^/.+$'
-    description: the settle program. The default is the copy that was last uploaded by a run over ssh. If the host has the package instead, write /usr/bin/settle
+    description: the settle program. The default is the program of the last apply over ssh. If the host has the package instead, write /usr/bin/settle
   skip_lfs: {default: false, description: "true says that the manifest uses none of the repository's files in Git LFS. By default, such a file stops each pull"}
   arguments: {type: list, default: [], verbatim: true, description: "more words for settle apply, such as [--hosts, production.yaml] or [--identity, /root/age.key]"}
   ensure: {enum: [present], description: "to remove the timer, delete it from the manifest and prune"}
