@@ -18,7 +18,6 @@ type applyCommand struct {
 	valueFlags
 	Plan    string         `placeholder:"FILE" help:"Apply this saved plan, or stop when it is out of date (exit 69). The manifest and the selection come from the plan."`
 	Confirm bool           `help:"Show the plan, and ask before it is applied."`
-	Adopt   bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name."`
 	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. The JSON report and history -o json show it. Repeatable."`
 	Keep    *int           `placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Backups are kept for at least 30 days, unless you give an N of at most 50. Default: 50."`
 
@@ -56,7 +55,7 @@ func (c *applyCommand) Validate() error {
 
 func (c *applyCommand) run(a *app) []exit.Ending {
 	j := newJob(mode.Apply, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
-	j.Adopt, j.PlanFile, j.Labels = c.Adopt, c.Plan, c.Label.ByKey()
+	j.PlanFile, j.Labels = c.Plan, c.Label.ByKey()
 	if c.Keep != nil {
 		j.Keep = *c.Keep
 	}

@@ -53,7 +53,8 @@ type runFlags struct {
 
 	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it breaks a check, a service or the login), manual (only record) or never. Default: undo in the manifest, else auto (never, without edition: 3)."`
 	Again bool           `help:"Repeat changes that were undone. Also stop an old service again for a replacement that has failed."`
-	Older bool           `help:"Go on although this checkout lacks the commit that a host got last."`
+	Older bool           `help:"Go on although this checkout lacks the commit that a host got last, and revert its changes."`
+	Adopt bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes, or give a host its present name. A plan shows what that would prune."`
 
 	Follow bool `help:"This checkout is a branch that the host pulls: wait (exit 75) until it has the commit that a person applied, and then follow it wherever it moves."`
 

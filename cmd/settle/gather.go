@@ -72,10 +72,12 @@ func refuseWrongMachine(g *server.Guest) *exit.Refusal {
 		return nil
 	}
 	visit := identity.DecodeVisit(store.ReadVisit())
-	if !visit.IsMistaken(g.Host, g.LeadsElsewhere) {
+	if !visit.IsMistaken(g.Host, g.NewMachineFinder("", g.Project.Name)) {
 		return nil
 	}
-	return identity.NewWrongMachine(g.Host, visit.OwnName()).Refuse(g.Project.Name)
+	wrong := identity.NewWrongMachine(g.Host, visit.OwnName())
+	wrong.Suggestion += "; settle plan --adopt shows what that would prune"
+	return wrong.Refuse(g.Project.Name)
 }
 
 // answer is the part of one host. A host outside of the manifest's limit gets no manifest, and has only its built-in facts.

@@ -29,7 +29,7 @@ func newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values v
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
-		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow,
+		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt,
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
 	}}
 }

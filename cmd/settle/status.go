@@ -96,7 +96,8 @@ func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit
 		Now: o.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
 	})
 	if visit := identity.DecodeVisit(o.Store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
-		h.KnownAs, h.IsMistaken = visit.OwnName(), visit.IsMistaken(a.guest.Host, a.guest.LeadsElsewhere)
+		h.KnownAs = visit.OwnName()
+		h.IsMistaken = visit.IsMistaken(a.guest.Host, a.guest.NewMachineFinder(c.StateDir, o.Store.Identity))
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == health.HostNew { // perhaps only sudo is missing

@@ -42,7 +42,7 @@ type Status struct {
 
 	KnownAs    string `json:"known_as,omitempty"` // the other name under which the machine was applied
 	Twin       string `json:"twin,omitempty"`     // another manifest of the machine, which may be the former name of this one
-	IsMistaken bool   `json:"mistaken,omitempty"` // KnownAs now leads to a different machine
+	IsMistaken bool   `json:"mistaken,omitempty"` // as in identity.Visit.IsMistaken
 
 	Behind      int  `json:"behind,omitempty"`          // commits of this checkout after that of Last
 	LacksCommit bool `json:"not_in_checkout,omitempty"` // this checkout does not descend from it

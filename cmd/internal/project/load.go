@@ -87,12 +87,12 @@ type Guest interface {
 	Origin() string
 	// Visitor returns the name by which the operator knows this host, and the operator's checkout.
 	Visitor() (name string, checkout model.Checkout)
-	// HasCommit asks the operator whether that checkout has a commit.
+	// HasCommit asks the operator whether that checkout has a commit, or the same changes.
 	HasCommit(commit string) model.Certainty
 	// FindEdit asks the operator for a file of that checkout that differs from its commit. It returns "" if there is none.
 	FindEdit() string
-	// LeadsElsewhere asks the operator whether a host of the inventory is another machine than this one.
-	LeadsElsewhere(host string) bool
+	// NewMachineFinder returns an identity.MachineFinder that asks the operator. stateDir is the flag.
+	NewMachineFinder(stateDir, manifest string) func(host string) (isElsewhere bool, names []string)
 }
 
 // Load reads and decodes one manifest. The result holds its problems.

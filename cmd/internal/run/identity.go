@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -68,11 +69,12 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 	m := r.l.Whole
 	described := &identity.Run{
 		IsPlan: r.state.locked == nil, IsPartial: !r.Selection.SelectsAll(), Adopt: r.Adopt, Older: r.Older, Follow: r.Follow,
-		Started: r.l.Report.Started, Now: r.began,
+		ID: r.l.Report.Run, Started: r.l.Report.Started, Now: r.began,
 		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: r.l.AbsolutePath(), Edition: m.Edition},
 		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.Store.ReadVisit()),
 	}
 	described.Commit = r.describeCommit(ctx, described)
+	described.CountPruned = func() int { return r.countPrunedByAdopt(described.State.IsTwofold) }
 	return described
 }
 
@@ -123,7 +125,8 @@ func (r *run) describeHost() identity.Host {
 	}
 	if guest := r.l.Guest; guest != nil {
 		h.Name, _ = guest.Visitor()
-		h.IsOverSSH, h.LeadsElsewhere = true, guest.LeadsElsewhere
+		h.IsOverSSH = true
+		h.FindMachine = guest.NewMachineFinder(r.StateDir, r.l.Whole.Identity)
 	} else if inv.FactsFile != "" { // with --as
 		h.Name = inv.Name
 	}
@@ -166,7 +169,7 @@ func (r *run) describeCommit(ctx context.Context, described *identity.Run) *iden
 	}
 	return &identity.Commit{
 		Checkout: dir.Checkout,
-		Has:      func(commit string) model.Certainty { return dir.Has(ctx, commit) },
+		Has:      func(commit string) model.Certainty { return dir.HasChanges(ctx, commit) },
 		HasCopy:  func(a model.Authorship) bool { return dir.HasCopy(ctx, a) },
 		FindEdit: func() string { return dir.FindEdit(ctx) },
 	}
@@ -181,10 +184,27 @@ func (r *run) saveVisit() error {
 
 // finishVisit saves what is known only at the end of an apply.
 func (r *run) finishVisit() error {
-	if r.otherName != "" && r.l.Report.Summary.Count[model.Changed] > 0 {
+	count := r.l.Report.Summary.Count
+	if r.otherName != "" && count[model.Changed] > 0 {
 		r.visit.AddName(r.l.Inventory().Name)
 	}
 	r.visit.IsRenamed = false
+	if record := r.scope.Record(); record.IsTakenBack() {
+		r.visit.TakeBack(record.Runs)
+	}
+	if r.l.Report.Held != nil && count[model.Changed]+count[model.Failed] == 0 {
+		r.visit.NoteHeld(r.l.Report.Run)
+	}
+	return r.saveVisit()
+}
+
+// takeCommitBack is the part of finishVisit that settle undo needs.
+func (r *run) takeCommitBack(record *undo.Record) error {
+	if r.state.locked == nil || !record.IsTakenBack() {
+		return nil
+	}
+	r.visit = identity.DecodeVisit(r.l.Store.ReadVisit())
+	r.visit.TakeBack(record.Runs)
 	return r.saveVisit()
 }
 

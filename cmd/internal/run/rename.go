@@ -3,10 +3,14 @@ package run
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -49,6 +53,28 @@ func (r *run) adoptState(ctx context.Context, former journal.Store) error {
 		err = locked.Retire(r.l.Whole.Identity, r.l.Report.Run)
 	}
 	return errors.Join(err, locked.Close())
+}
+
+// countPrunedByAdopt returns how many objects a full run with --adopt would try to remove. It changes nothing.
+// With isTwofold, that run would also get the objects of the former name.
+func (r *run) countPrunedByAdopt(isTwofold bool) int {
+	adopting := *r
+	adopting.Request = new(*r.Request)
+	adopting.Adopt = true
+	in := adopting.describe()
+	in.IsPartial = false // the next full run would prune them
+	if isTwofold {
+		if snap, err := r.l.Store.Named(r.l.Whole.FormerName).Read(); err == nil { // a state that cannot be read is not adopted either
+			joined := model.Memory{Creations: in.Review.Creations}
+			joined.Adopt(snap.Memory())
+			in.Review.Creations = joined.Creations
+		}
+	}
+	if !in.Review.Prune {
+		return 0
+	}
+	stays := func(l *prune.Leftover) bool { return l.Stay.IsSet() }
+	return len(slices.DeleteFunc(schedule.New(in).Records.Leftovers, stays))
 }
 
 // isOfAdoptedName reports whether a list of claims is that of the former name, which a plan with --adopt still finds.

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -51,6 +52,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		Reversers: r.scope.NewTable(l.Redactor).Reversers, Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
 	})
+	err = errors.Join(err, r.takeCommitBack(record))
 	results := undone.Results
 	l.Report.Undo = undone.Report
 	noteLockOut()

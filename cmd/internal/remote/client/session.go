@@ -136,7 +136,16 @@ func countItems(line []byte) int {
 
 // Describe returns the facts and the environment of the host, with some facts for Jinja.
 func (s *Session) Describe(ansible ...string) (wire.Machine, error) {
-	s.order(wire.Order{Describe: true, Ansible: ansible})
+	return s.describe(wire.Order{Describe: true, Ansible: ansible})
+}
+
+// Identify is Describe, with the names that the host remembers in a state.
+func (s *Session) Identify(state wire.State) (wire.Machine, error) {
+	return s.describe(wire.Order{Describe: true, State: state})
+}
+
+func (s *Session) describe(order wire.Order) (wire.Machine, error) {
+	s.order(order)
 	m, _, err := s.receive()
 	if err == nil && m.Machine == nil {
 		err = errors.New("the host sends something else")

@@ -284,7 +284,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	answer := func(q wire.Question) wire.Answer {
 		switch {
 		case q.Commit != "":
-			return wire.Answer{Question: q, HasCommit: p.checkout.Has(ctx, q.Commit)}
+			return wire.Answer{Question: q, HasCommit: p.checkout.HasChanges(ctx, q.Commit)}
 		case q.Edit:
 			return wire.Answer{Question: q, EditedFile: p.findEdit()}
 		}

@@ -11,8 +11,8 @@ func (r *Run) answerMarks(ctx context.Context, answer func(wire.Question) wire.A
 	return func(q wire.Question) wire.Answer {
 		switch {
 		case q.Mark != "" && len(q.Hosts) == 1:
-			mark := r.readMark(ctx, q.Hosts[0])
-			return wire.Answer{Question: q, IsElsewhere: mark != "" && mark != q.Mark}
+			other := r.identify(ctx, q.Hosts[0], q.State)
+			return wire.Answer{Question: q, IsElsewhere: other.Mark != "" && other.Mark != q.Mark, Names: other.Names}
 		case answer == nil:
 			return wire.Answer{Question: q}
 		}
@@ -20,20 +20,20 @@ func (r *Run) answerMarks(ctx context.Context, answer func(wire.Question) wire.A
 	}
 }
 
-// readMark logs in to a host of the inventory, selected or not, and returns its wire.Machine.Mark. That is "" if the host does not answer.
-func (r *Run) readMark(ctx context.Context, id string) string {
+// identify logs in to a host of the inventory, selected or not, and returns its machine. That has no mark if the host does not answer.
+func (r *Run) identify(ctx context.Context, id string, state wire.State) wire.Machine {
 	if r.FindLogin == nil {
-		return ""
+		return wire.Machine{}
 	}
 	login := r.FindLogin(id)
 	if login == nil {
-		return ""
+		return wire.Machine{}
 	}
 	s, err := r.Dialer.Connect(ctx, *login)
 	if err != nil {
-		return ""
+		return wire.Machine{}
 	}
 	defer s.Close()
-	machine, _ := s.Describe() // it then has no mark
-	return machine.Mark
+	machine, _ := s.Identify(state) // it then has no mark
+	return machine
 }

@@ -51,6 +51,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 		found, _ := gather()           // the run reports the error, if it needs them
 		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
 		machine := &wire.Machine{Facts: text, Ansible: map[string]wire.AnsibleFact{}, Environ: os.Environ(), Boot: boot, Mark: readMark(boot)}
+		machine.Names = readNames(order.State)
 		for _, name := range order.Ansible {
 			machine.Ansible[name] = wire.NewAnsibleFact(facts.ForAnsible(ctx, name))
 		}

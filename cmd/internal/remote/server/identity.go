@@ -9,6 +9,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/identity"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -19,9 +21,25 @@ func readMark(boot string) string {
 	return site.Digest(fmt.Appendf(nil, "%q %q %q %q %s", boot, readOrNil("/etc/machine-id"), name, home, describeInode(home)))
 }
 
-// LeadsElsewhere asks the operator whether a host of the inventory is another machine than this one. Without an answer it is not.
-func (g *Guest) LeadsElsewhere(host string) bool {
-	return g.ask(wire.Question{Hosts: []string{host}, Mark: g.mark}).IsElsewhere
+// NewMachineFinder returns a finder that asks the operator, for the state of a manifest. Without an answer, a host is no other machine.
+func (g *Guest) NewMachineFinder(stateDir, manifest string) identity.MachineFinder {
+	own := wire.State{Dir: stateDir, Name: manifest, FormerName: g.Project.FormerName}
+	return func(host string) (isElsewhere bool, names []string) {
+		answer := g.ask(wire.Question{Hosts: []string{host}, Mark: g.mark, State: own})
+		return answer.IsElsewhere, answer.Names
+	}
+}
+
+// readNames returns wire.Machine.Names.
+func readNames(of wire.State) []string {
+	if of.Name == "" {
+		return nil
+	}
+	store, err := state.LocateRenamed(of.Dir, of.Name, of.FormerName)
+	if err != nil { // a host without a state directory remembers no name
+		return nil
+	}
+	return identity.DecodeVisit(store.ReadVisit()).Names
 }
 
 // A renamed manifest keeps its directory on a host. Commands may have left files there, and Compose names a project after it.

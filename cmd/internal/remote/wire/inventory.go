@@ -33,6 +33,7 @@ type Question struct {
 	Hosts  []string `json:"hosts"`
 	Commit string   `json:"commit,omitempty"`
 	Mark   string   `json:"mark,omitempty"` // as in Machine
+	State  State    `json:"state,omitzero"` // beside Mark, as in Order
 	Edit   bool     `json:"edit,omitempty"`
 }
 
@@ -44,6 +45,7 @@ type Answer struct {
 
 	HasCommit   model.Certainty `json:"has_commit,omitempty"`
 	IsElsewhere bool            `json:"elsewhere,omitempty"`
+	Names       []string        `json:"names,omitempty"` // as in Machine
 	EditedFile  string          `json:"edited_file,omitempty"`
 }
 

@@ -7,8 +7,9 @@ type Machine struct {
 	Facts   json.RawMessage        `json:"facts"`
 	Ansible map[string]AnsibleFact `json:"ansible"` // those that the order has named
 	Environ []string               `json:"environ"`
-	Boot    string                 `json:"boot"` // the id of its boot
-	Mark    string                 `json:"mark"` // equal for two logins that reach the same state at the same time
+	Boot    string                 `json:"boot"`            // the id of its boot
+	Mark    string                 `json:"mark"`            // equal for two logins that reach the same state at the same time
+	Names   []string               `json:"names,omitempty"` // under which it has been applied, in the state of the order
 
 	NewName string `json:"-"` // set by the operator, to foresee the facts after a change of the hostname
 }

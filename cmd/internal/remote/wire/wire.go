@@ -26,6 +26,7 @@ const Mark = "@settle "
 type Order struct {
 	Describe bool         `json:"describe,omitempty"` // answered by Message.Machine
 	Ansible  []string     `json:"ansible,omitempty"`  // beside Describe: the facts for Jinja to gather too
+	State    State        `json:"state,omitzero"`     // beside Describe: the state for Machine.Names
 	Request  *Request     `json:"request,omitempty"`
 	Clear    *Clear       `json:"clear,omitempty"`   // answers Message.Decrypt
 	Answer   *Answer      `json:"answer,omitempty"`  // answers Message.Question
@@ -74,6 +75,13 @@ type Project struct {
 	Name       string `json:"name"`
 	FormerName string `json:"former_name"`
 	Edition    int    `json:"edition"`
+}
+
+// State names the state of a manifest on any host.
+type State struct {
+	Dir        string `json:"dir"` // of --state-dir, or ""
+	Name       string `json:"name"`
+	FormerName string `json:"former_name"`
 }
 
 // Saved is the part of a saved plan that belongs to one host.

@@ -66,6 +66,19 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	return model.No
 }
 
+// HasChanges is Has, but also accepts a copy of each commit that the checkout lacks, as after a rebase.
+func (c *Dir) HasChanges(ctx context.Context, commit string) model.Certainty {
+	if has := c.Has(ctx, commit); has != model.No {
+		return has
+	}
+	// This is the test of git cherry. That command would pass over a merge, which may have changes of its own.
+	lacking, _ := c.ask(ctx, "rev-list", "--count", "--cherry-pick", "--right-only", c.Commit+"..."+commit, "--") // empty for an unknown commit
+	if lacking == "0" {
+		return model.Yes
+	}
+	return model.No
+}
+
 // FindEdit returns the name of a file in the directory that differs from the commit, or "".
 func (c *Dir) FindEdit(ctx context.Context) string {
 	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", "--untracked-files=normal", "--", ".") // without an answer none is known

@@ -3,6 +3,7 @@ package identity
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -82,6 +83,16 @@ func newNote(message, suggestion string) *Finding {
 	return newFinding(Notes, exit.OK, message, suggestion)
 }
 
+// countPruned adds to a refusal that advises --adopt what the flag would prune.
+func (j *judgement) countPruned(f *Finding) *Finding {
+	effect := "--adopt would prune nothing"
+	if n := j.CountPruned(); n > 0 {
+		effect = "--adopt would prune up to " + model.CountNoun(n, "object") + ", which settle plan --adopt shows"
+	}
+	f.Suggestion = strings.TrimPrefix(f.Suggestion+"; "+effect, "; ")
+	return f
+}
+
 // findFormerName does not yield to --adopt, which a timer may always give.
 func (j *judgement) findFormerName() *Finding {
 	name := j.State.NewName
@@ -109,8 +120,8 @@ func (j *judgement) findStrangeState() *Finding {
 	if !j.State.IsStrange || j.Adopt {
 		return nil
 	}
-	return newFinding(RefusesApply, exit.Stale, "this manifest has none of the objects of "+j.Manifest.FormerName+" on this machine",
-		"if that is another project, remove renamed_from; apply --adopt takes its state, and lets this manifest prune its objects")
+	return j.countPruned(newFinding(RefusesApply, exit.Stale, "this manifest has none of the objects of "+j.Manifest.FormerName+" on this machine",
+		"if that is another project, remove renamed_from; apply --adopt takes its state"))
 }
 
 func (j *judgement) findTwoStates() *Finding {
@@ -123,18 +134,18 @@ func (j *judgement) findTwoStates() *Finding {
 	case j.Adopt:
 		return newFinding(Alerts, exit.OK, "the objects and the owed refreshes of "+former+" go to "+j.Manifest.Name, "its history and holds do not")
 	}
-	return newFinding(RefusesApply, exit.Stale, "both "+former+" and "+j.Manifest.Name+" have a state on this machine",
-		"apply --adopt gives the objects of "+former+" to "+j.Manifest.Name+"; if "+former+" is another project, remove renamed_from")
+	return j.countPruned(newFinding(RefusesApply, exit.Stale, "both "+former+" and "+j.Manifest.Name+" have a state on this machine",
+		"apply --adopt gives the objects of "+former+" to "+j.Manifest.Name+"; if "+former+" is another project, remove renamed_from"))
 }
 
 func (j *judgement) findWrongMachine() *Finding {
 	if !j.Host.IsOverSSH || j.Adopt || !model.GuardsHostIdentity.In(j.Manifest.Edition) {
 		return nil
 	}
-	if !j.Visit.IsMistaken(j.Host.Name, j.Host.LeadsElsewhere) {
+	if !j.Visit.IsMistaken(j.Host.Name, j.Host.FindMachine) {
 		return nil
 	}
-	return NewWrongMachine(j.Host.Name, j.Visit.OwnName())
+	return j.countPruned(NewWrongMachine(j.Host.Name, j.Visit.OwnName()))
 }
 
 // NewWrongMachine returns the finding of Visit.IsMistaken.
@@ -150,7 +161,8 @@ func (j *judgement) findWrongAs() *Finding {
 	if !isOther || j.Host.IsOverSSH || j.Adopt {
 		return nil
 	}
-	return newFinding(RefusesApply, exit.Usage, "this machine is "+own+", not "+j.Host.Name, "correct --as or SETTLE_AS, or give it the new name with apply --adopt")
+	return j.countPruned(newFinding(RefusesApply, exit.Usage, "this machine is "+own+", not "+j.Host.Name,
+		"correct --as or SETTLE_AS, or give it the new name with apply --adopt"))
 }
 
 // findMissingValues finds a local run without the values of the inventory: a default may take an admin's keys away.
@@ -229,7 +241,7 @@ func (j *judgement) findOlderCheckout() *Finding {
 	if !model.RefusesOlderCheckouts.In(max(j.Manifest.Edition, j.Visit.Edition)) {
 		return newNote(message, "edition 3 stops such an apply")
 	}
-	return newFinding(RefusesApply, exit.Stale, message, "pull it first (it may not be pushed yet); --older goes on, for a way back or after a rebase")
+	return newFinding(RefusesApply, exit.Stale, message, "pull it first (it may not be pushed yet); --older goes on, and reverts its changes")
 }
 
 const day = 24 * time.Hour
@@ -264,7 +276,11 @@ func (j *judgement) findSameName() *Finding {
 	if j.State.Rival == "" || j.State.NewName != "" || j.Adopt || j.isSameProject() {
 		return nil
 	}
-	return NewSameName(j.Manifest.Name, j.State.Rival, j.State.HasWork)
+	f := NewSameName(j.Manifest.Name, j.State.Rival, j.State.HasWork)
+	if f.IsRefusal() {
+		return j.countPruned(f)
+	}
+	return f
 }
 
 // NewSameName returns the finding of another file with the name of a manifest. With hasWork, this run would pay for changes that it has not made.

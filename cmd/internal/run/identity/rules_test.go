@@ -18,9 +18,11 @@ func newRun() *Run {
 		Now:      time.Date(2026, time.May, 20, 12, 0, 0, 0, time.UTC),
 		Manifest: Manifest{Name: "shop", Path: "/sites/shop/settle.yaml", Edition: 3},
 		State:    State{LastPath: "/pulled/settle.yaml"},
-		Host:     Host{Name: "web1", IsOverSSH: true, IsListed: true, LeadsElsewhere: func(string) bool { return false }},
+		Host:     Host{Name: "web1", IsOverSSH: true, IsListed: true, FindMachine: func(string) (bool, []string) { return false, nil }},
 		Commit:   &Commit{Checkout: model.Checkout{Commit: "new"}, Has: answer(model.Yes), HasCopy: func(model.Authorship) bool { return false }},
-		Visit:    Visit{Names: []string{"web1"}, Commit: "old", Edition: 3, File: "settle.yaml", Path: "/pulled/settle.yaml"},
+		Visit:    Visit{Names: []string{"web1"}, Applied: Applied{Commit: "old", Edition: 3}, File: "settle.yaml", Path: "/pulled/settle.yaml"},
+
+		CountPruned: func() int { return 0 },
 	}
 }
 
@@ -42,6 +44,14 @@ func knownTwin(isIdle bool) edit {
 	return func(r *Run) { r.Visit.Twin, r.State.IsIdle = "vm", func(string, time.Time) bool { return isIdle } }
 }
 
+// besideWeb1 reaches the machine as db1, while web1 leads to another machine that remembers some names.
+func besideWeb1(names ...string) edit {
+	return func(r *Run) {
+		r.Host.Name = "db1"
+		r.Host.FindMachine = func(host string) (bool, []string) { return host == "web1", names }
+	}
+}
+
 // editedAfterPull gives the checkout an edit, some days after the last pull of the host.
 func editedAfterPull(days time.Duration, file string) edit {
 	return func(r *Run) {
@@ -59,18 +69,16 @@ var (
 	local    edit = func(r *Run) { r.Host = Host{ReadsGroups: true, ListLacking: slices.Clone[[]string]} }
 	lacking  edit = func(r *Run) { r.Commit.Has = answer(model.No) }
 	renamed  edit = func(r *Run) { r.Host.Name = "db1" }
-	swapped  edit = func(r *Run) {
-		r.Host.Name, r.Host.LeadsElsewhere = "db1", func(host string) bool { return host == "web1" }
-	}
-	givenUp edit = func(r *Run) { r.State.NewName = "store" }
-	twofold edit = func(r *Run) { r.State.IsTwofold = true }
-	rival   edit = func(r *Run) { r.State.Rival, r.Visit.File = r.State.LastPath, "other.yaml" }
-	owing   edit = func(r *Run) { r.State.HasWork = true }
-	former  edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
-	strange edit = func(r *Run) { r.State.IsStrange = true }
-	grouped edit = func(r *Run) { r.Visit.HasGroups = true }
-	valued  edit = func(r *Run) { r.Visit.Values = []string{"port"} }
-	twin    edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
+	swapped       = besideWeb1("db1")
+	givenUp  edit = func(r *Run) { r.State.NewName = "store" }
+	twofold  edit = func(r *Run) { r.State.IsTwofold = true }
+	rival    edit = func(r *Run) { r.State.Rival, r.Visit.File = r.State.LastPath, "other.yaml" }
+	owing    edit = func(r *Run) { r.State.HasWork = true }
+	former   edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
+	strange  edit = func(r *Run) { r.State.IsStrange = true }
+	grouped  edit = func(r *Run) { r.Visit.HasGroups = true }
+	valued   edit = func(r *Run) { r.Visit.Values = []string{"port"} }
+	twin     edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
 )
 
 var rows = []struct {
@@ -91,6 +99,9 @@ var rows = []struct {
 	{"which ends no pause", []edit{twofold, adopt, func(r *Run) { r.State.IsFormerPaused = true }}, "two states: 75"},
 	{"a corrected name with the first key", []edit{func(r *Run) { r.State.Heir = "shpo" }}, "third name: 69"},
 	{"swapped addresses", []edit{swapped}, "wrong machine: 69"},
+	{"a clone of web1", []edit{besideWeb1("web1")}, "other host name: alert"},
+	{"web1 swapped with its clone", []edit{besideWeb1("web1", "db1")}, "wrong machine: 69"},
+	{"web1 leads to a new machine", []edit{besideWeb1()}, "wrong machine: 69"},
 	{"a swap on purpose", []edit{swapped, adopt}, ""},
 	{"edition 2 has always followed a swap", []edit{swapped, edition2}, "other host name: note"},
 	{"a renamed host, or two names of one machine", []edit{renamed}, "other host name: alert"},
@@ -146,6 +157,20 @@ func TestRules(t *testing.T) {
 	for _, rule := range rules {
 		if !isTested[rule.name] {
 			t.Errorf("no row has the rule %q", rule.name)
+		}
+	}
+}
+
+func TestARefusalThatAdvisesAdoptCountsWhatItWouldPrune(t *testing.T) {
+	for count, want := range map[int]string{0: "--adopt would prune nothing", 2: "--adopt would prune up to 2 objects"} {
+		var counting edit = func(r *Run) { r.CountPruned = func() int { return count } }
+		for _, row := range rows {
+			for _, f := range admit(append([]edit{counting}, row.edits...)).Findings {
+				text := f.String()
+				if advises := f.IsRefusal() && strings.Contains(text, "--adopt"); advises && !strings.Contains(text, want) {
+					t.Errorf("%s: %q lacks %q", row.name, text, want)
+				}
+			}
 		}
 	}
 }

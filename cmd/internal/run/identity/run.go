@@ -12,6 +12,7 @@ import (
 
 // Run is a plan or an apply, with what the state knows of earlier runs.
 type Run struct {
+	ID                   string // as in the report
 	IsPlan, IsPartial    bool
 	Adopt, Older, Follow bool      // the flags
 	Started, Now         time.Time // Started is that of the report, which has whole seconds
@@ -21,6 +22,9 @@ type Run struct {
 	Host     Host
 	Commit   *Commit // nil if the run has no commit to compare
 	Visit    Visit
+
+	// CountPruned returns how many objects the apply would prune with --adopt, at most.
+	CountPruned func() int
 }
 
 // Manifest is the manifest of a run.
@@ -61,16 +65,15 @@ type Host struct {
 	ReadsGroups, ReadsPeers bool // the manifest does
 	// ListLacking returns those of some variables that the manifest declares, and for which a local run has no value.
 	ListLacking func(names []string) []string
-	// LeadsElsewhere reports whether a host of the inventory is known to be another machine. It is set over ssh.
-	LeadsElsewhere func(host string) bool
+	FindMachine MachineFinder // set over ssh
 }
 
 // Commit is the checkout from which a run applies.
 type Commit struct {
 	model.Checkout
-	Has      func(commit string) model.Certainty
-	HasCopy  func(model.Authorship) bool // it is asked only with --follow
-	FindEdit func() string               // returns a file that differs from the commit, or ""
+	Has      func(commit string) model.Certainty // the commit, or the same changes
+	HasCopy  func(model.Authorship) bool         // it is asked only with --follow, whose clone lacks what was never pushed
+	FindEdit func() string                       // returns a file that differs from the commit, or ""
 }
 
 // Admission is the result of the rules.
@@ -175,8 +178,11 @@ func (a *Admission) rememberCommit(r *Run) {
 	}
 	v, project := &a.Visit, r.Commit.Checkout
 	if project.Commit != v.Commit {
-		v.Commit, v.By, v.At = project.Commit, project.By, r.Started.UTC()
-		v.Authorship, v.IsPulled = project.Authorship, false
+		v.Former = new(v.Applied)
+		v.Applied = Applied{Commit: project.Commit, Run: r.ID, By: project.By, At: r.Started.UTC(), Authorship: project.Authorship}
+		if v.Undone != project.Commit {
+			v.Undone = ""
+		}
 	}
 	if r.Follow {
 		v.IsPulled, v.PulledOn = true, r.Started.UTC().Truncate(day) // so that few pulls write the visit

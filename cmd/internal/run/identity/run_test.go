@@ -62,6 +62,69 @@ func TestWhichCommitAHostRemembers(t *testing.T) {
 	}
 }
 
+func TestWhichCommitAHostRemembersAfterAnUndo(t *testing.T) {
+	type event func(Visit) Visit
+	apply := func(run, commit string, edits ...edit) event {
+		return func(v Visit) Visit {
+			return admit(append(edits, func(r *Run) {
+				r.ID = run
+				r.Commit.Commit = commit
+				r.Commit.FindEdit = func() string { return "" }
+				r.Visit = v
+			})).Visit
+		}
+	}
+	undo := func(runs ...string) event {
+		return func(v Visit) Visit {
+			v.TakeBack(runs)
+			return DecodeVisit(v.Encode())
+		}
+	}
+	held := func(run string) event {
+		return func(v Visit) Visit {
+			v.NoteHeld(run)
+			return v
+		}
+	}
+	first := apply("1", "new")
+	for _, c := range []struct {
+		name     string
+		events   []event
+		commit   string
+		isPulled bool
+	}{
+		{"the former one", []event{first, undo("1")}, "old", false},
+		{"for which no pull waits, if a pull has gone past it", []event{apply("1", "new", onHost, follow), undo("1")}, "old", true},
+		{"also if a second run is undone with the first", []event{first, apply("2", "new"), undo("1", "2")}, "old", false},
+		{"the new one while its first run stands", []event{first, apply("2", "new"), undo("2")}, "new", false},
+		{"a later one that has changed nothing", []event{first, apply("2", "later"), undo("1")}, "later", false},
+		{"the former one after a held run of the undone commit", []event{first, undo("1"), apply("2", "new"), held("2")}, "old", false},
+		{"the undone one once it is applied", []event{first, undo("1"), apply("2", "new"), apply("3", "new"), held("3")}, "new", false},
+		{"another one, although its run is held", []event{first, undo("1"), apply("2", "later"), held("2")}, "later", false},
+		{"a commit without a former one, as 0.6 has stored it", []event{undo("")}, "old", false},
+	} {
+		v := newRun().Visit
+		for _, happen := range c.events {
+			v = happen(v)
+		}
+		if v.Commit != c.commit || v.IsPulled != c.isPulled {
+			t.Errorf("%s: got %+v", c.name, v.Applied)
+		}
+	}
+}
+
+func TestAVisitOfAReleaseOpensWhole(t *testing.T) {
+	const stored = `{"names":["web1"],"commit":"c","by":"ana@laptop","at":"2026-05-19T00:00:00Z","edition":3,"file":"settle.yaml",` +
+		`"authorship":{"sum":"s","committed":1},"pulled":true}`
+	want := Visit{Names: []string{"web1"}, File: "settle.yaml", Applied: Applied{
+		Commit: "c", By: "ana@laptop", At: time.Date(2026, time.May, 19, 0, 0, 0, 0, time.UTC), Edition: 3,
+		Authorship: model.Authorship{Sum: "s", Committed: 1}, IsPulled: true,
+	}}
+	if got := DecodeVisit([]byte(stored)); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestWhichCheckoutsAreOfOneProject(t *testing.T) {
 	for _, c := range []struct {
 		name  string

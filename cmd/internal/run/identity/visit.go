@@ -10,18 +10,15 @@ import (
 
 // Visit is what a host remembers since its first apply over ssh or with --as. Only new keys may be added.
 type Visit struct {
-	Names   []string  `json:"names"` // in the inventory; the first is its own
-	Commit  string    `json:"commit,omitempty"`
-	By      string    `json:"by,omitempty"` // who has applied that commit first, and when
-	At      time.Time `json:"at,omitzero"`
-	Edition int       `json:"edition,omitempty"` // of the manifest at that commit
-	File    string    `json:"file,omitempty"`    // the manifest in the repository
-	Path    string    `json:"path,omitempty"`    // the manifest on this host, at the last apply with a commit
-	Values  []string  `json:"values,omitempty"`  // the names of the variables that the inventory has for the host
+	Names  []string `json:"names"`            // in the inventory; the first is its own
+	File   string   `json:"file,omitempty"`   // the manifest in the repository
+	Path   string   `json:"path,omitempty"`   // the manifest on this host, at the last apply with a commit
+	Values []string `json:"values,omitempty"` // the names of the variables that the inventory has for the host
 
-	Authorship model.Authorship `json:"authorship,omitzero"` // of Commit
-	IsPulled   bool             `json:"pulled,omitempty"`    // a run with --follow has had Commit
-	PulledOn   time.Time        `json:"pulled_on,omitzero"`  // the day of the last run with --follow
+	Applied            // the commit of the host
+	Former   *Applied  `json:"former,omitempty"`   // what Applied has replaced; nil once that is back
+	Undone   string    `json:"undone,omitempty"`   // the commit that TakeBack has dropped, until another one is applied
+	PulledOn time.Time `json:"pulled_on,omitzero"` // the day of the last run with --follow
 
 	HasGroups  bool `json:"groups,omitempty"` // as in manifests.Inventory
 	ReadsPeers bool `json:"peers,omitempty"`  // the manifest has read facts of other hosts
@@ -33,6 +30,17 @@ type Visit struct {
 	TwinSince time.Time `json:"twin_since,omitzero"`
 	// IsRenamed says that the apply which has taken this state over from a former name has not ended.
 	IsRenamed bool `json:"renamed,omitempty"`
+}
+
+// Applied is a commit that a host has got.
+type Applied struct {
+	Commit     string           `json:"commit,omitempty"`
+	Run        string           `json:"run,omitempty"` // that has applied the commit first
+	By         string           `json:"by,omitempty"`  // who has started that run, and when
+	At         time.Time        `json:"at,omitzero"`
+	Edition    int              `json:"edition,omitempty"` // of the manifest at that commit
+	Authorship model.Authorship `json:"authorship,omitzero"`
+	IsPulled   bool             `json:"pulled,omitempty"` // a run with --follow has had the commit
 }
 
 // DecodeVisit returns the visit of Encode. Without one, the next apply is the first.
@@ -58,11 +66,37 @@ func (v *Visit) OwnName() string {
 	return v.Names[0]
 }
 
+// MachineFinder reports whether a host of the inventory is known to be another machine, and returns the names that it remembers.
+type MachineFinder = func(host string) (isElsewhere bool, names []string)
+
 // IsMistaken reports whether a host is known under another name than the one by which the operator has reached it,
-// and that other name now leads to a different machine.
-func (v *Visit) IsMistaken(reachedAs string, leadsElsewhere func(host string) bool) bool {
+// and that other name now leads to a different machine. If that machine knows itself by this name alone, the host is its clone.
+func (v *Visit) IsMistaken(reachedAs string, find MachineFinder) bool {
 	own := v.OwnName()
-	return own != "" && own != reachedAs && leadsElsewhere(own)
+	if own == "" || own == reachedAs {
+		return false
+	}
+	isElsewhere, names := find(own)
+	return isElsewhere && !slices.Equal(names, []string{own})
+}
+
+// TakeBack returns to the former commit, if one of some undone runs has brought the present one.
+func (v *Visit) TakeBack(runs []string) {
+	if v.Former == nil || !slices.Contains(runs, v.Run) {
+		return
+	}
+	former := *v.Former
+	former.IsPulled = former.IsPulled || v.IsPulled // no pull waits for a commit that it has gone past
+	v.Undone = v.Commit
+	v.Applied = former
+	v.Former = nil
+}
+
+// NoteHeld takes a run that a hold has kept from changing anything. Such a run does not bring the undone commit back.
+func (v *Visit) NoteHeld(run string) {
+	if v.Commit == v.Undone {
+		v.TakeBack([]string{run})
+	}
 }
 
 // AddName remembers a further name under which a run has changed the host. The objects of that name are there now.

@@ -25,7 +25,7 @@ func (p *Records) findNeed(l *Leftover) Stay {
 		return Stay{}
 	case user.IsExclusive() && user.resource == nil:
 		stay := Stay{Why: OtherManifest, Text: "it belongs to " + user.String()}
-		if isName := !path.IsAbs(user.manifest); isName {
+		if user.manifest == p.Options.Twin && !path.IsAbs(user.manifest) {
 			stay.Text += "; if that is the former name of this one, write renamed_from: " + user.manifest
 		}
 		return stay

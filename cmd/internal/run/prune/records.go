@@ -33,6 +33,7 @@ type Options struct {
 	Veto      Stay   // why this run removes nothing
 	Path      string // of the manifest file
 	SameName  string // another manifest file of the same name, from which the state was last applied
+	Twin      string // another manifest that may be the former name of this one, as in identity.Visit
 	// Origin tells apart the directories from which this state is applied over ssh. It is a digest
 	// in hex, or "".
 	Origin string

@@ -290,6 +290,11 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 		},
 		{
 			name: "another manifest declares the file too", recorded: recorded{old}, run: changes{beside(file("a", "/srv/old"))},
+			want: prune.OtherManifest, text: "it belongs to the manifest other",
+		},
+		{
+			name: "that manifest may be the former name", recorded: recorded{old},
+			run:  changes{beside(file("a", "/srv/old")), func(o *prune.Options) { o.Twin = "other" }},
 			want: prune.OtherManifest, text: "it belongs to the manifest other; if that is the former name of this one, write renamed_from: other",
 		},
 		{

@@ -29,6 +29,7 @@ type change struct {
 	requires, subscribes, pins string // ids, separated by spaces
 
 	lasting    string // what of it cannot be undone
+	remainder  string // as in model.Reversal
 	isIdle     bool   // it does not act
 	isRemoval  bool
 	stays      bool // undo: false
@@ -192,7 +193,7 @@ func declare(hash string, changes []change) *model.Manifest {
 func (c *change) check() model.Result {
 	o := model.Result{ID: c.id, Status: model.WouldRun, Pending: true, Change: model.Change{DiffSum: c.from + ">" + c.to}}
 	o.Diff = "--- a\n+++ b\n@@ -1 +1 @@\n-" + c.from + "\n+" + c.to + "\n"
-	o.Reversal = &model.Reversal{Lasting: c.lasting}
+	o.Reversal = &model.Reversal{Lasting: c.lasting, Remainder: c.remainder}
 	switch s := c.subject(); {
 	case c.isRefresh:
 		s.Part = model.PartRefresh

@@ -1,0 +1,22 @@
+package undo
+
+import "slices"
+
+// IsTakenBack reports whether an undo has ended, and has left nothing of the record but the
+// remainders of its steps, such as a migration. A nil record is not taken back.
+func (r *Record) IsTakenBack() bool {
+	if r == nil || r.ended == nil {
+		return false
+	}
+	if r.begun != nil || r.hasFailed {
+		return false
+	}
+	return !slices.ContainsFunc(r.listSteps(), r.isInPlace)
+}
+
+// isInPlace reports whether a change of a step is still on the machine.
+func (r *Record) isInPlace(s *step) bool {
+	staysWithoutItems := s.Stays && len(s.Items) == 0
+	isNotBack := func(n int) bool { return r.items[n].canReturn() }
+	return staysWithoutItems || r.findLasting(s) != "" || slices.ContainsFunc(s.Items, isNotBack)
+}
