@@ -129,6 +129,17 @@ func TestAURLIsAsked(t *testing.T) {
 	}
 }
 
+func TestALongListOfStatusesIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	addresses := startSites(t, dir)
+	text := addresses.Replace(`checks: {a: {url: "http://PLAIN/502", status: [200, 204, 301, 302, 401]}}`)
+	err := loadCheck(t, resources.World{}, dir, text).Read(t.Context()).Err
+	if want := addresses.Replace("status 502 from http://PLAIN/502"); err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
 func TestTheFileOfAuthoritiesMayAppearAfterTheLoad(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

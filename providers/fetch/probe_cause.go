@@ -14,6 +14,9 @@ import (
 	"syscall"
 )
 
+// maxListedStatuses is how many expected statuses a message names. A longer list would bury the status that came.
+const maxListedStatuses = 4
+
 var errNoCertificate = errors.New("it holds no certificate in PEM format")
 
 // describePlace names the URL that was asked last, and how the probe came there.
@@ -37,7 +40,7 @@ func (v *visit) describeStatus(response *http.Response) error {
 	for _, status := range v.probe.Statuses {
 		expected = append(expected, strconv.Itoa(status))
 	}
-	if len(expected) > 0 {
+	if len(expected) > 0 && len(expected) <= maxListedStatuses {
 		text += ", expected " + strings.Join(expected, " or ")
 	}
 	hasCredentials := v.first.User != nil || len(v.probe.Header) > 0
