@@ -1,11 +1,36 @@
 #!/bin/sh
-# Fails when less than a sixth of the life of the certificate for the domain $1 is left.
-# certbot renews at a third, so after a run that has failed, a third counts.
+# Usage: expires.sh DOMAIN
+# Fails when certbot has not renewed the certificate in time, whatever the cause.
 set -eu
-dates=$(SSL_CERT_FILE=/dev/null openssl x509 -noout -dates -in "/etc/letsencrypt/live/$1/cert.pem")
-from=$(date -d "$(echo "$dates" | sed -n s/^notBefore=//p)" +%s)
-until=$(date -d "$(echo "$dates" | sed -n s/^notAfter=//p)" +%s)
-if systemctl -q is-failed certbot.service; then part=3; else part=6; fi
-[ $((part * (until - $(date +%s)))) -lt $((until - from)) ] || exit 0
-echo "the certificate was not renewed, and ends on $(date -u -d "@$until" +%F); see journalctl -u certbot, or try certbot renew --dry-run --cert-name $1"
-exit 1
+export SSL_CERT_FILE=/dev/null # openssl verifies nothing here, and loading the authorities takes most of its time
+
+name=$1
+certificate=/etc/letsencrypt/live/$name/cert.pem
+
+fail() {
+  echo "$*"
+  exit 1
+}
+
+# read_time startdate|enddate prints that time of the certificate in seconds.
+read_time() {
+  line=$(openssl x509 -noout "-$1" -in "$certificate" 2>/dev/null) || return 1
+  date -d "${line#*=}" +%s
+}
+
+start=$(read_time startdate) || fail "$certificate is missing or damaged; restore it, or run settle apply"
+end=$(read_time enddate)
+now=$(date +%s)
+
+# certbot renews when a third of the life is left. It gets half of that time, unless its last run has failed.
+if systemctl --quiet is-failed certbot.service; then
+  margin=$(((end - start) / 3))
+else
+  margin=$(((end - start) / 6))
+fi
+
+if [ $((end - now)) -lt $margin ]; then
+  last_day=$(date -u -d "@$end" +%F)
+  fail "the certificate was not renewed, and ends on $last_day;" \
+    "see journalctl -u certbot, or try certbot renew --dry-run --cert-name $name"
+fi

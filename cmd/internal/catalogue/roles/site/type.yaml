@@ -3,28 +3,32 @@ description: |
   a domain that nginx serves over HTTPS, from an application, from static files or PHP, or as a redirect
 
   The name is the domain. The role letsencrypt gets its certificate, and accepts the terms of Let's Encrypt for you.
-  The role opens ports 80 and 443 in ufw, but does not turn the firewall on. It also makes "systemctl reload nginx"
-  fail when nginx keeps its former configuration, as it does when a port is taken, and lets systemd start nginx again after a failure.
+  The role opens ports 80 and 443 in ufw, but does not turn the firewall on. It makes "systemctl reload nginx" fail when
+  nginx keeps its former configuration, and lets systemd start nginx again after a failure.
 
-  An apply fails when nginx gives one of the domains to another server block. It also fails when the path health, by default /, redirects without end or is refused for an alias.
-  The checks ask the machine itself, so they test neither DNS nor a firewall.
-  "settle check" also finds a fault when the certificate that nginx serves has less than a sixth of its life left, when nginx would not start again with its files,
-  or when certbot needs port 80 for a certificate that the manifest does not declare. It does not notice a revoked certificate:
-  run "certbot renew --force-renewal --cert-name DOMAIN". An application gets the header Host without a port, so behind a forwarded port
-  write "proxy_set_header Host $http_host;" under config.
-  The logs are in /var/log/nginx. They are rotated only with the package logrotate, which a minimal Debian lacks, so declare it. No check tests the rotation.
+  An apply fails unless the site itself answers for each of its domains. The checks ask the machine itself, so they test
+  neither DNS nor a firewall. "settle check" also finds a fault when the certificate that nginx serves is near its end,
+  when nginx would not start again with its files, or when another program has a port of the site.
+
+  The logs are in /var/log/nginx. To rotate them, declare the package logrotate, which a minimal Debian lacks.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
   - site:
       - shop.example.org: {proxy: "http://127.0.0.1:8000"}
 vars:
-  aliases: {type: list, default: [], verbatim: true, pattern: '^[a-z0-9-]+(\.[a-z0-9-]+)*$', description: "further domains with the same content, such as www.example.org"}
+  aliases:
+    type: list
+    default: []
+    verbatim: true
+    pattern: '^[a-z0-9-]+(\.[a-z0-9-]+)*$'
+    description: further domains with the same content, such as www.example.org
   proxy:
     type: string
     pattern: '^(https?://([\w.-]+|\[[0-9a-f:]+\])(:[0-9]+)?/?|unix:(/[\w.@+-]+)+)$'
     description: |
-      the application that gets the requests and WebSockets: a URL without a path, such as http://127.0.0.1:8000, or a socket, such as unix:/run/gunicorn.sock
+      the application that gets the requests and WebSockets: a URL without a path, such as http://127.0.0.1:8000,
+      or a socket, such as unix:/run/gunicorn.sock
 
       www-data has to be able to write to a socket; give a program of the role app a port instead.
       nginx does not verify the certificate of an https application, and looks a name up only when it starts or reloads.
@@ -32,14 +36,15 @@ vars:
   redirect:
     type: string
     pattern: '^https?://[\w.:/~%-]+$'
-    description: the URL to which the site has moved, such as https://example.org. nginx appends the path of each request, and answers with 301
+    description: >-
+      the URL to which the site has moved, such as https://example.org.
+      nginx appends the path of each request, and answers with 301
   root:
     type: path
     pattern: '^/[^\x00-\x1f"\\$]+$'
-    description: |
-      a directory of static files that www-data can read. Names that begin with a dot are not served, except /.well-known
-
-      The type of a file comes from /etc/nginx/mime.types, which lacks some, such as that of .mjs.
+    description: >-
+      a directory of static files that www-data can read.
+      Names that begin with a dot are not served, except /.well-known
   php:
     type: string
     pattern: '^(/[\w.@+-]+)+$'
@@ -47,33 +52,52 @@ vars:
       the socket of a pool that runs the .php files under root, such as the output socket of the role php
 
       A path without a file goes to /index.php. Without this property, nginx sends the text of a .php file.
-      A location of config that takes the request for a .php file answers 404, unless it contains "include snippets/php-DOMAIN.conf;", which runs the file.
-      If such a location comes to a .php file by an alias, root, rewrite or try_files of its own, nginx sends the text.
+      A location of config that takes the request for a .php file answers 404, unless it contains
+      "include snippets/php-DOMAIN.conf;", which runs the file. If such a location comes to a .php file by an alias,
+      root, rewrite or try_files of its own, nginx sends the text.
   https: {default: true, description: "whether the site has HTTPS, to which HTTP then redirects"}
-  authority: {type: string, description: "as for letsencrypt: staging, or the URL of another authority than Let's Encrypt"}
+  authority:
+    type: string
+    description: "as for letsencrypt: staging, or the URL of another authority than Let's Encrypt"
   email: {type: string, description: "as for letsencrypt: the contact of a new account at the authority"}
-  certificate: {type: path, pattern: '^/[^\x00-\x1f"\\$]+$', description: "a certificate of your own with its chain, in place of Let's Encrypt. No check tests that chain. Let the site require its resource; an apply reloads nginx when it serves a former one"}
+  certificate:
+    type: path
+    pattern: '^/[^\x00-\x1f"\\$]+$'
+    description: >-
+      a certificate of your own with its chain, in place of Let's Encrypt.
+      Let the site require its resource; an apply reloads nginx when it serves a former one
   key: {type: path, pattern: '^/[^\x00-\x1f"\\$]+$', description: the private key of certificate}
-  max_upload: {type: string, default: 10m, pattern: '^[0-9]+[kKmMgG]?$', description: "the largest body of a request. With php, raise the pool's upload_max_filesize too"}
+  max_upload:
+    type: string
+    default: 10m
+    pattern: '^[0-9]+[kKmMgG]?$'
+    description: the largest body of a request. With php, raise the pool's upload_max_filesize too
   health:
     type: string
     pattern: '^/\S*$'
     description: |
       a path that has to answer with 2xx
 
-      Without health and contains, the check asks /, and also accepts a redirect and 401. It accepts 403 with proxy or config, and a refusal such as 404 with proxy.
-      With config, which may ask for a password, a second check then asks an http application directly. No check tests the file of passwords,
-      or a socket or an https application behind a password.
-  contains: {type: string, pattern: '^.+$', description: "a text that the answer to the check has to contain, with a status of 2xx"}
-  patience: {type: string, description: "how long the check may fail after a change before the whole run is undone. By default 30s with proxy, and otherwise 0s"}
+      Without health and contains, the check asks /, and also accepts a redirect and 401. It accepts 403 with proxy or
+      config, and a refusal such as 404 with proxy. With config, which may ask for a password, a second check then asks
+      an http application directly.
+  contains:
+    type: string
+    pattern: '^.+$'
+    description: a text that the answer to the check has to contain, with a status of 2xx
+  patience:
+    type: string
+    description: >-
+      how long the check may fail after a change before the whole run is undone.
+      By default 30s with proxy, and otherwise 0s
   config:
     default: ""
     verbatim: true
     description: |
       further directives of nginx for the server block. They do not apply to the challenge of the authority
 
-      A proxy_set_header replaces the role's header of that name. Within a location, it makes nginx drop all of the role's headers there.
-      In the same way, an add_header within a location drops those outside of it. ssl_protocols does not turn TLS 1.2 off.
+      A proxy_set_header replaces the role's header of that name. Within a location, it makes nginx drop all of the
+      role's headers there. In the same way, an add_header within a location drops those outside of it.
   ensure: {enum: [present], description: "to remove a site, delete it from the manifest and prune"}
 check:
   - that: host.family != "rhel"
@@ -83,13 +107,18 @@ check:
   - that: 'count([var.proxy != nil, var.root != nil, var.redirect != nil], #) == 1'
     message: give either proxy for an application, or root for static files, or redirect
   - {that: var.php == nil || var.root != nil, message: php needs root}
+  # This finds a "location /PATH" without ^~ that has deny, internal, return 4xx, auth_basic or auth_request.
   - that: >-
       var.php == nil || not (var.config matches
       '(?m)^[^#\\n]*location\\s+"?/[^{\\s]*\\s*[{](([^{}]|[{][^{}]*[}])*(;|[{][^{}]*[}]))?\\s*(if\\b[^{}]*[{]\\s*)?(deny\\s|internal;|return\\s+4|auth_(basic|request)\\s+([^o\\s]|o[^f]))')
-    message: config restricts a path, but nginx would still run the .php files below that path for anyone; write "location ^~ PATH", and see settle help sites#php
+    message: >-
+      config restricts a path, but nginx would still run the .php files below that path for anyone;
+      write "location ^~ PATH", and see settle help sites#php
   - that: var.redirect == nil || var.health == nil && var.contains == nil
     message: a redirect has no content of its own, so leave out health and contains
-  - that: 'var.redirect == nil || regexReplace(var.redirect, "^https?://([^/]*).*", "$1") not in concat([var.name], var.aliases)'
+  - that: >-
+      var.redirect == nil ||
+      regexReplace(var.redirect, "^https?://([^/]*).*", "$1") not in concat([var.name], var.aliases)
     message: the site would redirect to itself; give the other domain a site of its own
   - that: (var.certificate == nil) == (var.key == nil)
     message: give certificate and key together
@@ -121,14 +150,8 @@ checks:
       PAGE: ${var.health ?? "/"}
     patience: 0
     covers: all
-  # After a failed reload the site still answers, but nginx would not survive a restart.
   reloaded:
-    provider: shell
-    command: |
-      set -e
-      systemctl is-active nginx
-      systemctl show -p ReloadResult nginx | grep -q =success && exit
-      echo 'the last reload of nginx has failed: correct the cause, and run systemctl reload nginx'; exit 1
+    command: '${concat(["/usr/local/lib/settle-alert-nginx", "reloaded", "80"], var.https ? ["443"] : [])}'
     patience: 0
     covers: all
 alerts:
@@ -139,8 +162,11 @@ alerts:
       - ${var.name}
       - ${var.certificate ?? ("/etc/letsencrypt/live/" + var.name + "/cert.pem")}
       - ${var.certificate == nil}
-  starts: {command: [/usr/local/lib/settle-alert-nginx, starts, "${var.name}"]}
-  standalone: {command: [/usr/local/lib/settle-alert-nginx, standalone, "${var.name}"], covers: []}
+  starts: {command: [/usr/local/lib/settle-alert-nginx, starts]}
+  ports:
+    command: '${concat(["/usr/local/lib/settle-alert-nginx", "ports", "80"], var.https ? ["443"] : [])}'
+    covers: [] # the fault of the service does not name the other program
+  standalone: {command: [/usr/local/lib/settle-alert-nginx, standalone], covers: []}
 resources:
   # Debian's default site listens on [::]:80, so the package cannot start on a kernel without IPv6.
   - file:
@@ -151,23 +177,37 @@ resources:
           unless: test -e /proc/net/if_inet6 -o -e /etc/nginx/nginx.conf
           keep: true
           before: package#nginx
-  - package: [nginx: {recommends: false}, ufw: {recommends: false, keep: true}, curl: {recommends: false, keep: true}, openssl: {keep: true, when: var.https}]
+  - package:
+      - nginx: {recommends: false}
+      - ufw: {recommends: false, keep: true}
+      - curl: {recommends: false, keep: true}
+      - openssl: {keep: true, when: var.https}
   - ufw_rule:
       - http: {port: 80, protocol: tcp}
       - https: {port: 443, protocol: tcp, when: var.https}
   - file:
       - defaults: {mode: "0644", parents: true, require: package#nginx}
+      - port-holder: {path: /usr/local/lib/settle-port-holder, source: port-holder.sh, mode: "0755"}
       - reload: {path: /usr/local/sbin/reload-nginx, source: reload-nginx, mode: "0755"}
       - alert: {path: /usr/local/lib/settle-alert-site, source: served.sh, mode: "0755", when: var.https}
       - nginx-alert: {path: /usr/local/lib/settle-alert-nginx, source: nginx.sh, mode: "0755"}
       - check: {path: /usr/local/lib/settle-check-site, source: reached.sh, mode: "0755"}
-      - php: {when: var.php != nil, path: "/etc/nginx/snippets/php-${var.name}.conf", jinja: php.j2, before: file#server}
+      - php:
+          when: var.php != nil
+          path: /etc/nginx/snippets/php-${var.name}.conf
+          jinja: php.j2
+          before: file#server
       # The role letsencrypt has a server there for each certificate without a site.
       - standalone: {path: /etc/nginx/conf.d/standalone.conf, content: "include /etc/letsencrypt/nginx/*.conf;\n"}
       # At a boot, an address or a name of its configuration may come later than nginx.
       - unit:
           path: /etc/systemd/system/nginx.service.d/reload.conf
-          content: "[Service]\nExecReload=\nExecReload=/usr/local/sbin/reload-nginx\nRestart=on-failure\nRestartSec=10s\n"
+          content: |
+            [Service]
+            ExecReload=
+            ExecReload=/usr/local/sbin/reload-nginx
+            Restart=on-failure
+            RestartSec=10s
           require: file#reload
       - server: {path: "/etc/nginx/conf.d/site-${var.name}.conf", jinja: server.j2}
   - service:
@@ -203,11 +243,11 @@ resources:
           command: systemctl reload nginx
           cwd: /
           provider: shell
+          shell: [/bin/bash, -euo, pipefail, -c]
           onlyif: |
-            set -e; export SSL_CERT_FILE=/dev/null
             declared=$(openssl x509 -in "$CERTIFICATE")
-            served=$(timeout 10 openssl s_client -connect 127.0.0.1:443 -servername "$DOMAIN" </dev/null 2>/dev/null) || :
-            case $served in *"$declared"*) false ;; *"BEGIN CERTIFICATE"*) ;; *) false ;; esac
-          environment: {DOMAIN: "${var.name}", CERTIFICATE: '${var.certificate ?? ""}'}
+            answer=$(timeout 10 openssl s_client -connect 127.0.0.1:443 -servername "$DOMAIN" </dev/null 2>/dev/null) || :
+            [[ $answer == *"BEGIN CERTIFICATE"* && $answer != *"$declared"* ]]
+          environment: {DOMAIN: "${var.name}", CERTIFICATE: '${var.certificate ?? ""}', SSL_CERT_FILE: /dev/null}
           require: [service#nginx, package#openssl]
           undo: again
