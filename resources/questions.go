@@ -29,7 +29,7 @@ func (a Asker) Restore(q model.Question) (model.FactReader, error) {
 	return nil, fmt.Errorf("this settle cannot ask a question of the kind %q", q.Kind)
 }
 
-// AskServices returns why each of the services of some questions is down, by id.
+// AskServices returns why each of the services of some questions is down or disabled, by the id of the fault.
 func (a Asker) AskServices(ctx context.Context, questions []model.Question) map[string]error {
 	return service.Ask(ctx, a.services, questions)
 }

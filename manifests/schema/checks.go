@@ -42,7 +42,7 @@ func listAlertProperties() (list []model.Property) {
 		case "timeout":
 			p.Default, p.Meaning = "10s for a URL, 1m for a command", "limit for one answer. All attempts together have one minute"
 		case "covers":
-			p.Default, p.Meaning = "none, or the instance", "the resources whose own fault explains a failure, which is then no further fault"
+			p.Default, p.Meaning = "none, or the instance", "the resources that explain a failure while they are down; it is then no further fault"
 		}
 		list = append(list, p)
 	}

@@ -11,10 +11,15 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
+// DisabledPrefix and the id of a service make the id of the fault that it would not start at boot.
+// That fault has an id of its own, so that it does not hide that the service goes down later.
+const DisabledPrefix = "disabled:"
+
 // form is the Form of a question. Its keys are stored, so they stay as they are.
 type form struct {
-	Ensure   string `json:"ensure"`
-	Provider string `json:"provider,omitempty"`
+	Ensure    string `json:"ensure"`
+	Provider  string `json:"provider,omitempty"`
+	IsEnabled bool   `json:"enable,omitempty"`
 }
 
 // listQuestions is model.Type.ListQuestions.
@@ -24,45 +29,65 @@ func (m *machine) listQuestions() (questions []model.Question) {
 		if !ok || unit != s.unit || s.ensure == "stopped" {
 			continue
 		}
-		text, _ := json.Marshal(form{s.ensure, s.provider}) // it has only strings
+		f := form{Ensure: s.ensure, Provider: s.provider, IsEnabled: isTrue(s.enable) && !s.isLinkless}
+		text, _ := json.Marshal(f) // it has no value that JSON lacks
 		questions = append(questions, model.Question{ID: s.ref.String(), Kind: model.AskService, Unit: s.unit, Form: text})
 	}
 	return questions
 }
 
-// Ask returns why each of the services of some questions is down, by id. One call of a manager answers for all.
+// Ask returns why each of the services of some questions is down, by id, and which are disabled, by an id
+// with DisabledPrefix. One query of a manager answers for all.
 func Ask(ctx context.Context, opts Options, questions []model.Question) map[string]error {
-	m, down := &machine{Options: opts}, map[string]error{}
-	services, names := map[string][]*service{}, map[string][]string{} // by manager
-	ids := map[*service]string{}
+	m, faults := &machine{Options: opts}, map[string]error{}
+	byManager := map[string][]questioned{}
 	for _, q := range questions {
 		var f form
 		unread := json.Unmarshal(q.Form, &f)
 		s := &service{machine: m, declaration: declaration{unit: q.Unit, ensure: f.Ensure, provider: f.Provider}}
-		chosen, d, err := s.manager()
+		chosen, _, err := s.manager()
 		switch err = cmp.Or(unread, err); {
-		case f.Ensure == "any" && !isSSHD(q.Unit):
+		case f.Ensure == "any" && !f.IsEnabled && !isSSHD(q.Unit):
 		case err != nil:
-			down[q.ID] = err
+			faults[q.ID] = err
 		case chosen.IsBooted():
-			services[chosen.Name], names[chosen.Name] = append(services[chosen.Name], s), append(names[chosen.Name], d.unit)
-			ids[s] = q.ID
+			byManager[chosen.Name] = append(byManager[chosen.Name], questioned{service: s, id: q.ID, mustBeEnabled: f.IsEnabled})
 		}
 	}
 	for _, manager := range m.Managers {
-		if len(names[manager.Name]) == 0 {
-			continue
-		}
-		list, err := manager.Show(ctx, showTimeout, names[manager.Name]...)
-		for i, s := range services[manager.Name] {
-			if i >= len(list) {
-				down[ids[s]] = fmt.Errorf("%s does not answer: %w", manager.Name, err)
-			} else if why := s.explainFault(ctx, manager, list[i]); why != nil {
-				down[ids[s]] = fmt.Errorf("%s: %w; see %s", list[i].Name, why, s.About().Command)
-			}
+		if services := byManager[manager.Name]; len(services) > 0 {
+			manager.addFaults(ctx, services, faults)
 		}
 	}
-	return down
+	return faults
+}
+
+// questioned is the service of a question.
+type questioned struct {
+	*service
+	id            string
+	mustBeEnabled bool
+}
+
+func (m Manager) addFaults(ctx context.Context, services []questioned, faults map[string]error) {
+	batch := make([]asked, len(services))
+	for i, s := range services {
+		batch[i] = asked{unit: s.unit, files: s.mustBeEnabled}
+	}
+	list, err := m.ask(ctx, batch)
+	for i, s := range services {
+		if i >= len(list) {
+			faults[s.id] = fmt.Errorf("%s does not answer: %w", m.Name, err)
+			continue
+		}
+		u := list[i]
+		if why := s.explainFault(ctx, m, u); why != nil {
+			faults[s.id] = fmt.Errorf("%s: %w; see %s", u.Name, why, s.About().Command)
+		}
+		if s.mustBeEnabled && (u.File == "disabled" || u.File == "masked") {
+			faults[DisabledPrefix+s.id] = fmt.Errorf("%s is %s, and will not start at boot; see settle plan", u.Name, u.File)
+		}
+	}
 }
 
 // explainFault returns why a unit does not do its job, or nil. Beyond its sign, a timer has to be scheduled,

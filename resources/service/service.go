@@ -61,6 +61,8 @@ type service struct {
 	machine *machine
 	ref     model.Ref
 	isTask  bool
+	// isLinkless says that systemctl enable has made no link in this run, so the unit stays disabled.
+	isLinkless bool
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -250,6 +252,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	effect.LastState = s.readLinks(m, after, "").state
 	if r.linkless && (after.File == "disabled" || after.File == "linked") {
 		effect.LastState = noLink
+		s.isLinkless = true
 	}
 	return effect, err
 }

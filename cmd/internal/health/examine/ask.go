@@ -69,9 +69,8 @@ func askAll(ctx context.Context, w resources.World, all []model.Question, access
 			note(model.Question{ID: id}, err)
 		}
 	})
-	down := asker.AskServices(ctx, services) // its manager has a shorter limit
-	for _, q := range services {
-		note(q, down[q.ID])
+	for id, err := range asker.AskServices(ctx, services) { // its manager has a shorter limit
+		note(model.Question{ID: id, Kind: model.AskService}, err)
 	}
 	beside.Wait()
 	slices.SortFunc(failures, func(a, b failure) int { return strings.Compare(a.ID, b.ID) })

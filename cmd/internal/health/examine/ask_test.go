@@ -25,6 +25,8 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 	}
 	failed := []model.ResourceReport{newResult("package#web", model.Failed), newResult(down.ID, model.Skipped), newResult("exec#optional", model.Failed)}
 	failed[1].RootCause, failed[2].Ignored = "package#web", true
+	failedWeb := having(down.ID, model.Failed)
+	disabled := failure{Question: model.Question{ID: "disabled:service#web", Kind: model.AskService}, since: now}
 	for _, c := range []struct {
 		situation string
 		applied   []model.ResourceReport
@@ -35,13 +37,16 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 		{"unless that has begun to fail much later", nil, []failure{covering("check:a", down.ID), longDown}, "service#web[] check:a[]"},
 		{"an alert may follow later", nil, []failure{covering("alert:a", down.ID), longDown}, "service#web[alert:a]"},
 		{"a service explains no other check", nil, []failure{covering("check:a"), down}, "service#web[] check:a[]"},
-		{"a failed resource explains what it has skipped", failed, []failure{covering("check:a", "service#web"), down}, "package#web[service#web check:a]"},
-		{"a service that has failed and is down counts once", []model.ResourceReport{newResult(down.ID, model.Failed)}, []failure{down}, "service#web[]"},
-		{"an ignored failure explains nothing", failed, []failure{covering("check:a", "exec#optional")}, "package#web[] check:a[]"},
+		{"a failed resource explains nothing", failed, []failure{covering("alert:a", "package#web")}, "package#web[] alert:a[]"},
+		{"a skipped resource explains nothing", failed, []failure{covering("check:a", down.ID)}, "package#web[] check:a[]"},
+		{"a skipped service that is down is a fault", failed, []failure{covering("check:a", down.ID), down}, "package#web[] service#web[check:a]"},
+		{"a service that has failed and is down counts once", failedWeb, []failure{down}, "service#web[]"},
+		{"and explains nothing", failedWeb, []failure{covering("check:a", down.ID), down}, "service#web[] check:a[]"},
+		{"a disabled service explains nothing", nil, []failure{covering("alert:a", down.ID), disabled}, "disabled:service#web[] alert:a[]"},
 		{"an alert waits for its time", nil, []failure{aged(time.Hour - time.Second)}, "pending"},
 		{"and no longer", nil, []failure{aged(time.Hour)}, "alert:a[]"},
 	} {
-		r := &runs{causes: map[string]string{}}
+		r := &runs{}
 		r.addFailed(&model.Report{Resources: c.applied}, nil, now)
 		faults, pending := r.judge(c.failures, now)
 		var got []string
@@ -59,7 +64,7 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 
 func TestAManifestThatDoesNotLoadExplainsOnlyTheAlertOfAPull(t *testing.T) {
 	const timer = "service#job-settle-pull-site.timer"
-	r := &runs{causes: map[string]string{}}
+	r := &runs{}
 	r.add(idManifest, time.Time{}, "")
 	r.judge([]failure{{Question: model.Question{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}}, time.Time{})
 	faults, _ := r.judge([]failure{{Question: model.Question{ID: timer, Kind: model.AskService}}}, time.Time{})

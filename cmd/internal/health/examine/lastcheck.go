@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/health/timer"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources/service"
 )
 
 // addFaults adds what the last settle check has found, and the declared units that systemd reports as failed.
@@ -23,7 +24,8 @@ func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
 		if strings.HasPrefix(f.ID, model.CheckPrefix+"settle/") { // only some applies test access
 			return false
 		}
-		return !stored.Has(f.ID) || isAppliedSince && !strings.HasPrefix(f.ID, model.AlertPrefix)
+		question := strings.TrimPrefix(f.ID, service.DisabledPrefix)
+		return !stored.Has(question) || isAppliedSince && !strings.HasPrefix(f.ID, model.AlertPrefix)
 	})
 	if len(h.Faults) > 0 {
 		h.Checked = answers.Time

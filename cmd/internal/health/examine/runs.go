@@ -1,7 +1,6 @@
 package examine
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -34,14 +33,14 @@ const (
 // runs is what the state says of the applies.
 type runs struct {
 	faults               []model.Fault
-	causes               map[string]string // the id of the fault that explains a resource, by the id of the resource
+	held                 []string // the ids of the resources that the fault of a hold stands for
 	isApplying, isPaused bool
 	changed              time.Time // the end of the last run that has changed something
 }
 
 func findRunFaults(store journal.Store, stored *health.Questions, now time.Time) *runs {
 	h, p := readRuns(store, now)
-	r := &runs{causes: map[string]string{}, isApplying: h.Running != nil, isPaused: h.Pause != nil}
+	r := &runs{isApplying: h.Running != nil, isPaused: h.Pause != nil}
 	if h.State == health.HostUnknown {
 		r.add(idState, now, h.Error)
 		return r
@@ -52,9 +51,7 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 	}
 	if h.State == health.HostHeld {
 		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), h.DescribeHold()+"; "+health.HoldAdvice)
-		for _, id := range h.Held.Resources {
-			r.causes[id] = idHeld
-		}
+		r.held = h.Held.Resources
 	}
 	if report := p.readReport(h.Last); report != nil {
 		r.addFailed(report, stored, h.Last.Ended())
@@ -96,29 +93,23 @@ func (r *runs) add(id string, since time.Time, text string) {
 // addFailed adds the resources that have failed in the last apply, and such checks as are not asked again.
 // A hold tells of a run that was undone.
 func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended time.Time) {
-	if report.Undo != nil && len(r.causes) > 0 {
+	if report.Undo != nil && len(r.held) > 0 {
 		return
 	}
 	for i := range report.Resources {
-		switch o := &report.Resources[i]; {
-		case r.causes[o.ID] != "":
-		case o.Status == model.Failed && !o.Ignored:
-			r.causes[o.ID] = o.ID
+		o := &report.Resources[i]
+		if o.Status == model.Failed && !o.Ignored && !slices.Contains(r.held, o.ID) {
 			r.add(o.ID, ended, "it has failed in the last apply: "+o.Reason)
-		case o.Status == model.Skipped:
-			r.causes[o.ID] = cmp.Or(r.causes[o.RootCause], o.RootCause)
 		}
 	}
 	for _, c := range report.Checks {
 		if c.Status == model.CheckFailed && stored.Has(c.ID) && !stored.Asks(c.ID) {
-			r.causes[c.ID] = c.ID
 			r.add(c.ID, ended, "it has failed in the last apply: "+c.Reason)
 		}
 	}
 }
 
 // judge turns the failures of questions into faults, one for each cause. An alert is pending until its time is up.
-// A failure that a fault of the runs explains is added to that fault.
 func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model.Fault) {
 	isOfCheck := func(f failure) bool { return f.Kind == model.AskCheck }
 	ofResources := slices.DeleteFunc(slices.Clone(failures), isOfCheck)
@@ -126,14 +117,13 @@ func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model
 	for _, f := range slices.Concat(ofResources, ofChecks) {
 		fault := model.Fault{ID: f.ID, Text: f.text, Since: f.since}
 		switch cause := r.findCause(f, faults); {
-		case cause != nil && cause.ID != f.ID:
-			cause.Also = append(cause.Also, f.ID)
+		case findFault(r.faults, f.ID) != nil: // it has failed in the last apply too, and counts once
 		case cause != nil:
+			cause.Also = append(cause.Also, f.ID)
 		case now.Sub(f.since) < f.For:
 			pending = append(pending, fault)
 		default:
 			faults = append(faults, fault)
-			r.causes[f.ID] = f.ID
 		}
 	}
 	return faults, pending
@@ -142,31 +132,35 @@ func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model
 // listWaiting returns the ids of the alerts that fail because the manifest does not load. Their time begins anew
 // when it loads again, so that a pull has its two hours for the next try.
 func (r *runs) listWaiting() []string {
-	if at := slices.IndexFunc(r.faults, func(f model.Fault) bool { return f.ID == idManifest }); at >= 0 {
-		return r.faults[at].Also
+	if fault := findFault(r.faults, idManifest); fault != nil {
+		return fault.Also
 	}
 	return nil
 }
 
-// findCause returns the fault that explains a failure, or nil.
-func (r *runs) findCause(f failure, faults []model.Fault) *model.Fault {
-	for _, id := range append([]string{f.ID}, f.Causes...) {
-		cause := r.causes[id]
-		if cause == "" && id != f.ID && isPullTimer(id) { // each pull of a manifest that does not load fails
-			cause = idManifest
+// findCause returns the fault that explains a failure, or nil. down has the faults of what is down now.
+// A resource that has failed or was skipped in an apply explains nothing: its former version may run on for weeks.
+func (r *runs) findCause(f failure, down []model.Fault) *model.Fault {
+	for _, id := range f.Causes {
+		cause := findFault(down, id)
+		if cause == nil && isPullTimer(id) { // each pull of a manifest that does not load fails
+			cause = findFault(r.faults, idManifest)
 		}
-		if cause == "" || cause == idHeld { // a machine has to work after an undo
-			continue
+		if cause != nil && !f.isLateFor(cause) {
+			return cause
 		}
-		explains := func(fault model.Fault) bool {
-			isLateCheck := strings.HasPrefix(f.ID, model.CheckPrefix) && f.ID != cause && f.since.Sub(fault.Since) > maxLag
-			return fault.ID == cause && !isLateCheck
-		}
-		for _, list := range [][]model.Fault{r.faults, faults} {
-			if at := slices.IndexFunc(list, explains); at >= 0 {
-				return &list[at]
-			}
-		}
+	}
+	return nil
+}
+
+// isLateFor reports whether a check has begun to fail too long after a fault to be its effect.
+func (f *failure) isLateFor(cause *model.Fault) bool {
+	return strings.HasPrefix(f.ID, model.CheckPrefix) && f.since.Sub(cause.Since) > maxLag
+}
+
+func findFault(faults []model.Fault, id string) *model.Fault {
+	if at := slices.IndexFunc(faults, func(f model.Fault) bool { return f.ID == id }); at >= 0 {
+		return &faults[at]
 	}
 	return nil
 }

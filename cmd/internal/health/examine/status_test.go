@@ -172,6 +172,7 @@ func TestWhatCountsAsRepaired(t *testing.T) {
 func TestTheFaultsOfTheLastCheck(t *testing.T) {
 	all := asks{{ID: "alert:a"}, {ID: "check:a"}, {ID: "service#a"}}
 	found := answered{Time: noon.Add(-time.Hour), Faults: []model.Fault{{ID: "alert:a"}, {ID: "check:a"}, {ID: "service#a"}, {ID: model.CheckAccess}}}
+	disabled := answered{Time: found.Time, Faults: []model.Fault{{ID: "disabled:service#a"}, {ID: "disabled:service#b"}}}
 	before := applied{ago: day}
 	for _, c := range []struct {
 		rule string
@@ -182,6 +183,7 @@ func TestTheFaultsOfTheLastCheck(t *testing.T) {
 		{"a later apply that succeeds ends those of checks and services", events{all, found, applied{}}, "alert:a check:settle/access"},
 		{"one that fails ends none", events{all, found, applied{code: exit.Failed}}, "alert:a check:a service#a check:settle/access"},
 		{"a fault ends with its question", events{before, all[1:2], found}, "check:a check:settle/access"},
+		{"a disabled service has the question of that service", events{before, all, disabled}, "disabled:service#a"},
 		{"without questions there are none", events{before, found}, ""},
 		{"without faults the time of the check is left out", events{before, all, answered{Time: found.Time}}, ""},
 	} {
