@@ -23,7 +23,7 @@ func (r rental) backUpAndRestore(t *testing.T) {
 echo logo >/srv/upload; `+sql+`"CREATE TABLE orders (item text PRIMARY KEY); INSERT INTO orders VALUES ('three pears')"`, 0)
 	r.laptop.follow(t, readBackups(t), func(command string) {
 		if strings.Contains(command, "systemctl start") {
-			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "/mnt/backup/restic is on the root file system")
+			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "the repository is on the root file system")
 			r.server.expect(t, "mkdir /mnt/backup; mount -t tmpfs none /mnt/backup", 0)
 		}
 		if strings.Contains(command, "restore latest") {
@@ -36,12 +36,13 @@ echo logo >/srv/upload; `+sql+`"CREATE TABLE orders (item text PRIMARY KEY); INS
 
 func (r rental) failDump(t *testing.T) {
 	t.Helper()
-	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "the dump postgres-shop.dump has failed")
+	r.server.expect(t, "runuser -u postgres -- dropdb shop; /usr/local/sbin/job-backup-main", 1, "a dump has failed or is empty: postgres-shop.dump")
 	r.server.expect(t, "/usr/local/sbin/restic-main ls latest --tag incomplete", 0, "/srv/upload", "postgres-globals.sql", "!postgres-shop.dump")
 	r.server.expect(t, `echo 'none /mnt/backup/restic tmpfs defaults' >>/etc/fstab; /usr/local/sbin/job-backup-main || sed -i '$d' /etc/fstab`, 0, "the volume of the repository")
 	r.server.expect(t, "mv /mnt/backup/restic /mnt/backup/away; systemctl start job-backup-main", 1)
-	r.server.expect(t, round+"round; round; touch /var/lib/settle-job/backup-main/success", 0, "server.example.org: 1 new fault",
-		"alert:job#backup#main/backup-main/due: the job has failed (exit-code), and last succeeded on", "sudo /var/lib/settle-ssh/settle check --name server")
+	r.server.expect(t, round+"round; round; touch /var/lib/settle-job/backup-main/success", 0,
+		"POST server.example.org: the job backup-main has failed (the repository cannot be opened), and last succeeded on",
+		"[alert:job#backup#main/backup-main/due]\n", "sudo /var/lib/settle-ssh/settle check --name server")
 	r.laptop.expect(t, "settle status", 0, "faulty", "systemd reports job-backup-main.service as failed")
 	r.server.expect(t, "test ! -e /mnt/backup/restic; mv /mnt/backup/away /mnt/backup/restic", 0)
 }
@@ -104,18 +105,23 @@ cd restored/var/lib/backup-data/dumps; cat word; stat -c %U sqlite-*; sqlite3 sq
 		"pinged", "/srv/volume/other.db is a SQLite database", "!app.db", "\nprivate\nnobody\nok\n2000\n")
 
 	// Without its list of paths, as after an update of the role, the job asks the last snapshot.
-	p.expect(t, "umount /srv/volume; rm /var/lib/backup-data/filled; "+backUp, 1, "/srv/volume has lost all its files", "!/srv/unused", "!pinged")
+	p.expect(t, "umount /srv/volume; rm /var/lib/backup-data/filled; "+backUp, 1, "a path has lost all its files: /srv/volume", "!/srv/unused", "!pinged")
 	declare("paths: /srv/app, sqlite: /srv/app/app.db, exclude: app")
-	p.expect(t, "touch -d tomorrow /srv/app/upload; settle apply; "+backUp, 1, "/srv/app gives no file")
+	p.expect(t, "touch -d tomorrow /srv/app/upload; settle apply; "+backUp, 1, "a path gives no file: /srv/app")
 	p.expect(t, "echo 'none /srv/app tmpfs defaults' >>/etc/fstab; printf damage | dd of=/srv/app/app.db bs=4096 seek=9 conv=notrunc; "+backUp, 1,
-		"/srv/app/app.db is corrupt", "the volume of /srv/app is not mounted")
+		"is corrupt: /srv/app/app.db", "the volume of a path is not mounted: /srv/app")
 	p.expect(t, restic+"snapshots --tag incomplete", 0, "3 snapshots")
 
 	declare("paths: /srv/app, may_be_empty: /srv/app, append_only: true, keep_daily: 1, keep_weekly: 0, keep_monthly: 0")
 	p.expect(t, restic+`backup --time '2001-01-01 00:00:00' --tag "data,$(cat /etc/machine-id)" /etc/hosts
 rm /srv/app/*; settle apply; `+backUp+restic+"snapshots", 0, "pinged", "2001-01-01")
 	p.expect(t, restic+`backup --time '2199-01-01 00:00:00' --tag "data,$(cat /etc/machine-id)" /etc/hosts
-`+backUp+" ||"+restic+"forget latest", 0, "a snapshot is dated 2199", "!pinged")
+`+backUp+" ||"+restic+"forget latest", 0, "a snapshot is dated in the future: 2199", "!pinged")
 	p.expect(t, `printf damage | dd of="$(ls -S /var/backups/restic/data/*/* | head -n 1)" bs=1 seek=1000 conv=notrunc; `+backUp, 1,
 		"the repository is damaged", "!pinged")
+
+	// The fault has the reason, but neither the command of a dump nor its name or output.
+	p.declare(t, "backup: [data: {repository: /var/backups/restic, on_root_filesystem: true, password: long-enough, "+
+		"dumps: {private: 'echo private >&2; false'}}]")
+	p.expect(t, "settle apply >/dev/null; systemctl start job-backup-data || settle check", 1, "has failed (a dump has failed or is empty)", "!private")
 }

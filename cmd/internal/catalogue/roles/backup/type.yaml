@@ -6,8 +6,9 @@ description: |
   apply, and is a fault for "settle check". The command restic-NAME is restic with the repository and its password.
   "settle help backups" is the guide.
 
-  A backup is incomplete, and fails, if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the repository back.
-  Only a complete backup removes old snapshots. The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
+  A backup fails if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the
+  repository back. Only a complete backup removes old snapshots.
+  The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
 
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
@@ -27,14 +28,20 @@ vars:
       A bucket that keeps former versions, as B2 does, frees no space without a rule that deletes them.
   on_root_filesystem:
     default: false
-    description: true allows a local repository on the root file system. By default the backup fails there, because a volume is probably not mounted
+    description: >-
+      true allows a local repository on the root file system.
+      By default the backup fails there, because a volume is probably not mounted
   password:
     type: string
     required: true
     secret: true
     verbatim: true
     description: encrypts the repository. Keep it as a secret of the project, because nothing can be restored without it
-  environment: {type: map, default: {}, verbatim: true, description: "variables for restic, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"}
+  environment:
+    type: map
+    default: {}
+    verbatim: true
+    description: variables for restic, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
   paths:
     type: list
     default: []
@@ -43,13 +50,16 @@ vars:
     description: |
       the files and directories to save, without wildcards
 
-      A symbolic link inside a directory is saved as a link, so list its target too. Also list each volume that is mounted inside a directory,
-      so that the backup fails when the volume is missing. The files of a running database, also in a container's volume, give no sound copy: use a dump.
+      A symbolic link inside a directory is saved as a link, so list its target too. Also list each volume that is
+      mounted inside a directory, so that the backup fails when the volume is missing.
+      The files of a running database, also in a container's volume, give no sound copy: use a dump.
   may_be_empty:
     type: list
     default: []
     verbatim: true
-    description: the entries of paths that may give no file. Any other path makes the backup incomplete if it has lost all its files, if exclude covers them, or if its volume of /etc/fstab is not mounted
+    description: >-
+      the entries of paths that may give no file. Any other path makes the backup incomplete if it has lost
+      all its files, if exclude covers them, or if its volume of /etc/fstab is not mounted
   exclude:
     type: list
     default: []
@@ -57,21 +67,24 @@ vars:
     description: |
       patterns of restic for the files to leave out, such as "*.log" or /srv/cache
 
-      A leading / is the root of the machine, and not of a saved path. A pattern follows a link only if it begins with that entry of paths, letter for letter.
-      A pattern with ! saves nothing below a directory that is left out:
-      to keep only cache/db, write [cache/*, "!cache/db"].
+      A leading / is the root of the machine, and not of a saved path. A pattern with ! saves nothing below a directory
+      that is left out: to keep only cache/db, write [cache/*, "!cache/db"].
   postgres:
     type: list
     default: []
     verbatim: true
     pattern: '^\w[\w.-]*$'
-    description: databases of the local PostgreSQL. Each is saved as postgres-DATABASE.dump, and the accounts as postgres-globals.sql. When a database moves, the job goes on saving the copy that is left
+    description: >-
+      databases of the local PostgreSQL. Each is saved as postgres-DATABASE.dump,
+      and the accounts as postgres-globals.sql
   mysql:
     type: list
     default: []
     verbatim: true
     pattern: '^\w[\w.-]*$'
-    description: databases of the local MariaDB. Each is saved as mysql-DATABASE.sql, without the accounts and the history of versioned tables. Tables of MyISAM and Aria are not read at one instant
+    description: >-
+      databases of the local MariaDB. Each is saved as mysql-DATABASE.sql, without the accounts and the history
+      of versioned tables. Tables of MyISAM and Aria are not read at one instant
   sqlite:
     type: list
     default: []
@@ -79,21 +92,37 @@ vars:
     description: |
       the files of SQLite databases. /srv/shop.db is saved as sqlite-srv-shop.db, in place of the file itself
 
-      A corrupt database makes the backup incomplete. Unless a database is in WAL mode, its writers wait while it is copied. The job's log names a database under paths that this list lacks.
-  dumps: {type: map, default: {}, verbatim: true, description: "further dumps: the name of each file, with a command of bash that runs as root and prints the dump. It does not get environment, so write PGPASSWORD=… into it; only root can read the command"}
-  schedule: {default: "02:00", description: "when the backup starts, as OnCalendar of systemd takes it. Each start waits for up to 30 minutes"}
+      A corrupt database makes the backup incomplete. Unless a database is in WAL mode, its writers wait while it is
+      copied. The job's log names a database under paths that this list lacks.
+  dumps:
+    type: map
+    default: {}
+    verbatim: true
+    description: >-
+      further dumps: the name of each file, with a command of bash that runs as root and prints the dump.
+      It does not get environment, so write PGPASSWORD=… into it; only root can read the command
+  schedule:
+    default: "02:00"
+    description: when the backup starts, as OnCalendar of systemd takes it. Each start waits for up to 30 minutes
   for: {default: 0s, description: "as for job: how long the backup may fail or be overdue before that is a fault"}
-  keep_daily: {default: 7, description: the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too}
+  keep_daily:
+    default: 7
+    description: the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too
   keep_weekly: {default: 4, description: the number of weeks whose last snapshot is kept}
   keep_monthly: {default: 12, description: the number of months whose last snapshot is kept}
-  append_only: {default: false, description: "true removes no snapshots, for a repository that this host may only add to. A snapshot in which exclude covers a whole path then lacks the tag incomplete"}
+  append_only:
+    default: false
+    description: true removes no snapshots, for a repository that this host may only add to
   verify:
     default: true
     description: |
       whether each backup reads a part of the repository back
 
-      A part is about 500 MB, or a thirtieth of a repository above 15 GB. The parts take turns, and a damaged part is read again until it is sound.
-  on_success: {type: string, verbatim: true, description: "a command of bash that runs after each complete backup, such as a request to a monitor"}
+      A part is about 500 MB, or a thirtieth of a repository above 15 GB. The parts take turns.
+  on_success:
+    type: string
+    verbatim: true
+    description: a command of bash that runs after each complete backup, such as a request to a monitor
   ensure: {enum: [present], description: "to end the backups, delete the instance from the manifest and prune"}
 check:
   - that: host.family != "rhel" && host.family != "suse"
@@ -103,17 +132,24 @@ check:
   - {that: var.password != "", message: "the password is empty; settle secret set --generate makes one"}
   - that: len(var.paths) + len(var.postgres) + len(var.mysql) + len(var.sqlite) + len(var.dumps) > 0
     message: there is nothing to save; give paths, postgres, mysql, sqlite or dumps
-  - {that: 'none(var.exclude, # matches "^!?(~|[$]HOME)/")', message: "exclude expands neither ~ nor a variable; write the path, such as /root/.cache"}
+  - that: 'none(var.exclude, # matches "^!?(~|[$]HOME)/")'
+    message: exclude expands neither ~ nor a variable; write the path, such as /root/.cache
   - {that: 'all(var.may_be_empty, # in var.paths)', message: write each entry of may_be_empty as it stands under paths}
   - that: len(uniq(map(var.sqlite, replace(#, "/", "-")))) == len(var.sqlite)
     message: two entries of sqlite would give dumps of the same name; list each database once
   - that: 'all(keys(var.dumps), # matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$")'
     message: a dump has the name of a file without a directory, such as shop.sql
-  - that: 'none(values(var.dumps), string(#) matches "(docker|podman|kubectl) (exec|run) +((-i?[uewv]|--(user|env|workdir|volume)) +[^ ]+ +|-[^ ]+ +)*(-[diq]*t[^ ]*|--tty) ")'
+  # The pattern has three parts: the command, its other options, and the option for a terminal.
+  - that: >-
+      none(values(var.dumps), string(#) matches (
+      "(docker|podman|kubectl) (exec|run) +" +
+      "((-i?[uewv]|--(user|env|workdir|volume)) +[^ ]+ +|-[^ ]+ +)*" +
+      "(-[diq]*t[^ ]*|--tty) "))
     message: a terminal changes the line ends of a dump, so leave out -t
   - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
     message: the name of a variable has only letters, digits and "_", and does not begin with a digit
-  - {that: 'all(values(var.environment), toJSON(#) startsWith "\"")', message: "the value of a variable is text, and no list or map"}
+  - that: 'all(values(var.environment), toJSON(#) startsWith "\"")'
+    message: the value of a variable is text, and no list or map
   - that: var.keep_daily >= 1 && var.keep_weekly >= 0 && var.keep_monthly >= 0
     message: keep_daily is at least 1, and keep_weekly and keep_monthly are at least 0
 resources:

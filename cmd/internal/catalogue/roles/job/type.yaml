@@ -5,12 +5,11 @@ description: |
   The units are job-NAME.timer and job-NAME.service. "systemctl start job-NAME" runs the command now, and
   "journalctl -u job-NAME" shows its output. A job never runs twice at once, and a start that the machine has
   missed while it was off follows after the boot. A new schedule counts from the apply, and so does not start the job.
-  A time that summer time skips, such as 02:30, has no run on that day, and as the start of a repetition, such as 02/4:30, it can end the timer. A schedule that never comes, such as *-02-30, is accepted. A failure fails no apply.
-  When the command ends, systemd ends what it has left running, such as the delivery of a mail in the background; let the command wait for that.
+  When the command ends, systemd ends what it has left running in the background.
 
-  "settle check" finds a fault when the last run has failed, or when a run that was due has brought no success.
-  While the job is running, that success may come until the following run is due, and at least for an hour.
-  A drop-in, as of "systemctl edit", wins over the role's units, and no check notices that.
+  A failure fails no apply. "settle check" finds a fault when the last run has failed, or when a run that was due has
+  brought no success. While the job is running, that success may come until the following run is due, and at least
+  for an hour. A job of root can write why it fails into the file $JOB_REASON_FILE; the fault then has the first line.
 
   The role runs on Debian 12 and 13. It needs only systemd, but it has not been tested on the RHEL family.
 example: |
@@ -31,9 +30,17 @@ vars:
     required: true
     pattern: '^[A-Za-z0-9*][A-Za-z0-9 *:,./~_+-]*$'
     description: when the command starts, as OnCalendar of systemd takes it, such as daily, "Mon..Fri 06:00" or "*:0/15"
-  user: {type: string, default: root, pattern: '^[A-Za-z_][A-Za-z0-9_.-]*$', description: the account that runs the command}
+  user:
+    type: string
+    default: root
+    pattern: '^[A-Za-z_][A-Za-z0-9_.-]*$'
+    description: the account that runs the command
   cwd: {default: /, pattern: '^/[^\x00-\x1f\\]*$', description: the working directory}
-  environment: {type: map, default: {}, verbatim: true, description: variables for the command. Only root can read their file}
+  environment:
+    type: map
+    default: {}
+    verbatim: true
+    description: variables for the command. Only root can read their file
   random_delay:
     type: string
     default: 0s
@@ -48,7 +55,7 @@ vars:
     type: string
     default: 0s
     pattern: '^[0-9]+(s|m|min|h|d)$'
-    description: how long the job may fail or be overdue before that is a fault, such as 2h for a job that may fail now and then
+    description: how long the job may fail or be overdue before that is a fault, such as 2h
   ensure: {enum: [present], description: "to remove a job, delete it from the manifest and prune"}
 check:
   - that: var.name matches "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
@@ -59,7 +66,8 @@ check:
     message: this is a schedule of cron; systemd writes "30 2 * * *" as "02:30", and "*/15 * * * *" as "*:0/15"
   - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
     message: the name of a variable has only letters, digits and "_", and does not begin with a digit
-  - {that: 'all(values(var.environment), toJSON(#) startsWith "\"")', message: "the value of a variable is text, and no list or map"}
+  - that: 'all(values(var.environment), toJSON(#) startsWith "\"")'
+    message: the value of a variable is text, and no list or map
 after: ["user#${var.user}"]
 alerts:
   due:
@@ -75,7 +83,12 @@ resources:
           before: file#service
       - alert: {path: /usr/local/lib/settle-alert-job, source: due.sh, mode: "0755"}
       - start: {path: /usr/local/lib/settle-job-start, source: start.sh, mode: "0755"}
-      - service: {path: "/etc/systemd/system/job-${var.name}.service", jinja: service.j2, mode: "0644", require: file#start, before: file#timer}
+      - service:
+          path: /etc/systemd/system/job-${var.name}.service
+          jinja: service.j2
+          mode: "0644"
+          require: file#start
+          before: file#timer
       - timer:
           path: /etc/systemd/system/job-${var.name}.timer
           mode: "0644"
