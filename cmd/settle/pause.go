@@ -2,9 +2,11 @@ package main
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/health"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -41,7 +43,7 @@ type pauseCommand struct {
 
 // Help is shown by settle pause --help.
 func (*pauseCommand) Help() string {
-	return `While a manifest is paused, apply exits 75 and prints the user who paused it, the reason and the end of the pause. Owed refreshes are kept.
+	return `While a manifest is paused, apply exits 75 and prints the user who paused it, the reason and the end of the pause. Owed refreshes are kept. A pause also silences the role monitor, by default for four hours at most.
 
 Examples:
 
@@ -62,7 +64,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 		return a.changeDirectory(c.StateDir, func(s journal.Store) error {
 			err := s.PauseAll(pause)
 			if err == nil {
-				a.say(pause.Error())
+				a.printPaused(pause, s.ReadAllQuestions()...)
 			}
 			return err
 		})
@@ -74,10 +76,19 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 	return a.change(o, c.LockTimeout, func(j *journal.Journal) error {
 		err := j.Pause(pause)
 		if err == nil {
-			a.say(pause.Error())
+			a.printPaused(pause, o.Store.ReadQuestions())
 		}
 		return err
 	})
+}
+
+// printPaused takes the stored questions of the manifests that are paused.
+func (a *app) printPaused(pause journal.Pause, questions ...[]byte) {
+	a.say(pause.Error())
+	hasMonitor := func(text []byte) bool { return health.DecodeQuestions(text).HasMonitor() }
+	if slices.ContainsFunc(questions, hasMonitor) {
+		a.say("the pause also silences the monitor; settle help alerts says for how long")
+	}
 }
 
 type resumeCommand struct {

@@ -3,6 +3,7 @@ package health
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -70,4 +71,10 @@ func (s *Questions) Asks(id string) bool {
 // Has reports whether a question has an id. Nil has none.
 func (s *Questions) Has(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id })
+}
+
+// HasMonitor reports whether the manifest has the timer of the role monitor. Nil has none.
+func (s *Questions) HasMonitor() bool {
+	isTimer := func(q model.Question) bool { return strings.HasPrefix(q.ID, "service#settle-monitor-") }
+	return s != nil && slices.ContainsFunc(s.Questions, isTimer)
 }

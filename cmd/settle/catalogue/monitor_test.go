@@ -30,7 +30,9 @@ printf '#!/bin/sh\nexec /usr/bin/df "$@" /mnt/data\n' >/usr/sbin/df; chmod +x /u
 // readAlerts returns alerts.md up to its example for an empty directory, with the receiver of the tests.
 func readAlerts(t *testing.T) string {
 	t.Helper()
-	return upTo(t, readGuide(t, "alerts.md", "ntfys://ntfy.sh/YOUR-TOPIC", "ntfy://127.0.0.1:8025/topic"), "## An alert of your own")
+	page := readGuide(t, "alerts.md", "ntfys://ntfy.sh/YOUR-TOPIC", "ntfy://127.0.0.1:8025/topic",
+		"https://hc-ping.com/YOUR-CHECK", "http://127.0.0.1:8025/beat")
+	return upTo(t, page, "## An alert of your own")
 }
 
 func (r rental) watch(t *testing.T) {
@@ -38,7 +40,7 @@ func (r rental) watch(t *testing.T) {
 	r.server.prepareMonitor(t)
 	r.server.expect(t, receive, 0)
 	r.laptop.follow(t, readAlerts(t), nil)
-	r.server.expect(t, "cat /run/received", 0, "server.example.org: test message")
+	r.server.expect(t, "cat /run/received", 0, "server.example.org: test message", "GET /beat")
 }
 
 // breakBaseline breaks the automatic updates, whose alerts wait for days before they are faults. Then it turns the firewall off.
@@ -104,8 +106,8 @@ vars: {word: {default: hidden-word, secret: true}}
 checks: {web: {command: systemctl is-active web, covers: service#web, patience: 0}}
 alerts: {queue: "sh -c 'test ! -e /srv/long || ! echo queue of $(cat /srv/word) is long'"}
 resources:
-- file: [/etc/systemd/system/web.service: {content: "[Service]\nExecStart=/bin/sleep infinity\n"}]
-- service: [web: {steady: 0}]
+- file: [/etc/systemd/system/web.service: {content: "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"}]
+- service: [web: {steady: 0, enable: true}]
 - monitor: [main: {to: "`+to+`", heartbeat: "http://127.0.0.1:8025/beat"`+more+`}]
 `)
 	}
@@ -114,37 +116,53 @@ resources:
 	declare(hook, "")
 	p.expect(t, receive+"; touch /run/refuse; settle apply -v", 1, "the message was not delivered", "503", "!secret-topic")
 	p.expect(t, "rm /run/refuse; settle apply --strict; settle apply --detailed-exitcode; cat /run/received", 0, "test message", "GET /beat")
-	p.expect(t, round+"round; round; settle check", 0, "GET /beat", "!POST", "ok  8 questions")
+	p.expect(t, round+"round; round; settle check", 0, "GET /beat", "!POST", "ok  11 questions")
 
 	t.Log("one cause gives one message, in the second round")
 	p.expect(t, round+"systemctl stop web; round", 0, "!POST")
-	p.expect(t, round+"round", 0, "1 new fault", "service#web: web.service: inactive", "sudo settle check --name shop", "!check:web", "GET /beat")
+	p.expect(t, round+"round", 0, ": web.service: inactive\nweb.service: inactive; see systemctl status web.service [service#web]\n",
+		"sudo settle check --name shop", "!check:web", "GET /beat")
 	p.expect(t, round+"round; round", 0, "!POST")
 
 	t.Log("it outlasts a reboot, and has a reminder after a day and then after a week")
-	const age = `age() { python3 -c 'import json, sys; w = json.load(open(sys.argv[1])); w["service#web"]["told"] -= 86400 * int(sys.argv[2]); json.dump(w, open(sys.argv[1], "w"))' /run/settle-monitor/main.json $1; }
+	const age = `age() { python3 -c 'import json, sys
+record = json.load(open(sys.argv[1]))
+seconds = 3600 * int(sys.argv[2])
+record["watches"]["service#web"]["told"] -= seconds
+record["watches"]["service#web"]["since"] -= seconds
+if record["busy_since"]:
+    record["busy_since"] -= seconds
+json.dump(record, open(sys.argv[1], "w"))' /run/settle-monitor/main.json $1; }
 `
 	p.expect(t, round+"rm -r /run/settle-monitor; round; round", 0, "!POST")
-	p.expect(t, round+age+"age 1; round", 0, "still 1 fault")
-	p.expect(t, round+age+"age 6; round", 0, "!POST")
-	p.expect(t, round+age+"age 1; round", 0, "still 1 fault")
+	p.expect(t, round+age+"age 24; round", 0, ": still: web.service: inactive\n")
+	p.expect(t, round+age+"age 144; round", 0, "!POST")
+	p.expect(t, round+age+"age 24; round", 0, ": still: web.service: inactive\n")
 
-	t.Log("a pause holds new messages back")
-	p.expect(t, round+"settle pause -q; touch /srv/long; round; round; settle resume -q", 0, "!POST", "GET /beat")
+	t.Log("a pause holds new messages back, but for four hours at most")
+	p.expect(t, "settle pause --for 14d", 0, "the pause also silences the monitor")
+	p.expect(t, round+age+"touch /srv/long; round; round; age 3; round", 0, "!POST", "GET /beat")
+	p.expect(t, round+age+"age 1; round; round; settle resume -q", 0, ": queue of *** is long\n")
+	p.expect(t, round+"rm /srv/long; round; round; touch /srv/long", 0, "gone after")
 
 	t.Log("a message that was not delivered is tried again, and the heartbeat waits for it")
 	p.expect(t, round+"round >/dev/null; touch /run/refuse; : >/run/received; systemctl start settle-monitor-main || cat /run/received", 0, "failed", "!GET /beat")
 	p.expect(t, "settle check", 1, "the last round has failed")
-	p.expect(t, round+"rm /run/refuse; round", 0, "alert:queue: queue of *** is long", "!service#web", "GET /beat")
-	p.expect(t, round+"rm /srv/long; systemctl start web; round; round", 0, "2 faults gone", "No fault is left.")
+	p.expect(t, round+"rm /run/refuse; round", 0, "queue of *** is long [alert:queue]", "!service#web", "GET /beat")
+	p.expect(t, round+"rm /srv/long; systemctl start web; round; round", 0,
+		": gone after 8 days: web.service: inactive (and 1 more)\n", "queue of *** is long [alert:queue]", "No fault is left.")
 
-	t.Log("it works while the state and its own record cannot be written")
-	const fill = `cp -a /var/lib/settle /var/lib/settle-monitor /mnt/data
-for dir in settle settle-monitor; do mount --bind /mnt/data/$dir /var/lib/$dir; done; cat /dev/zero >/mnt/data/big || :
-`
-	p.expect(t, round+fill+"round; round; round; echo end", 0, "/mnt/data is 100% full")
-	p.expect(t, round+"round", 0, "!POST")
-	p.expect(t, round+"rm /mnt/data/big; round; round; umount /var/lib/settle /var/lib/settle-monitor", 0, "1 fault gone")
+	t.Log("a disabled unit is a fault, and hides nothing")
+	p.expect(t, round+"systemctl disable web; round; round", 0, "web.service is disabled", "[disabled:service#web]")
+	p.expect(t, round+"systemctl stop web; round; round", 0, "[service#web]", "!gone")
+
+	t.Log("what the role of 0.6 has told is not told again")
+	p.expect(t, round+`systemctl enable web; rm -r /run/settle-monitor
+echo "{\"service#web\": {\"rounds\": 0, \"told\": $(date +%s), \"reminders\": 0}}" >/var/lib/settle-monitor/main.json
+round; round`, 0, "!POST")
+	p.expect(t, round+"systemctl start web; round; round", 0, "gone after", "[service#web]")
+
+	p.fillDisks(t)
 
 	t.Log("mail, and ignore")
 	declare("mailto://127.0.0.1:2525?from=monitor@example.org&to=ana@example.org", ", ignore: ['alert:qu*']")
@@ -152,9 +170,39 @@ for dir in settle settle-monitor; do mount --bind /mnt/data/$dir /var/lib/$dir; 
 	p.expect(t, round+"touch /srv/long; systemctl stop web; round; round", 0, "MAIL ana@example.org", "service#web", "!alert:queue")
 
 	t.Log("the monitor tells when it cannot ask")
-	p.expect(t, round+"mv /usr/bin/settle /srv; round; round; mv /srv/settle /usr/bin", 0, "settle check gives no answer", "!gone")
+	p.expect(t, round+"mv /usr/bin/settle /srv; round; round; mv /srv/settle /usr/bin", 0, "settle check gives no answer", "!gone", "!GET /beat")
+	p.expect(t, round+"mv /var/lib/settle/shop/questions /srv; round; mv /srv/questions /var/lib/settle/shop", 0, "!GET /beat")
+
+	t.Log("a unit for which systemctl enable makes no link is no fault")
+	p.declare(t, `file: [/etc/systemd/system/self.service: {content: "[Service]\nExecStart=/bin/true\n[Install]\nAlias=self.service\n"}]`,
+		"service: [self: {ensure: any, enable: true}]")
+	p.expect(t, "settle apply --prune; systemctl is-enabled self || settle check", 0, "disabled\n", "ok  1 question")
 
 	p.declare(t)
 	p.expect(t, "settle apply --prune; test ! -e /etc/settle-monitor/main.to; settle check", 0, "0 questions")
 	p.runCases(t, "monitor")
+}
+
+// fillDisks needs the monitor main without a fault, and leaves it so.
+func (p project) fillDisks(t *testing.T) {
+	t.Helper()
+	t.Log("a disk tells at over 90 % and again at 98 %, also while the state and one record cannot be written")
+	p.expect(t, round+`cp -a /var/lib/settle /var/lib/settle-monitor /mnt/data
+for dir in settle settle-monitor; do mount --bind /mnt/data/$dir /var/lib/$dir; done
+head -c $(($(stat -fc '%a * %S' /mnt/data) - 60000)) /dev/zero >/mnt/data/big; round; round`, 0, "[alert:monitor#main/other_disks]", "!full_other_disks")
+	p.expect(t, round+"cat /dev/zero >>/mnt/data/big || round; round", 0, ": /mnt/data is 100% full\n", "[alert:monitor#main/full_other_disks]")
+	p.expect(t, round+"round", 0, "!POST", "GET /beat")
+
+	t.Log("without a place for its count, the monitor sends no heartbeat")
+	p.expect(t, `mount --bind /mnt/data/settle-monitor /run/settle-monitor; : >/run/received
+systemctl start settle-monitor-main || cat /run/received`, 0, "failed", "!GET /beat")
+
+	t.Log("it counts in /var/lib while /run is full")
+	p.expect(t, round+"umount /var/lib/settle /var/lib/settle-monitor; systemctl stop web; round; round", 0, "[service#web]", "GET /beat")
+	p.expect(t, round+"umount /run/settle-monitor; rm /mnt/data/big; systemctl start web; round; round", 0, "No fault is left.")
+
+	t.Log("a volume is a fault when it is read-only, unless fstab says so")
+	p.expect(t, "mount -o remount,bind,ro /mnt/data; settle check", 0)
+	p.expect(t, "echo 'none /mnt/data tmpfs errors=remount-ro' >>/etc/fstab; settle check", 1, "/mnt/data has become read-only")
+	p.expect(t, "sed -i '$s/errors=remount-ro/ro/' /etc/fstab; settle check; sed -i '$d' /etc/fstab; mount -o remount,bind,rw /mnt/data", 0)
 }

@@ -194,7 +194,7 @@ cd /root/restored; cat srv/upload; cd var/lib/backup-main/dumps; sqlite3 sqlite-
 `+shopSQL+"'TABLE orders'", 0, "logo", "buy plums", "three pears")
 	}
 	u.server.expect(t, `mount -t tmpfs none /srv; /usr/local/sbin/job-backup-main || umount /srv
-/usr/local/sbin/restic-main snapshots --tag incomplete`, 0, "/srv has lost all its files", "\n1 snapshots")
+/usr/local/sbin/restic-main snapshots --tag incomplete`, 0, "a path has lost all its files: /srv;", "\n1 snapshots")
 }
 
 func (u upgrade) reachContainers(t *testing.T) {
@@ -209,7 +209,7 @@ func (u upgrade) pullAndTell(t *testing.T) {
 	u.laptop.expect(t, `echo '  - file: [/etc/pulled]' >>more.yaml; git commit -qam 'Add a file'; git push -q git@git.example.org:site.git HEAD:deployed
 settle run -- 'systemctl start job-settle-pull-shop && test -e /etc/pulled'; settle check; : >/run/received`, 0)
 	u.server.Shell(t, "systemctl stop app-prices; for round in 1 2; do systemctl start settle-monitor-main; done; systemctl start app-prices")
-	u.laptop.expect(t, "cat /run/received", 0, "server.example.org: 1 new fault", "app-prices")
+	u.laptop.expect(t, "cat /run/received", 0, "POST server.example.org: app-prices")
 }
 
 func (u upgrade) ban(t *testing.T) {

@@ -20,14 +20,18 @@ import shutil
 import socket
 import subprocess
 import sys
+import textwrap
 import time
 import urllib.parse
 from dataclasses import asdict, dataclass, field
+from datetime import datetime
 from pathlib import Path
 
 UPLOADED = "/var/lib/settle-ssh/settle"
 MAX_MESSAGE = 1000  # chat services refuse more
+MAX_HEADLINE = 100
 DAY = 24 * 3600
+SECONDS = {"s": 1, "m": 60, "min": 60, "h": 3600, "d": DAY}
 ROUNDS = 2  # that a fault has to last, or to be gone
 # The apply that installs the monitor stores the questions at its end, and may take an hour.
 ROUNDS_BY_ID = {"run:questions": 12}
@@ -41,9 +45,10 @@ class Answer:
     """What settle check has said."""
 
     faults: dict[str, str]  # the texts by id
+    since: dict[str, float] = field(default_factory=dict)  # by id
     manifest: str = ""
     lasting: set[str] = field(default_factory=set)  # ids that fail without being a fault of their own
-    is_busy: bool = False
+    is_busy: bool = False  # an apply is running, or the host is paused
     is_complete: bool = False  # the questions were asked
 
 
@@ -54,6 +59,18 @@ class Watch:
     rounds: int = 0  # in a row: with the fault until it is told, and then without it
     told: float = 0  # the time of the last message
     reminders: int = 0
+    text: str = ""
+    since: float = 0
+    seen: float = 0  # the time of the last round with the fault
+
+
+@dataclass
+class Memory:
+    """What one round leaves for the next."""
+
+    watches: dict[str, Watch] = field(default_factory=dict)  # by id
+    serial: int = 0  # of two records, the one with the higher number is newer
+    busy_since: float = 0
 
 
 class Discreet(logging.Handler):
@@ -62,7 +79,8 @@ class Discreet(logging.Handler):
     def __init__(self, url: str) -> None:
         super().__init__()
         parts = re.split("[/:@?&=#,]", url.partition("://")[2])
-        self.parts = sorted({form for part in parts for form in (part, urllib.parse.unquote(part)) if len(form) > 3}, key=len, reverse=True)
+        forms = {*parts, *map(urllib.parse.unquote, parts)}
+        self.parts = sorted((form for form in forms if len(form) > 3), key=len, reverse=True)
 
     def emit(self, record: logging.LogRecord) -> None:
         text = record.getMessage()
@@ -76,51 +94,50 @@ class Monitor:
         self.name = name
         self.settings = json.loads(self.read("json"))
         self.host: str = self.settings["host"] or socket.gethostname()
-        self.program: str = self.settings["program"] or (UPLOADED if os.path.exists(UPLOADED) else shutil.which("settle") or "settle")
+        self.program: str = self.settings["program"] or find_program()
         self.arguments = [str(word) for word in self.settings["arguments"]]
+        self.max_silence = parse_span(self.settings.get("max_silence", "4h"))
         # /run can be written on a full disk, and /var/lib outlasts a reboot.
         self.records = [Path(top, "settle-monitor", name + ".json") for top in ("/run", "/var/lib")]
 
     def read(self, suffix: str) -> str:
         return Path(f"/etc/settle-monitor/{self.name}.{suffix}").read_text(encoding="utf-8-sig").strip()
 
-    def load(self) -> dict[str, Watch]:
-        for path in self.records:
-            with contextlib.suppress(OSError, ValueError, TypeError, AttributeError):
-                return {fault: Watch(**watch) for fault, watch in json.loads(path.read_text()).items()}
-        return {}
+    def load(self) -> Memory:
+        return max(map(read_memory, self.records), key=lambda memory: memory.serial)
 
-    def save(self, watches: dict[str, Watch]) -> None:
-        told = {fault: Watch(0, watch.told, watch.reminders) for fault, watch in watches.items() if watch.told}
-        for path, kept in ((self.records[0], watches), (self.records[1], told)):
-            text = json.dumps({fault: asdict(watch) for fault, watch in kept.items()})
-            try:
-                if not path.exists() or path.read_bytes() != text.encode():
-                    path.parent.mkdir(mode=0o700, exist_ok=True)
-                    path.with_suffix(".new").write_text(text)
-                    path.with_suffix(".new").replace(path)
-            except OSError as error:
-                print(f"cannot save {path}: {error}", file=sys.stderr)
+    def save(self, memory: Memory) -> bool:
+        """Reports whether at least one record has been written."""
+        memory.serial += 1
+        results = [write_memory(path, memory) for path in self.records]
+        return any(results)
 
     def ask(self) -> Answer:
-        command = [self.program, "check", "--local", "-o", "json", "--declaring", f"service#settle-monitor-{self.name}.timer", *self.arguments]
+        timer = f"service#settle-monitor-{self.name}.timer"
+        command = [self.program, "check", "--local", "-o", "json", "--declaring", timer, *self.arguments]
         try:
-            done = subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=600, cwd="/", check=False)
+            done = subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=600, cwd="/")
         except (OSError, subprocess.TimeoutExpired) as error:
-            return Answer({UNASKED: f"settle check gives no answer: {error}"})
+            return no_answer(str(error))
         try:
             host = json.loads(done.stdout)["hosts"][0]
         except (ValueError, LookupError, TypeError):
             said = done.stderr.strip().splitlines() or [f"exit {done.returncode}"]
-            return Answer({UNASKED: f"settle check gives no answer: {said[0]}"})
+            return no_answer(said[0])
         if host["error"]:
-            return Answer({UNASKED: f"settle check gives no answer: {host['error']}"})
-        faults = {fault["id"]: fault["text"] for fault in host["faults"]}
-        lasting = {other for fault in host["faults"] for other in fault.get("also", [])} | {fault["id"] for fault in host.get("pending", [])}
-        return Answer(faults, host["manifest"], lasting, host.get("applying") or host.get("paused") or False, "run:questions" not in faults)
+            return no_answer(host["error"])
+        answer = Answer({}, manifest=host["manifest"], is_busy=bool(host.get("applying") or host.get("paused")))
+        for fault in host["faults"]:
+            answer.faults[fault["id"]] = fault["text"]
+            answer.since[fault["id"]] = datetime.fromisoformat(fault["since"]).timestamp()
+            answer.lasting.update(fault.get("also", []))
+        answer.lasting.update(fault["id"] for fault in host.get("pending", []))
+        answer.is_complete = "run:questions" not in answer.faults
+        return answer
 
     def is_ignored(self, fault: str) -> bool:
-        return any(fnmatch.fnmatchcase(fault, str(pattern).replace("[", "[[]")) for pattern in self.settings["ignore"])
+        patterns = [str(pattern).replace("[", "[[]") for pattern in self.settings["ignore"]]
+        return any(fnmatch.fnmatchcase(fault, pattern) for pattern in patterns)
 
     def send(self, title: str, lines: list[str], kind: str, last_line: str = "") -> bool:
         """Sends as many of the lines as fit, and reports whether the message was delivered."""
@@ -141,46 +158,75 @@ class Monitor:
         print(title, body, sep="\n")
         return True
 
-    def tell_faults(self, answer: Answer, watches: dict[str, Watch], open_ids: list[str]) -> bool:
-        now = time.time()
-        new = [fault for fault in open_ids if not watches[fault].told and watches[fault].rounds >= ROUNDS_BY_ID.get(fault, ROUNDS)]
-        old = [fault for fault in open_ids if watches[fault].told]
-        if not any(now - watches[fault].told >= (7 * DAY if watches[fault].reminders else DAY) for fault in old):
-            old = []  # one reminder serves for all
-        if not new + old:
-            return True
-        lines = [f"{fault}: {answer.faults[fault]}" for fault in new] + [f"still: {fault}: {answer.faults[fault]}" for fault in old]
-        title = count(len(new), "new fault") if new else "still " + count(len(old), "fault")
+    def advise(self, manifest: str) -> str:
         program = "settle" if self.program == shutil.which("settle") else self.program
-        command = shlex.join(["sudo", program, "check", *(["--name", answer.manifest] if answer.manifest else []), *self.arguments])
-        if not self.send(title, lines, "failure", f"On {self.host}, run: {command}"):
+        name = ["--name", manifest] if manifest else []
+        return f"On {self.host}, run: " + shlex.join(["sudo", program, "check", *name, *self.arguments])
+
+    def tell_faults(self, watches: dict[str, Watch], open_ids: list[str], manifest: str) -> bool:
+        new = [fault for fault in open_ids if is_new(fault, watches[fault])]
+        old = [fault for fault in open_ids if watches[fault].told]
+        if not any(needs_reminder(watches[fault]) for fault in old):
+            old = []  # one reminder serves for all
+        texts = {fault: watches[fault].text for fault in new}
+        texts |= {fault: describe_standing(watches[fault]) for fault in old}
+        if not texts:
+            return True
+        if not self.send(write_title(texts), write_lines(texts), "failure", self.advise(manifest)):
             return False
-        for fault in new + old:
-            watches[fault] = Watch(0, now, watches[fault].reminders + (fault in old))
+        for fault in texts:
+            watches[fault].rounds = 0
+            watches[fault].told = time.time()
+        for fault in old:
+            watches[fault].reminders += 1
         return True
 
     def tell_gone(self, watches: dict[str, Watch]) -> bool:
-        gone = [fault for fault, watch in watches.items() if watch.told and watch.rounds >= ROUNDS]
+        told = {fault: watch for fault, watch in watches.items() if watch.told}
+        gone = {fault: describe_gone(fault, watch) for fault, watch in told.items() if watch.rounds >= ROUNDS}
         if not gone:
             return True
-        left = [f"still: {fault}" for fault, watch in watches.items() if watch.told and fault not in gone]
-        if not self.send(count(len(gone), "fault") + " gone", gone + left, "success", "" if left else "No fault is left."):
+        left = {fault: describe_standing(watch) for fault, watch in told.items() if fault not in gone}
+        if not self.send(write_title(gone), write_lines(gone | left), "success", "" if left else "No fault is left."):
             return False
         for fault in gone:
             del watches[fault]
         return True
 
+    def keeps_silent(self, answer: Answer, memory: Memory) -> bool:
+        """Reports whether an apply or a pause holds messages back. Its time counts from the first round that meets it."""
+        if not answer.is_busy:
+            memory.busy_since = 0
+            return False
+        memory.busy_since = memory.busy_since or time.time()
+        return 0 <= time.time() - memory.busy_since < self.max_silence
+
     def make_round(self) -> bool:
         answer = self.ask()
-        watches = {fault: watch for fault, watch in self.load().items() if not self.is_ignored(fault)}
-        open_ids = [fault for fault in answer.faults if not self.is_ignored(fault) and (fault in OF_BUSY_HOSTS or not answer.is_busy)]
-        count_round(answer, watches, open_ids)
-        is_delivered = self.tell_faults(answer, watches, open_ids)
-        self.save(watches)
-        if is_delivered and not answer.is_busy:
+        memory = self.load()
+        watches = {fault: watch for fault, watch in memory.watches.items() if not self.is_ignored(fault)}
+        memory.watches = watches
+        is_silent = self.keeps_silent(answer, memory)
+        open_ids = [fault for fault in answer.faults if not self.is_ignored(fault)]
+        if is_silent:
+            open_ids = [fault for fault in open_ids if fault in OF_BUSY_HOSTS]
+        count_open(answer, watches, open_ids)
+        if answer.is_complete and not is_silent:
+            count_absent(answer, watches)
+
+        is_delivered = self.tell_faults(watches, open_ids, answer.manifest)
+        is_saved = self.save(memory)
+        if is_delivered and not is_silent:
             is_delivered = self.tell_gone(watches)
-            self.save(watches)
-        return is_delivered and self.beat()
+            is_saved = self.save(memory)
+
+        # A heartbeat means that a person would be told of a fault.
+        if not is_delivered or not is_saved:
+            return False
+        if not answer.is_complete:
+            print("settle check has asked nothing, so this round has no heartbeat", file=sys.stderr)
+            return True
+        return self.beat()
 
     def beat(self) -> bool:
         if not self.settings["heartbeat"]:
@@ -196,28 +242,123 @@ class Monitor:
         return True
 
     def test(self) -> bool:
-        return self.send("test message", [f"The monitor {self.name} will send the faults of {self.host} here."], "info") and self.beat()
+        text = f"The monitor {self.name} will send the faults of {self.host} here."
+        return self.send("test message", [text], "info") and self.beat()
 
     def has_program(self) -> bool:
         with contextlib.suppress(OSError):
-            if subprocess.run([self.program, "check", "--help"], capture_output=True, check=False).stdout.count(b"--declaring"):
+            usage = subprocess.run([self.program, "check", "--help"], capture_output=True).stdout
+            if b"--declaring" in usage:
                 return True
         print(f"{self.program} is missing, or older than 0.6; install it, or give the monitor its path as program")
         return False
 
 
-def count_round(answer: Answer, watches: dict[str, Watch], open_ids: list[str]) -> None:
-    """Counts one round for each fault. During an apply or a pause, the counts of the others stand still."""
+def find_program() -> str:
+    if os.path.exists(UPLOADED):
+        return UPLOADED
+    return shutil.which("settle") or "settle"
+
+
+def parse_span(text: str) -> int:
+    """Returns the seconds of a time such as 4h."""
+    unit = text.lstrip("0123456789")
+    return int(text.removesuffix(unit)) * SECONDS[unit]
+
+
+def no_answer(why: str) -> Answer:
+    return Answer({UNASKED: f"settle check gives no answer: {why}"})
+
+
+def read_memory(path: Path) -> Memory:
+    """A record that is missing or damaged is empty, and older than any other."""
+    try:
+        record = json.loads(path.read_text())
+        if "watches" not in record:  # the role of 0.6 stored only these
+            record = {"watches": record}
+        watches = {fault: Watch(**watch) for fault, watch in record.pop("watches").items()}
+        return Memory(watches, **record)
+    except (OSError, ValueError, TypeError, AttributeError):
+        return Memory(serial=-1)
+
+
+def write_memory(path: Path, memory: Memory) -> bool:
+    try:
+        path.parent.mkdir(mode=0o700, exist_ok=True)
+        path.with_suffix(".new").write_text(json.dumps(asdict(memory)))
+        path.with_suffix(".new").replace(path)
+    except OSError as error:
+        print(f"cannot save {path}: {error}", file=sys.stderr)
+        return False
+    return True
+
+
+def count_open(answer: Answer, watches: dict[str, Watch], open_ids: list[str]) -> None:
+    now = time.time()
     for fault in open_ids:
         watch = watches.setdefault(fault, Watch())
         watch.rounds = 0 if watch.told else watch.rounds + 1
-    if answer.is_busy or not answer.is_complete:
-        return
-    for fault in [fault for fault in watches if fault not in open_ids]:
-        if not watches[fault].told:
+        watch.text = answer.faults[fault]
+        watch.since = watch.since or answer.since.get(fault, now)
+        watch.seen = now
+
+
+def count_absent(answer: Answer, watches: dict[str, Watch]) -> None:
+    for fault in watches.keys() - answer.faults.keys():
+        watch = watches[fault]
+        if not watch.told:
             del watches[fault]
+        elif fault in answer.lasting:
+            watch.rounds = 0
+            watch.seen = time.time()
         else:
-            watches[fault].rounds = 0 if fault in answer.lasting else watches[fault].rounds + 1
+            watch.rounds += 1
+
+
+def is_new(fault: str, watch: Watch) -> bool:
+    return not watch.told and watch.rounds >= ROUNDS_BY_ID.get(fault, ROUNDS)
+
+
+def needs_reminder(watch: Watch) -> bool:
+    interval = 7 * DAY if watch.reminders else DAY
+    return time.time() - watch.told >= interval
+
+
+def describe_standing(watch: Watch) -> str:
+    return f"still: {watch.text}" if watch.text else "still"
+
+
+def describe_gone(fault: str, watch: Watch) -> str:
+    if not watch.text:  # the role of 0.6 has told of it
+        return f"gone: {fault}"
+    return f"gone after {describe_span(watch.seen - watch.since)}: {drop_advice(watch.text)}"
+
+
+def describe_span(seconds: float) -> str:
+    if seconds >= 2 * DAY:
+        return count(round(seconds / DAY), "day")
+    if seconds >= 2 * 3600:
+        return count(round(seconds / 3600), "hour")
+    return count(max(1, round(seconds / 60)), "minute")
+
+
+def drop_advice(text: str) -> str:
+    return text.partition("; see ")[0]
+
+
+def write_title(texts: dict[str, str]) -> str:
+    """A phone shows the title first, so it has the first text."""
+    first, *others = dict.fromkeys(texts.values())
+    headline = textwrap.shorten(drop_advice(first), MAX_HEADLINE, placeholder=" ...")
+    return f"{headline} (and {len(others)} more)" if others else headline
+
+
+def write_lines(texts: dict[str, str]) -> list[str]:
+    """Returns a line for each text, which ends with the ids of the faults that have this text."""
+    ids: dict[str, list[str]] = {}
+    for fault, text in texts.items():
+        ids.setdefault(text, []).append(fault)
+    return [f"{text} [{', '.join(faults)}]" for text, faults in ids.items()]
 
 
 def fit(lines: list[str], room: int) -> list[str]:
