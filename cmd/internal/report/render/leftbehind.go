@@ -8,13 +8,24 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
+// leftReason is what the objects of one note have in common.
+type leftReason struct {
+	model.LeftBehind // without id and object
+	isOfAccess       bool
+}
+
 // leftBehindNotes returns one note for the objects that a run has left behind, and one more for
 // each reason to keep some of them. The last note names the backup.
 func leftBehindNotes(r *model.Report) (notes []model.Problem) {
-	var reasons []model.LeftBehind // without id and object
-	byReason := map[model.LeftBehind][]model.LeftBehind{}
+	var reasons []leftReason
+	byReason := map[leftReason][]model.LeftBehind{}
+	givesAccess := map[string]bool{} // by id, because settle forget takes all objects of a resource
 	for _, l := range r.LeftBehind {
-		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}
+		givesAccess[l.ID] = givesAccess[l.ID] || isAccess(l.Object)
+	}
+	for _, l := range r.LeftBehind {
+		key := leftReason{LeftBehind: model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}}
+		key.isOfAccess = givesAccess[l.ID] && l.WaitsFor == "" // a removal that waits has one advice for all
 		if byReason[key] == nil {
 			reasons = append(reasons, key)
 		}
@@ -31,11 +42,8 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		if reason != "" {
 			advice = model.Advice{Message: "left behind: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
 		}
-		if reason != "" && slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == model.ObjectUser }) {
-			advice.Suggestion += "; a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent"
-		}
-		if slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == "authorized_key" }) {
-			advice.Suggestion += "; a key still logs in until it is pruned or declared with ensure: absent, and forget applies to all keys of its resource"
+		if key.isOfAccess {
+			advice.Suggestion = adviseOnAccess(list, reason == "")
 		}
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
@@ -53,6 +61,34 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
 	return notes
+}
+
+const objectAuthorizedKey = "authorized_key"
+
+// isAccess reports whether an object may let a leaver in, or give one root.
+func isAccess(o model.Object) bool {
+	if o.Kind == model.ObjectPath {
+		return model.FindGrantor(o.Name) == "sudo"
+	}
+	return slices.Contains([]string{model.ObjectUser, model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
+}
+
+// adviseOnAccess never names settle forget, after which a leaver would keep the access for good.
+func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
+	has := func(kind string) bool {
+		return slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == kind })
+	}
+	var phrases []string
+	if canPrune {
+		phrases = append(phrases, "remove with --prune")
+	}
+	if !canPrune && has(model.ObjectUser) {
+		phrases = append(phrases, "a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent")
+	}
+	if has(objectAuthorizedKey) {
+		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")
+	}
+	return strings.Join(phrases, "; ")
 }
 
 // nameLeftBehind names each resource once, with those of its objects that its name does not tell.
