@@ -389,7 +389,8 @@ type Decision struct {
 	// resource were independent itself.
 	Foreseen bool
 
-	Reversal *Reversal // nil when acting cannot be undone
+	Reversal  *Reversal // nil when acting cannot be undone
+	Reentries []Reentry // of a step of an undo
 	Prospects
 	Readings
 }

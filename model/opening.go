@@ -62,4 +62,12 @@ func (q *OpeningQuery) IsEmpty() bool {
 type AccessSurvey struct {
 	Keys        map[string][]string `json:"keys,omitempty"`   // the fingerprints of each admin who could be read; a closed account has none
 	NarrowRules []string            `json:"narrow,omitempty"` // of the firewall, which open sshd to some addresses
+	Places      []KeyPlace          `json:"places,omitempty"` // of Keys
+}
+
+// KeyPlace is a file in which sshd finds a key of an account.
+type KeyPlace struct {
+	Account string `json:"account"`
+	Key     string `json:"key"` // its fingerprint
+	File    string `json:"file"`
 }

@@ -49,8 +49,9 @@ type Findings struct {
 	Fails   Certainty     // whether its check expects acting to fail
 	Finally func() string // as in Effect
 
-	Reversal *Reversal // as in Decision
-	Brief    Brief     // that of Decision, and what a preview adds
+	Reversal  *Reversal // as in Decision
+	Reentries []Reentry // the same
+	Brief     Brief     // that of Decision, and what a preview adds
 	// IsAmended says that the result is told a second time, and only has more notes or warnings.
 	IsAmended bool
 }

@@ -122,6 +122,14 @@ type Return struct {
 	Paths map[string]Description
 }
 
+// Reentry is a way into the machine that a step of an undo opens again. With only Account, it is the login of that account.
+type Reentry struct {
+	Account      string
+	Key, Comment string // the fingerprint of a key that returns, and the comment of its line
+	Group        string // that gives sudo
+	File         string // whose rules of sudo or sshd admit the account
+}
+
 // UndoReport tells of the run that an undo has taken back.
 type UndoReport struct {
 	Run   string   `json:"run"`

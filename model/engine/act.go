@@ -82,6 +82,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	}
 	o.Reversal, o.Readings = d.Reversal, d.Readings
 	o.Brief = d.Brief
+	o.Reentries = d.Reentries
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared, Optional: d.Optional && t.Stray == nil}
 	if d.Diff != "" || d.Binds != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))

@@ -57,6 +57,10 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	l.Report.Undo = undone.Report
 	noteLockOut()
 	r.noteUnaskedChecks(results)
+	if !q.IsAutomatic { // that undo keeps revocations
+		r.scope.Journal = r.state.locked
+		err = errors.Join(err, lockout.ReportReentries(r.scope, undone.Reentries))
+	}
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
 	l.Report.Summary = model.Summarize(r.Mode == mode.Plan, l.Report.Resources, 0)
 	l.Report.Summary.SetOwed(r.state.owed())

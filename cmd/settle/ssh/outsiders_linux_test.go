@@ -70,6 +70,39 @@ $OFFICE -q -i ana.key root@203.0.113.1 echo root is open; ANA=; run`,
 		[]string{`the former key \S+ of ana still opens root`, "NOT exit 1"},
 	},
 	{
+		"settle undo names a key that returns, which is a violation until the advice closes it",
+		`ACCESS='others: []'; run "$(motd a)"; ANA=ben; run "$(motd b)"; settle undo --dry-run; settle undo --yes -q >undone 2>&1; cat undone
+settle access; echo "access $?"; run "$(motd b)"; eval "$(sed -n 's/.*to close that, run //p' undone)"; enter ana || echo closed
+settle access; echo "access $?"; echo "motd $(cat /etc/motd)"; ANA=; FLAGS=-q run "$(motd a)"`,
+		[]string{
+			`(?s)would be open again: the key SHA256:\S+ of ana; to close that, run settle apply --again --only 'user#ana'.*is open again: the key SHA256:\S+ of ana`,
+			`(?s)violation: settle undo has brought back the key.*access 1.*note: settle undo has brought back.*held: .*exit 1.*closed.*access 0.motd a`,
+			`(?s)motd a.*the former key \S+ opens ana again`, "in: ana$",
+		},
+	},
+	{
+		"an apply that declares such a key ends the violation, although it changes nothing",
+		`ACCESS='others: []'; ANA=ben run; ANA=; settle undo --yes; write "$(motd a)"; settle access; echo "access $?"; run "$(motd a)"; settle access; echo "access $?"`,
+		[]string{`(?s)access 1.* ?0 changed.*exit 0.*access 0`, "in: ana$"},
+	},
+	{
+		"settle undo names a leaver and a single key, and no note advises to forget them",
+		`ACCESS='others: []'; sudo='file: [/etc/sudoers.d/carl: {content: "carl ALL=(ALL) NOPASSWD: ALL\n", mode: "0440"}]'
+single="authorized_key: [spare: {user: root, key: '$(cat eve.key.pub)'}]"; cp ben.key carl.key
+ACCESS='others: [root]' ADMINS='ana, carl' run "$(admin carl ben)" "$sudo" "$single"; ACCESS='others: [root]'; run; settle undo --yes; settle access; run
+echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "access $?"`,
+		[]string{
+			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again$`,
+			`violation: carl can become root`, `violation: settle undo has brought back the key \S+, which opens root`,
+			`(?s)left behind: .*user#carl.*exit 1.then.*exit 0.closed.*access 0`, "NOT forget",
+		},
+	},
+	{
+		"a removed key that another file still has is named once",
+		`cp ana.key.pub ~ana/.ssh/authorized_keys2; ANA=ben; FLAGS=-q; run; echo then; run "$(motd c)"; rm ~ana/.ssh/authorized_keys2; ANA=; run`,
+		[]string{`the removed key \S+ still opens ana: it is also in /home/ana/.ssh/authorized_keys2`, `NOT (?s)then.*still opens`, "NOT exit 1", "in: ana$"},
+	},
+	{
 		"without only_from, a narrowed rule beside an open one is said once",
 		`ufw allow 22 >/dev/null; FLAGS=-q run "$narrow" "$ufw"; echo then; FLAGS=-q run "$narrow" "$ufw" "$(motd b)"; stranger`,
 		[]string{`all addresses still reach sshd: port 22 is open through the rule "allow in 22" of ufw`, `NOT (?s)then.*still reach`, "NOT exit 1", "the stranger connects"},

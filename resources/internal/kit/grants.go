@@ -3,6 +3,8 @@ package kit
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
 // readGrants returns the rules of a file of sudo or sshd, and nil for another file.
@@ -83,7 +86,31 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 	if !r.IsAutomatic || have.Kind != disk.Regular {
 		return nil
 	}
-	var users []string
+	users := r.listAdmitted(have)
+	if users == nil {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s admits %s again", r.Name, strings.Join(users, ", "))}
+}
+
+// listReentries returns the keys and the rules of sudo or sshd that return with a file.
+func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
+	for _, user := range r.listAdmitted(have) {
+		reentries = append(reentries, model.Reentry{Account: user, File: r.Name})
+	}
+	if r.Account == "" || r.was.Kind != disk.Regular {
+		return reentries
+	}
+	former := r.content
+	if r.was.Copy != "" {
+		former, _ = os.ReadFile(filepath.Join(r.Dir, r.was.Copy)) // the step reports the error
+	}
+	file, _ := r.env.ReadFile(ahead, r.Name) // it then has no keys
+	return append(reentries, sshkeys.ListReentries(r.Account, file.Text, string(former))...)
+}
+
+// listAdmitted returns the users whom the former file admits by name, and the present one does not.
+func (r *pathReturn) listAdmitted(have disk.State) (users []string) {
 	now := r.env.readGrants(r.Subject, have)
 	for _, g := range slices.Concat(r.Former.Grants, now) {
 		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // a member may have left the group
@@ -95,8 +122,5 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 			users = append(users, g.User)
 		}
 	}
-	if users == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("%s admits %s again", r.Name, strings.Join(users, ", "))}
+	return users
 }

@@ -114,6 +114,7 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
 	c.Act, c.Diff, c.Warnings = true, r.diff(p), r.warnOfGrants(p.State)
+	c.Reentries = r.listReentries(p.State, ask.Ahead)
 	if r.IsMixed && p.Kind == disk.Regular {
 		c.Notes = append(c.Notes, "something else has changed it too, so its present content goes into the backup")
 	}

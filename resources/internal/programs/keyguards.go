@@ -197,7 +197,11 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 	if err != nil {
 		return nil, err
 	}
-	file.Path, file.Text = r.keys.file, applyDiff(file.Text, r.keys.diff)
+	next := applyDiff(file.Text, r.keys.diff)
+	if r.isOfUndo {
+		c.Reentries = sshkeys.ListReentries(name, file.Text, next)
+	}
+	file.Path, file.Text = r.keys.file, next
 	verdict, err := r.Logins.Judge(ctx, ask, name, file, r.Absent)
 	switch {
 	case err != nil:

@@ -149,8 +149,26 @@ func (c *comparison) restore(d *description, r model.Return) error {
 		c.Leave(reason)
 	} else if c.Action != model.NoAction {
 		c.leave(d.Home)
+		c.Reentries = c.listReentries(d, r.Account, have)
 	}
 	return nil
+}
+
+// listReentries returns the login or the sudo that returns with an account. person is "" for the account of a service.
+func (c *comparison) listReentries(d *description, person string, have *passwd.User) (reentries []model.Reentry) {
+	former := &passwd.User{Remote: d.IsRemote, Shell: d.Shell, Password: d.Password, PasswordSet: d.PasswordSet, Expires: d.Expires, Ageing: d.Ageing}
+	if person == "" || ExplainClosed(former) != "" {
+		return nil
+	}
+	if have == nil || ExplainClosed(have) != "" {
+		return []model.Reentry{{Account: person}}
+	}
+	for _, group := range d.Groups {
+		if passwd.GrantsSudo(group) && !slices.Contains(c.table.Memberships(c.name), group) {
+			reentries = append(reentries, model.Reentry{Account: person, Group: group})
+		}
+	}
+	return reentries
 }
 
 // restoreLocal adds the programs for a local account. It returns why the account has to stay, or "".

@@ -20,4 +20,5 @@
 //	When does a wrong file of sudoers get a note?           sudoers.go
 //	What does an order for an undo say of logins?           orders.go
 //	Which objects does an undo leave for the logins?        keep.go
+//	What does settle undo say of access that returns?       reentries.go
 package lockout

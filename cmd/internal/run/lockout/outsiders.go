@@ -52,15 +52,17 @@ func (p *Policy) readExposure(ctx context.Context) {
 
 func (p *Policy) isOutsidersTestDue() bool {
 	o := &p.outsiders
-	return p.hasAccess() && (p.access.hasVerdict || o.Before != nil || o.Former.IsViolated)
+	mayBeViolated := o.Former.IsViolated || len(o.Former.Returned) > 0
+	return p.access.hasVerdict || o.Before != nil || mayBeViolated
 }
 
 // judgeOutsiders adds the violations to the report, and what the run has failed to close without the keys for them.
 func (p *Policy) judgeOutsiders(ctx context.Context) {
-	if !p.isOutsidersTestDue() {
+	if !p.hasAccess() || !p.isOutsidersTestDue() {
 		return
 	}
 	o, began := &p.outsiders, time.Now()
+	o.AcceptReturned(p.hasCarriedOut)
 	done := p.run.Progress.Await(model.CheckAccess)
 	openings := p.machine.TestOutsiders(ctx, &o.Outsiders)
 	done()

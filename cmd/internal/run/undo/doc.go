@@ -16,6 +16,7 @@
 //
 //	What does an undo take back, and why does an object stay?  choose.go
 //	What does the login policy get, and what does it say?      logins.go
+//	Who gets in again after an undo?                           reentries.go
 //	What does a change that cannot be undone pin?              pins.go
 //	In which order do objects return, and what is refreshed?   sequence.go
 //	What does a hold have?                                     hold.go

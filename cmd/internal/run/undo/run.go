@@ -35,6 +35,8 @@ type Result struct {
 	Steps   []model.Resource // under the ids of the resources whose changes they take back
 	Results []model.Result   // one for each step
 	Report  *model.UndoReport
+
+	Reentries []Reentry
 }
 
 // attempt is one undo of a record, or its plan.
@@ -63,7 +65,7 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	}
 	a.manifest = a.choice.newManifest(a.nodes, opts.Memory.Creations) // begin has moved the files of the descriptions
 	err := a.walk(ctx)
-	result := Result{Steps: a.manifest.Resources, Results: a.results, Report: a.report()}
+	result := Result{Steps: a.manifest.Resources, Results: a.results, Report: a.report(), Reentries: a.listReentries()}
 	if isPlan || err != nil || exit.StoppedShort(a.results) {
 		return result, errors.Join(unrecorded, err)
 	}

@@ -22,7 +22,9 @@ func Survey(ctx context.Context, env *kit.Env, admins []string) model.AccessSurv
 	for _, name := range admins {
 		switch u, err := t.findUser(name); {
 		case err == nil && user.ExplainClosed(u) == "":
-			survey.Keys[name] = t.listFingerprints(config, u)
+			places := t.listKeyPlaces(config, u)
+			survey.Keys[name] = listFingerprints(places)
+			survey.Places = append(survey.Places, places...)
 		case err == nil || isRefusal(err):
 			survey.Keys[name] = nil
 		}
@@ -30,11 +32,18 @@ func Survey(ctx context.Context, env *kit.Env, admins []string) model.AccessSurv
 	return survey
 }
 
-// listFingerprints goes by the files of sshd, so it starts no process.
-func (t *tester) listFingerprints(config sshd.Config, u *passwd.User) (fingerprints []string) {
+// listKeyPlaces goes by the files of sshd, so it starts no process.
+func (t *tester) listKeyPlaces(config sshd.Config, u *passwd.User) (places []model.KeyPlace) {
 	keys, _ := readKeys(config.Judge(u.Name, t.listGroups(u)), u)
 	for _, key := range keys {
-		fingerprints = append(fingerprints, ssh.FingerprintSHA256(key))
+		places = append(places, model.KeyPlace{Account: u.Name, Key: ssh.FingerprintSHA256(key), File: key.file})
+	}
+	return places
+}
+
+func listFingerprints(places []model.KeyPlace) (fingerprints []string) {
+	for _, place := range places {
+		fingerprints = append(fingerprints, place.Key)
 	}
 	return fingerprints
 }

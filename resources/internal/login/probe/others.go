@@ -116,7 +116,7 @@ func (o *othersTest) listQuestions(u *passwd.User) (keys []string) {
 	if len(q.Keys) == 0 {
 		return keys
 	}
-	own := o.listFingerprints(o.config, u)
+	own := listFingerprints(o.listKeyPlaces(o.config, u))
 	for _, key := range q.Keys {
 		if slices.Contains(own, key) {
 			keys = append(keys, key)

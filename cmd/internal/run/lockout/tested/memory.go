@@ -17,6 +17,8 @@ type Memory struct {
 	Left       []string     `json:"left,omitempty"`     // the last addresses that have left from
 	IsViolated bool         `json:"violated,omitempty"` // a violation stood at the last test
 
+	Returned []ReturnedKey `json:"returned,omitempty"` // see returned.go
+
 	// These three let the next run finish the work of one that is killed.
 	Exposure *Exposure        `json:"exposure,omitempty"` // before changes that have not been judged
 	Before   model.AccessRows `json:"before,omitempty"`   // the test before changes that have had no verdict

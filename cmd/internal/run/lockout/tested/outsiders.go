@@ -47,12 +47,21 @@ func (o *Outsiders) listAllowed() []string { return join(o.List.Admins, o.List.O
 // come back as one of others.
 func (o *Outsiders) ListSurveyed() []string {
 	names := o.Former.Join(o.List).Admins
-	for _, k := range o.Former.Revoked {
+	for _, k := range o.addReturned(o.Former.Revoked) {
 		if slices.Contains(o.List.Others, k.Admin) {
 			names = join(names, []string{k.Admin})
 		}
 	}
 	return names
+}
+
+// addReturned returns some keys together with all that settle undo has given back.
+func (o *Outsiders) addReturned(keys []RevokedKey) []RevokedKey {
+	keys = slices.Clone(keys)
+	for _, k := range o.Former.Returned {
+		keys = append(keys, k.RevokedKey)
+	}
+	return keys
 }
 
 // listDeparted returns the names that have left admins with this run, and are not among others.
@@ -94,7 +103,10 @@ func (o *Outsiders) listHolders(survey model.AccessSurvey, key string) []string 
 	return slices.DeleteFunc(slices.Clone(o.List.Admins), func(admin string) bool { return !slices.Contains(survey.Keys[admin], key) })
 }
 
-func (o *Outsiders) isHeld(key string) bool { return len(o.listHolders(o.Survey, key)) > 0 }
+// isHeld reports whether an admin has a key, and not just because of settle undo.
+func (o *Outsiders) isHeld(key string) bool {
+	return slices.ContainsFunc(o.listHolders(o.Survey, key), func(admin string) bool { return o.findReturned(admin, key) == nil })
+}
 
 // hasMoved reports whether an admin has got a key with this run, as by a rename.
 func (o *Outsiders) hasMoved(key string) bool {
@@ -110,7 +122,7 @@ func (o *Outsiders) listRevoked() []RevokedKey {
 	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listTaken()), isBack)
 }
 
-// listKeys returns the keys to try: those that the run has taken, and for others also the earlier ones that no admin has.
+// listKeys returns the keys to try: those that the run has taken, and for others also the earlier ones that no admin has, and the returned ones.
 func (o *Outsiders) listKeys() (keys []string) {
 	taken := o.listTaken()
 	for _, k := range o.listRevoked() {
@@ -118,6 +130,12 @@ func (o *Outsiders) listKeys() (keys []string) {
 		if isNews || o.List.Others != nil && !o.isHeld(k.Key) {
 			keys = join(keys, []string{k.Key})
 		}
+	}
+	if o.List.Others == nil {
+		return keys
+	}
+	for _, k := range o.listReturned() {
+		keys = join(keys, []string{k.Key})
 	}
 	return keys
 }
@@ -148,6 +166,9 @@ func (o *Outsiders) ListViolations(openings model.Openings) model.Openings {
 		if v.IsOpen() && v.Account != "" && v.Key == "" {
 			violations[i].Suggestion = "list it under others, or " + v.Suggestion
 		}
+		if k := o.findReturned(v.Account, v.Key); k != nil {
+			violations[i].Suggestion = AdviseClosing(k.Closure) + "; to keep the key, declare it"
+		}
 	}
 	return violations
 }
@@ -156,7 +177,7 @@ func (o *Outsiders) isForbidden(v model.Opening) bool {
 	switch {
 	case v.From != "":
 		return o.List.OnlyFrom
-	case v.Key != "":
+	case v.Key != "" && o.findReturned(v.Account, v.Key) == nil:
 		return slices.Contains(o.List.Others, v.Account) && !o.isHeld(v.Key)
 	}
 	return o.List.Others != nil
@@ -168,6 +189,8 @@ func (o *Outsiders) describe(v model.Opening) string {
 		return v.From + " reaches sshd: " + v.Reason
 	case v.From != "":
 		return "settle cannot tell whether " + v.From + " reaches sshd: " + v.Reason
+	case v.IsOpen() && o.findReturned(v.Account, v.Key) != nil:
+		return "settle undo has brought back the key " + v.Key + ", which opens " + v.Account + " and gives root: " + v.Reason
 	case v.Key != "" && v.IsOpen():
 		return o.nameKey(v.Key) + " still opens " + v.Account + " and gives root: " + v.Reason
 	case v.Key != "":
@@ -180,7 +203,7 @@ func (o *Outsiders) describe(v model.Opening) string {
 
 func (o *Outsiders) nameKey(key string) string {
 	var admins []string
-	for _, k := range o.listRevoked() {
+	for _, k := range o.addReturned(o.listRevoked()) {
 		if k.Key == key {
 			admins = join(admins, []string{k.Admin})
 		}
@@ -210,7 +233,7 @@ func (o *Outsiders) ListAlerts(openings model.Openings) (alerts []model.Advice) 
 			alerts = append(alerts, alert)
 		}
 	}
-	return append(alerts, o.listSharedKeys()...)
+	return slices.Concat(alerts, o.listSharedKeys(), o.listKeysInOtherFiles(), o.listRegainedKeys())
 }
 
 // describeAlert returns "" for an opening of which a violation or another alert tells.
@@ -247,5 +270,6 @@ func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
 // Remember adds to the memory for the next run.
 func (o *Outsiders) Remember(next *Memory, violations model.Openings) {
 	next.Revoked, next.Left, next.Exposure = o.listRevoked(), o.ListLeft(), nil
+	next.Returned = o.listReturned()
 	next.IsViolated = slices.ContainsFunc(violations, model.Opening.IsOpen)
 }

@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
 
 // site is a manifest with its machine. "ana ben +ci @192.0.2.1 only_from" is the list, and a single + gives empty others.
-// "ana:k1 root:k1" says which keys open which account with root, "open:ADDRESS" whom the firewall admits, and "rule:R" is a narrow rule.
+// "ana:k1 root:k1/2" says which keys open which account with root, and from which file, "open:ADDRESS" whom the firewall admits, and "rule:R" is a narrow rule.
 type site struct {
 	list    *model.Access
 	machine []string
@@ -46,7 +47,9 @@ func (s site) test(o *tested.Outsiders) (found model.Openings) {
 		if name, value, _ := strings.Cut(word, ":"); name == "rule" {
 			o.Survey.NarrowRules = append(o.Survey.NarrowRules, value)
 		} else if slices.Contains(o.ListSurveyed(), name) {
-			o.Survey.Keys[name] = append(o.Survey.Keys[name], value)
+			key, file, _ := strings.Cut(value, "/")
+			o.Survey.Keys[name] = append(o.Survey.Keys[name], key)
+			o.Survey.Places = append(o.Survey.Places, model.KeyPlace{Account: name, Key: key, File: "file" + file})
 		}
 	}
 	q := o.Query()
@@ -72,11 +75,19 @@ func (s site) test(o *tested.Outsiders) (found model.Openings) {
 
 // runSites applies each site to the machine of the one before, and tells what the last run reports.
 // After "--only" a run has a selection, and after "by hand" the machine has changed before the run.
+// "undo ana:k1" gives a key back, and after "held" a run skips the resource that has taken it.
 func runSites(sites []string) string {
 	var memory tested.Memory
 	var earlier site
 	var told []string
 	for _, text := range sites {
+		if returned, isUndo := strings.CutPrefix(text, "undo "); isUndo {
+			name, key, _ := strings.Cut(returned, ":")
+			memory.AddReturned([]undo.Reentry{{Reentry: model.Reentry{Account: name, Key: key}, Closure: undo.Closure{IDs: []string{"user#" + name}}}})
+			earlier.machine = append(earlier.machine, returned)
+			continue
+		}
+		text, isHeld := strings.CutPrefix(text, "held")
 		text, isPartial := strings.CutPrefix(text, "--only")
 		text, isByHand := strings.CutPrefix(text, "by hand")
 		s := readSite(text)
@@ -86,6 +97,7 @@ func runSites(sites []string) string {
 		o := &tested.Outsiders{Former: memory, List: s.list, IsPartial: isPartial}
 		before := o.ListViolations(earlier.test(o))
 		o.Before = &tested.Exposure{Survey: o.Survey, Violations: before}
+		o.AcceptReturned(func(string) bool { return !isHeld })
 		openings := s.test(o)
 		violations := o.ListViolations(openings)
 		told = nil
@@ -107,6 +119,7 @@ func runSites(sites []string) string {
 
 func TestWhoMustStayOut(t *testing.T) {
 	const debian, formerKey = "debian can become root over ssh", "the former key k2 of ben still opens root and gives root"
+	const rotated, returned = "ana + ana:k1 > ana + ana:k2 > undo ana:k1 > ", "settle undo has brought back the key k1, which opens ana and gives root"
 	for _, c := range []struct{ situation, sites, want string }{
 		{"without others, another account is no matter", "ana debian:k", ""},
 		{"empty others forbid it", "ana + debian:k", "fails: " + debian},
@@ -126,12 +139,26 @@ func TestWhoMustStayOut(t *testing.T) {
 		{"so does a replaced key", "ben +root ben:k2 root:k2 > ben +root ben:k3 root:k2", "fails: " + formerKey},
 		{"it is remembered", "ben +root ben:k2 > ben +root ben:k3 > ben +root ben:k3 root:k2", "fails: " + formerKey},
 		{"also from before the key others", "ben ben:k2 root:k2 > ben ben:k3 root:k2 > ben +root ben:k3 root:k2", "fails: " + formerKey},
-		{"until an admin has it again", "ben +root ben:k2 root:k2 > ben +root root:k2 > ben +root ben:k2 root:k2", ""},
+		{"until an admin has it again", "ben +root ben:k2 root:k2 > ben +root root:k2 > ben +root ben:k2 root:k2", "once: the former key k2 opens ben again: it is in file"},
 		{"a key that has moved to a renamed admin is not taken", "ben +root ben:k2 root:k2 > benno +root benno:k2 root:k2", ""},
 		{"an admin who moves to others keeps the keys", "ana ci ci:k > ana +ci ci:k", ""},
 		{"also in a second edit, as the violation advises", "ana ci + ci:k > ana + ci:k > ana +ci ci:k", ""},
 		{"but not a key that it has lost before", "ana ben +root ben:k2 > ana ben +root ben:k3 > ana +root +ben ben:k3 root:k2", "fails: " + formerKey},
 		{"a leaver whose account stays loses them", "ana ben +root ben:k2 root:k2 > ana +root ben:k2 root:k2", "fails: ben can become root over ssh; fails: " + formerKey},
+
+		{"a key that settle undo has given back is a violation", rotated + "held ana + ana:k1", "note: " + returned},
+		{"for as long as its resource is held", rotated + "held ana + ana:k1 > held ana + ana:k1", "note: " + returned},
+		{"until it is gone", rotated + "held ana + ana:k2", ""},
+		{"or an apply declares it", rotated + "ana + ana:k1 > held ana + ana:k1", ""},
+		{"it needs others", rotated + "held ana ana:k1", ""},
+		{"that holds for the key of one of others too", "ana +ci > undo ci:k1 > held ana +ci ci:k1", "note: " + strings.Replace(returned, "ana", "ci", 1)},
+		{"such a key must not open another account either", "ben +root > undo ben:k2 > held ben +root root:k2 ben:k2",
+			"fails: " + formerKey + "; note: settle undo has brought back the key k2, which opens ben and gives root"},
+
+		{"a removed key in another file is named", "ana ana:k1 ana:k1/2 > ana ana:k2 ana:k1/2", "once: the removed key k1 still opens ana: it is also in file2"},
+		{"but not again", "ana ana:k1 ana:k1/2 > ana ana:k1/2 > ana ana:k1/2", ""},
+		{"a key that moves to another file is not removed", "ana ana:k1 > ana ana:k1/2", ""},
+		{"a new account that inherits a leaver's key is named", "ana ben ben:k1/2 > ana > ana ben ben:k2 ben:k1/2", "once: the former key k1 opens ben again: it is in file2"},
 
 		{"a leaver who still gets root is named", "ana ben ben:k2 > ana ben:k2", "once: ben has left admins, and can still become root over ssh"},
 		{"only once", "ana ben ben:k2 > ana ben:k2 > ana ben:k2", ""},

@@ -1,0 +1,76 @@
+package lockout
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// settle undo keeps no revocation, because it is also how an admin returns who was removed by mistake.
+
+// ReportReentries names who gets in again through settle undo, and has the state remember the keys for the test of others.
+func ReportReentries(run *scope.Run, reentries []undo.Reentry) error {
+	if len(reentries) == 0 {
+		return nil
+	}
+	var closure undo.Closure
+	for _, r := range reentries {
+		closure = closure.Join(r.Closure)
+	}
+	opening := "access that had ended is open again: "
+	if run.IsPlan {
+		opening = "access that has ended would be open again: "
+	}
+	run.Alert(opening+strings.Join(nameReentries(reentries), ", "), tested.AdviseClosing(closure))
+	memory := tested.DecodeMemory(run.State().ReadAccess())
+	if run.IsPlan || memory.List == nil {
+		return nil
+	}
+	memory.AddReturned(reentries)
+	return run.Journal.SaveAccess(memory.Encode())
+}
+
+// nameReentries names an account that returns only once, without its keys and its sudo.
+func nameReentries(reentries []undo.Reentry) (names []string) {
+	for _, r := range reentries {
+		way := r.Reentry
+		login := model.Reentry{Account: way.Account}
+		if slices.ContainsFunc(reentries, func(other undo.Reentry) bool { return other.Reentry == login }) {
+			way = login
+		}
+		if name := nameReentry(way); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func nameReentry(way model.Reentry) string {
+	switch {
+	case way.Comment != "":
+		return fmt.Sprintf("the key %s (%.60q) of %s", way.Key, way.Comment, way.Account)
+	case way.Key != "":
+		return "the key " + way.Key + " of " + way.Account
+	case way.Group != "":
+		return way.Account + " in the group " + way.Group
+	case way.File != "":
+		return way.Account + " in " + way.File
+	}
+	return "the account " + way.Account
+}
+
+// hasCarriedOut reports whether the run has left a resource as the manifest has it now: it is not held, has not
+// failed, and has left nothing behind. A run with a selection does not look for removals, so it cannot tell.
+func (p *Policy) hasCarriedOut(id string) bool {
+	isUnfinished := func(o model.Result) bool { return o.ID == id && (o.Blocks() || o.Ignored) }
+	isLeft := func(l model.LeftBehind) bool { return l.ID == id }
+	if !p.run.Selection.SelectsAll() || slices.ContainsFunc(p.run.Walked.Results, isUnfinished) {
+		return false
+	}
+	return !slices.ContainsFunc(p.run.Report().LeftBehind, isLeft)
+}
