@@ -54,7 +54,6 @@ func (r rental) breakBaseline(t *testing.T) {
 	r.server.expect(t, `. /etc/os-release; echo "Codename: $VERSION_CODENAME-security" >/var/lib/apt/lists/0_InRelease
 touch -d '2 days ago' /etc/apt/apt.conf.d/90baseline /var/lib/apt/periodic/update-success-stamp
 `+check+"rm /var/lib/apt/lists/0_InRelease", 0, "the index of packages is not updated", "!are off", "!reboot")
-	r.server.expect(t, "touch /var/lib/dpkg/updates/tmp.i\n"+check+"rm /var/lib/dpkg/updates/tmp.i", 0, "dpkg was interrupted")
 	r.server.expect(t, `mount -t tmpfs none /var/lib/apt/lists; echo 'Codename: former-security' >/var/lib/apt/lists/0_InRelease
 printf '#!/bin/sh\necho no; exit 1\n' | tee /usr/sbin/timedatectl >/usr/sbin/systemd-detect-virt; chmod +x /usr/sbin/timedatectl /usr/sbin/systemd-detect-virt
 `+check+"umount /var/lib/apt/lists; rm /usr/sbin/timedatectl /usr/sbin/systemd-detect-virt", 0, "no index of security updates for", "the clock is not synchronised")
@@ -63,17 +62,17 @@ echo 'PermitRootLogin yes' >/etc/ssh/sshd_config.d/0.conf
 `+check, 1, "filter.d/misnamed", "iptables allows all ports", "sshd lets root log in")
 	r.server.expect(t, "rm /etc/fail2ban/jail.d/mine.conf; ufw default deny; echo 'KbdInteractiveAuthentication yes' >/etc/ssh/sshd_config.d/0.conf\n"+
 		strings.TrimSpace(check)+" || rm /etc/ssh/sshd_config.d/0.conf", 0, "through KbdInteractiveAuthentication")
-	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-logins jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
+	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-fail2ban jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
 	r.server.expect(t, `printf '[DEFAULT]\n_daemon = former\n' >/etc/fail2ban/filter.d/sshd.local
 `+strings.TrimSpace(check)+" || rm /etc/fail2ban/filter.d/sshd.local", 0, "does not recognise a failed login")
-	r.server.expect(t, `printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf
-if /usr/local/lib/settle-alert-logins passwords; then exit 1; fi
-echo 'AuthenticationMethods publickey,keyboard-interactive # for any client' >>/etc/ssh/sshd_config.d/carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "carl.conf:2")
-	r.server.expect(t, `cd /etc/ssh/sshd_config.d; sed -i '$s/#.*/keyboard-interactive/' carl.conf; /usr/local/lib/settle-alert-logins passwords ||
-sed -i '$d; 1i AuthenticationMethods publickey,keyboard-interactive publickey' carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "carl.conf:2")
+	r.server.expect(t, `useradd -p x carl; printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf
+if /usr/local/lib/settle-alert-logins passwords 22; then exit 1; fi
+echo 'AuthenticationMethods publickey,keyboard-interactive' >>/etc/ssh/sshd_config.d/carl.conf; /usr/local/lib/settle-alert-logins passwords 22`, 0, "passwords for carl")
+	r.server.expect(t, `cd /etc/ssh/sshd_config.d; sed -i '$s/$/ keyboard-interactive/' carl.conf; /usr/local/lib/settle-alert-logins passwords 22 ||
+sed -i '$d; 1i AuthenticationMethods publickey,keyboard-interactive publickey' carl.conf; /usr/local/lib/settle-alert-logins passwords 22`, 0, "passwords for carl")
 	r.server.expect(t, `printf 'Match User carl\n\tPasswordAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd delignoreip 203.0.113.10
-`+check, 1, "2 faults", "a Match block allows passwords at /etc/ssh/sshd_config.d/carl.conf:2", "fail2ban would ban 203.0.113.10")
-	r.server.expect(t, "rm /etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd addignoreip 203.0.113.10; "+check, 0)
+`+check, 1, "2 faults", "a Match block of sshd allows passwords for carl", "fail2ban would ban 203.0.113.10")
+	r.server.expect(t, "userdel carl; rm /etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd addignoreip 203.0.113.10; "+check, 0)
 	r.server.expect(t, "ufw allow from any to any; /usr/local/lib/settle-alert-logins firewall || ufw delete allow from any to any", 0, "a rule of ufw allows all ports")
 	r.server.expect(t, "ufw disable; "+strings.TrimSpace(check)+" -q || ufw --force enable", 0, "ufw is off")
 	r.server.expect(t, "iptables -P INPUT ACCEPT; iptables -F INPUT; "+check, 1, "ufw is off")

@@ -34,5 +34,11 @@ settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "
 	p.expect(t, `wg set wg0 peer "$(wg show wg0 peers)" allowed-ips 10.8.0.9/32; settle check --limit web1; settle apply --limit web1; `+query, 0,
 		"no tunnel takes the packets for 10.8.0.2", "restore-peers", "database")
 	p.expect(t, "ip route add 10.8.0.2 dev lo; settle check --limit web1; ip route del 10.8.0.2", 0, "the route to 10.8.0.2 does not lead into wg0")
+	p.expect(t, `systemctl stop wireguard-wg0
+python3 -c 'import socket, subprocess
+with socket.socket(type=socket.SOCK_DGRAM) as taken:
+    taken.bind(("127.0.0.1", 51820))
+    subprocess.run(["/usr/local/lib/settle-alert-wireguard", "port", "wg0", "51820"])'
+systemctl start wireguard-wg0`, 0, "wg0 cannot listen, because python3 (pid ")
 	p.expect(t, "wg-quick down /etc/wireguard/mesh/wg0.conf; settle apply --limit web1; "+query, 0, "started", "database")
 }

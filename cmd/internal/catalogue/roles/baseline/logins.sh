@@ -1,66 +1,112 @@
-#!/bin/sh
-# Fails when a defence against strangers is not in force. $1 names it.
+#!/bin/bash
+# The checks and alerts for the firewall and sshd. $1 names the question.
+# On a fault, the script prints what to do, and exits 1.
 set -eu
 export LC_ALL=C
+declare -A sshd # its settings, in lower case
+
+fail() {
+  echo "$*"
+  exit 1
+}
+
+ufw_is_on() {
+  # After iptables -F, ufw still calls itself active.
+  /usr/sbin/iptables -w -S INPUT | grep -q ufw-before-input || return 1
+  /usr/sbin/ufw status | grep -qx 'Status: active'
+}
+
+test_firewall() {
+  ufw_is_on || fail "ufw is off; run settle apply"
+  for tables in iptables ip6tables; do
+    rules=$(/usr/sbin/$tables -w -S 2>/dev/null) || continue # the kernel may lack IPv6
+    if echo "$rules" | grep -qxE -e '-A ufw6?-user-input -j ACCEPT'; then
+      fail "a rule of ufw allows all ports; see ufw status numbered, and delete it"
+    fi
+    if echo "$rules" | grep -qx -e '-P INPUT ACCEPT'; then
+      fail "$tables allows all ports; run ufw reload, and settle apply"
+    fi
+  done
+}
+
+# ask_sshd CONNECTION gets the settings that sshd would use for a connection, such as lport=22,user=ana.
+ask_sshd() {
+  answer=$(/usr/sbin/sshd -T -C "$1") || return
+  while read -r key value; do
+    sshd[$key]=$value
+  done <<<"${answer,,}"
+}
+
+# A question is only a second factor, unless a list of AuthenticationMethods has it alone.
+question_is_enough() {
+  alone=' (any|keyboard-interactive[^, ]*) '
+  [[ ${sshd[kbdinteractiveauthentication]} == yes && " ${sshd[authenticationmethods]} " =~ $alone ]]
+}
+
+takes_passwords() {
+  [ "${sshd[passwordauthentication]}" = yes ] || question_is_enough
+}
+
+test_keys_only() {
+  port=$1
+  root_login=$2
+  advice="see whether /etc/ssh/sshd_config includes sshd_config.d first, and the files there"
+  ask_sshd "lport=$port"
+  if [ "${sshd[passwordauthentication]}" = yes ]; then
+    fail "sshd does not refuse passwords; $advice"
+  fi
+  if question_is_enough; then
+    fail "sshd asks for passwords through KbdInteractiveAuthentication; $advice"
+  fi
+  if [ "$root_login" != true ] && [ "${sshd[permitrootlogin]}" != no ]; then
+    fail "sshd lets root log in; $advice"
+  fi
+}
+
+# A locked account has "!" or "*" in place of a password.
+list_accounts_with_password() {
+  getent shadow | grep -v '^[^:]*:[!*]' | cut -d: -f1
+}
+
+# Asks sshd how it would treat a stranger who knows the password of an account.
+test_passwords() {
+  port=$1
+  # The check keys_only tells of a fault that concerns all accounts.
+  ask_sshd "lport=$port" 2>/dev/null || return 0
+  if takes_passwords; then
+    return 0
+  fi
+  for account in $(list_accounts_with_password); do
+    ask_sshd "lport=$port,user=$account,addr=192.0.2.1,host=192.0.2.1"
+    if takes_passwords; then
+      fail "a Match block of sshd allows passwords for $account;" \
+        "correct it and run systemctl reload ssh, or give baseline match_passwords: true"
+    fi
+  done
+}
+
+# Prints a process that listens on a TCP port. systemd, with the pid 1, may do so for sshd.
+find_listener() {
+  ss -Hltnp "sport = :$1" |
+    grep -v ',pid=1,' |
+    sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/\1 (pid \2)/p' |
+    head -n 1
+}
+
+test_port() {
+  port=$1
+  if systemctl -q is-active ssh; then
+    return 0
+  fi
+  listener=$(find_listener "$port")
+  if [ -n "$listener" ]; then
+    fail "sshd cannot start, because $listener has port $port; stop that program, or change ssh_port"
+  fi
+}
 
 case $1 in
-firewall)
-  # After iptables -F, ufw still calls itself active.
-  if ! /usr/sbin/iptables -w -S INPUT | grep -q ufw-before-input || ! /usr/sbin/ufw status | grep -qx 'Status: active'; then
-    echo "ufw is off; run settle apply" && exit 1
-  fi
-  for tables in iptables ip6tables; do
-    rules=$(/usr/sbin/$tables -w -S 2>/dev/null) || continue
-    ! echo "$rules" | grep -qxE -e '-A ufw6?-user-input -j ACCEPT' || ! echo "a rule of ufw allows all ports; see ufw status numbered, and delete it" || exit
-    ! echo "$rules" | grep -qx -e '-P INPUT ACCEPT' || ! echo "$tables allows all ports; run ufw reload, and settle apply" || exit
-  done
-  ;;
-jails)
-  error=$(fail2ban-client -d 2>&1 >/dev/null | sed -n 's/.*ERROR *//p' | head -n 1)
-  [ -z "$error" ] || ! echo "fail2ban cannot use a jail: $error" || exit
-  # Other actions, such as a mail, do not ban.
-  failed=$(grep -sE ' Starting Fail2ban v| Failed to execute ban jail .* action .(iptables|nftables|ufw)' /var/log/fail2ban.log | tail -n 1)
-  ! echo "$failed" | grep -q Failed || ! echo "fail2ban could not ban an address; see /var/log/fail2ban.log, and after the repair restart fail2ban" || exit
-  ! /usr/sbin/sshd -T 2>/dev/null | grep -qxE 'loglevel (SILENT|QUIET|FATAL|ERROR)' || ! echo "sshd logs no failed login for fail2ban; raise its LogLevel to INFO" || exit
-  # An edited filter outlasts an upgrade, after which sshd may log under another name.
-  [ -x /usr/lib/openssh/sshd-session ] && daemon=sshd-session || daemon=sshd
-  fail2ban-regex -o ip "Jan 1 00:00:00 host ${daemon}[1]: Invalid user a from 192.0.2.1 port 1" sshd 2>/dev/null | grep -qx 192.0.2.1 ||
-    ! echo "fail2ban does not recognise a failed login; see the files sshd.* in /etc/fail2ban/filter.d"
-  ;;
-passwords)
-  global=$(/usr/sbin/sshd -T 2>/dev/null | grep ^authenticationmethods) || :
-  # sshd -T evaluates a block only for one user and address. The debug output names the files that it reads.
-  # shellcheck disable=SC2016 # $0 is awk's
-  /usr/sbin/sshd -T -dd 2>&1 >/dev/null | tr -d '\r' | sed -n 's/^debug2: load_server_config: filename //p' | sort -u | xargs -r -d '\n' awk -v global="$global" '
-    function tell(place) {
-      print "a Match block allows passwords at " place "; delete that line and run systemctl reload ssh, or give baseline match_passwords: true"
-      has_told = 1
-      exit 1
-    }
-    # The questions of a block are a second factor, unless a list of AuthenticationMethods has them alone.
-    function end_block() {
-      if (asks && (methods ? methods : global) ~ /[ \t="](any|keyboard-interactive[^, \t]*)(["\r \t]|$)/) tell(asks)
-      asks = methods = ""
-    }
-    FNR == 1 { end_block(); is_in_block = 0 }
-    { line = tolower($0) }
-    line ~ /^[ \t]*match[ \t=]/ { end_block(); is_in_block = 1 }
-    !is_in_block { next }
-    line ~ /^[ \t]*passwordauthentication[ \t=]+"?yes/ { tell(FILENAME ":" FNR) }
-    line ~ /^[ \t]*(kbdinteractive|challengeresponse)authentication[ \t=]+"?yes/ { asks = FILENAME ":" FNR }
-    line ~ /^[ \t]*authenticationmethods[ \t=]/ { methods = line; sub(/[ \t]#.*/, "", methods) }
-    END { if (!has_told) end_block() }' || exit 1
-  ;;
-never_ban)
-  shift
-  spared=$(fail2ban-client get sshd ignoreip 2>/dev/null) || exit 0 # the check of fail2ban tells of that
-  # fail2ban prints an address in its own form.
-  python3 -I - "$spared" "$@" <<'END'
-import ipaddress, sys
-for address in sys.argv[2:]:
-    network = ipaddress.ip_network(address, strict=False)
-    if network.prefixlen and not {str(network), str(network.network_address)} & set(sys.argv[1].split()):
-        sys.exit(f"fail2ban would ban {address}; see grep -r ^ignoreip /etc/fail2ban, and delete the line that overrides baseline.local")
-END
-  ;;
+firewall) test_firewall ;;
+keys_only) test_keys_only "$2" "$3" ;;
+passwords) test_passwords "$2" ;;
+port) test_port "$2" ;;
 esac

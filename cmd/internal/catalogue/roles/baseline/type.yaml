@@ -3,22 +3,20 @@ description: |
   a hardened server: admins with keys and sudo, sshd without passwords, a firewall, automatic updates, fail2ban and time
 
   The firewall, ufw, closes every port but that of sshd and those of each ufw_rule. On a server that is in use,
-  declare these rules first. A rule that was added by hand remains in force, and is a fault only if it allows every packet; "settle capture" lists such rules.
-  "settle help new-server" is the guide.
-  With IPV6=no in /etc/default/ufw, all ports are closed over IPv6. fail2ban counts unknown names and wrong passwords. Wrong keys count only when one login offers six.
-  It reads them from the journal, and no check notices that journald stores nothing, as with Storage=none.
+  declare these rules first. A rule that was added by hand remains in force; "settle capture" lists such rules.
+  fail2ban bans an address that tries unknown names or wrong passwords. "settle help new-server" is the guide.
 
-  A package that is pinned, or comes from backports or another repository, gets no updates, and usually no alert. A running program uses an updated library only after a restart.
-  An update keeps a configuration file that you have edited, and stores the package's new version beside it as NAME.dpkg-dist.
-  apt does not ask about such a file, also when you run it by hand.
+  A package that is pinned, or comes from backports or another repository, gets no automatic updates.
+  A running program uses an updated library only after a restart. apt keeps a configuration file that you have edited
+  without asking, and stores the package's new version beside it as NAME.dpkg-dist.
 
   If you delete the role from the manifest, pruning removes the admins' accounts, fail2ban and the automatic updates.
   The apply exits 1 when it tries to remove your own account. To keep the accounts, declare each admin as a user
   with ssh_keys in the same edit. The settings of sshd and sudo are kept, and the firewall remains on.
 
-  "settle check" finds a fault when the firewall is off or open, a Match block of sshd allows passwords, or fail2ban skips a jail, misses a failed login, cannot ban or lacks an address of never_ban;
-  when timedatectl, which needs dbus, says for a day that the clock is not synchronised; when for three days a security update waits, the index is not updated or
-  automatic updates are off; and when /run/reboot-required has asked for a reboot for a week. If only the source of security updates is out of reach, that shows once its index expires, after about eight days.
+  "settle check" finds a fault when the firewall is off or open, sshd takes a password, or fail2ban does not work.
+  It also finds a clock that has not been synchronised for a day, security updates that have not worked
+  for three days, and a reboot that has been due for a week.
 
   The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
@@ -31,16 +29,24 @@ vars:
   admins:
     type: map
     required: true
-    description: each admin's name with a public key or a list of keys. The account has exactly these keys, and sudo without a password
+    description: >-
+      each admin's name with a public key or a list of keys.
+      The account has exactly these keys, and sudo without a password
   root_login:
     default: true
-    description: false ends root's logins over ssh; a run as root then needs --next-login ADMIN@. A Match block wins over it. true leaves PermitRootLogin as it is
+    description: >-
+      false ends root's logins over ssh; a run as root then needs --next-login ADMIN@. A Match block wins over it.
+      true leaves PermitRootLogin as it is
   match_passwords:
     default: false
-    description: true says that a Match block of sshd allows passwords on purpose, as for users of sftp. Such a block wins over the role's setting
+    description: >-
+      true says that a Match block of sshd allows passwords on purpose, as for users of sftp.
+      Such a block wins over the role's setting
   ssh_port:
     default: 22
-    description: the port of sshd. Name the port that sshd has already, or move sshd with --next-login :PORT. A ban of fail2ban closes no other port
+    description: >-
+      the port of sshd. Name the port that sshd has already, or move sshd with --next-login :PORT.
+      A ban of fail2ban closes no other port
   ssh_from:
     type: list
     default: [any]
@@ -53,11 +59,15 @@ vars:
     type: list
     default: []
     pattern: '^([0-9]{1,3}(\.[0-9]{1,3}){3}|[0-9a-fA-F]*:[0-9a-fA-F:]+)(/[0-9]{1,3})?$'
-    description: the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either. The list replaces ignoreip under [DEFAULT] in jail.local
+    description: >-
+      the admins' addresses and networks, which fail2ban does not ban. Those in ssh_from are not banned either.
+      The list replaces ignoreip under [DEFAULT] in jail.local
   reboot_at:
     type: string
     pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$'
-    description: the time, such as "04:30", at which the server reboots after an update that needs a reboot. By default it does not reboot
+    description: >-
+      the time, such as "04:30", at which the server reboots after an update that needs a reboot.
+      By default it does not reboot
   ensure: {enum: [present], description: "to remove the role, delete it from the manifest and prune"}
 check:
   - that: host.family != "rhel" && host.family != "suse"
@@ -68,20 +78,14 @@ check:
     message: an admin is an account other than root, with a name in lower case such as ana
   - {that: var.ssh_port >= 1 && var.ssh_port <= 65535, message: a port is 1 to 65535}
   - {that: len(var.ssh_from) > 0, message: "nobody could reach sshd; name an address, or any"}
+# The resources below install the scripts of these checks and alerts.
 checks:
   keys_only:
-    command:
-      - sh
-      - -ec
-      - |
-        settings=$(/usr/sbin/sshd -T -C "lport=$0")
-        has() { echo "$settings" | grep -Eqix "$1"; }
-        fail() { echo "sshd $1; see whether /etc/ssh/sshd_config includes sshd_config.d first, and the files there"; exit 1; }
-        has "passwordauthentication no" || fail "does not refuse passwords"
-        has "kbdinteractiveauthentication no" || ! has "authenticationmethods.* (any|keyboard-interactive[^, ]*)( .*)?" || fail "asks for passwords through KbdInteractiveAuthentication"
-        [ "$1" = true ] || has "permitrootlogin no" || fail "lets root log in"
-      - ${var.ssh_port}
-      - ${var.root_login}
+    command: [/usr/local/lib/settle-alert-logins, keys_only, "${var.ssh_port}", "${var.root_login}"]
+    covers: [file#sshd, service#ssh]
+  port:
+    command: [/usr/local/lib/settle-alert-logins, port, "${var.ssh_port}"]
+    patience: 0
     covers: [file#sshd, service#ssh]
   fail2ban: {command: fail2ban-client status sshd, patience: 30s, covers: service#fail2ban}
 alerts:
@@ -90,17 +94,17 @@ alerts:
     covers: []
   passwords:
     when: not var.match_passwords
-    command: [/usr/local/lib/settle-alert-logins, passwords]
+    command: [/usr/local/lib/settle-alert-logins, passwords, "${var.ssh_port}"]
     covers: []
   never_ban:
     when: len(var.never_ban) > 0
-    command: ${concat(["/usr/local/lib/settle-alert-logins", "never_ban"], var.never_ban)}
+    command: ${concat(["/usr/local/lib/settle-alert-fail2ban", "never_ban"], var.never_ban)}
     covers: []
   jails:
-    command: [/usr/local/lib/settle-alert-logins, jails]
+    command: [/usr/local/lib/settle-alert-fail2ban, jails]
     covers: service#fail2ban
   clock:
-    command: [sh, -c, 'systemd-detect-virt -qc || test "$(timedatectl show --value -p NTPSynchronized)" != no || ! echo "the clock is not synchronised; see timedatectl"']
+    command: [/usr/local/lib/settle-alert-baseline, clock]
     for: 1d
     covers: []
   index:
@@ -112,7 +116,7 @@ alerts:
     for: 3d
     covers: service#apt-daily-upgrade.timer
   reboot:
-    command: [sh, -c, 'test ! -e /run/reboot-required || ! echo an update needs a reboot']
+    command: [/usr/local/lib/settle-alert-baseline, reboot]
     for: 7d
     covers: []
 resources:
@@ -129,7 +133,11 @@ resources:
 
   # The admins get in before sshd closes any other way.
   - user:
-      - ${each.key}: {for_each: "${var.admins}", shell: /bin/bash, ssh_keys: "${flatten([each.value])}", before: file#sshd}
+      - ${each.key}:
+          for_each: ${var.admins}
+          shell: /bin/bash
+          ssh_keys: ${flatten([each.value])}
+          before: file#sshd
   - file:
       - sudoers:
           path: /etc/sudoers.d/baseline
@@ -140,7 +148,8 @@ resources:
           keep: true
           require: package#sudo
       - sshd:
-          path: /etc/ssh/sshd_config.d/00-baseline.conf # sshd takes the first value, so this file wins over 50-cloud-init.conf
+          # sshd takes the first value, so this file wins over 50-cloud-init.conf.
+          path: /etc/ssh/sshd_config.d/00-baseline.conf
           jinja: sshd.j2
           mode: "0644"
           keep: true
@@ -155,8 +164,13 @@ resources:
   - file:
       - alert: {path: /usr/local/lib/settle-alert-baseline, source: updates.sh, mode: "0755"}
       - alert-logins: {path: /usr/local/lib/settle-alert-logins, source: logins.sh, mode: "0755"}
+      - alert-fail2ban: {path: /usr/local/lib/settle-alert-fail2ban, source: fail2ban.py, mode: "0755"}
       - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
-      - updates: {path: /etc/apt/apt.conf.d/90baseline, jinja: updates.j2, mode: "0644", require: package#unattended-upgrades}
+      - updates:
+          path: /etc/apt/apt.conf.d/90baseline
+          jinja: updates.j2
+          mode: "0644"
+          require: package#unattended-upgrades
   - service:
       - fail2ban: {enable: true, require: package#python3-systemd, subscribe: file#jail}
       - apt-daily.timer: {enable: true, steady: 0}

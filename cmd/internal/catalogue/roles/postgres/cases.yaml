@@ -38,6 +38,12 @@
       faults: [alert:postgres#my-notes/tables]
     - do: su - postgres -c "psql -c 'ALTER DATABASE \"my-notes\" RESET ALL'"
       faults: []
+    - do: |
+        cluster=$(ls /etc/postgresql)-main; systemctl stop "postgresql@$cluster"
+        python3 -c 'import socket, subprocess
+        with socket.create_server(("127.0.0.1", 5432)): subprocess.run(["/usr/local/lib/settle-alert-postgres", "port", "my-notes"])' >said
+        systemctl start "postgresql@$cluster"; grep 'because python3 (pid [0-9]*) has port 5432' said
+      faults: []
   pruned: |
     ufw show added | grep 5432 && exit 1
     grep 192.0.2 /etc/postgresql/*/main/pg_hba.conf && exit 1

@@ -2,13 +2,14 @@ edition: 3
 description: |
   a PostgreSQL server with a database, and an account of the same name that owns it
 
-  The output url is what an application needs, as in DATABASE_URL: ${output.postgres.shop.url}. Several instances share the server on port 5432.
-  For a database on another host, declare the instance for all hosts, with server, address and from. Apply to that host first. No check logs in from another host.
-  A run is undone if an application with code on the same host can no longer log in with url, as after a new password beside a build that fails.
+  The output url is what an application needs, as in DATABASE_URL: ${output.postgres.shop.url}.
+  Several instances share the server on port 5432. For a database on another host, declare the instance for all hosts,
+  with server, address and from. Apply to that host first.
   The role makes no backup: list the database under postgres of the role backup.
-  "settle check" finds a fault when a line of the server's configuration is wrong or needs a restart, when the database is read-only,
-  when the account may not create a table in the schema public, or use one that a superuser owns there, or when an upgrade of Debian has changed the order of text.
-  No check writes, so none notices that commits wait, as for a missing standby.
+
+  A run is undone if an application with code on the same host can no longer log in with url, as after a new password
+  beside a build that fails. "settle check" finds a fault when the server has not taken a setting, the account
+  cannot log in or use its tables, or an upgrade of Debian has changed the order of text.
 
   Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
   After you have pruned the last instance, run "systemctl restart postgresql". Until then, only ufw keeps other hosts out.
@@ -20,9 +21,21 @@ example: |
           password: ${var.database_password}   # a secret of the project: see settle help secrets
 vars:
   password: {type: string, required: true, secret: true, verbatim: true, description: the password of the account}
-  extensions: {type: list, default: [], description: "the extensions of the database, such as pg_trgm. The role neither updates one, nor adds it to shared_preload_libraries"}
-  server: {type: string, description: "the host of the inventory that runs the server. Other hosts get only the outputs. By default each host runs a server"}
-  address: {default: 127.0.0.1, pattern: '^[\w.:-]+$', description: the IP address or name at which other hosts reach server}
+  extensions:
+    type: list
+    default: []
+    description: >-
+      the extensions of the database, such as pg_trgm.
+      The role neither updates one, nor adds it to shared_preload_libraries
+  server:
+    type: string
+    description: >-
+      the host of the inventory that runs the server. Other hosts get only the outputs.
+      By default each host runs a server
+  address:
+    default: 127.0.0.1
+    pattern: '^[\w.:-]+$'
+    description: the IP address or name at which other hosts reach server
   from:
     type: list
     default: []
@@ -31,23 +44,23 @@ vars:
     description: |
       the addresses and networks of other hosts that may log in, such as 10.8.0.0/24
 
-      The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart. It does not turn ufw on.
-      It does not enforce TLS, so use a private network, as of the role wireguard.
-      A line of your own in pg_hba.conf remains in force, and wins if it comes first. Without pruning, the last address keeps its access after you delete it.
+      The role opens the port to them in ufw, and the server then listens on all addresses, which takes one restart.
+      It does not turn ufw on. It does not enforce TLS, so use a private network, as of the role wireguard.
+      A line of your own in pg_hba.conf remains in force, and wins if it comes first.
+      Without pruning, the last address keeps its access after you delete it.
   ensure: {enum: [present], description: "to stop managing the database, delete it from the manifest"}
 check:
   - {that: 'host.family not in ["rhel", "suse"]', message: the role postgres supports only Debian}
   - that: var.name matches "^[a-z][a-z0-9_-]*$" && var.name not in ["postgres", "template0", "template1"]
     message: the name is that of a new database and account, so use only lower-case letters, digits, "_" and "-"
   - {that: var.password != "", message: "the password is empty; settle secret set --generate makes one"}
-  - {that: var.server == nil || var.server in keys(inventory.hosts), message: "server names no host of the inventory; settle plan --list-hosts shows them"}
+  - that: var.server == nil || var.server in keys(inventory.hosts)
+    message: server names no host of the inventory; settle plan --list-hosts shows them
   - that: var.server == nil || var.server == inventory.name || var.address != "127.0.0.1" && len(var.from) > 0
     message: the server is another host, so give address and from
 facts:
   cluster:
-    command: pg_lsclusters --no-header | awk '$3 == 5432 { print $1 "/" $2 }' | grep -m1 . || ! echo PostgreSQL has no cluster on port 5432 >&2
-    provider: shell
-    shell: [/bin/bash, -euo, pipefail, -c]
+    command: [sh, find-cluster.sh]
     require: package#postgresql
     prune: true
 outputs:
@@ -74,32 +87,19 @@ checks:
   # A version that fails leaves the former one running with the former password. Its health page need not notice that.
   applications:
     when: *here
-    command:
-      - bash
-      - -c
-      - |
-        url="postgresql://$0:([[:alnum:]._~%-]*)@127.0.0.1:5432/$0[\"?]"
-        for file in /opt/settle-app/*/version/environment; do
-          IFS=/ read -r _ _ _ name _ <<<"$file"
-          [[ -f $file && $(<"$file") =~ $url ]] || continue
-          encoded=${BASH_REMATCH[1]}
-          [ -n "$encoded" ] || continue
-          systemctl -q is-active "app-$name" || continue
-          PGPASSWORD=$(printf %b "${encoded//%/\\x}") psql -Xwqh 127.0.0.1 -U "$0" -c "" "$0" ||
-            { echo "the running version of $name cannot log in"; exit 1; }
-        done
-      - ${var.name}
+    command: [&script /usr/local/lib/settle-alert-postgres, applications, "${var.name}"]
     environment: {PGCONNECT_TIMEOUT: 10, PATH: *path}
     patience: 0
     covers: all
-  admits: {when: *here, command: [/usr/local/lib/settle-alert-postgres, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}
+  admits: {when: *here, command: [*script, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}
+  port: {when: *here, command: [*script, port, "${var.name}"], cwd: /, patience: 0}
 alerts:
-  settings: {when: *here, command: [/usr/local/lib/settle-alert-postgres, settings, "${var.name}"], user: postgres, cwd: /, covers: []}
-  tables: {when: *here, command: [/usr/local/lib/settle-alert-postgres, tables, "${var.name}"], user: postgres, cwd: /, covers: []}
-  collation: {when: *here, command: [/usr/local/lib/settle-alert-postgres, collation, "${var.name}"], user: postgres, cwd: /, covers: []}
+  settings: {when: *here, command: [*script, settings, "${var.name}"], user: postgres, cwd: /, covers: []}
+  tables: {when: *here, command: [*script, tables, "${var.name}"], user: postgres, cwd: /, covers: []}
+  collation: {when: *here, command: [*script, collation, "${var.name}"], user: postgres, cwd: /, covers: []}
   listens:
     when: &open (var.server == nil || var.server == inventory.name) && len(var.from) > 0
-    command: [/usr/local/lib/settle-alert-postgres, listens, "${var.name}"]
+    command: [*script, listens, "${var.name}"]
     user: postgres
     cwd: /
     covers: []
@@ -108,24 +108,42 @@ resources:
       - postgresql: {when: *here, keep: true}
       - ufw: {when: *open, recommends: false, keep: true}
   - file:
-      - alert: {when: *here, path: /usr/local/lib/settle-alert-postgres, source: cluster.sh, mode: "0755"}
+      - alert: {when: *here, path: *script, source: cluster.sh, mode: "0755"}
       # Listening on one address would fail at boot, when a tunnel comes up after the server.
-      - listen: {when: *open, path: "/etc/postgresql/${host.cluster}/conf.d/listen.conf", content: "listen_addresses = '*'\n", mode: "0644"}
+      - listen:
+          when: *open
+          path: /etc/postgresql/${host.cluster}/conf.d/listen.conf
+          content: "listen_addresses = '*'\n"
+          mode: "0644"
   - block:
       - access:
           when: *open
           path: /etc/postgresql/${host.cluster}/pg_hba.conf
           content: |
-            ${join(map(var.from, 'host "' + var.name + '" "' + var.name + '" ' + # + (# contains "/" ? "" : # contains ":" ? "/128" : "/32") + " scram-sha-256"), "\n")}
+            ${var.from
+              | map(# contains "/" ? # : # + (# contains ":" ? "/128" : "/32"))
+              | map('host "' + var.name + '" "' + var.name + '" ' + # + " scram-sha-256")
+              | join("\n")}
   - ufw_rule:
       - clients: {when: *open, port: 5432, protocol: tcp, from: "${len(var.from) > 0 ? var.from : nil}"}
   - service:
       - defaults: {when: *here}
       - postgresql: {enable: true, steady: 0, keep: true, require: package#postgresql}
       # The unit postgresql remains active while its cluster is down.
-      - cluster: {unit: 'postgresql@${replace(host.cluster, "/", "-")}', steady: 0, keep: true, refresh: reload, subscribe: block#access, restart_on: file#listen}
+      - cluster:
+          unit: postgresql@${replace(host.cluster, "/", "-")}
+          steady: 0
+          keep: true
+          refresh: reload
+          subscribe: block#access
+          restart_on: file#listen
   - postgres_role:
       - ${var.name}: {when: *here, password: "${var.password}", require: service#cluster}
   - postgres_database:
-      # An undo cannot take an extension back, and would then keep the applications too.
-      - ${var.name}: {when: *here, owner: "${var.name}", encoding: UTF8, extensions: "${var.extensions}", undo: false, require: "postgres_role#${var.name}"}
+      - ${var.name}:
+          when: *here
+          owner: ${var.name}
+          encoding: UTF8
+          extensions: ${var.extensions}
+          undo: false # an undo cannot take an extension back, and would then keep the applications too
+          require: postgres_role#${var.name}

@@ -6,14 +6,15 @@ description: |
   "name" and "hosts". Commit the file of facts, and encrypt secrets for the host's key, /etc/ssh/ssh_host_ed25519_key.pub.
 
   A commit that a person has applied stands until a pull has once found it in the ref, and pulls wait until then.
-  From then on the ref wins, wherever it moves. An apply that changes the settings of the role fails unless the repository answers.
-  If a pull has made that change, settle undoes it, also when the new ref is missing.
-  A pull does not fetch the files of Git LFS, and does not notice them in a submodule. It runs no filter such as git-crypt.
+  From then on the ref wins, wherever it moves.
 
-  "systemctl start job-settle-pull-NAME" pulls now, and "journalctl -u job-settle-pull-NAME" shows the runs. When the fetch fails,
-  nothing is applied. "settle status" says so at once, and after two hours it is a fault for "settle check".
-  The checkout is /var/lib/settle-pull/NAME. Each pull discards
-  edits of its files, but keeps files that git does not track, also those of a removed submodule. If git finds the checkout damaged, delete it. Pruning keeps it.
+  An apply that changes the settings of the role fails unless the repository answers. If a pull has made that change,
+  settle undoes it. A pull does not fetch the files of Git LFS, and runs no filter such as git-crypt.
+
+  "systemctl start job-settle-pull-NAME" pulls now, and "journalctl -u job-settle-pull-NAME" shows the runs.
+  When the fetch fails, nothing is applied. "settle status" says so at once, and after two hours it is a fault
+  for "settle check". The checkout is /var/lib/settle-pull/NAME. Each pull discards edits of its files, but keeps
+  files that git does not track. If git finds the checkout damaged, delete it. Pruning keeps it.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
@@ -34,7 +35,10 @@ vars:
   random_delay: {default: 5m, description: each pull waits for a random time up to this one}
   username: {type: string, default: git, pattern: '^.+$', description: the login for password}
   password: {type: string, secret: true, description: a token for https that may read the repository}
-  key: {type: string, secret: true, description: the text of a private key for ssh that may read the repository; by default ssh uses the keys of root}
+  key:
+    type: string
+    secret: true
+    description: the text of a private key for ssh that may read the repository; by default ssh uses the keys of root
   host_key:
     type: list
     pattern: '^(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]+( .*)?$'
@@ -42,9 +46,19 @@ vars:
   program:
     default: /var/lib/settle-ssh/settle
     pattern: '^/.+$'
-    description: the settle program. The default is the program of the last apply over ssh. If the host has the package instead, write /usr/bin/settle
-  skip_lfs: {default: false, description: "true says that the manifest uses none of the repository's files in Git LFS. By default, such a file stops each pull"}
-  arguments: {type: list, default: [], verbatim: true, description: "more words for settle apply, such as [--hosts, production.yaml] or [--identity, /root/age.key]"}
+    description: >-
+      the settle program. The default is the program of the last apply over ssh.
+      If the host has the package instead, write /usr/bin/settle
+  skip_lfs:
+    default: false
+    description: >-
+      true says that the manifest uses none of the repository's files in Git LFS.
+      By default, such a file stops each pull
+  arguments:
+    type: list
+    default: []
+    verbatim: true
+    description: more words for settle apply, such as [--hosts, production.yaml] or [--identity, /root/age.key]
   ensure: {enum: [present], description: "to remove the timer, delete it from the manifest and prune"}
 check:
   - {that: 'host.family not in ["rhel", "suse"]', message: the role pull supports only Debian}
@@ -56,19 +70,32 @@ check:
     message: anyone on the network could change what the host applies as root, so use https or ssh
 checks:
   program: ["${var.program}", version]
+  # pull.sh leaves the checksum of the settings that it has refused in a pull.
   settings:
-    command:
-      - sh
-      - -c
-      - '! cat "/etc/settle-pull/$0".* 2>/dev/null | sha256sum | cmp -s - "/run/settle-pull-$0.refused" || ! echo the new settings would end the pulls'
-      - ${var.name}
+    shell: [/bin/bash, -euo, pipefail, -c]
+    command: |
+      test -e /run/settle-pull-${var.name}.refused || exit 0
+      if cat /etc/settle-pull/${var.name}.* | sha256sum | cmp -s - /run/settle-pull-${var.name}.refused; then
+        echo the new settings would end the pulls
+        exit 1
+      fi
     patience: 0
 resources:
   - package: [git, openssh-client, ca-certificates]
   - file:
       - /etc/settle-pull: {ensure: directory, mode: "0700"}
-      - key: {when: var.key != nil, path: "/etc/settle-pull/${var.name}.key", jinja: key.j2, mode: "0600", notify: &ask "pull#${var.name}"}
-      - password: {when: var.password != nil, path: "/etc/settle-pull/${var.name}.password", content: "${var.password}", mode: "0600", notify: *ask}
+      - key:
+          when: var.key != nil
+          path: /etc/settle-pull/${var.name}.key
+          jinja: key.j2
+          mode: "0600"
+          notify: &ask pull#${var.name}
+      - password:
+          when: var.password != nil
+          path: /etc/settle-pull/${var.name}.password
+          content: ${var.password}
+          mode: "0600"
+          notify: *ask
       - hosts:
           when: var.host_key != nil
           path: /etc/settle-pull/${var.name}.hosts

@@ -7,8 +7,8 @@ description: |
 
   The peers are the hosts of the group: the role cannot add a laptop, and an apply restores this list of peers.
   The role opens the port of the tunnels. A service inside the network needs a ufw_rule with this interface.
-  The unit is wireguard-NAME.service, and "wg show" lists the tunnels. "settle check" finds a fault when a peer has not answered for ten minutes, or its packets do not go into its tunnel.
-  It sends no data itself, so it notices neither a path that drops only large packets, nor a peer that still has former addresses.
+  The unit is wireguard-NAME.service, and "wg show" lists the tunnels. "settle check" finds a fault when a peer
+  has not answered for ten minutes, or its packets do not go into its tunnel.
 
   The role runs on Debian 12 and 13. It does not support the RHEL family.
 example: |
@@ -16,16 +16,22 @@ example: |
       - wg0:
           addresses: {web1: 10.8.0.1, web2: 10.8.0.2}
 vars:
-  group: {default: all, description: the group of the inventory. An instance for another group than all needs a "when" for that group}
+  group:
+    default: all
+    description: the group of the inventory. An instance for another group than all needs a "when" for that group
   addresses:
     type: map
     required: true
     verbatim: true
-    description: the IPv4 address of each host inside the network, by the name of the host. The addresses differ only in their last number
+    description: >-
+      the IPv4 address of each host inside the network, by the name of the host.
+      The addresses differ only in their last number
   endpoints:
     type: map
     default: {}
-    description: the IP address at which the other hosts reach a host, by its name, as for a host behind NAT; by default its fact ipv4
+    description: >-
+      the IP address at which the other hosts reach a host, by its name, as for a host behind NAT;
+      by default its fact ipv4
   port: {default: 51820, description: the UDP port of the tunnels. A second network needs another port}
   ensure: {enum: [present], description: "to remove the network, delete it from the manifest and prune"}
 check:
@@ -37,7 +43,9 @@ check:
     message: "this host is not in the group; correct its name, or add when: '\"GROUP\" in inventory.group_names'"
   - that: 'all(inventory.groups[var.group] ?? [], # in var.addresses)'
     message: a host of the group has no address; give each host one, under the name that "settle plan --list-hosts" shows
-  - that: 'all(values(var.addresses), string(#) matches "^((25[0-5]|(2[0-4]|1[0-9]|[1-9]?)[0-9])[.]){3}(25[0-4]|(2[0-4]|1[0-9]|[1-9])[0-9]|[1-9])$")'
+  - that: >-
+      all(values(var.addresses), string(#) matches
+      "^((25[0-5]|(2[0-4]|1[0-9]|[1-9]?)[0-9])[.]){3}(25[0-4]|(2[0-4]|1[0-9]|[1-9])[0-9]|[1-9])$")
     message: write each address like 10.8.0.1, with a last number from 1 to 254
   - that: 'len(uniq(map(values(var.addresses), regexReplace(string(#), "[^.]*$", "")))) <= 1'
     message: the addresses may differ only in their last number
@@ -48,7 +56,11 @@ check:
     message: an endpoint is an IPv4 or IPv6 address, without a port
 facts:
   public_key:
-    command: if test -e /etc/wireguard/mesh.key; then wg pubkey </etc/wireguard/mesh.key; fi
+    command: |
+      set -e
+      if test -e /etc/wireguard/mesh.key; then
+        wg pubkey </etc/wireguard/mesh.key
+      fi
     provider: shell
     default: ""
     require: exec#key
@@ -57,27 +69,35 @@ outputs:
   address: {value: "${var.addresses[inventory.name]:-}", require: service#tunnels, description: the address of this host}
   addresses: {value: "${var.addresses}", require: service#tunnels, description: the address of each host}
 checks:
-  interface: [wg, show, "${var.name}", listen-port] # it asks no other host, whose outage says nothing about this run
+  # They ask no other host, whose outage says nothing about this run.
+  interface: [wg, show, "${var.name}", listen-port]
+  port: {command: [&script /usr/local/lib/settle-alert-wireguard, port, "${var.name}", "${var.port}"], patience: 0}
 alerts:
   peers:
-    command: [/usr/local/lib/settle-alert-wireguard, "${var.name}"]
+    command: [*script, peers, "${var.name}"]
     for: 5m # a peer may reboot
 resources:
   - package:
       - wireguard-tools: {recommends: false} # it recommends a kernel
       - iproute2: {}
-      - ufw: {}
+      - ufw: {} # it brings Python, for tunnels.py
   - exec:
       - key:
           # ln replaces no key, also when two networks start at once.
-          command: wg genkey >new.$$ && sync new.$$ && { ln new.$$ mesh.key; rm new.$$; }
+          command: |
+            set -e
+            trap 'rm -f new.$$' EXIT
+            wg genkey >new.$$
+            sync new.$$
+            ln new.$$ mesh.key || test -e mesh.key
           provider: shell
           cwd: /etc/wireguard
           umask: "077"
           creates: /etc/wireguard/mesh.key
           undo: skip
           require: package#wireguard-tools
-      # The unit remains active when someone removes the interface or its route. Once it is stopped, the service below starts it again.
+      # The unit remains active when someone removes the interface or its route.
+      # Once it is stopped, the service below starts it again.
       - lost-interface:
           command: systemctl stop wireguard-${var.name}
           onlyif: systemctl -q is-active wireguard-${var.name} && test -z "$(ip -4 route show dev ${var.name})"
@@ -86,7 +106,8 @@ resources:
           before: service#tunnels
   - ufw_rule:
       - tunnels: {port: "${var.port}", protocol: udp}
-  # These files contain no private key, so no diff or backup does. Their directory keeps them from replacing a wg0.conf of your own.
+  # These files contain no private key, so no diff or backup does.
+  # Their directory keeps them from replacing a wg0.conf of your own.
   - file:
       - directory: {path: /etc/wireguard/mesh, ensure: directory, mode: "0700", require: package#wireguard-tools}
       - interface:
@@ -106,7 +127,7 @@ resources:
             peers: >-
               ${inventory.groups[var.group] | filter(# != inventory.name) | sort()
               | map([#, inventory.hosts[#].facts.public_key, var.endpoints[#] ?? inventory.hosts[#].facts.ipv4])}
-      - alert: {path: /usr/local/lib/settle-alert-wireguard, source: peers.sh, mode: "0755"}
+      - alert: {path: *script, source: tunnels.py, mode: "0755"}
       - unit: {path: "/etc/systemd/system/wireguard-${var.name}.service", jinja: service.j2, mode: "0644"}
   - service:
       - tunnels:
@@ -120,9 +141,6 @@ resources:
   - exec:
       - restore-peers:
           command: systemctl reload wireguard-${var.name}
-          unless: >-
-            test "$(wg show ${var.name} allowed-ips | sort)" = "$(sed -n 's/^\(PublicKey\|AllowedIPs\) = //p' /etc/wireguard/mesh/${var.name}.peers | paste - - | sort)" &&
-            test "$(wg show ${var.name} public-key)" = "$(wg pubkey </etc/wireguard/mesh.key)"
-          provider: shell
+          unless: /usr/bin/python3 -I tunnels.py as_declared ${var.name}
           undo: skip
-          require: service#tunnels
+          require: [service#tunnels, package#ufw]
