@@ -31,6 +31,13 @@ var undoCases = []undoCase{
 		name: "each property", manifest: "- group: [{band: {gid: 4900}}]\n" + `- user: [{bea: {uid: 4750, group: band, shell: /bin/sh, comment: "", groups: [adm], only_groups: true, ` +
 			`password: "` + hashTwo + `", password_max_days: 9, locked: true, ssh_keys: ["` + keyB + `"]}}]`,
 	},
+	{name: "a lock", manifest: band + "- user: [{bea: {locked: true}}]", shows: []string{"open again: the account bea;"}},
+	{
+		name: "a key and sudo", before: "usermod -aG sudo bea", after: "gpasswd -d bea sudo",
+		manifest: band + "- user: [{bea: {groups: [band], only_groups: true, ssh_keys: ['" + keyB + "']}}]",
+		shows:    []string{"bea in the group sudo", `("a@test") of bea`, "--again --only 'user#bea'"},
+	},
+	{name: "a comment", manifest: band + "- user: [{bea: {comment: other}}]", shows: []string{"!open again"}},
 	{
 		name: "a removed home", manifest: band + "- user: [{bea: {ensure: absent, remove_home: true}}]", flags: " --force", shows: []string{"it removes the files in /home/bea"},
 		after: "getent shadow bea | grep -F '" + hashOne + "'; grep a@test /home/bea/.ssh/authorized_keys; test $(stat -c %U /home/bea/.ssh) = bea",
