@@ -8,7 +8,7 @@
     - php:
         - notes:
             environment: {TEXT: 'a "b" \n $c $${var.d} ; é', DEBUG: off}
-            settings: {memory_limit: 256M, error_reporting: E_ERROR | E_PARSE, upload_max_filesize: 50M}
+            settings: {memory_limit: 256M, error_reporting: (E_ERROR | E_PARSE | E_NOTICE) & ~8, upload_max_filesize: 50M}
   may_run: ["*"]
   verify: |
     REQUEST_METHOD=GET SCRIPT_FILENAME=/srv/case.php cgi-fcgi -bind -connect /run/php/php*-pool-notes.sock |
