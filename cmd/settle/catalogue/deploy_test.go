@@ -65,6 +65,7 @@ git -C /srv/git/wiki -c user.name=ana -c user.email=ana@example.org commit -qm "
 	w.expect(t, `git -C /srv/git/wiki tag main; sed -i 's|/wiki}|/wiki, ref: main}|' settle.yaml; settle apply || git -C /srv/git/wiki tag -d main`, 0, "both a branch and a tag")
 	declare("second", "")
 	w.expect(t, commit+"commit 'exit 3' true; settle apply", 1, "build has failed (exit 3)", "remains the running version", "!owed")
+	w.expect(t, "set -- /opt/settle-app/wiki/commits/*; echo $# directory", 0, "1 directory") // the failed build has left nothing
 	w.expect(t, commit+`cd /srv/git/wiki; echo 'large filter=lfs' >.gitattributes; echo 'version https://git-lfs.github.com/spec/v1' >large; cd -
 commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored in Git LFS")
 	w.expect(t, commit+"commit : 'test -e ~/ready'; settle apply", 1, "migrate has failed", "is now held")

@@ -29,6 +29,10 @@ func TestWebServer(t *testing.T) {
 		{"renewal", w.renew},
 		{"a worker, uploads and pins", w.extendGuide},
 		{"failed releases", w.failReleases},
+		{"what a build sees", w.isolateBuild},
+		{"shared paths", w.sharePaths},
+		{"repositories", w.reachRepositories},
+		{"patience", w.passPatience},
 		{"swapped ports", w.swapPorts},
 		{"DNS", w.awaitDNS},
 		{"authority and aliases", w.changeCertificate},
@@ -38,6 +42,7 @@ func TestWebServer(t *testing.T) {
 		{"own certificate without IPv6", w.useOwnCertificate},
 		{"socket", w.proxyToSocket},
 		{"PHP", w.servePHP},
+		{"PHP from git", w.deployPHP},
 		{"renamed application", w.renameApp},
 		{"cases", w.runAllCases},
 	} {
@@ -80,6 +85,12 @@ func (w web) refuseWrongValues(t *testing.T) {
 		{`app: [a: {command: a, environment: {a b: c}}]`, "", "name of a variable"},
 		{`app: [a: {command: a, environment: {a: [b]}}]`, "", "no list or map"},
 		{`app: [a: {command: a, migrate: b}]`, "", "need code"},
+		{`app: [a: {}]`, "", "needs command, code or both"},
+		{`app: [a: {code: {url: /a}, port: 8000}]`, "", "need command"},
+		{`app: [a: {command: a, patience: 1m}]`, "", "patience needs port"},
+		{`app: [a: {code: {url: /a}, build_environment: {}}]`, "", "needs build"},
+		{`app: [a: {code: {url: /a}, build: a, build_environment: {a b: c}}]`, "", "name of a variable"},
+		{`app: [a: {code: {url: /a}, shared: [b], shared_files: [b]}]`, "", "either under shared"},
 		{`app: [a: {command: a, cwd: b}]`, "", "an absolute path"},
 		{`app: [a: {command: a, code: {url: /a, branch: b}}]`, "", "the keys of code"},
 		{`app: [a: {command: a, code: {url: /a}, cwd: /srv/a}]`, "", "a directory of the repository"},
@@ -185,7 +196,7 @@ func (w web) takePort(t *testing.T) {
 	w.expect(t, `ip link add lan type veth; ip address add 192.0.2.1/24 dev lan; ip link set lan up; ip route add default dev lan
 echo 'server { listen 192.0.2.1:443 ssl; listen 127.0.0.1:80; listen 8001; return 200;' "$(grep ssl_certificate /etc/nginx/snippets/https-blog*)" '}' >/etc/nginx/conf.d/other.conf; systemctl reload nginx`, 0)
 	w.declare(t, blog(""), "app: [idle: {command: sleep infinity, port: 8001}]")
-	w.expect(t, "settle apply", 1, "nginx gives https://blog.example.org at 192.0.2.1 to another server", "another program than app-idle has the port 8001")
+	w.expect(t, "settle apply", 1, "nginx gives https://blog.example.org at 192.0.2.1 to another server", "another program than app-idle has the port 8001: nginx (process ")
 	w.expect(t, "rm /etc/nginx/conf.d/other.conf; ip link delete lan; systemctl reload nginx", 0)
 
 	t.Log("nginx starts before one of its addresses exists")

@@ -1,8 +1,48 @@
 #!/bin/sh
-# Fails when only programs outside of the unit $1 listen on the port $2. They would answer the check in its place.
+# listens.sh UNIT PORT: fails when only programs outside of the unit listen on the port.
+# They would answer the check "answers" in its place.
 set -eu
-sockets=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port="$(printf ':%04X$' "$2")" '$4 == "0A" && $2 ~ port { print "socket:[" $10 "]" }')
-[ -n "$sockets" ] || exit 0 # the check answers tells of that
-# Docker listens for a container that the program has started.
-grep -lsE "/($1|docker)[.]service\$" /proc/[0-9]*/cgroup | sed 's/cgroup$/fd/' | xargs -r sh -c 'find "$@" -type l -printf "%l\n" 2>/dev/null' find |
-  grep -qxF "$sockets" || ! echo "another program than $1 has the port $2; see ss -ltnp"
+unit=$1
+port=$2
+
+# Prints the sockets that listen on the port, as the links in /proc/PID/fd name them.
+list_sockets() {
+  suffix=$(printf ':%04X$' "$port")
+  listening=0A
+  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
+    awk -v suffix="$suffix" -v state=$listening '$4 == state && $2 ~ suffix { print "socket:[" $10 "]" }'
+}
+
+# Prints /proc/PID for each process of the unit. Docker listens for a container that the program has started.
+list_own_processes() {
+  grep -lsE "/($unit|docker)[.]service\$" /proc/[0-9]*/cgroup | sed 's|/cgroup$||'
+}
+
+# Prints the id of the first of the given processes that has one of the sockets.
+find_listener() {
+  for process; do
+    if find "$process/fd" -type l -printf '%l\n' 2>/dev/null | grep -qxF "$sockets"; then
+      echo "${process#/proc/}"
+      return
+    fi
+  done
+}
+
+sockets=$(list_sockets)
+if [ -z "$sockets" ]; then
+  exit 0 # the check "answers" reports that
+fi
+
+# shellcheck disable=SC2046 # one argument for each process
+own=$(find_listener $(list_own_processes))
+if [ -n "$own" ]; then
+  exit 0
+fi
+
+other=$(find_listener /proc/[0-9]*)
+if [ -n "$other" ]; then
+  echo "another program than $unit has the port $port: $(cat "/proc/$other/comm") (process $other)"
+else
+  echo "another program than $unit has the port $port; see ss -ltnp"
+fi
+exit 1

@@ -2,68 +2,86 @@ edition: 3
 description: |
   a program as a hardened systemd service, with its code, its user, its environment and checks
 
-  With code, the role deploys from git. A version is a commit with its environment and command. It is fetched, built and migrated
-  in a directory of its own, and only then one switch makes it the running one. Without code, name the resources that bring the code in restart_on.
+  With code, the role deploys from git. A version is a commit with its environment and command. It is fetched, built
+  and migrated in a directory of its own, and only then one switch makes it the running one.
+  Without code, name the resources that bring the code in restart_on.
+
   settle undoes a run after which the program no longer answers, or does not run for five seconds.
-  systemd starts the program again when it ends. "settle check" finds a fault when it has crashed within the last quarter of an hour, and that remains so for 35 minutes.
-  Its output goes to the journal. Python holds that of print back, unless environment has PYTHONUNBUFFERED: 1.
+  systemd starts the program again when it ends, and "settle check" reports a recent crash.
 
-  The unit is app-NAME.service. The program can write only to /var/lib/app-NAME, which is its HOME, to a /tmp of its own,
-  and to the paths under writable.
-
-  The program gains no rights from a setuid or setgid program, so sudo and sendmail do not work. Let it send mail over SMTP.
+  The unit is app-NAME.service, and its output goes to the journal. The program can write only to /var/lib/app-NAME,
+  which is its HOME, to a /tmp of its own, and to the paths under writable. It cannot use sudo or sendmail.
 
   Undo and pruning keep the data in /var/lib/app-NAME. A renamed application starts with an empty directory,
   unless you move the data first: see "settle help application".
 
-  The role runs on Debian 12 and 13. It needs only systemd, but it has not been tested on the RHEL family.
+  The role runs on Debian 12 and 13. It has not been tested on the RHEL family.
 example: |
   - app:
       - shop: {command: "python3 -m http.server --bind 127.0.0.1 $PORT", port: 8000}
 vars:
   command:
     type: any
-    required: true
     verbatim: true
-    description: text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
+    description: |
+      text for "/bin/sh -e", or a list of exact words. Every user can read it, so put secrets into environment
+
+      Leave it out for code that another program runs, such as PHP. The application then has no service.
   code:
     type: map
     verbatim: true
     description: |
       the repository, as {url: URL, ref: TAG}. ref can also be a branch or a commit, and is by default the default branch
 
-      The logins are those of the type git: username and password, or key_file with host_key or accept_host_key. Submodules are fetched too.
-      A tag is looked up once, so use a branch for a name that moves. The checkout has no history and no tags, so git describe finds no name.
-      A repository with files in Git LFS needs the package git-lfs.
+      The server fetches url, which can also be the path of a repository on that server. The logins are those of the
+      type git: username and password, or key_file with host_key or accept_host_key.
+      A tag is looked up once, so use a branch for a name that moves. The checkout has submodules, but no history.
       Every user can read the code, which is below /opt/settle-app/NAME. The last five commits are kept there for an undo.
   build:
     type: string
     verbatim: true
     description: |
-      text for "bash -eo pipefail" that builds the code. It runs as user with environment, once for each new commit
+      text for "bash -eo pipefail" that builds the code. It runs as user, once for each new commit
 
       bash goes on after a failure before &&, so write && only in the last line.
-      It runs again after you edit build, cwd or shared, and after an upgrade of Debian.
-      The program's limits on writing do not apply to build and migrate. A new environment alone runs neither of them.
+      It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian.
+      Every user can read what it writes into the code.
+
+      For a private dependency, put the key and known_hosts into /var/lib/app-NAME/.ssh, as files of user with
+      "before: app_version#NAME". If the account has a .ssh in a home of its own, ssh uses that directory instead.
+  build_environment:
+    type: map
+    verbatim: true
+    description: |
+      the variables for build, in place of environment and PORT; {} gives it none. A change builds again
+
+      Without it, build gets environment, and can store a secret where every user reads it. A change of environment
+      then keeps the build, with the values that it has stored.
   migrate:
     type: string
     verbatim: true
     description: |
-      like build, for the migration of a database. It runs once for each new commit, and after you edit it
+      like build, for a database. It gets environment, and runs once for each new commit and after you edit it
 
-      The former version runs meanwhile, and after an undo, so it has to work with the new schema. Write into the code only in build.
-      After a timeout, its last statement may run on in the database.
-      A failed migration is held: no later apply repeats it until you correct the commit or the application. --again would repeat it as it is.
+      The former version runs meanwhile, and after an undo, so it has to work with the new schema.
+      Write into the code only in build.
+      A failed migration is held: no later apply repeats it until you correct the commit or the application.
   shared:
     type: list
     default: []
     verbatim: true
-    pattern: '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*$'
+    pattern: &relative '^\.?[\w-][\w .-]*(/\.?[\w-][\w .-]*)*$'
     description: |
       the directories of the repository to which the program writes, such as media. The rest of the code is read-only
 
-      Each becomes a link into /var/lib/app-NAME, and starts with what the commit has there. A file has to exist in one of these two places.
-      No path may lie below another one.
+      Each becomes a link into /var/lib/app-NAME, and starts with what the commit has there.
+      A later commit adds its new directories, but no files. No path may lie below another one.
+  shared_files:
+    type: list
+    default: []
+    verbatim: true
+    pattern: *relative
+    description: like shared, for files such as db.sqlite3. If the commit lacks the file, the program can create it
   cwd:
     type: string
     default: '${var.code == nil ? "/var/lib/app-" + var.name : "."}'
@@ -77,86 +95,101 @@ vars:
     default: ${var.name}
     pattern: '^[a-z_][a-z0-9_-]{0,31}$'
     description: the account that runs the program. A missing account is created, and an existing one keeps its rights
-  environment: {type: map, default: {}, verbatim: true, description: variables for the program. Only root can read their file}
+  environment:
+    type: map
+    default: {}
+    verbatim: true
+    description: |
+      variables for the program and for migrate. Only root can read their file
+
+      Python holds the output of print back from the journal, unless it gets PYTHONUNBUFFERED: 1.
   port:
     type: int
     description: |
-      the port of 127.0.0.1 on which the program answers HTTP. It gets the number as PORT, and a check fails unless the program itself, or a container of Docker, answers there
+      the port of 127.0.0.1 on which the program answers HTTP. It gets the number as PORT, and a check asks there
 
       If the program listens on all addresses, only the firewall keeps strangers from it.
   health:
     type: string
     pattern: '^/\S*$'
-    description: a path that has to answer with 2xx, such as /health. Without it, the check asks / and also accepts a redirect or a refusal such as 404
+    description: |
+      a path that has to answer with 2xx, such as /health
+
+      Without it, the check asks / and also accepts a redirect or a refusal such as 404.
+  patience:
+    type: string
+    description: |
+      how long the program may take to answer after a change, before the whole run is undone; by default 30s
+
+      A site in front of the program has a patience of its own, so raise both.
   restart_on:
     type: list
     default: []
-    description: the resources whose change restarts the program, such as git#/srv/shop. Unlike those of subscribe, they may use the program's account
-  writable: {type: list, default: [], pattern: '^/[^\x00-\x1f\\"]+$', description: further existing directories to which the program may write. Their owners and modes have to allow that too}
+    description: |
+      the resources whose change restarts the program, such as git#/srv/shop
+
+      Unlike those of subscribe, they may use the program's account.
+  writable:
+    type: list
+    default: []
+    pattern: '^/[^\x00-\x1f\\"]+$'
+    description: further existing directories to which the program may write. Their owners and modes have to allow that too
   ensure: {enum: [present], description: "to remove an application, delete it from the manifest and prune"}
 check:
   - that: var.name matches "^[a-z][a-z0-9_-]*$"
     message: the name becomes part of a unit's name, so use only lower-case letters, digits, "_" and "-"
-  - that: toJSON(var.command) matches '^\\[?"[^"]'
+  - that: var.command != nil || var.code != nil
+    message: an application needs command, code or both
+  - that: var.command == nil || toJSON(var.command) matches '^\\[?"[^"]'
     message: write the command as a string or as a list of words
-  - that: 'all(keys(var.environment), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
+  - that: var.command != nil || var.port == nil && len(concat(var.restart_on, var.writable)) == 0
+    message: port, restart_on and writable need command
+  - that: 'all(concat(keys(var.environment), keys(var.build_environment ?? {})), # matches "^[A-Za-z_][A-Za-z0-9_]*$")'
     message: the name of a variable has only letters, digits and "_", and does not begin with a digit
-  - {that: 'all(values(var.environment), toJSON(#) startsWith "\"")', message: "the value of a variable is text, and no list or map"}
+  - that: 'all(concat(values(var.environment), values(var.build_environment ?? {})), toJSON(#) startsWith "\"")'
+    message: the value of a variable is text, and no list or map
   - that: var.port == nil || var.port >= 1024 && var.port <= 65535
     message: the program has no privileges, so choose a port from 1024 to 65535; the role site serves ports 80 and 443
-  - {that: 'var.code != nil || var.build == nil && var.migrate == nil && len(var.shared) == 0', message: "build, migrate and shared need code"}
-  - {that: 'var.code == nil || (var.code?.url ?? "") != ""', message: code needs url}
+  - that: var.code != nil || (var.build ?? var.migrate) == nil && len(concat(var.shared, var.shared_files)) == 0
+    message: build, migrate, shared and shared_files need code
+  - that: var.build_environment == nil || var.build != nil
+    message: build_environment needs build
+  - that: 'none(var.shared_files, # in var.shared)'
+    message: a path is either under shared or under shared_files
+  - that: var.code == nil || (var.code?.url ?? "") != ""
+    message: code needs url
   - that: 'all(keys(var.code ?? {}), # in ["url", "ref", "username", "password", "key_file", "host_key", "accept_host_key"])'
     message: the keys of code are url, ref, username, password, key_file, host_key and accept_host_key
-  - {that: 'var.code != nil || var.cwd startsWith "/"', message: cwd has to be an absolute path}
-  - {that: 'var.code == nil || not (var.cwd matches "^/|(^|/)[.][.](/|$)")', message: "with code, cwd is a directory of the repository, such as backend"}
+  - that: var.code != nil || var.cwd startsWith "/"
+    message: cwd has to be an absolute path
+  - that: var.code == nil || not (var.cwd matches "^/|(^|/)[.][.](/|$)")
+    message: with code, cwd is a directory of the repository, such as backend
   - that: var.health == nil || var.port != nil
     message: health needs port
+  - that: var.patience == nil || var.port != nil
+    message: patience needs port
   - that: 'none(concat([var.cwd], var.writable), # matches "^/(home|root|tmp|var/tmp)(/|$)")'
     message: the program cannot see /home, /root, /tmp and /var/tmp; use a directory below /srv
 outputs:
-  url: {value: '${var.port == nil ? nil : "http://127.0.0.1:" + string(var.port)}', description: "where the program answers, for the property proxy of a site"}
-  data: {value: "/var/lib/app-${var.name}", description: "the directory of its data, for a backup"}
+  url:
+    value: '${var.port == nil ? nil : "http://127.0.0.1:" + string(var.port)}'
+    description: where the program answers, for the property proxy of a site
+  data:
+    value: /var/lib/app-${var.name}
+    description: the directory of its data, for a backup
   current:
     value: '${var.code == nil ? nil : "/opt/settle-app/" + var.name + "/current"}'
-    description: "with code: the directory of the running version, for the cwd of a worker or a job"
+    description: "the directory of the running version, for the cwd of a worker or the root of a site. It needs code"
 checks:
   runs:
-    command:
-      - sh
-      - -ec
-      - |
-        read_unit() {
-          shown=$(TZ=UTC systemctl show -p InvocationID,SubState,ActiveEnterTimestamp "$0")
-          while IFS='=' read -r key value; do
-            case $key in
-            InvocationID) invocation=$value ;;
-            SubState) state=$value ;;
-            ActiveEnterTimestamp) since=$value ;;
-            esac
-          done <<END
-        $shown
-        END
-        }
-        fail() {
-          echo "$0 $1; see journalctl -u $0"
-          exit 1
-        }
-        read_unit
-        [ "$state" = running ] || fail "is $state"
-        age=$(($(date +%s) - $(date -d "$since" +%s)))
-        [ "$age" -le 5 ] || exit 0
-        first=$invocation
-        sleep $((age < 0 ? 5 : 5 - age))
-        read_unit
-        [ "$invocation $state" = "$first running" ] || fail "has ended within five seconds"
-      - app-${var.name}
+    when: var.command != nil
+    command: [/usr/local/lib/settle-check-program, runs, "app-${var.name}"]
     covers: all
   answers:
     when: var.port != nil
     url: http://127.0.0.1:${var.port}${var.health ?? "/"}
     status: "${var.health == nil ? [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426] : nil}"
-    patience: 30s
+    patience: ${var.patience ?? "30s"}
     covers: all
   listens:
     when: var.port != nil
@@ -166,19 +199,12 @@ checks:
     when: len(var.writable) > 0
     user: ${var.user}
     cwd: /
-    command: >-
-      ${concat(["sh", "-c", 'for path; do find -H "$path" -writable -print -quit 2>/dev/null | grep -q . || ! echo "the program cannot write to $path" || exit; done', "sh"], var.writable)}
+    command: ${concat(["/usr/local/lib/settle-check-program", "writes"], var.writable)}
 alerts:
   # Between two crashes, the checks pass.
   crashes:
-    command:
-      - sh
-      - -c
-      - |
-        [ "$(systemctl show --value -p NRestarts "$0")" != 0 ] || exit 0
-        failure=d9b373ed55a64feb8242e02dbe79a49c # systemd's id of that message
-        [ -z "$(journalctl -qn 1 --since -15min UNIT="$0" MESSAGE_ID=$failure)" ] || ! echo "$0 has crashed within a quarter of an hour; see journalctl -u $0"
-      - app-${var.name}.service
+    when: var.command != nil
+    command: [/usr/local/lib/settle-check-program, crashes, "app-${var.name}.service"]
     for: 35m
 resources:
   - package:
@@ -195,6 +221,7 @@ resources:
       # the files to a changed user only while the directory itself belongs to another account.
       - app-data: {path: "/var/lib/app-${var.name}", ensure: directory, undo: false}
       - app-check: {when: var.port != nil, path: /usr/local/lib/settle-check-app, source: listens.sh, mode: "0755"}
+      - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
   - app_version:
       - ${var.name}:
@@ -207,23 +234,36 @@ resources:
           host_key: ${var.code?.host_key ?? nil}
           accept_host_key: ${var.code?.accept_host_key ?? nil}
           user: ${var.user}
-          command: '${toJSON(var.command) startsWith "[" ? "exec " + join(map(var.command, jinja.quote(#)), " ") : var.command}'
+          command: >-
+            ${toJSON(var.command ?? "") startsWith "["
+            ? "exec " + join(map(var.command, jinja.quote(#)), " ")
+            : var.command ?? nil}
           cwd: ${var.cwd}
           environment: ${var.environment}
           port: ${var.port ?? nil}
           build: ${var.build ?? nil}
+          build_environment: ${var.build_environment ?? nil}
           migrate: ${var.migrate ?? nil}
           shared: ${var.shared}
+          shared_files: '${len(var.shared_files) > 0 ? var.shared_files : nil}'
           require: file#app-data
           before: file#app-unit
           notify: service#program
   - file:
-      - app-unit: {path: "/etc/systemd/system/app-${var.name}.service", jinja: service.j2, mode: "0644"}
+      - app-unit:
+          when: var.command != nil
+          path: /etc/systemd/system/app-${var.name}.service
+          jinja: service.j2
+          mode: "0644"
   - service:
       - program:
+          when: var.command != nil
           unit: app-${var.name}
           enable: true
           require: [user#app-account, file#app-data]
           subscribe: [file#app-environment, file#app-unit]
+          # A worker whose cwd is in the code of another application restarts with each version of it.
           restart_on: >-
-            ${concat(var.restart_on, var.cwd matches "^/opt/settle-app/[^/]+/current(/|$)" ? ["app_version#" + split(var.cwd, "/")[3]] : [])}
+            ${concat(var.restart_on, var.cwd matches "^/opt/settle-app/[^/]+/current(/|$)"
+            ? ["app_version#" + split(var.cwd, "/")[3]]
+            : [])}

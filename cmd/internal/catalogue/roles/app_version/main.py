@@ -1,144 +1,55 @@
 #!/usr/bin/python3 -BS
-"""Prepares the version of an application, and switches to it. /opt/settle-app/NAME has:
+"""Answers settle's verbs get, set and remove for the version of an application. /opt/settle-app/NAME has:
 
     commits/ID/code     a commit, built once. Beside it are the stamps built and used
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
     current             the link to version/code
+    ssh                 the ssh of a build, which finds its keys in the data directory
 """
 from __future__ import annotations
 
-import hashlib
 import json
 import os
-import pwd
-import re
-import shlex
 import shutil
 import subprocess
 import sys
-import tempfile
-from dataclasses import asdict, dataclass
-from pathlib import Path
+from dataclasses import asdict
 
-from remote import Failure, fetch, is_commit_id, read_property, resolve
+from account import is_of_user
+from common import BASE, DATA, IS_UNDOING, Failure, read_property
+from deploy import prepare, remove_versions, switch
+from remote import NoAnswer
+from version import Settings, Version, choose, read_running
 
-KEPT_COMMITS = 5
-BASE = Path("/opt/settle-app", read_property("name"))
-DATA = Path("/var/lib/app-" + read_property("name"))
-IS_UNDOING = "SETTLE_UNDOING" in os.environ
-
-# The first version that has a shared path gives it its content.
-LINK_SHARED = """for path; do
-  case $(realpath -m -- "$(dirname -- "$path")")/ in "$(pwd -P)"/*) ;; *) echo "$path lies below a link, or below another shared path"; exit 1; esac
-  mkdir -p -- "$(dirname -- "$path")" "$(dirname -- "$HOME/$path")"
-  if [ -e "$HOME/$path" ]; then :; elif [ -e "$path" ]; then cp -a -- "$path" "$HOME/$path"; else mkdir -- "$HOME/$path"; fi
-  rm -rf -- "$path"
-  ln -s -- "$HOME/$path" "$path"
-done"""
-
-
-@dataclass
-class Settings:
-    """The properties that settle compares."""
-    command: str
-    cwd: str
-    environment: dict[str, str]
-    port: int
-    build: str
-    migrate: str
-    shared: list[str]
-
-    def list_variables(self) -> dict[str, str]:
-        return {"PORT": str(self.port), **self.environment} if self.port else self.environment
-
-
-@dataclass
-class Version:
-    settings: Settings
-    commit: str
-    fixed_by: list[str]  # the URL and the ref, if that is a tag or a commit. The server is then not asked again
-    system: str  # the release of the distribution. A build, such as a virtual environment, does not outlive it
-
-    def locate(self) -> Path:
-        """Returns the directory of the commit. Another build needs another directory."""
-        return BASE / "commits" / f"{self.commit[:12]}-{digest(self.system, self.settings.build, self.settings.cwd, *sorted(self.settings.shared))}"
-
-    def is_built(self) -> bool:
-        return (self.locate() / "built").exists() and (self.locate() / "code").is_dir()
-
-    def locate_migrated(self) -> Path:
-        return BASE / "migrated" / f"{self.commit[:12]}-{digest(self.settings.migrate)}"
-
-    def needs_migration(self) -> bool:
-        return bool(self.settings.migrate) and not IS_UNDOING and not self.locate_migrated().exists()
-
-    def needs_user(self) -> bool:
-        return not self.is_built() or self.needs_migration()
-
-
-def digest(*texts: str) -> str:
-    return hashlib.sha256("\0".join(texts).encode()).hexdigest()[:6]
-
-
-def read_system() -> str:
-    """Returns the major release, such as 12."""
-    return "".join(re.findall(r'(?m)^VERSION_ID="?(\w+)', Path("/etc/os-release").read_text()))
-
-
-def read_running() -> Version | None:
-    try:
-        stored = json.loads((BASE / "version/settings.json").read_text())
-    except FileNotFoundError:
-        return None
-    return Version(Settings(**stored["settings"]), stored["commit"], stored["fixed_by"], stored["system"])
-
-
-def choose(running: Version | None) -> Version:
-    """Returns the declared version."""
-    settings = Settings(
-        read_property("command"), read_property("cwd"), json.loads(read_property("environment") or "{}"), int(read_property("port")),
-        read_property("build"), read_property("migrate"), read_property("shared").splitlines())
-    url, ref = source = [read_property("url"), read_property("ref")]
-    if former := read_property("commit"):  # of an undo
-        return Version(settings, former, [], read_property("system"))
-    system = read_system() if settings.build else ""
-    if chosen := os.environ.get("SETTLE_CHOSEN"):
-        return Version(settings, chosen.split()[0], source if chosen.endswith(" fixed") else [], system)
-    if running and (running.fixed_by == source or is_commit_id(ref) and running.commit.startswith(ref)):
-        return Version(settings, running.commit, source, system)
-    if "SETTLE_SECOND_LOOK" in os.environ:  # a push during the run is work for the next one
-        return Version(settings, running.commit if running else "", [], system)
-    commit, name = resolve(url, ref)
-    return Version(settings, commit, source if name == "" or name.startswith("refs/tags/") else [], system)
-
-
-def describe_work(running: Version | None, wanted: Version) -> list[str]:
-    """Returns the lines of @drift."""
-    work = []
-    if not running or running.commit != wanted.commit:
-        former = f"{running.commit[:7]} → " if running else ""
-        work.append(f"commit {former}{wanted.commit[:7]}" + ("" if IS_UNDOING else f" ({read_property('ref')})"))
-    elif running.system and wanted.system and running.system != wanted.system:
-        work.append(f"the system has gone from release {running.system} to {wanted.system}")
-    elif not running.is_built():
-        work.append("its code is missing")
-    if wanted.settings.build and not wanted.is_built():
-        work.append("with a build")
-    if wanted.needs_migration():
-        work.append("with a migration")
-    return work
+UNIT = f"app-{read_property('name')}.service"
+ONLY_START = "only start: "  # get chooses this, with git's message, in place of a commit
 
 
 def print_state() -> None:
     running = read_running()
     answer: dict[str, object] = {"ensure": "absent"}
     if running:
-        answer = {"ensure": "present", **asdict(running.settings), "@former": ["commit=" + running.commit, "system=" + running.system]}
+        answer = {"ensure": "present", **asdict(running.settings)}
+        answer["build_environment"] = running.settings.build_environment or {}
+        answer["@former"] = list_former(running)
     if read_property("ensure") == "present":
         answer.update(compare(running))
     print(json.dumps(answer))
+
+
+def list_former(running: Version) -> list[str]:
+    """Returns what an undo needs beside the declared properties."""
+    settings = running.settings
+    former = ["commit=" + running.commit, "system=" + running.system]
+    if settings.build_environment is None:
+        former.append("without_build_environment=true")
+    elif not read_property("build_environment"):
+        former.append("build_environment=" + json.dumps(settings.build_environment))
+    if not read_property("shared_files"):
+        former += ["shared_files=" + path for path in settings.shared_files]
+    return former
 
 
 def compare(running: Version | None) -> dict[str, object]:
@@ -147,142 +58,113 @@ def compare(running: Version | None) -> dict[str, object]:
     try:
         wanted = choose(running)
     except Failure as failure:
-        url, key = read_property("url").removeprefix("file://"), read_property("key_file")
-        paths = [f"path {path}" for path in (url, key) if path.startswith("/")]
-        return {"@refuse": str(failure), "@waits": paths or ["ref " + read_property("ref")]}
-    if IS_UNDOING and read_property("commit") and not wanted.is_built():
-        return {"@refuse": f"the directory of commit {wanted.commit[:7]} is gone; write that commit as ref, and apply"}
-    if running and wanted.needs_user() and DATA.exists() and not is_of_user(DATA):  # the running version would lose its data during the build
-        return {"@refuse": f"{DATA} does not belong to {read_property('user')}; change user in an apply of its own, without a new commit"}
-    answer: dict[str, object] = {"@drift": describe_work(running, wanted), "@chosen": wanted.commit + (" fixed" if wanted.fixed_by else "")}
+        return describe_failure(running, failure)
+    refusal = find_refusal(running, wanted)
+    if refusal:
+        return {"@refuse": refusal}
+
+    answer: dict[str, object] = {
+        "@drift": describe_work(running, wanted),
+        "@chosen": wanted.commit + (" fixed" if wanted.fixed_by else ""),
+    }
     if wanted.needs_migration():
         answer["@stays"] = "the migration, if it has changed anything"
+    if running and keeps_former_values(running, wanted):
+        answer["@note"] = ("the build is kept, with any former value of environment that it has stored: "
+                           "to build again when a value changes, put it into build_environment")
     return answer
 
 
-def run_as_user(step: str, script: str, directory: Path, variables: dict[str, str], *arguments: str) -> None:
-    account = pwd.getpwnam(read_property("user"))
-    environment = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy") or name == "SETTLE_RUN_ID"}
-    environment.update(
-        PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", LANG="C.UTF-8", HOME=str(DATA), USER=account.pw_name, LOGNAME=account.pw_name)
-    if not directory.is_dir():
-        raise Failure(f"the commit has no directory {read_property('cwd')}: correct cwd")
-    code = subprocess.call(
-        ["bash", "-eo", "pipefail", "-c", script, step, *arguments], cwd=directory, env={**environment, **variables},
-        stdin=subprocess.DEVNULL, stderr=subprocess.STDOUT,
-        user=account.pw_uid, group=account.pw_gid, extra_groups=os.getgrouplist(account.pw_name, account.pw_gid))
-    if code != 0:
-        raise Failure(f"{step} has failed (" + (f"exit {code})" if code > 0 else f"signal {-code})"))
+def describe_failure(running: Version | None, failure: Failure) -> dict[str, object]:
+    """Returns the answer of get when git names no commit."""
+    # settle skips the service after a failure of this resource, so set has to start it.
+    if isinstance(failure, NoAnswer) and running and can_start(running):
+        drift = f"start commit {running.commit[:7]}, and then fail: {failure}"
+        return {"@drift": drift, "@chosen": ONLY_START + str(failure)}
+    sources = (read_property("url").removeprefix("file://"), read_property("key_file"))
+    paths = ["path " + source for source in sources if source.startswith("/")]
+    return {"@refuse": str(failure), "@waits": paths or ["ref " + read_property("ref")]}
 
 
-def is_of_user(directory: Path) -> bool:
-    try:
-        return directory.stat().st_uid == pwd.getpwnam(read_property("user")).pw_uid
-    except KeyError:
+def can_start(running: Version) -> bool:
+    """Reports whether the application has a service that is down, and code for it."""
+    if not running.settings.command or not running.is_built() or not shutil.which("systemctl"):
         return False
+    shown = subprocess.run(["systemctl", "show", "-p", "LoadState,ActiveState", UNIT], capture_output=True, text=True)
+    states = shown.stdout.splitlines()
+    is_down = "ActiveState=inactive" in states or "ActiveState=failed" in states
+    return is_down and "LoadState=loaded" in states
 
 
-def hand_over(directory: Path) -> None:
-    account = pwd.getpwnam(read_property("user"))
-    if not is_of_user(directory):
-        subprocess.run(["chown", "-hR", f"{account.pw_uid}:{account.pw_gid}", f"{directory}/"], check=True)
+def find_refusal(running: Version | None, wanted: Version) -> str:
+    if IS_UNDOING and read_property("commit") and not wanted.is_built():
+        return f"the directory of commit {wanted.commit[:7]} is gone; write that commit as ref, and apply"
+    # The running version would lose its data during the build.
+    if running and wanted.needs_user() and has_foreign_data():
+        advice = "change user in an apply of its own, without a new commit"
+        return f"{DATA} does not belong to {read_property('user')}; {advice}"
+    return ""
 
 
-def sync() -> None:
-    subprocess.run(["sync", "--file-system", BASE], check=True)
+def has_foreign_data() -> bool:
+    return DATA.exists() and not is_of_user(DATA)
 
 
-def stamp(path: Path) -> None:
-    """Records a step once a power failure can no longer lose its work."""
-    sync()
-    path.parent.mkdir(exist_ok=True)
-    path.touch()
+def describe_work(running: Version | None, wanted: Version) -> list[str]:
+    """Returns the lines of @drift."""
+    work = []
+    if not running or running.commit != wanted.commit:
+        former = f"{running.commit[:7]} → " if running else ""
+        ref = "" if IS_UNDOING else f" ({read_property('ref')})"
+        work.append(f"commit {former}{wanted.commit[:7]}{ref}")
+    elif running.system and wanted.system and running.system != wanted.system:
+        work.append(f"the system has gone from release {running.system} to {wanted.system}")
+    elif not running.is_built():
+        work.append("its code is missing")
+    elif not wanted.settings.command and has_foreign_data():  # with a command, systemd hands the data over
+        work.append(f"{DATA} goes to {read_property('user')}")
+    if running:
+        work += describe_optional(running.settings, wanted.settings)
+    if wanted.settings.build and not wanted.is_built():
+        work.append("with a build")
+    if wanted.needs_migration():
+        work.append("with a migration")
+    return work
 
 
-def build(version: Version) -> None:
-    home, settings = version.locate(), version.settings
-    shutil.rmtree(home / "code", ignore_errors=True)
-    home.mkdir(parents=True, exist_ok=True)
-    (home / "built").unlink(missing_ok=True)
-    fetch(read_property("url"), version.commit, home / "code")
-    hand_over(home / "code")
-    run_as_user("shared", LINK_SHARED, home / "code", {}, *settings.shared)
-    run_as_user("build", settings.build, home / "code" / settings.cwd, settings.list_variables())
-    stamp(home / "built")
+def describe_optional(running: Settings, wanted: Settings) -> list[str]:
+    """Returns the differences that settle does not see, because it compares only declared values."""
+    work = []
+    if running.build_environment is None and wanted.build_environment == {}:
+        work.append("build_environment is added")
+    if running.build_environment is not None and wanted.build_environment is None:
+        work.append("build_environment is removed")
+    if running.shared_files and not wanted.shared_files:
+        work.append("shared_files is removed")
+    return work
 
 
-def migrate(version: Version) -> None:
-    print("\n@hold=")  # it counts only if this call fails, which a timeout can cause without a further word
-    run_as_user("migrate", version.settings.migrate, version.locate() / "code" / version.settings.cwd, version.settings.list_variables())
-    stamp(version.locate_migrated())
-
-
-def prepare(version: Version) -> Path:
-    """Does all that comes before the switch, and returns the directory of the version."""
-    (BASE / "versions").mkdir(parents=True, exist_ok=True)
-    remove_commits([home for home in list_commits() if home != version.locate() and not (home / "used").exists()])
-    if version.needs_user():
-        DATA.mkdir(exist_ok=True)
-        DATA.chmod(0o750)
-        hand_over(DATA)  # as systemd does at the start of the program
-    if not version.is_built():
-        build(version)
-    if version.needs_migration():
-        migrate(version)
-    if not (version.locate() / "used").exists():
-        run_as_user("chmod", "chmod -R a-w .", version.locate() / "code", {})
-    (version.locate() / "used").touch()
-    return write(version)
-
-
-def write(version: Version) -> Path:
-    directory, settings = Path(tempfile.mkdtemp(dir=BASE / "versions")), version.settings
-    # systemd and sh read this quoting alike.
-    variables = [name + '="' + re.sub(r'([\\"$`])', r"\\\1", value) + '"\n' for name, value in sorted(settings.list_variables().items())]
-    # The trap makes sh wait for the program. Otherwise systemd sends a second TERM, which cuts a clean shutdown short.
-    start = f"#!/bin/sh -e\ncd {shlex.quote(str(version.locate() / 'code' / settings.cwd))}\ntrap 'exit 0' TERM\n{settings.command}\n"
-    for name, text, mode in (("environment", "".join(variables), 0o600), ("settings.json", json.dumps(asdict(version)), 0o600), ("start", start, 0o755)):
-        (directory / name).touch(mode)
-        (directory / name).write_text(text)
-    (directory / "code").symlink_to(version.locate() / "code")
-    directory.chmod(0o755)
-    if not (BASE / "current").is_symlink():
-        (BASE / "current").symlink_to("version/code")
-    (BASE / "next").unlink(missing_ok=True)
-    (BASE / "next").symlink_to(directory)
-    sync()
-    return directory
-
-
-def list_commits() -> list[Path]:
-    return list(BASE.glob("commits/*"))
-
-
-def remove_commits(homes: list[Path]) -> None:
-    for home in homes:
-        (home / "built").unlink(missing_ok=True)  # first, so that a kill leaves no half that counts as built
-        shutil.rmtree(home, ignore_errors=True)
-
-
-def remove_versions(kept: Path | None) -> None:
-    """Removes the copies of the environment. An undo has its own."""
-    for directory in BASE.glob("versions/*"):
-        if directory != kept:
-            shutil.rmtree(directory, ignore_errors=True)
+def keeps_former_values(running: Version, wanted: Version) -> bool:
+    """Reports whether the variables of a build change, although it does not run again."""
+    if IS_UNDOING or not wanted.settings.build or not wanted.is_built():
+        return False
+    has_changed = running.settings.list_variables() != wanted.settings.list_variables()
+    return has_changed and wanted.settings.build_environment is None
 
 
 def deploy() -> None:
     running = read_running()
+    chosen = os.environ.get("SETTLE_CHOSEN", "")
     try:
+        if chosen.startswith(ONLY_START):
+            subprocess.run(["systemctl", "start", UNIT], check=True)
+            raise Failure(f"{chosen.removeprefix(ONLY_START)}; {UNIT} was started")
         directory = prepare(choose(running))
     except (Failure, OSError, subprocess.CalledProcessError) as failure:
         print("\n@unchanged=")
-        sys.exit(str(failure) + (f"; commit {running.commit[:7]} remains the running version" if running else ""))
-    (BASE / "next").rename(BASE / "version")
-    sync()
-    remove_versions(directory)
-    used = sorted((home for home in list_commits() if (home / "used").exists()), key=lambda home: -(home / "used").stat().st_mtime)
-    remove_commits([home for home in used[KEPT_COMMITS:] if home / "code" != (directory / "code").readlink()])
+        remains = f"; commit {running.commit[:7]} remains the running version" if running else ""
+        sys.exit(f"{failure}{remains}")
+    switch(directory)
 
 
 def remove() -> None:
@@ -293,5 +175,7 @@ def remove() -> None:
 
 if __name__ == "__main__":
     os.umask(0o022)
-    sys.stdout = open(1, "w", buffering=1, encoding="utf-8", closefd=False)  # its lines keep their order with those of a build
-    {"get": print_state, "set": deploy, "remove": remove}[sys.argv[1]]()
+    # With a buffer of one line, the output keeps its order with that of a build.
+    sys.stdout = open(1, "w", buffering=1, encoding="utf-8", closefd=False)
+    verbs = {"get": print_state, "set": deploy, "remove": remove}
+    verbs[sys.argv[1]]()

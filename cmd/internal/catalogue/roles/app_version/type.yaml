@@ -2,27 +2,37 @@ edition: 3
 description: |
   the version of an application: a commit with its environment and command. The role app declares it for you
 
-  A version is fetched, built and migrated below /opt/settle-app/NAME. Then one link, named version, makes it the running one.
-  The directories of the last five commits are kept. Pruning removes only the link.
+  A version is fetched, built and migrated below /opt/settle-app/NAME. Then one link, named version, makes it the
+  running one. The directories of the last five commits are kept. Pruning removes only the link.
+
+  While the git server does not answer, the resource fails. If app-NAME.service is down, it is first started with the
+  version that the host has.
 example: |
   - app_version:
       - shop: {url: "https://git.example.org/shop.git", ref: v1, user: shop, command: python3 shop.py}
 vars:
   url: {type: string, required: true, compare: false, pattern: '^[^-\s].*$', description: "the repository, as git clone takes it"}
-  ref: {default: HEAD, compare: false, pattern: '^[^-\s*?:~^\[\\][^\s*?:~^\[\\]*$', description: "a tag, a branch or a commit"}
+  ref:
+    default: HEAD
+    compare: false
+    pattern: '^[^-\s*?:~^\[\\][^\s*?:~^\[\\]*$'
+    description: a tag, a branch or a commit
   username: {default: git, compare: false, description: as for git}
   password: {type: string, secret: true, compare: false, description: as for git}
   key_file: {type: string, pattern: '^/.+$', compare: false, description: as for git; root reads it}
   host_key: {type: list, pattern: '^(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]+( .*)?$', compare: false, description: as for git}
   accept_host_key: {default: false, compare: false, description: as for git}
   user: {type: string, required: true, compare: false, description: the account that builds and migrates}
-  command: {type: string, required: true, description: text for "/bin/sh -e"}
+  command: {default: "", description: 'text for "/bin/sh -e"; empty if another program runs the code'}
   cwd: {default: ".", description: as for app}
   environment: {type: map, default: {}, description: as for app}
   port: {default: 0, description: "as for app; 0 is none"}
   build: {default: "", description: as for app}
   migrate: {default: "", description: as for app}
   shared: {type: list, default: [], description: as for app}
+  # These have no default: a new value in each instance would look like a correction, and end the hold of a failed migration.
+  build_environment: {type: map, description: as for app}
+  shared_files: {type: list, description: as for app}
 check:
   - {that: 'var.name matches "^[a-z][a-z0-9_-]*$"', message: the name has to be that of an application}
   - that: not (var.url matches "^https?://[^/]*@")

@@ -1,0 +1,142 @@
+"""Fetches, builds and migrates a version, and switches to it."""
+from __future__ import annotations
+
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from account import hand_over, run_as_user
+from common import BASE, DATA, read_property
+from remote import fetch
+from version import Version
+
+KEPT_COMMITS = 5
+
+# The trap makes sh wait for the program. Otherwise systemd sends a second TERM, which cuts a clean shutdown short.
+START_SCRIPT = """#!/bin/sh -e
+cd {directory}
+trap 'exit 0' TERM
+{command}
+"""
+
+
+def prepare(version: Version) -> Path:
+    """Does all that comes before the switch, and returns the directory of the version."""
+    (BASE / "versions").mkdir(parents=True, exist_ok=True)
+    for home in BASE.glob("commits/*"):
+        if home != version.locate() and not (home / "used").exists():
+            remove_commit(home)
+    if version.needs_user() or not version.settings.command:
+        DATA.mkdir(exist_ok=True)
+        DATA.chmod(0o750)
+        hand_over(DATA)  # as systemd does at the start of the program
+    if not version.is_built():
+        build(version)
+    if version.needs_migration():
+        migrate(version)
+    if not (version.locate() / "used").exists():
+        run_as_user("chmod", "chmod -R a-w .", version.locate() / "code", {})
+    (version.locate() / "used").touch()
+    return write_version(version)
+
+
+def build(version: Version) -> None:
+    home = version.locate()
+    settings = version.settings
+    remove_commit(home)
+    try:
+        home.mkdir(parents=True, exist_ok=True)
+        fetch(read_property("url"), version.commit, home / "code")
+        hand_over(home / "code")
+        link_shared(version)
+        run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())
+        stamp(home / "built")
+    except Exception:
+        remove_commit(home)  # it may have filled the disk of the running version
+        raise
+    if settings.build and settings.build_environment is None and settings.environment:
+        print("\n@note=build got all of environment, and every user can read what it has written: "
+              "to keep secrets from it, set build_environment")
+
+
+def link_shared(version: Version) -> None:
+    script = Path(__file__).with_name("share.sh").read_text()
+    paths = {
+        "SHARED_DIRECTORIES": "\n".join(version.settings.shared),
+        "SHARED_FILES": "\n".join(version.settings.shared_files),
+    }
+    run_as_user("shared", script, version.locate() / "code", paths)
+
+
+def migrate(version: Version) -> None:
+    print("\n@hold=")  # it counts only if this call fails, which a timeout can cause without a further word
+    run_as_user("migrate", version.settings.migrate, version.locate_cwd(), version.settings.list_variables())
+    stamp(version.locate_migrated())
+
+
+def write_version(version: Version) -> Path:
+    """Writes the directory of the version, and points the link next to it."""
+    directory = Path(tempfile.mkdtemp(dir=BASE / "versions"))
+    start = START_SCRIPT.format(directory=shlex.quote(str(version.locate_cwd())), command=version.settings.command)
+    write_file(directory / "environment", format_environment(version.settings.list_variables()), 0o600)
+    write_file(directory / "settings.json", version.format_json(), 0o600)
+    write_file(directory / "start", start, 0o755)
+    (directory / "code").symlink_to(version.locate() / "code")
+    directory.chmod(0o755)
+    if not (BASE / "current").is_symlink():
+        (BASE / "current").symlink_to("version/code")
+    (BASE / "next").unlink(missing_ok=True)
+    (BASE / "next").symlink_to(directory)
+    sync()
+    return directory
+
+
+def format_environment(variables: dict[str, str]) -> str:
+    """systemd and sh read this quoting alike. The check applications of the role postgres reads it too."""
+    text = ""
+    for name, value in sorted(variables.items()):
+        escaped = re.sub(r'([\\"$`])', r"\\\1", value)
+        text += f'{name}="{escaped}"\n'
+    return text
+
+
+def write_file(path: Path, text: str, mode: int) -> None:
+    path.touch(mode)
+    path.write_text(text)
+
+
+def switch(directory: Path) -> None:
+    """Makes the prepared version the running one, and removes what no undo needs."""
+    (BASE / "next").rename(BASE / "version")
+    sync()
+    remove_versions(directory)
+    stamps = sorted(BASE.glob("commits/*/used"), key=lambda used: used.stat().st_mtime, reverse=True)
+    for used in stamps[KEPT_COMMITS:]:
+        if used.with_name("code") != (directory / "code").readlink():
+            remove_commit(used.parent)
+
+
+def remove_commit(home: Path) -> None:
+    (home / "built").unlink(missing_ok=True)  # first, so that a kill leaves no half that counts as built
+    shutil.rmtree(home, ignore_errors=True)
+
+
+def remove_versions(kept: Path | None) -> None:
+    """Removes the copies of the environment. An undo has its own."""
+    for directory in BASE.glob("versions/*"):
+        if directory != kept:
+            shutil.rmtree(directory, ignore_errors=True)
+
+
+def stamp(path: Path) -> None:
+    """Records a step once a power failure can no longer lose its work."""
+    sync()
+    path.parent.mkdir(exist_ok=True)
+    path.touch()
+
+
+def sync() -> None:
+    subprocess.run(["sync", "--file-system", BASE], check=True)

@@ -1,0 +1,146 @@
+"""What a version consists of, where it is stored, and which one the manifest declares."""
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import re
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+
+from common import BASE, IS_UNDOING, read_property
+from remote import is_commit_id, resolve
+
+# The role of settle 0.6 refuses a settings.json with these keys under "settings", so they are stored beside it.
+LATER_SETTINGS = ("build_environment", "shared_files")
+
+
+@dataclass
+class Settings:
+    """The properties that settle compares."""
+    command: str
+    cwd: str
+    environment: dict[str, str]
+    port: int
+    build: str
+    migrate: str
+    shared: list[str]
+    build_environment: dict[str, str] | None = None
+    shared_files: list[str] = field(default_factory=list)
+
+    def list_variables(self) -> dict[str, str]:
+        if self.port:
+            return {"PORT": str(self.port), **self.environment}
+        return self.environment
+
+    def list_build_variables(self) -> dict[str, str]:
+        if self.build_environment is None:
+            return self.list_variables()
+        return self.build_environment
+
+    def list_build_inputs(self) -> list[str]:
+        """Returns what a build depends on. A new entry renames the directories, so an unused property adds none."""
+        inputs = [self.build, self.cwd, *sorted(self.shared)]
+        if self.shared_files:
+            inputs.append(json.dumps(sorted(self.shared_files)))
+        if self.build_environment is not None:
+            inputs.append(json.dumps(self.build_environment, sort_keys=True))
+        return inputs
+
+
+@dataclass
+class Version:
+    settings: Settings
+    commit: str
+    fixed_by: list[str]  # the URL and the ref, if that is a tag or a commit. The server is then not asked again
+    system: str  # the release of the distribution. A build, such as a virtual environment, does not outlive it
+
+    def locate(self) -> Path:
+        """Returns the directory of the commit. Another build needs another directory."""
+        return BASE / "commits" / f"{self.commit[:12]}-{digest(self.system, *self.settings.list_build_inputs())}"
+
+    def locate_cwd(self) -> Path:
+        return self.locate() / "code" / self.settings.cwd
+
+    def is_built(self) -> bool:
+        return (self.locate() / "built").exists() and (self.locate() / "code").is_dir()
+
+    def locate_migrated(self) -> Path:
+        return BASE / "migrated" / f"{self.commit[:12]}-{digest(self.settings.migrate)}"
+
+    def needs_migration(self) -> bool:
+        return bool(self.settings.migrate) and not IS_UNDOING and not self.locate_migrated().exists()
+
+    def needs_user(self) -> bool:
+        return not self.is_built() or self.needs_migration()
+
+    def format_json(self) -> str:
+        stored = asdict(self)
+        stored["later_settings"] = {name: stored["settings"].pop(name) for name in LATER_SETTINGS}
+        return json.dumps(stored)
+
+
+def digest(*texts: str) -> str:
+    return hashlib.sha256("\0".join(texts).encode()).hexdigest()[:6]
+
+
+def read_system() -> str:
+    """Returns the major release, such as 12."""
+    return "".join(re.findall(r'(?m)^VERSION_ID="?(\w+)', Path("/etc/os-release").read_text()))
+
+
+def read_running() -> Version | None:
+    try:
+        stored = json.loads((BASE / "version/settings.json").read_text())
+    except FileNotFoundError:
+        return None
+    settings = Settings(**stored["settings"], **stored.get("later_settings", {}))
+    return Version(settings, stored["commit"], stored["fixed_by"], stored["system"])
+
+
+def read_settings() -> Settings:
+    return Settings(
+        command=read_property("command"),
+        cwd=read_property("cwd"),
+        environment=json.loads(read_property("environment") or "{}"),
+        port=int(read_property("port")),
+        build=read_property("build"),
+        migrate=read_property("migrate"),
+        shared=read_property("shared").splitlines(),
+        build_environment=read_build_environment(),
+        shared_files=read_property("shared_files").splitlines())
+
+
+def read_build_environment() -> dict[str, str] | None:
+    if read_property("without_build_environment"):  # an undo cannot leave a declared property out
+        return None
+    return json.loads(read_property("build_environment") or "null")
+
+
+def choose(running: Version | None) -> Version:
+    """Returns the declared version."""
+    settings = read_settings()
+    former = read_property("commit")  # only an undo passes it
+    if former:
+        return Version(settings, former, [], read_property("system"))
+    commit, is_fixed = choose_commit(running)
+    fixed_by = [read_property("url"), read_property("ref")] if is_fixed else []
+    system = read_system() if settings.build else ""
+    return Version(settings, commit, fixed_by, system)
+
+
+def choose_commit(running: Version | None) -> tuple[str, bool]:
+    """Returns the commit of ref, and whether ref always means that commit."""
+    url = read_property("url")
+    ref = read_property("ref")
+    chosen = os.environ.get("SETTLE_CHOSEN")
+    if chosen:
+        return chosen.split()[0], chosen.endswith(" fixed")
+    if running and running.fixed_by == [url, ref]:
+        return running.commit, True
+    if running and is_commit_id(ref) and running.commit.startswith(ref):
+        return running.commit, True
+    if "SETTLE_SECOND_LOOK" in os.environ:  # a push during the run is work for the next one
+        return running.commit if running else "", False
+    commit, name = resolve(url, ref)
+    return commit, name == "" or name.startswith("refs/tags/")

@@ -1,0 +1,124 @@
+//go:build linux
+
+package catalogue_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// commitAll defines the shell function commit, which commits all files of the directory $1.
+const commitAll = `commit() {
+  git init -q -b main "$1"
+  git -C "$1" add .
+  git -C "$1" -c user.name=ana -c user.email=ana@example.org commit -qm next --allow-empty
+}
+`
+
+// The applications of these steps have no command where it does not matter, because each start takes five seconds.
+func (w web) isolateBuild(t *testing.T) {
+	t.Helper()
+	const (
+		apply    = "settle apply --strict; cat /opt/settle-app/built/current/seen"
+		readable = "every user can read what it has written"
+		kept     = "the build is kept"
+	)
+	declare := func(key, more string) {
+		w.declare(t, `app: [built: {code: {url: /srv/git/built}, build: 'echo "build saw $KEY,$API." >seen',`+
+			` migrate: 'echo "migrate saw $KEY,$API."', environment: {KEY: `+key+"}, "+more+"}]")
+	}
+	declare("first", "")
+	w.expect(t, commitAll+"commit /srv/git/built; "+apply, 0, readable, "build saw first,.")
+	declare("second", "")
+	w.expect(t, apply, 0, kept, "!"+readable, "build saw first,.")
+	declare("second", "build_environment: {}")
+	w.expect(t, apply, 0, "with a build", "!with a migration", "!"+readable, "build saw ,.")
+	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw first,.")
+	declare("second", "build_environment: {API: one}")
+	w.expect(t, apply, 0, "build saw ,one.")
+	declare("third", "build_environment: {API: one}")
+	w.expect(t, apply, 0, "!with a build", "!"+kept)
+	declare("third", "build_environment: {API: two}")
+	w.expect(t, commitAll+"commit /srv/git/built; settle apply -v; cat /opt/settle-app/built/current/seen", 0,
+		"build saw ,two.", "migrate saw third,.")
+	declare("third", "build_environment: {API: three}")
+	w.expect(t, apply, 0, "build saw ,three.")
+	declare("third", "")
+	w.expect(t, apply, 0, "build_environment is removed", "build saw third,.")
+	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw ,three.")
+
+	// The role of 0.6 refuses any other key there.
+	w.expect(t, `python3 -c 'import json, sys; print(*json.load(sys.stdin)["settings"])' </opt/settle-app/built/version/settings.json`, 0,
+		"command cwd environment port build migrate shared\n")
+}
+
+func (w web) sharePaths(t *testing.T) {
+	t.Helper()
+	const notes = "app: [notes-db: {code: {url: /srv/git/notes-db}, "
+	w.declare(t, notes+"shared: [storage, db.sqlite3]}]")
+	w.expect(t, commitAll+`mkdir -p /srv/git/notes-db/storage; echo seed | tee /srv/git/notes-db/storage/deleted >/srv/git/notes-db/.env
+commit /srv/git/notes-db; settle apply --strict; rm /var/lib/app-notes-db/storage/deleted`, 0)
+
+	w.declare(t, notes+"shared: [storage], shared_files: [db.sqlite3, .env], migrate: echo rows >>db.sqlite3}]")
+	w.expect(t, commitAll+`install -D /dev/null /srv/git/notes-db/storage/invoices/2027/.keep; commit /srv/git/notes-db
+settle apply --strict; cd /var/lib/app-notes-db; cat db.sqlite3 .env; find storage`, 0,
+		"rows\nseed\n", "storage/invoices/2027\n", "!storage/deleted")
+
+	// Without a service, systemd does not hand the data over.
+	w.expect(t, `sed -i 's/shared:/user: daemon, &/' settle.yaml; settle apply --strict
+stat -c 'owner %U' /var/lib/app-notes-db/db.sqlite3`, 0, "owner daemon")
+
+	w.declare(t, notes+"user: daemon, shared: [storage]}]")
+	w.expect(t, "settle apply --strict; settle undo --yes; cat /opt/settle-app/notes-db/current/db.sqlite3", 0,
+		"shared_files is removed", "\nrows\n")
+}
+
+func (w web) reachRepositories(t *testing.T) {
+	t.Helper()
+	t.Log("the code is in a bare repository of another account, and the build fetches a dependency over ssh")
+	w.expect(t, commitAll+`commit /srv/git/library; useradd -mp '*' forge; git clone -q --bare /srv/git/library /home/forge/code.git
+ssh-keygen -qN '' -t ed25519 -f key; install -D -m 644 key.pub /home/forge/.ssh/authorized_keys; chown -R forge: /home/forge
+systemctl start systemd-user-sessions # until then, only root can log in
+echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
+	w.declare(t,
+		"app: [private: {code: {url: /home/forge/code.git}, build: 'git clone -q forge@127.0.0.1:code.git library', command: sleep infinity}]",
+		`file:
+    - defaults: {owner: private, mode: "0600", parents: true, before: app_version#private}
+    - /var/lib/app-private/.ssh/id_ed25519: {source: key}
+    - /var/lib/app-private/.ssh/known_hosts: {source: known_hosts}`)
+	w.expect(t, "settle apply --strict; test -d /opt/settle-app/private/current/library/.git", 0, "!no such identity")
+
+	t.Log("git is away")
+	w.expect(t, "mv /home/forge/code.git /home/forge/away; settle apply", 1, "ask /home/forge/code.git", "!was started")
+	w.expect(t, "systemctl stop app-private; settle apply", 1, "ask /home/forge/code.git", "app-private.service was started")
+	w.expect(t, "systemctl is-active app-private; mv /home/forge/away /home/forge/code.git; settle apply --strict --detailed-exitcode", 0)
+}
+
+func (w web) passPatience(t *testing.T) {
+	t.Helper()
+	w.declare(t, "app: [slow: {command: a, port: 8103, patience: 7m}]")
+	w.expect(t, "settle render", 0, `patience: "7m"`)
+}
+
+func (w web) deployPHP(t *testing.T) {
+	t.Helper()
+	example := strings.Replace(readExample(t, "sites.md", "To deploy the code from git"), "root:", "https: false\n          root:", 1)
+	w.save(t, "settle.yaml", "edition: 3\nname: web\nprune: true\nresources:\n"+example)
+	w.save(t, "slow.php", `<?php touch("../storage/began"); while (!file_exists("/run/may-end")) { usleep(50000); } echo "ended";`)
+	const (
+		ask     = "curl -s http://blog.example.org"
+		release = commitAll + `release() { echo "<?php $1" >/srv/git/blog.git/public/index.php; commit /srv/git/blog.git; }
+`
+	)
+	w.expect(t, release+`install -D -m 644 slow.php /srv/git/blog.git/public/slow.php; release 'echo "first", "page";'
+settle apply --strict; `+ask, 0, "firstpage", "!app-blog.service")
+	w.expect(t, release+"release 'echo ('; settle apply || "+ask, 0, "answers passes again", "firstpage")
+
+	// The request ends only after php-fpm has begun its reload. With 0 seconds, the script waits for no pause.
+	w.expect(t, release+`release 'echo "second", "page";'; settle apply --strict; `+ask+`
+systemctl show -p ExecReload 'php*-fpm.service'
+`+ask+`/slow.php >answer &
+timeout 60 sh -c 'until [ -e /var/lib/app-blog/storage/began ]; do sleep 0.1; done'
+/usr/local/lib/settle-reload-php "$(cat /run/php/php*-fpm.pid)" 0
+touch /run/may-end; wait; cat answer`, 0, "secondpage", "settle-reload-php", "ended")
+}
