@@ -31,6 +31,6 @@ fi
 
 if [ $((end - now)) -lt $margin ]; then
   last_day=$(date -u -d "@$end" +%F)
-  fail "the certificate was not renewed, and ends on $last_day;" \
+  fail "the certificate of $name was not renewed, and ends on $last_day;" \
     "see journalctl -u certbot, or try certbot renew --dry-run --cert-name $name"
 fi

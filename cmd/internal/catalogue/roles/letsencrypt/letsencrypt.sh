@@ -250,7 +250,7 @@ load_server_block() {
   systemctl try-reload-or-restart nginx
 }
 
-# Prints the process that listens on port 80, such as "apache2 (pid 612)".
+# Prints the process that listens on port 80, such as "apache2 (pid 612)". The role site has the same in port-holder.sh.
 name_port_holder() {
   ss --no-header --listening --tcp --numeric --processes 'sport = :80' 2>/dev/null |
     sed -n 's/.*("\([^"]*\)",pid=\([0-9]*\),.*/\1 (pid \2)/p' |
@@ -262,7 +262,7 @@ fail_request() {
   printf '%s\n' "$request" "$1" >"$failure"
   printf '%s\n' "$1" >&2
   holder=$(name_port_holder)
-  if [ "$webroot" = none ] && [ -n "$holder" ]; then
+  if [ "$webroot" = none ] && [ -n "$holder" ] && ! has_pre_hook; then
     fail "certbot got no certificate, and $holder has port 80; stop that program, or give the certificate its webroot"
   fi
   fail "certbot got no certificate, and its output says why;" \

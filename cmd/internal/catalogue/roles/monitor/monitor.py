@@ -30,6 +30,7 @@ from pathlib import Path
 UPLOADED = "/var/lib/settle-ssh/settle"
 MAX_MESSAGE = 1000  # chat services refuse more
 MAX_HEADLINE = 100
+MAX_IDS = 3  # on one line
 DAY = 24 * 3600
 SECONDS = {"s": 1, "m": 60, "min": 60, "h": 3600, "d": DAY}
 ROUNDS = 2  # that a fault has to last, or to be gone
@@ -358,7 +359,13 @@ def write_lines(texts: dict[str, str]) -> list[str]:
     ids: dict[str, list[str]] = {}
     for fault, text in texts.items():
         ids.setdefault(text, []).append(fault)
-    return [f"{text} [{', '.join(faults)}]" for text, faults in ids.items()]
+    return [f"{text} [{name_ids(faults)}]" for text, faults in ids.items()]
+
+
+def name_ids(faults: list[str]) -> str:
+    """Thirty sites can have one text, and their ids would fill the message."""
+    named = ", ".join(faults[:MAX_IDS])
+    return f"{named} and {len(faults) - MAX_IDS} more" if len(faults) > MAX_IDS else named
 
 
 def fit(lines: list[str], room: int) -> list[str]:

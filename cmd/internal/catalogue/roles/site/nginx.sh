@@ -46,7 +46,8 @@ check_standalone() {
     certificate=/etc/letsencrypt/live/$name/cert.pem
     grep -qsx 'authenticator = standalone' "$renewal" || continue
     if ! openssl x509 -in "$certificate" -noout -checkend $ten_days >/dev/null 2>&1; then
-      fail "certbot has not renewed $name, which has less than ten days left; declare it with the role letsencrypt"
+      fail "certbot has not renewed $name, which has less than ten days left;" \
+        "see journalctl -u certbot. The role letsencrypt can renew it through nginx, if certbot has no pre-hook"
     fi
   done
 }

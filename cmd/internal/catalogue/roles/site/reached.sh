@@ -89,6 +89,7 @@ check_server() {
   if [ "$answer" = "site $name" ]; then
     return
   fi
+  # This ends the script if another program than nginx has answered.
   case $2 in
   http) /usr/local/lib/settle-alert-nginx ports 80 ;;
   https) /usr/local/lib/settle-alert-nginx ports 443 ;;
