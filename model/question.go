@@ -11,7 +11,7 @@ const AlertPrefix = "alert:"
 // AlertType is the type in the Body of an alert, which is decoded as a check is.
 const AlertType = "alerts"
 
-// Alert is a check that only settle check asks. Its Covers are the resources whose own fault explains its failure.
+// Alert is a check that only settle check asks. Its Covers are the resources that explain its failure while they are down.
 type Alert struct {
 	Check
 	For time.Duration // how long it has to fail before that is a fault
@@ -47,7 +47,7 @@ type Question struct {
 	// Program is the copy of the type that answers for its health.
 	Program string `json:"-"`
 
-	// Causes are the ids of the resources whose own fault explains a failure.
+	// Causes are the ids of the resources that explain a failure while they are down.
 	Causes   []string      `json:"causes,omitempty"`
 	For      time.Duration `json:"for_ns,omitempty"`
 	Tries    int           `json:"tries,omitempty"`

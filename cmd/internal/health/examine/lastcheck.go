@@ -24,7 +24,7 @@ func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
 		if strings.HasPrefix(f.ID, model.CheckPrefix+"settle/") { // only some applies test access
 			return false
 		}
-		question := strings.TrimPrefix(f.ID, service.DisabledPrefix)
+		question := strings.TrimPrefix(strings.TrimPrefix(f.ID, downPrefix), service.DisabledPrefix)
 		return !stored.Has(question) || isAppliedSince && !strings.HasPrefix(f.ID, model.AlertPrefix)
 	})
 	if len(h.Faults) > 0 {

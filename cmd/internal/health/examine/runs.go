@@ -22,6 +22,9 @@ const (
 	idQuestions = "run:questions"
 )
 
+// downPrefix begins the id of an outage whose resource has also failed in the last apply. A monitor tells of each id once.
+const downPrefix = "down:"
+
 const (
 	maxApply = time.Hour
 	maxWait  = 2 * time.Hour  // of a pull, from an apply to its push
@@ -99,12 +102,12 @@ func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended t
 	for i := range report.Resources {
 		o := &report.Resources[i]
 		if o.Status == model.Failed && !o.Ignored && !slices.Contains(r.held, o.ID) {
-			r.add(o.ID, ended, "it has failed in the last apply: "+o.Reason)
+			r.add(o.ID, ended, "the last apply has failed: "+o.Reason)
 		}
 	}
 	for _, c := range report.Checks {
 		if c.Status == model.CheckFailed && stored.Has(c.ID) && !stored.Asks(c.ID) {
-			r.add(c.ID, ended, "it has failed in the last apply: "+c.Reason)
+			r.add(c.ID, ended, "a check has failed in the last apply: "+c.Reason)
 		}
 	}
 }
@@ -116,8 +119,10 @@ func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model
 	ofChecks := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !isOfCheck(f) })
 	for _, f := range slices.Concat(ofResources, ofChecks) {
 		fault := model.Fault{ID: f.ID, Text: f.text, Since: f.since}
+		if findFault(r.faults, f.ID) != nil {
+			fault.ID = downPrefix + f.ID
+		}
 		switch cause := r.findCause(f, faults); {
-		case findFault(r.faults, f.ID) != nil: // it has failed in the last apply too, and counts once
 		case cause != nil:
 			cause.Also = append(cause.Also, f.ID)
 		case now.Sub(f.since) < f.For:
