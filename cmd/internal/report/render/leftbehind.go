@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -68,7 +69,7 @@ const objectAuthorizedKey = "authorized_key"
 // isAccess reports whether an object may let a leaver in, or give one root.
 func isAccess(o model.Object) bool {
 	if o.Kind == model.ObjectPath {
-		return model.FindGrantor(o.Name) == "sudo"
+		return model.FindGrantor(o.Name) != "" || strings.Contains(o.Name, "/authorized_keys")
 	}
 	return slices.Contains([]string{model.ObjectUser, model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
 }
@@ -88,7 +89,7 @@ func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	if has(objectAuthorizedKey) {
 		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")
 	}
-	return strings.Join(phrases, "; ")
+	return cmp.Or(strings.Join(phrases, "; "), "to end the access, declare it with ensure: absent, or remove it by hand")
 }
 
 // nameLeftBehind names each resource once, with those of its objects that its name does not tell.

@@ -164,13 +164,21 @@ func TestRules(t *testing.T) {
 func TestARefusalThatAdvisesAdoptCountsWhatItWouldPrune(t *testing.T) {
 	for count, want := range map[int]string{0: "--adopt would prune nothing", 2: "--adopt would prune up to 2 objects"} {
 		var counting edit = func(r *Run) { r.CountPruned = func() int { return count } }
+		advising := 0
 		for _, row := range rows {
 			for _, f := range admit(append([]edit{counting}, row.edits...)).Findings {
 				text := f.String()
-				if advises := f.IsRefusal() && strings.Contains(text, "--adopt"); advises && !strings.Contains(text, want) {
+				if !f.IsRefusal() || !strings.Contains(text, "--adopt") {
+					continue
+				}
+				advising++
+				if !strings.Contains(text, want) {
 					t.Errorf("%s: %q lacks %q", row.name, text, want)
 				}
 			}
+		}
+		if advising == 0 {
+			t.Error("no refusal advises --adopt")
 		}
 	}
 }
