@@ -28,8 +28,8 @@ func (r rental) moveSshd(t *testing.T) {
 	t.Helper()
 	r.server.expect(t, `systemctl stop ssh
 python3 -c 'import socket, subprocess
-with socket.create_server(("127.0.0.1", 2222)): subprocess.run(["/usr/local/lib/settle-alert-logins", "port", "2222"])'
-systemctl start ssh`, 0, "sshd cannot start, because python3 (pid ")
+with socket.create_server(("127.0.0.1", 2222)): print("exit", subprocess.call(["/usr/local/lib/settle-alert-logins", "port", "2222"]))'
+systemctl start ssh`, 0, "sshd cannot start, because python3 (pid ", "exit 1")
 	r.laptop.expect(t, `sed -i 's/^\( *\)root_login.*/&\n\1ssh_port: 2222/' base.yaml
 settle apply --next-login :2222; echo 'port: 2222' >>hosts.yaml; settle apply --detailed-exitcode`, 0)
 	r.server.expect(t, "ufw status", 0, "\n2222/tcp", "!\n22/tcp")
@@ -46,10 +46,11 @@ fail2ban-client status sshd`, 0, "!203.0.113.10", "!203.0.113.11")
 	r.laptop.expect(t, "ssh -p 2222 -b 203.0.113.12 ana@server.example.org true", 255, "Connection refused")
 	r.laptop.expect(t, "ssh -p 2222 ana@server.example.org sudo true", 0)
 	r.server.expect(t, `echo '{edition: 3, access: {admins: ana, from: 203.0.113.12}}' | settle access -`, 1, "fail2ban has banned this address (jail sshd)")
-	r.server.expect(t, `/usr/local/lib/settle-alert-fail2ban jails
+	r.server.expect(t, `/usr/local/lib/settle-alert-logins jails
 fail2ban-client set sshd action iptables-multiport actionban false; fail2ban-client set sshd banip 203.0.113.13
-timeout 60 sh -c 'while /usr/local/lib/settle-alert-fail2ban jails; do :; done'
-systemctl restart fail2ban; timeout 60 sh -c 'until /usr/local/lib/settle-alert-fail2ban jails; do :; done'`, 0, "could not ban 203.0.113.13")
+timeout 60 sh -c 'while /usr/local/lib/settle-alert-logins jails; do :; done'
+systemctl restart fail2ban; timeout 60 sh -c 'until fail2ban-client status sshd; do :; done'
+timeout 60 sh -c 'until /usr/local/lib/settle-alert-logins jails; do :; done'`, 0, "could not ban 203.0.113.13")
 }
 
 func (r rental) planWithoutBaseline(t *testing.T) {

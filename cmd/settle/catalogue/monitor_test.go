@@ -62,14 +62,21 @@ echo 'PermitRootLogin yes' >/etc/ssh/sshd_config.d/0.conf
 `+check, 1, "filter.d/misnamed", "iptables allows all ports", "sshd lets root log in")
 	r.server.expect(t, "rm /etc/fail2ban/jail.d/mine.conf; ufw default deny; echo 'KbdInteractiveAuthentication yes' >/etc/ssh/sshd_config.d/0.conf\n"+
 		strings.TrimSpace(check)+" || rm /etc/ssh/sshd_config.d/0.conf", 0, "through KbdInteractiveAuthentication")
-	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-fail2ban jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
+	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-logins jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
 	r.server.expect(t, `printf '[DEFAULT]\n_daemon = former\n' >/etc/fail2ban/filter.d/sshd.local
 `+strings.TrimSpace(check)+" || rm /etc/fail2ban/filter.d/sshd.local", 0, "does not recognise a failed login")
 	r.server.expect(t, `useradd -p x carl; printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf
-if /usr/local/lib/settle-alert-logins passwords 22; then exit 1; fi
-echo 'AuthenticationMethods publickey,keyboard-interactive' >>/etc/ssh/sshd_config.d/carl.conf; /usr/local/lib/settle-alert-logins passwords 22`, 0, "passwords for carl")
-	r.server.expect(t, `cd /etc/ssh/sshd_config.d; sed -i '$s/$/ keyboard-interactive/' carl.conf; /usr/local/lib/settle-alert-logins passwords 22 ||
-sed -i '$d; 1i AuthenticationMethods publickey,keyboard-interactive publickey' carl.conf; /usr/local/lib/settle-alert-logins passwords 22`, 0, "passwords for carl")
+if /usr/local/lib/settle-alert-logins passwords; then exit 1; fi
+echo 'AuthenticationMethods publickey,keyboard-interactive' >>/etc/ssh/sshd_config.d/carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "passwords for carl")
+	r.server.expect(t, `cd /etc/ssh/sshd_config.d; sed -i '$s/$/ keyboard-interactive/' carl.conf; /usr/local/lib/settle-alert-logins passwords ||
+sed -i '$d; 1i AuthenticationMethods publickey,keyboard-interactive publickey' carl.conf; /usr/local/lib/settle-alert-logins passwords`, 0, "passwords for carl")
+	for match, place := range map[string]string{"LocalPort 2222": "port 2222", "LocalAddress 203.0.113.1": "on 203.0.113.1 port"} {
+		r.server.expect(t, `printf 'Port 22\nPort 2222\nMatch `+match+`\nPasswordAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf
+/usr/local/lib/settle-alert-logins passwords`, 1, place)
+	}
+	for _, script := range []string{"logins", "baseline", "fail2ban"} {
+		r.server.expect(t, "/usr/local/lib/settle-alert-"+script+" jail", 1, "unknown question: jail")
+	}
 	r.server.expect(t, `printf 'Match User carl\n\tPasswordAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd delignoreip 203.0.113.10
 `+check, 1, "2 faults", "a Match block of sshd allows passwords for carl", "fail2ban would ban 203.0.113.10")
 	r.server.expect(t, "userdel carl; rm /etc/ssh/sshd_config.d/carl.conf; fail2ban-client set sshd addignoreip 203.0.113.10; "+check, 0)

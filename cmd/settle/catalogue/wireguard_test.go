@@ -38,7 +38,8 @@ settle apply --limit web1; wg show wg0; `+query, 0, "reloaded", "10.8.0.3/32", "
 python3 -c 'import socket, subprocess
 with socket.socket(type=socket.SOCK_DGRAM) as taken:
     taken.bind(("127.0.0.1", 51820))
-    subprocess.run(["/usr/local/lib/settle-alert-wireguard", "port", "wg0", "51820"])'
-systemctl start wireguard-wg0`, 0, "wg0 cannot listen, because python3 (pid ")
+    print("exit", subprocess.call(["/usr/local/lib/settle-alert-wireguard", "port", "wg0", "51820"]))'
+systemctl start wireguard-wg0`, 0, "wg0 cannot listen, because python3 (pid ", "exit 1")
+	p.expect(t, "/usr/local/lib/settle-alert-wireguard pears wg0", 1, "unknown question: pears")
 	p.expect(t, "wg-quick down /etc/wireguard/mesh/wg0.conf; settle apply --limit web1; "+query, 0, "started", "database")
 }

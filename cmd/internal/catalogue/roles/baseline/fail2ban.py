@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -I
-"""The alerts for fail2ban.
+"""The alerts for fail2ban, which logins.sh passes on.
 
 The first argument names the question. On a fault, the script prints what to do, and exits 1.
 """
@@ -19,10 +19,13 @@ def run(*command: str) -> subprocess.CompletedProcess[str]:
 
 
 def ask_jail(setting: str) -> set[str]:
-    """Returns the words of a setting of the running jail sshd."""
+    """Returns the words of a setting of the running jail sshd.
+
+    If the jail does not run, it ends the script with exit code 0, because the check fail2ban tells of that.
+    """
     answer = run("fail2ban-client", "get", "sshd", setting)
     if answer.returncode != 0:
-        sys.exit(0)  # the check fail2ban tells of a jail that does not run
+        sys.exit(0)
     return set(answer.stdout.replace(",", " ").split())
 
 
@@ -86,6 +89,8 @@ def main(question: str, *arguments: str) -> None:
         test_bans()
     elif question == "never_ban":
         test_never_ban(list(arguments))
+    else:
+        sys.exit(f"unknown question: {question}")
 
 
 if __name__ == "__main__":

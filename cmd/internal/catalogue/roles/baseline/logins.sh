@@ -1,9 +1,11 @@
 #!/bin/bash
-# The checks and alerts for the firewall and sshd. $1 names the question.
+# The checks and alerts for the firewall, sshd and fail2ban. $1 names the question.
 # On a fault, the script prints what to do, and exits 1.
 set -eu
 export LC_ALL=C
 declare -A sshd # its settings, in lower case
+# sshd -T needs a port if a block matches LocalPort. No block names this port.
+outside_blocks=lport=1
 
 fail() {
   echo "$*"
@@ -68,20 +70,33 @@ list_accounts_with_password() {
   getent shadow | grep -v '^[^:]*:[!*]' | cut -d: -f1
 }
 
-# Asks sshd how it would treat a stranger who knows the password of an account.
+# ListenAddress may name a port that Port does not.
+list_ports() {
+  /usr/sbin/sshd -T -C $outside_blocks | sed -n 's/^listenaddress .*:\([0-9]*\).*/\1/p' | sort -u
+}
+
+# test_account ACCOUNT ADDRESS PORT asks sshd how it would treat a stranger who knows the password.
+test_account() {
+  ask_sshd "user=$1,laddr=$2,lport=$3,addr=192.0.2.1,host=192.0.2.1"
+  if takes_passwords; then
+    fail "a Match block of sshd allows passwords for $1 on $2 port $3;" \
+      "correct it and run systemctl reload ssh, or give baseline match_passwords: true"
+  fi
+}
+
 test_passwords() {
-  port=$1
-  # The check keys_only tells of a fault that concerns all accounts.
-  ask_sshd "lport=$port" 2>/dev/null || return 0
+  # The check keys_only tells of a fault outside the Match blocks.
+  ask_sshd $outside_blocks 2>/dev/null || return 0
   if takes_passwords; then
     return 0
   fi
-  for account in $(list_accounts_with_password); do
-    ask_sshd "lport=$port,user=$account,addr=192.0.2.1,host=192.0.2.1"
-    if takes_passwords; then
-      fail "a Match block of sshd allows passwords for $account;" \
-        "correct it and run systemctl reload ssh, or give baseline match_passwords: true"
-    fi
+  accounts=$(list_accounts_with_password)
+  for port in $(list_ports); do
+    for address in $(hostname -I) 127.0.0.1; do
+      for account in $accounts; do
+        test_account "$account" "$address" "$port"
+      done
+    done
   done
 }
 
@@ -107,6 +122,8 @@ test_port() {
 case $1 in
 firewall) test_firewall ;;
 keys_only) test_keys_only "$2" "$3" ;;
-passwords) test_passwords "$2" ;;
+passwords) test_passwords ;;
 port) test_port "$2" ;;
+jails | never_ban) exec /usr/local/lib/settle-alert-fail2ban "$@" ;;
+*) fail "unknown question: $1" ;;
 esac

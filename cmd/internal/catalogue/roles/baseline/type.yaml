@@ -17,6 +17,7 @@ description: |
   "settle check" finds a fault when the firewall is off or open, sshd takes a password, or fail2ban does not work.
   It also finds a clock that has not been synchronised for a day, security updates that have not worked
   for three days, and a reboot that has been due for a week.
+  It does not notice a Match block that allows passwords only for certain client addresses.
 
   The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
@@ -94,14 +95,14 @@ alerts:
     covers: []
   passwords:
     when: not var.match_passwords
-    command: [/usr/local/lib/settle-alert-logins, passwords, "${var.ssh_port}"]
+    command: [/usr/local/lib/settle-alert-logins, passwords]
     covers: []
   never_ban:
     when: len(var.never_ban) > 0
-    command: ${concat(["/usr/local/lib/settle-alert-fail2ban", "never_ban"], var.never_ban)}
+    command: ${concat(["/usr/local/lib/settle-alert-logins", "never_ban"], var.never_ban)}
     covers: []
   jails:
-    command: [/usr/local/lib/settle-alert-fail2ban, jails]
+    command: [/usr/local/lib/settle-alert-logins, jails]
     covers: service#fail2ban
   clock:
     command: [/usr/local/lib/settle-alert-baseline, clock]
@@ -163,7 +164,11 @@ resources:
 
   - file:
       - alert: {path: /usr/local/lib/settle-alert-baseline, source: updates.sh, mode: "0755"}
-      - alert-logins: {path: /usr/local/lib/settle-alert-logins, source: logins.sh, mode: "0755"}
+      - alert-logins:
+          path: /usr/local/lib/settle-alert-logins
+          source: logins.sh
+          mode: "0755"
+          require: file#alert-fail2ban
       - alert-fail2ban: {path: /usr/local/lib/settle-alert-fail2ban, source: fail2ban.py, mode: "0755"}
       - jail: {path: /etc/fail2ban/jail.d/baseline.local, jinja: jail.j2, mode: "0644", require: package#fail2ban}
       - updates:

@@ -13,8 +13,8 @@ fail() {
 index_is_recent() {
   minutes=$((36 * 60))
   # The stamp is missing until the first update after the role was applied. The role's own file counts until then.
-  stamps=$(find /var/lib/apt/periodic/update-success-stamp /etc/apt/apt.conf.d/90baseline -mmin "-$minutes" 2>/dev/null)
-  [ -n "$stamps" ]
+  find /var/lib/apt/periodic/update-success-stamp /etc/apt/apt.conf.d/90baseline -mmin "-$minutes" 2>/dev/null |
+    grep -q .
 }
 
 # has_expired FILE tests a Release file of apt.
@@ -85,4 +85,5 @@ updates)
   ;;
 reboot) test_reboot ;;
 clock) test_clock ;;
+*) fail "unknown question: $1" ;;
 esac

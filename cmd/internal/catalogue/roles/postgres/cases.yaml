@@ -39,10 +39,16 @@
     - do: su - postgres -c "psql -c 'ALTER DATABASE \"my-notes\" RESET ALL'"
       faults: []
     - do: |
-        cluster=$(ls /etc/postgresql)-main; systemctl stop "postgresql@$cluster"
-        python3 -c 'import socket, subprocess
-        with socket.create_server(("127.0.0.1", 5432)): subprocess.run(["/usr/local/lib/settle-alert-postgres", "port", "my-notes"])' >said
-        systemctl start "postgresql@$cluster"; grep 'because python3 (pid [0-9]*) has port 5432' said
+        unit=postgresql@$(ls /etc/postgresql)-main; systemctl stop "$unit"
+        beside() {
+          python3 -c 'import socket, subprocess, sys
+        with socket.create_server((sys.argv[1], 5432)): print("exit", subprocess.call(sys.argv[2:]))' "$@"
+        }
+        ask='/usr/local/lib/settle-alert-postgres port my-notes'
+        beside 127.0.0.2 $ask >elsewhere
+        beside 127.0.0.1 sh -c "systemctl start $unit; $ask" >said
+        systemctl restart "$unit"
+        grep -x 'exit 0' elsewhere && grep -x 'exit 1' said && grep 'python3 (pid [0-9]*) has port 5432' said
       faults: []
   pruned: |
     ufw show added | grep 5432 && exit 1

@@ -5,6 +5,7 @@ set -eu
 question=$1
 name=$2
 socket=/var/run/postgresql/.s.PGSQL.5432
+export PGCONNECT_TIMEOUT=10
 
 fail() {
   echo "$*"
@@ -101,10 +102,9 @@ WHERE datname = :'name' AND datcollversion <> coalesce(pg_database_collation_act
 SQL
 }
 
-# can_log_in PASSWORD takes the password as it stands in a URL, with escapes such as %2F.
+# can_log_in PASSWORD
 can_log_in() {
-  printf -v password %b "${1//%/\\x}"
-  PGPASSWORD=$password psql -Xwqh 127.0.0.1 -U "$name" -c "" "$name"
+  PGPASSWORD=$1 psql -Xwqh 127.0.0.1 -U "$name" -c "" "$name"
 }
 
 # Logs in with the URL that each running application of the role app has in its environment.
@@ -112,29 +112,27 @@ test_applications() {
   url="postgresql://$name:([[:alnum:]._~%-]+)@127.0.0.1:5432/${name}[\"?]"
   for environment in /opt/settle-app/*/version/environment; do
     [[ -f $environment && $(<"$environment") =~ $url ]] || continue
-    encoded_password=${BASH_REMATCH[1]}
+    printf -v password %b "${BASH_REMATCH[1]//%/\\x}" # a URL has escapes such as %2F
     IFS=/ read -r _ _ _ application _ <<<"$environment"
     systemctl -q is-active "app-$application" || continue
-    can_log_in "$encoded_password" || fail "the running version of $application cannot log in"
+    can_log_in "$password" || fail "the running version of $application cannot log in"
   done
 }
 
-# Prints a process other than PostgreSQL that listens on its port.
+# Prints a process other than PostgreSQL that listens where the account logs in.
 find_rival() {
   ss -Hltnp 'sport = :5432' |
+    grep -F -e ' 127.0.0.1:5432 ' -e ' 0.0.0.0:5432 ' -e ' *:5432 ' |
     grep -v '"postgres"' |
     sed -n 's/.*users:(("\([^"]*\)",pid=\([0-9]*\).*/\1 (pid \2)/p' |
     head -n 1
 }
 
+# A pooler may have the port on purpose, so another process is a fault only if the login fails.
 test_port() {
-  # The socket tells this server from one in a container.
-  if [ -S $socket ] && pg_isready -qh 127.0.0.1 -U "$name"; then
-    return 0
-  fi
   rival=$(find_rival)
-  if [ -n "$rival" ]; then
-    fail "PostgreSQL cannot listen, because $rival has port 5432; stop that program, and restart PostgreSQL"
+  if [ -n "$rival" ] && ! can_log_in "${PGPASSWORD-}" 2>/dev/null; then
+    fail "$name cannot log in, and $rival has port 5432; stop that program, and restart PostgreSQL"
   fi
 }
 

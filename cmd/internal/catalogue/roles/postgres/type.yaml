@@ -79,7 +79,7 @@ checks:
   login:
     when: &here var.server == nil || var.server == inventory.name
     command: [psql, -Xwh, 127.0.0.1, -U, "${var.name}", -c, SELECT 1, "${var.name}"]
-    environment:
+    environment: &login
       PGPASSWORD: ${var.password}
       PGCONNECT_TIMEOUT: 10
       # /usr/bin/psql is a wrapper that takes longer than the login. It serves other versions than those of Debian 13 and 12.
@@ -88,11 +88,11 @@ checks:
   applications:
     when: *here
     command: [&script /usr/local/lib/settle-alert-postgres, applications, "${var.name}"]
-    environment: {PGCONNECT_TIMEOUT: 10, PATH: *path}
+    environment: {PATH: *path}
     patience: 0
     covers: all
   admits: {when: *here, command: [*script, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}
-  port: {when: *here, command: [*script, port, "${var.name}"], cwd: /, patience: 0}
+  port: {when: *here, command: [*script, port, "${var.name}"], environment: *login, cwd: /}
 alerts:
   settings: {when: *here, command: [*script, settings, "${var.name}"], user: postgres, cwd: /, covers: []}
   tables: {when: *here, command: [*script, tables, "${var.name}"], user: postgres, cwd: /, covers: []}

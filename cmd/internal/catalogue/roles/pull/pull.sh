@@ -46,7 +46,7 @@ ask() {
 }
 
 # The files of the role hold the properties, and refresh this object when they change.
-call_properties_same() {
+report_properties_as_unchanged() {
   awk 'BEGIN {
     for (key in ENVIRON)
       if (sub(/^SETTLE_PROP_/, "", key) && key !~ /^(name|ensure)$/)
@@ -58,7 +58,7 @@ case $1 in
 get)
   if [ -e "$stamp" ]; then
     echo ensure=present
-    call_properties_same
+    report_properties_as_unchanged
   else
     echo ensure=absent
   fi

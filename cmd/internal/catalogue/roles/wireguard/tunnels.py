@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -I
 """Compares a running interface with the files of the role.
 
-The arguments are a question and the name of the interface. On a fault, the script prints what to do, and exits 1.
+The arguments are a question and the name of the interface. The name alone asks the question peers.
+On a fault, the script prints what to do, and exits 1.
 """
 
 from __future__ import annotations
@@ -89,8 +90,8 @@ def find_holder(port: str, ports_by_interface: dict[str, str]) -> str | None:
 
 def test_port(interface: str, port: str) -> None:
     ports_by_interface = ask_wg("all", "listen-port")
-    if ports_by_interface.get(interface) == port:
-        return
+    if interface in ports_by_interface:
+        return  # wg-quick removes an interface that cannot listen
     holder = find_holder(port, ports_by_interface)
     if holder:
         sys.exit(f"{interface} cannot listen, because {holder} has UDP port {port}; stop that, or change port")
@@ -103,7 +104,12 @@ def main(question: str, interface: str, *arguments: str) -> None:
         test_as_declared(interface)
     elif question == "port":
         test_port(interface, *arguments)
+    else:
+        sys.exit(f"unknown question: {question}")
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if len(sys.argv) == 2:
+        main("peers", sys.argv[1])
+    else:
+        main(*sys.argv[1:])

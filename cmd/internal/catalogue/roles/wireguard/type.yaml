@@ -74,7 +74,7 @@ checks:
   port: {command: [&script /usr/local/lib/settle-alert-wireguard, port, "${var.name}", "${var.port}"], patience: 0}
 alerts:
   peers:
-    command: [*script, peers, "${var.name}"]
+    command: [*script, "${var.name}"]
     for: 5m # a peer may reboot
 resources:
   - package:
