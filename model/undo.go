@@ -126,7 +126,7 @@ type Return struct {
 type Reentry struct {
 	Account      string
 	Key, Comment string // the fingerprint of a key that returns, and the comment of its line
-	Group        string // that gives sudo
+	Group        string // of which the account is a member again
 	File         string // whose rules of sudo or sshd admit the account
 }
 

@@ -92,7 +92,7 @@ single="authorized_key: [spare: {user: root, key: '$(cat eve.key.pub)'}]"; cp be
 ACCESS='others: [root]' ADMINS='ana, carl' run "$(admin carl ben)" "$sudo" "$single"; ACCESS='others: [root]'; run; settle undo --yes; settle access; run
 echo then; FLAGS=--again run; enter carl || echo closed; settle access; echo "access $?"`,
 		[]string{
-			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again; add --prune`,
+			`is open again: .*the account carl`, `is open again: .*the key SHA256:\S+ of root`, `to close that, .* run settle apply --again, .*add --prune`,
 			`violation: carl can become root`, `violation: settle undo has brought back the key \S+, which opens root`,
 			`(?s)left behind: .*user#carl.*exit 1.then.*exit 0.closed.*access 0`, "NOT forget",
 		},

@@ -154,7 +154,8 @@ func (c *comparison) restore(d *description, r model.Return) error {
 	return nil
 }
 
-// listReentries returns the login or the sudo that returns with an account. person is "" for the account of a service.
+// listReentries returns the login or the groups that return with an account, since any group may give root.
+// person is "" for the account of a service.
 func (c *comparison) listReentries(d *description, person string, have *passwd.User) (reentries []model.Reentry) {
 	former := &passwd.User{Remote: d.IsRemote, Shell: d.Shell, Password: d.Password, PasswordSet: d.PasswordSet, Expires: d.Expires, Ageing: d.Ageing}
 	if person == "" || ExplainClosed(former) != "" {
@@ -164,7 +165,7 @@ func (c *comparison) listReentries(d *description, person string, have *passwd.U
 		return []model.Reentry{{Account: person}}
 	}
 	for _, group := range d.Groups {
-		if passwd.GrantsSudo(group) && !slices.Contains(c.table.Memberships(c.name), group) {
+		if !slices.Contains(c.table.Memberships(c.name), group) {
 			reentries = append(reentries, model.Reentry{Account: person, Group: group})
 		}
 	}

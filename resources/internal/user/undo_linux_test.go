@@ -33,9 +33,9 @@ var undoCases = []undoCase{
 	},
 	{name: "a lock", manifest: band + "- user: [{bea: {locked: true}}]", shows: []string{"open again: the account bea;"}},
 	{
-		name: "a key and sudo", before: "usermod -aG sudo bea", after: "gpasswd -d bea sudo",
+		name: "a key and groups", before: "usermod -aG sudo,staff bea", after: "gpasswd -d bea sudo; gpasswd -d bea staff",
 		manifest: band + "- user: [{bea: {groups: [band], only_groups: true, ssh_keys: ['" + keyB + "']}}]",
-		shows:    []string{"bea in the group sudo", `("a@test") of bea`, "--again --only 'user#bea'"},
+		shows:    []string{"bea in the group sudo", "bea in the group staff", `("a@test") of bea`, "--again --only 'user#bea'"},
 	},
 	{name: "a comment", manifest: band + "- user: [{bea: {comment: other}}]", shows: []string{"!open again"}},
 	{

@@ -27,11 +27,13 @@ func TestNoNoteAdvisesToForgetAccess(t *testing.T) {
 		{"a file of sudo", []model.LeftBehind{left("file#ben", model.ObjectPath, "/etc/sudoers.d/ben", "")}, []string{prune}},
 		{"a file of keys", []model.LeftBehind{left("file#ben", model.ObjectPath, "/etc/ssh/authorized_keys/ben", "")}, []string{prune}},
 		{
-			"a kept file of sshd", []model.LeftBehind{left("file#ben", model.ObjectPath, "/etc/ssh/sshd_config.d/ben.conf", "it was edited")},
+			"a kept file of sshd",
+			[]model.LeftBehind{left("file#ben", model.ObjectPath, "/etc/ssh/sshd_config.d/ben.conf", "it was edited")},
 			[]string{"to end the access, declare it with ensure: absent, or remove it by hand"},
 		},
 		{
-			"a single key", []model.LeftBehind{left("authorized_key#ben", objectAuthorizedKey, "ben", "")},
+			"a single key",
+			[]model.LeftBehind{left("authorized_key#ben", objectAuthorizedKey, "ben", "")},
 			[]string{prune + "; a key still logs in until it is pruned or declared with ensure: absent"},
 		},
 	} {

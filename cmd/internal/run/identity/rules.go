@@ -241,7 +241,8 @@ func (j *judgement) findOlderCheckout() *Finding {
 	if !model.RefusesOlderCheckouts.In(max(j.Manifest.Edition, j.Visit.Edition)) {
 		return newNote(message, "edition 3 stops such an apply")
 	}
-	return newFinding(RefusesApply, exit.Stale, message, "pull it first (it may not be pushed yet); --older goes on, and reverts its changes")
+	return newFinding(RefusesApply, exit.Stale, message,
+		"pull it first (it may not be pushed yet); --older goes on and reverts it, which is right if you have amended it")
 }
 
 const day = 24 * time.Hour

@@ -152,8 +152,10 @@ func TestWhoMustStayOut(t *testing.T) {
 		{"or an apply declares it", rotated + "ana + ana:k1 > held ana + ana:k1", ""},
 		{"it needs others", rotated + "held ana ana:k1", ""},
 		{"that holds for the key of one of others too", "ana +ci > undo ci:k1 > held ana +ci ci:k1", "note: " + strings.Replace(returned, "ana", "ci", 1)},
-		{"such a key must not open another account either", "ben +root > undo ben:k2 > held ben +root root:k2 ben:k2",
-			"fails: " + formerKey + "; note: settle undo has brought back the key k2, which opens ben and gives root"},
+		{
+			"such a key must not open another account either", "ben +root > undo ben:k2 > held ben +root root:k2 ben:k2",
+			"fails: " + formerKey + "; note: settle undo has brought back the key k2, which opens ben and gives root",
+		},
 
 		{"a removed key in another file is named", "ana ana:k1 ana:k1/2 > ana ana:k2 ana:k1/2", "once: the removed key k1 still opens ana: it is also in file2"},
 		{"but not again", "ana ana:k1 ana:k1/2 > ana ana:k1/2 > ana ana:k1/2", ""},

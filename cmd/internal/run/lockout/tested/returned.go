@@ -30,7 +30,8 @@ func (m *Memory) AddReturned(reentries []undo.Reentry) {
 // AdviseClosing returns the command that closes again what an undone run had closed.
 func AdviseClosing(c undo.Closure) string {
 	if c.IsRemoval {
-		return "to close that, correct what was wrong in the manifest, and run settle apply --again; add --prune unless the manifest has prune: true"
+		return "to close that, correct the manifest and run settle apply --again, which repeats all undone changes; " +
+			"add --prune unless the manifest has prune: true"
 	}
 	command := []string{"settle", "apply", "--again"}
 	for _, id := range c.IDs {
