@@ -2,6 +2,7 @@ package health
 
 import (
 	"bytes"
+	"path"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ type Apply struct {
 
 // Update returns the questions after an apply. former and the result are nil until a whole apply has stored some.
 func (a *Apply) Update(former *Questions) *Questions {
-	u := update{Apply: *a, former: map[string]model.Question{}, results: map[string]*model.ResourceReport{}, answers: map[string]model.CheckStatus{}}
+	u := update{Apply: *a, knowsAll: a.IsWhole, former: map[string]model.Question{}, results: map[string]*model.ResourceReport{}, answers: map[string]model.CheckStatus{}}
 	switch {
 	case a.Report.IsUndone(), former == nil && !a.IsWhole:
 		return former
@@ -41,7 +42,7 @@ func (a *Apply) Update(former *Questions) *Questions {
 	}
 	u.addResources()
 	u.addChecks()
-	u.keepUnreached(a.IsWhole)
+	u.keepUnreached()
 	slices.SortFunc(u.next, func(p, q model.Question) int { return strings.Compare(p.ID, q.ID) })
 	next := &Questions{Name: a.Manifest.Identity, Questions: u.next}
 	if slices.ContainsFunc(u.next, mayPrint) {
@@ -55,9 +56,10 @@ func mayPrint(q model.Question) bool { return q.Kind != model.AskService && q.Fo
 // update is the work of one Update.
 type update struct {
 	Apply
-	former  map[string]model.Question // those that are not decided yet
-	results map[string]*model.ResourceReport
-	answers map[string]model.CheckStatus
+	knowsAll bool                      // the report has all resources, even if a change is held
+	former   map[string]model.Question // those that are not decided yet
+	results  map[string]*model.ResourceReport
+	answers  map[string]model.CheckStatus
 
 	next        []model.Question
 	keepsFormer bool
@@ -115,12 +117,23 @@ func (u *update) addChecks() {
 		u.keep(c.ID)
 	}
 	for _, alert := range u.Manifest.Alerts {
-		if _, isKnown := u.former[alert.ID]; u.IsWhole && (alert.Spec != nil || !isKnown) {
+		_, isKnown := u.former[alert.ID]
+		switch {
+		case u.IsWhole && (alert.Spec != nil || !isKnown):
 			u.add(newQuestion(alert, upstream))
-		} else {
+		case !isKnown && u.knowsAll && !u.waitsForResource(alert): // a hold may stand for weeks
+			u.add(newQuestion(alert, upstream))
+		default:
 			u.keep(alert.ID)
 		}
 	}
+}
+
+// waitsForResource reports whether the apply has left out the instance of an alert, or a resource that it covers.
+func (u *update) waitsForResource(alert model.Alert) bool {
+	instance := path.Dir(strings.TrimPrefix(alert.ID, model.AlertPrefix))
+	isLeftOut := func(id string) bool { return u.results[id] != nil && !u.isAsDeclared(id) }
+	return isLeftOut(instance) || slices.ContainsFunc(alert.Covers, isLeftOut)
 }
 
 // listAskedUpstream returns the resources with a question that each resource waits for directly.
@@ -158,9 +171,9 @@ func newQuestion(a model.Alert, upstream map[string][]string) model.Question {
 
 // keepUnreached keeps the former questions of which the apply has learned nothing. An apply that knows all
 // resources may have pruned what a question asks for, also while a change is held.
-func (u *update) keepUnreached(knowsAll bool) {
+func (u *update) keepUnreached() {
 	for id := range u.former {
-		hasLeft := knowsAll && u.results[id] == nil
+		hasLeft := u.knowsAll && u.results[id] == nil
 		if !hasLeft && !u.isAsDeclared(id) {
 			u.keep(id)
 		}

@@ -80,6 +80,8 @@ func TestWhatAnApplyStores(t *testing.T) {
 		{"a part keeps the others", "service#a=1 service#b=1 alert:a=1 > part service#a=2 service#b=2:unselected", "alert:a=1 service#a=2 service#b=1"},
 		{"a part adds only checks that pass", "> part check:a=1:passed check:b=1:not_asked alert:a=1", "check:a=1"},
 		{"a hold makes an apply a part", "alert:a=1 > held alert:a=2 check:a=1:passed", "alert:a=1 check:a=1"},
+		{"but a new alert is asked", "> held alert:a=1 alert:service#a/due=1 service#a=", "alert:a=1 alert:service#a/due=1"},
+		{"unless its instance is left out", "> held alert:service#a/due=1 service#a=:failed", ""},
 		{"an alert that has left goes during a hold", "alert:a=1 alert:b=1 > held alert:b=1", "alert:b=1"},
 		{"a hold does not keep the first questions out", "held alert:a=1", "alert:a=1"},
 		{"an undone apply stores nothing", "check:a=1:passed > undone check:a=2:passed service#a=1", "check:a=1"},
