@@ -32,7 +32,7 @@ func (w web) isolateBuild(t *testing.T) {
 	declare("second", "")
 	w.expect(t, apply, 0, kept, "!"+readable, "build saw first,.")
 	declare("second", "build_environment: {}")
-	w.expect(t, apply, 0, "with a build", "!with a migration", "!"+readable, "build saw ,.")
+	w.expect(t, apply, 0, "with a build", "!with a migration", "!"+readable, "!{} →", "build saw ,.")
 	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw first,.")
 	declare("second", "build_environment: {API: one}")
 	w.expect(t, apply, 0, "build saw ,one.")
@@ -46,6 +46,10 @@ func (w web) isolateBuild(t *testing.T) {
 	declare("third", "")
 	w.expect(t, apply, 0, "build_environment is removed", "build saw third,.")
 	w.expect(t, "settle undo --yes; cat /opt/settle-app/built/current/seen", 0, "build saw ,three.")
+	declare("fourth", "build_environment: {API: three}")
+	w.expect(t, apply, 0, "!"+kept)
+	declare("fourth", "")
+	w.expect(t, apply, 0, kept, "build saw third,.")
 
 	// The role of 0.6 refuses any other key there.
 	w.expect(t, `python3 -c 'import json, sys; print(*json.load(sys.stdin)["settings"])' </opt/settle-app/built/version/settings.json`, 0,
@@ -56,7 +60,8 @@ func (w web) sharePaths(t *testing.T) {
 	t.Helper()
 	const notes = "app: [notes-db: {code: {url: /srv/git/notes-db}, "
 	w.declare(t, notes+"shared: [storage, db.sqlite3]}]")
-	w.expect(t, commitAll+`mkdir -p /srv/git/notes-db/storage; echo seed | tee /srv/git/notes-db/storage/deleted >/srv/git/notes-db/.env
+	w.expect(t, commitAll+`mkdir -p /srv/git/notes-db/storage; echo seed | tee /srv/git/notes-db/storage/deleted >/srv/git/notes-db/example
+ln -s example /srv/git/notes-db/.env
 commit /srv/git/notes-db; settle apply --strict; rm /var/lib/app-notes-db/storage/deleted`, 0)
 
 	w.declare(t, notes+"shared: [storage], shared_files: [db.sqlite3, .env], migrate: echo rows >>db.sqlite3}]")
@@ -67,6 +72,11 @@ settle apply --strict; cd /var/lib/app-notes-db; cat db.sqlite3 .env; find stora
 	// Without a service, systemd does not hand the data over.
 	w.expect(t, `sed -i 's/shared:/user: daemon, &/' settle.yaml; settle apply --strict
 stat -c 'owner %U' /var/lib/app-notes-db/db.sqlite3`, 0, "owner daemon")
+
+	w.declare(t, notes+"user: daemon, shared_files: [storage]}]")
+	w.expect(t, "settle apply", 1, "storage is a directory: move it from shared_files to shared")
+	w.expect(t, commitAll+"rm -r /srv/git/notes-db/storage; commit /srv/git/notes-db; settle apply", 1,
+		"/var/lib/app-notes-db/storage is a directory: move it away")
 
 	w.declare(t, notes+"user: daemon, shared: [storage]}]")
 	w.expect(t, "settle apply --strict; settle undo --yes; cat /opt/settle-app/notes-db/current/db.sqlite3", 0,
@@ -81,7 +91,8 @@ ssh-keygen -qN '' -t ed25519 -f key; install -D -m 644 key.pub /home/forge/.ssh/
 systemctl start systemd-user-sessions # until then, only root can log in
 echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
 	w.declare(t,
-		"app: [private: {code: {url: /home/forge/code.git}, build: 'git clone -q forge@127.0.0.1:code.git library', command: sleep infinity}]",
+		"app: [private: {code: {url: /home/forge/code.git}, build: 'git clone -q forge@127.0.0.1:code.git library',"+
+			" build_environment: {PATH: /usr/bin}, command: sleep infinity}]",
 		`file:
     - defaults: {owner: private, mode: "0600", parents: true, before: app_version#private}
     - /var/lib/app-private/.ssh/id_ed25519: {source: key}
@@ -92,6 +103,13 @@ echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
 	w.expect(t, "mv /home/forge/code.git /home/forge/away; settle apply", 1, "ask /home/forge/code.git", "!was started")
 	w.expect(t, "systemctl stop app-private; settle apply", 1, "ask /home/forge/code.git", "app-private.service was started")
 	w.expect(t, "systemctl is-active app-private; mv /home/forge/away /home/forge/code.git; settle apply --strict --detailed-exitcode", 0)
+
+	t.Log("the hold of an undone release outlasts an apply while git is away")
+	w.expect(t, `sed -i 's/sleep infinity/sleep 9999/' settle.yaml; settle apply --strict; settle undo --yes
+systemctl stop app-private; mv /home/forge/code.git /home/forge/away; settle apply || mv /home/forge/away /home/forge/code.git`, 0)
+	w.expect(t, "settle apply", 1, "app_version#private would repeat")
+
+	w.expect(t, "sed -i 's/, command: sleep 9999//' settle.yaml; settle apply", 0, "app-private.service cannot run without command")
 }
 
 func (w web) passPatience(t *testing.T) {
@@ -119,6 +137,8 @@ settle apply --strict; `+ask, 0, "firstpage", "!app-blog.service")
 systemctl show -p ExecReload 'php*-fpm.service'
 `+ask+`/slow.php >answer &
 timeout 60 sh -c 'until [ -e /var/lib/app-blog/storage/began ]; do sleep 0.1; done'
+truncate -s 0 /var/log/php*-fpm.log
 /usr/local/lib/settle-reload-php "$(cat /run/php/php*-fpm.pid)" 0
+timeout 60 sh -c 'until grep -q "Reloading in progress" /var/log/php*-fpm.log; do sleep 0.1; done'
 touch /run/may-end; wait; cat answer`, 0, "secondpage", "settle-reload-php", "ended")
 }

@@ -73,6 +73,10 @@ commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored i
 	if after := w.Shell(t, show); after != before {
 		t.Errorf("after the failures:\n%s\nbefore:\n%s", after, before)
 	}
+	// The hold outlasts an apply that finds the program stopped, and git away.
+	w.expect(t, `systemctl stop app-wiki; mv /srv/git/wiki /srv/git/gone
+settle apply || mv /srv/git/gone /srv/git/wiki
+systemctl start app-wiki; settle apply || wc -l </var/lib/app-wiki/runs`, 0, "!migrate has failed", "\n2\n")
 	w.expect(t, commit+"commit ': 2' true; settle plan --out plan.json; commit ': 3' true; settle apply --plan plan.json", 69)
 
 	// A push during the build is work for the next apply.
@@ -81,7 +85,7 @@ commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored i
 settle apply --strict; `+show, 0, `TEXT="second"`, "touch ~/building")
 	w.expect(t, "mv /srv/git/wiki /srv/git/gone; settle undo --yes; "+show, 0, `TEXT="first"`, "\ntrue\n", "not undone: app#wiki: the migration")
 
-	// Only the last five commits stay. Another build of a commit repeats no migration.
+	// Only the last five builds stay. Another build of a commit repeats no migration.
 	w.expect(t, commit+`mv /srv/git/gone /srv/git/wiki; for n in 5 6 7 8; do commit ": $n" true; settle apply -q --only app_version#wiki; done
 rm /var/lib/app-wiki/runs; sed -i 's/sh build/sh -e build/' settle.yaml; settle apply; test ! -e /var/lib/app-wiki/runs; ls /opt/settle-app/wiki/commits | wc -l
 rm -r /opt/settle-app/wiki/migrated; settle apply; test -e /var/lib/app-wiki/runs`, 0, "with a build", "\n5\n", "with a migration")

@@ -36,7 +36,8 @@ vars:
       The server fetches url, which can also be the path of a repository on that server. The logins are those of the
       type git: username and password, or key_file with host_key or accept_host_key.
       A tag is looked up once, so use a branch for a name that moves. The checkout has submodules, but no history.
-      Every user can read the code, which is below /opt/settle-app/NAME. The last five commits are kept there for an undo.
+      Every user can read the code, which is below /opt/settle-app/NAME. The last five builds, with the running one,
+      are kept there for an undo.
   build:
     type: string
     verbatim: true
@@ -44,19 +45,22 @@ vars:
       text for "bash -eo pipefail" that builds the code. It runs as user, once for each new commit
 
       bash goes on after a failure before &&, so write && only in the last line.
-      It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian.
-      Every user can read what it writes into the code.
+      It runs again after you edit build, build_environment, cwd, shared or shared_files, and after an upgrade of Debian,
+      unless a kept build matches. Every user can read what it writes into the code.
 
       For a private dependency, put the key and known_hosts into /var/lib/app-NAME/.ssh, as files of user with
       "before: app_version#NAME". If the account has a .ssh in a home of its own, ssh uses that directory instead.
+      The running program can read the key, and a backup of the data has it.
   build_environment:
     type: map
     verbatim: true
     description: |
       the variables for build, in place of environment and PORT; {} gives it none. A change builds again
 
-      Without it, build gets environment, and can store a secret where every user reads it. A change of environment
-      then keeps the build, with the values that it has stored.
+      A kept build with the same variables is used again.
+      Without build_environment, build gets environment, and can store a secret where every user reads it. A change of
+      environment then keeps the build, with the values that it has stored.
+      Former builds stay readable after you add build_environment, so change each secret that a build has stored.
   migrate:
     type: string
     verbatim: true
@@ -121,7 +125,7 @@ vars:
     description: |
       how long the program may take to answer after a change, before the whole run is undone; by default 30s
 
-      A site in front of the program has a patience of its own, so raise both.
+      The longest patience of the failing checks counts, so a value below that of a site in front has no effect.
   restart_on:
     type: list
     default: []

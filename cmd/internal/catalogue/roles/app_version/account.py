@@ -52,8 +52,8 @@ def write_ssh_wrapper() -> Path:
     return directory
 
 
-def make_environment(account: pwd.struct_passwd) -> dict[str, str]:
-    """Returns the variables that each step gets, whatever the manifest says."""
+def make_environment(account: pwd.struct_passwd, variables: dict[str, str]) -> dict[str, str]:
+    """Returns the variables of the manifest, with those that each step gets."""
     environment = {
         "PATH": SYSTEM_PATH,
         "LANG": "C.UTF-8",
@@ -61,11 +61,12 @@ def make_environment(account: pwd.struct_passwd) -> dict[str, str]:
         "USER": account.pw_name,
         "LOGNAME": account.pw_name,
     }
-    if not Path(account.pw_dir, ".ssh").exists():
-        environment["PATH"] = f"{write_ssh_wrapper()}:{SYSTEM_PATH}"
     for name, value in os.environ.items():
         if name.lower().endswith("_proxy") or name == "SETTLE_RUN_ID":
             environment[name] = value
+    environment.update(variables)
+    if not Path(account.pw_dir, ".ssh").exists():
+        environment["PATH"] = f"{write_ssh_wrapper()}:{environment['PATH']}"
     return environment
 
 
@@ -76,7 +77,7 @@ def run_as_user(step: str, script: str, directory: Path, variables: dict[str, st
     code = subprocess.call(
         ["bash", "-eo", "pipefail", "-c", script, step],
         cwd=directory,
-        env={**make_environment(account), **variables},
+        env=make_environment(account, variables),
         stdin=subprocess.DEVNULL,
         stderr=subprocess.STDOUT,
         user=account.pw_uid,

@@ -13,7 +13,7 @@ from common import BASE, DATA, read_property
 from remote import fetch
 from version import Version
 
-KEPT_COMMITS = 5
+KEPT_BUILDS = 5  # with the running one
 
 # The trap makes sh wait for the program. Otherwise systemd sends a second TERM, which cuts a clean shutdown short.
 START_SCRIPT = """#!/bin/sh -e
@@ -59,7 +59,7 @@ def build(version: Version) -> None:
         raise
     if settings.build and settings.build_environment is None and settings.environment:
         print("\n@note=build got all of environment, and every user can read what it has written: "
-              "to keep secrets from it, set build_environment")
+              "set build_environment, and change each secret that a build has stored, because former builds stay readable")
 
 
 def link_shared(version: Version) -> None:
@@ -114,7 +114,7 @@ def switch(directory: Path) -> None:
     sync()
     remove_versions(directory)
     stamps = sorted(BASE.glob("commits/*/used"), key=lambda used: used.stat().st_mtime, reverse=True)
-    for used in stamps[KEPT_COMMITS:]:
+    for used in stamps[KEPT_BUILDS:]:
         if used.with_name("code") != (directory / "code").readlink():
             remove_commit(used.parent)
 

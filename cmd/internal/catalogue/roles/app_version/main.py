@@ -32,11 +32,15 @@ def print_state() -> None:
     answer: dict[str, object] = {"ensure": "absent"}
     if running:
         answer = {"ensure": "present", **asdict(running.settings)}
-        answer["build_environment"] = running.settings.build_environment or {}
+        answer["build_environment"] = format_optional(running.settings.build_environment)
         answer["@former"] = list_former(running)
     if read_property("ensure") == "present":
         answer.update(compare(running))
     print(json.dumps(answer))
+
+
+def format_optional(variables: dict[str, str] | None) -> dict[str, str] | str:
+    return "" if variables is None else variables
 
 
 def list_former(running: Version) -> list[str]:
@@ -69,10 +73,19 @@ def compare(running: Version | None) -> dict[str, object]:
     }
     if wanted.needs_migration():
         answer["@stays"] = "the migration, if it has changed anything"
-    if running and keeps_former_values(running, wanted):
-        answer["@note"] = ("the build is kept, with any former value of environment that it has stored: "
-                           "to build again when a value changes, put it into build_environment")
+    if not IS_UNDOING:
+        answer["@note"] = list_notes(running, wanted)
     return answer
+
+
+def list_notes(running: Version | None, wanted: Version) -> list[str]:
+    notes = []
+    if may_keep_former_values(running, wanted):
+        notes.append("the build is kept, with any former value of environment that it has stored: "
+                     "to build again when a value changes, put it into build_environment")
+    if running and running.settings.command and not wanted.settings.command:
+        notes.append(f"{UNIT} cannot run without command: unless pruning removes it, stop and disable it")
+    return notes
 
 
 def describe_failure(running: Version | None, failure: Failure) -> dict[str, object]:
@@ -80,7 +93,8 @@ def describe_failure(running: Version | None, failure: Failure) -> dict[str, obj
     # settle skips the service after a failure of this resource, so set has to start it.
     if isinstance(failure, NoAnswer) and running and can_start(running):
         drift = f"start commit {running.commit[:7]}, and then fail: {failure}"
-        return {"@drift": drift, "@chosen": ONLY_START + str(failure)}
+        # With @unknown, a plan does not take this start for a correction, which would end a hold.
+        return {"@drift": drift, "@unknown": drift, "@chosen": ONLY_START + str(failure)}
     sources = (read_property("url").removeprefix("file://"), read_property("key_file"))
     paths = ["path " + source for source in sources if source.startswith("/")]
     return {"@refuse": str(failure), "@waits": paths or ["ref " + read_property("ref")]}
@@ -135,8 +149,6 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
 def describe_optional(running: Settings, wanted: Settings) -> list[str]:
     """Returns the differences that settle does not see, because it compares only declared values."""
     work = []
-    if running.build_environment is None and wanted.build_environment == {}:
-        work.append("build_environment is added")
     if running.build_environment is not None and wanted.build_environment is None:
         work.append("build_environment is removed")
     if running.shared_files and not wanted.shared_files:
@@ -144,12 +156,13 @@ def describe_optional(running: Settings, wanted: Settings) -> list[str]:
     return work
 
 
-def keeps_former_values(running: Version, wanted: Version) -> bool:
-    """Reports whether the variables of a build change, although it does not run again."""
-    if IS_UNDOING or not wanted.settings.build or not wanted.is_built():
+def may_keep_former_values(running: Version | None, wanted: Version) -> bool:
+    """Reports whether a build is used again, although it may have got other variables."""
+    if not wanted.settings.build or not wanted.is_built() or wanted.settings.build_environment is not None:
         return False
-    has_changed = running.settings.list_variables() != wanted.settings.list_variables()
-    return has_changed and wanted.settings.build_environment is None
+    if not running or running.locate() != wanted.locate():  # the variables of a former build are not stored
+        return True
+    return running.settings.list_variables() != wanted.settings.list_variables()
 
 
 def deploy() -> None:

@@ -17,11 +17,11 @@ make_parents() {
   mkdir -p -- "$parent" "$HOME/$parent"
 }
 
-# The first commit that has the path gives it its content.
+# copy_once PATH [OPTION OF CP]: the first commit that has the path gives it its content.
 copy_once() {
   local path=$1
   if [[ -e $path && ! -e $HOME/$path ]]; then
-    cp -a -- "$path" "$HOME/$path"
+    cp -a "${@:2}" -- "$path" "$HOME/$path"
   fi
 }
 
@@ -60,10 +60,13 @@ share_directory() {
 share_file() {
   local path=$1
   make_parents "$path"
-  if [[ -d $HOME/$path ]]; then # the path was under shared before; rmdir refuses a directory with data
-    rmdir -- "$HOME/$path"
+  if [[ -d $path ]]; then
+    fail "$path is a directory: move it from shared_files to shared"
   fi
-  copy_once "$path"
+  if [[ -d $HOME/$path ]]; then # the path was under shared before; rmdir refuses a directory with data
+    rmdir -- "$HOME/$path" || fail "$HOME/$path is a directory: move it away, or move $path from shared_files to shared"
+  fi
+  copy_once "$path" -H # the copy of a relative link would lead nowhere
   link "$path"
 }
 

@@ -3,10 +3,10 @@ description: |
   the version of an application: a commit with its environment and command. The role app declares it for you
 
   A version is fetched, built and migrated below /opt/settle-app/NAME. Then one link, named version, makes it the
-  running one. The directories of the last five commits are kept. Pruning removes only the link.
+  running one. The last five builds are kept, with the running one. Pruning removes only the link.
 
   While the git server does not answer, the resource fails. If app-NAME.service is down, it is first started with the
-  version that the host has.
+  version that the host has, unless the resource is held.
 example: |
   - app_version:
       - shop: {url: "https://git.example.org/shop.git", ref: v1, user: shop, command: python3 shop.py}

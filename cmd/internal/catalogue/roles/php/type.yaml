@@ -11,6 +11,7 @@ description: |
 
   All pools share one process of Debian's PHP. A reload waits up to 30 seconds for a pause between requests.
   It then gives the running requests 30 seconds to end, while new requests wait.
+  The role sets that time in pool.d/00-settle.conf, which overrides a process_control_timeout in php-fpm.conf.
 
   After you have pruned the last pool, reload php-fpm and apply again. Until then, the pool runs on.
 
