@@ -3,6 +3,7 @@
 package catalogue_test
 
 import (
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -10,28 +11,75 @@ import (
 
 const sql = "cd /; runuser -u postgres -- psql -At shop -c "
 
-// readBackups returns backups.md for a server that has the database, but not the application.
-func readBackups(t *testing.T) string {
+// exampleID stands for the reader's snapshot in backups.md.
+const exampleID = "4f2a9c1e"
+
+// readSection returns a section of backups.md, with the id of the reader's snapshot.
+func readSection(t *testing.T, heading, id string) string {
 	t.Helper()
-	return regexp.MustCompile(`(?m)^.*app[.-]shop.*\n(…\n)?`).ReplaceAllString(readGuide(t, "backups.md"), "")
+	_, rest, _ := strings.Cut(readGuide(t, "backups.md", exampleID, id), "\n## "+heading+"\n")
+	return upTo(t, rest, "\n## ")
 }
 
-func (r rental) backUpAndRestore(t *testing.T) {
+// findSnapshot returns the id of the oldest snapshot.
+func (p project) findSnapshot(t *testing.T) string {
 	t.Helper()
-	const migration = "DELETE FROM orders; CREATE TABLE refunds (item text REFERENCES orders)"
-	r.server.expect(t, `pg_ctlcluster "$(ls /etc/postgresql)" main restart; runuser -u postgres -- createdb shop
-echo logo >/srv/upload; `+sql+`"CREATE TABLE orders (item text PRIMARY KEY); INSERT INTO orders VALUES ('three pears')"`, 0)
-	r.laptop.follow(t, readBackups(t), func(command string) {
+	return p.Shell(t, "/usr/local/sbin/restore-main")[:len(exampleID)]
+}
+
+// addShop gives a server the repository of application.md.
+func (p project) addShop(t *testing.T) {
+	t.Helper()
+	p.Shell(t, "sh "+p.share(t, "testdata/shop.sh")+" /var/git/shop.git "+p.share(t, "testdata/shop.py")+`
+git config --system url./var/git/.insteadOf https://git.example.org/`)
+}
+
+// backUp deploys the application of its guide, without a site and a virtual environment.
+func (r rental) backUp(t *testing.T) {
+	t.Helper()
+	r.server.addShop(t)
+	page := upTo(t, readGuide(t, "application.md", ".venv/bin/python ", "python3 ", " postgres site", " postgres"), "$ settle plan")
+	page = regexp.MustCompile(`(?m)^ +(.*venv|build_environment:|- site:|- shop.example.org:).*\n`).ReplaceAllString(page, "")
+	r.laptop.follow(t, page+"```", nil)
+	r.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "## One file"), func(command string) {
 		if strings.Contains(command, "systemctl start") {
+			r.server.expect(t, `echo logo >/srv/upload; runuser -u shop -- sh -c 'echo photo >/var/lib/app-shop/media/upload'
+`+sql+`"SET ROLE shop; CREATE TABLE orders (item text); INSERT INTO orders VALUES ('three pears')"`, 0)
 			r.server.expect(t, "/usr/local/sbin/job-backup-main", 1, "the repository is on the root file system")
-			r.server.expect(t, "mkdir /mnt/backup; mount -t tmpfs none /mnt/backup", 0)
-		}
-		if strings.Contains(command, "restore latest") {
-			r.server.expect(t, "rm /srv/upload; "+sql+"'"+migration+"'", 0)
+			r.server.expect(t, "mkdir /mnt/backup /share/volume; mount --bind /share/volume /mnt/backup", 0)
 		}
 	})
-	r.server.expect(t, "cat /srv/upload; "+sql+"'TABLE orders'", 0, "logo", "three pears")
+	r.laptop.follow(t, readSection(t, "One file, or a drill", r.server.findSnapshot(t)), nil)
 	r.server.expect(t, "stat -c %a /etc/default/restic-main; ls /var/lib/backup-main", 0, "600", "!dumps")
+}
+
+// loseServer destroys the server after a second release, and brings the backup of the first to the spare.
+func (r rental) loseServer(t *testing.T) {
+	t.Helper()
+	r.laptop.expect(t, "sed -i 's/ref: v1/ref: v2/' shop.yaml; settle apply", 0, "with a migration")
+	id := r.server.findSnapshot(t)
+	uid := strings.TrimSpace(r.server.Shell(t, "id -u shop"))
+	if out, err := exec.CommandContext(t.Context(), "cp", "-a", r.server.Share+"/volume", r.spare.Share).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	r.laptop.Shell(t, "ip link delete eth0; "+plugIn+"eth1")
+	r.server.Stop()
+	*r.server = r.spare
+	r.server.addShop(t)
+	r.server.Shell(t, "useradd --uid "+uid+" other")
+	r.laptop.expect(t, "ssh root@server.example.org true", 255, "HOST IDENTIFICATION HAS CHANGED")
+
+	r.laptop.follow(t, readSection(t, "A lost server", id), func(command string) {
+		if command == "settle run -- restore-main\n" { // the empty server makes the newest snapshot
+			r.server.Shell(t, "mkdir /mnt/backup; mount --bind /share/volume /mnt/backup; systemctl start job-backup-main")
+		}
+	})
+	r.server.expect(t, `cat /srv/upload /var/lib/app-shop/media/upload; stat -c %U:%G /var/lib/app-shop/media/upload
+`+sql+`"SET ROLE shop; TABLE orders" -c "SELECT string_agg(version, ' ') FROM migrated"`, 0, "logo\nphoto\nshop:shop\n", "three pears", "\nv1 v2\n")
+	r.server.expect(t, "systemctl is-active job-backup-main.timer; cat /opt/settle-app/shop/current/version", 0, "v2")
+
+	// The further steps have the database without the application.
+	r.laptop.expect(t, "settle check; sed -i /shop.yaml/d settle.yaml; sed -i /app.shop/d backup.yaml; settle apply", 0)
 }
 
 func (r rental) failDump(t *testing.T) {
@@ -47,7 +95,7 @@ func (r rental) failDump(t *testing.T) {
 	r.server.expect(t, "test ! -e /mnt/backup/restic; mv /mnt/backup/away /mnt/backup/restic", 0)
 }
 
-// The laptop serves as a new server with the same host name, and reaches the repository with sftp.
+// The laptop serves as another server with the same host name, and reaches the repository with sftp.
 func (r rental) restoreElsewhere(t *testing.T) {
 	t.Helper()
 	r.server.expect(t, "chown -R ana /mnt/backup", 0)
@@ -61,12 +109,7 @@ resources:
       paths: /etc/hosts, keep_daily: 1, keep_weekly: 0, keep_monthly: 0}
 `)
 	p.converge(t)
-	_, section, _ := strings.Cut(readBackups(t), "\n## Restore\n")
-	script := `PATH=/usr/local/sbin:$PATH; pg_ctlcluster "$(ls /etc/postgresql)" main restart`
-	for _, command := range regexp.MustCompile(`(?m)^\$ settle run -- '?(.*?)'?$`).FindAllStringSubmatch(section, -1) {
-		script += "\n" + command[1]
-	}
-	p.expect(t, script+"\ncat /srv/upload; "+sql+"'TABLE orders'", 0, "logo", "three pears")
+	p.expect(t, "/usr/local/sbin/restore-main "+p.findSnapshot(t)+" /srv/upload --yes; cat /srv/upload; settle apply", 0, "logo")
 }
 
 func (r rental) shareRepository(t *testing.T) {
@@ -83,7 +126,7 @@ restic-main backup --time '2001-01-01 00:00:00' --tag "main,$(cat id)" /etc/host
   restic-main backup --time '2002-01-01 00:00:00' --tag main,`+other+` --stdin &
 await 'ssh ana@server.example.org ls /mnt/backup/restic/locks | grep -q .'
 systemctl start job-backup-main; wait $!; test -e waited`, 0)
-	p.expect(t, "/usr/local/sbin/restic-main snapshots", 0, "!2001-01-01", "2002-01-01", "4 snapshots")
+	p.expect(t, "/usr/local/sbin/restic-main snapshots", 0, "!2001-01-01", "2002-01-01", "5 snapshots")
 }
 
 // loseData has a volume, and an application that writes to its database without a pause.

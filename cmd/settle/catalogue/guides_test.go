@@ -5,6 +5,7 @@ package catalogue_test
 import (
 	"flag"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/testdata/machine"
@@ -32,7 +33,6 @@ func TestGuides(t *testing.T) {
 		{"alerts.md", e.reading(readAlerts(t))},
 		{"several-hosts.md", e.reading(readSeveralHosts(t, e.laptop.Machine))},
 		{"everything works", e.expectWorking},
-		{"MariaDB", e.restoreMariaDB},
 	} {
 		if !t.Run(step.name, step.run) {
 			return
@@ -77,11 +77,12 @@ func (e estate) reading(page string) func(*testing.T) {
 func (e estate) backUp(t *testing.T) {
 	t.Helper()
 	e.web1.Shell(t, "runuser -u shop -- sh -c 'echo logo >/var/lib/app-shop/media/upload'")
-	e.laptop.follow(t, readGuide(t, "backups.md"), func(command string) {
-		if command == "settle run -- restic-main snapshots\n" {
-			e.web1.Shell(t, "rm /var/lib/app-shop/media/upload; "+sql+"'DROP TABLE migrated'")
-		}
-	})
+	e.laptop.follow(t, upTo(t, readGuide(t, "backups.md"), "## One file"), nil)
+	id := e.web1.findSnapshot(t)
+	e.laptop.follow(t, readSection(t, "One file, or a drill", id), nil)
+	e.web1.Shell(t, "rm /var/lib/app-shop/media/upload; "+sql+"'DROP TABLE migrated'")
+	_, restore, _ := strings.Cut(readSection(t, "A lost server", id), "If only data is lost")
+	e.laptop.follow(t, strings.Replace(restore, "another machine ", "this machine", 1), nil)
 	e.web1.expect(t, "runuser -u shop -- cat /var/lib/app-shop/media/upload; "+sql+"'TABLE migrated'", 0, "logo", "v1")
 }
 
@@ -92,17 +93,4 @@ func (e estate) expectWorking(t *testing.T) {
 	e.laptop.expect(t, "settle run -- journalctl -u job-settle-pull-shop", 0, "0 changed", "!failed")
 	e.web1.expect(t, "timeout 60 bash -c 'head -c7 </dev/tcp/10.8.0.2/22'", 0, "SSH-2.0")
 	e.db1.expect(t, "ls /etc /var/lib", 0, "!nginx", "!postgresql")
-}
-
-// restoreMariaDB has a character that a dump with the settings of the client would lose.
-func (e estate) restoreMariaDB(t *testing.T) {
-	t.Helper()
-	e.db1.Install(t, "mariadb-server restic")
-	p := newProject(t, e.db1.Machine, "blog", "job", "backup")
-	p.declare(t, "backup: [blog: {repository: /mnt/backup/blog, on_root_filesystem: true, password: long-enough, mysql: blog}]")
-	p.expect(t, `printf '[client]\ndefault-character-set=utf8\n' >/etc/mysql/conf.d/charset.cnf
-mariadb -e "CREATE DATABASE blog CHARSET utf8mb4; CREATE TABLE blog.posts (body text); INSERT INTO blog.posts VALUES (x'F09F9882')"
-/share/settle apply; /usr/local/sbin/job-backup-blog; mariadb -e 'DROP DATABASE blog; CREATE DATABASE blog'
-/usr/local/sbin/restic-blog dump latest /var/lib/backup-blog/dumps/mysql-blog.sql | mariadb blog
-mariadb blog -Ne 'SELECT hex(body) FROM posts'`, 0, "F09F9882")
 }

@@ -7,7 +7,11 @@ import (
 )
 
 // rental is a rented server, and the project on the computer of its admin.
-type rental struct{ server, laptop project }
+// The spare takes the place of the server when that is lost.
+type rental struct {
+	server        *project
+	spare, laptop project
+}
 
 // Each step begins with the machines as the step before has left them.
 func TestRentedServer(t *testing.T) {
@@ -20,8 +24,9 @@ func TestRentedServer(t *testing.T) {
 		{"wrong values", r.refuseWrongValues},
 		{"job", r.runJobs},
 		{"new-server.md", r.secure},
-		{"backups.md", r.backUpAndRestore},
-		{"restore onto a new server", r.restoreElsewhere},
+		{"backups.md", r.backUp},
+		{"a lost server", r.loseServer},
+		{"sftp", r.restoreElsewhere},
 		{"alerts.md", r.watch},
 		{"alerts of baseline", r.breakBaseline},
 		{"alerts of access", r.addOutsider},
@@ -40,28 +45,37 @@ func TestRentedServer(t *testing.T) {
 	}
 }
 
-// rentServer connects two machines. The server has only root's login, and cloud-init has allowed passwords.
+// rentServer connects the laptop to the server. The spare has the same address, on a device that is down.
 func rentServer(t *testing.T) rental {
 	t.Helper()
-	r := rental{
-		server: newProject(t, boot(t, "openssh-server iproute2 postgresql python3-aiosmtpd"), "local", "job", "backup", "baseline"),
-		laptop: newProject(t, boot(t, "openssh-client iproute2 postgresql sqlite3"), "server"),
-	}
-	r.server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic ca-certificates apprise")
-	r.laptop.Download(t, "restic ca-certificates")
-	r.server.Connect(t, "eth0", r.laptop.Machine)
-	key := r.laptop.expect(t, `for last in 10 11; do ip address add 203.0.113.$last/24 dev eth0; done; ip link set eth0 up
-echo 203.0.113.1 server.example.org >>/etc/hosts
+	laptop := newProject(t, boot(t, "openssh-client iproute2 sqlite3"), "server")
+	laptop.Download(t, "restic ca-certificates")
+	key := laptop.expect(t, `echo 203.0.113.1 server.example.org >>/etc/hosts
 mkdir -p /root/.ssh; mount -t tmpfs -o mode=700 none /root/.ssh; cd /root/.ssh
 printf 'StrictHostKeyChecking accept-new\nLogLevel error\nBatchMode yes\nKexAlgorithms curve25519-sha256\n' >config
 ssh-keygen -qN '' -t ed25519 -f ~/ben; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub`, 0)
-	r.server.save(t, "key", key)
-	r.server.expect(t, `ip address add 203.0.113.1/24 dev eth0; ip link set eth0 up
+	server := startServer(t, laptop, "eth0", key)
+	laptop.Shell(t, plugIn+"eth0")
+	return rental{server: &server, spare: startServer(t, laptop, "eth1", key), laptop: laptop}
+}
+
+const plugIn = `plug() { for last in 10 11; do ip address add 203.0.113.$last/24 dev $1; done; ip link set $1 name eth0; ip link set eth0 up; }
+plug `
+
+// startServer returns a server that has only root's login, and on which cloud-init has allowed passwords.
+func startServer(t *testing.T, laptop project, device, key string) project {
+	t.Helper()
+	server := newProject(t, boot(t, "openssh-server iproute2 postgresql git python3-aiosmtpd"), "local", "job", "backup", "baseline")
+	server.Download(t, "sudo ufw unattended-upgrades python3-systemd fail2ban restic ca-certificates apprise")
+	laptop.Connect(t, device, server.Machine)
+	server.save(t, "key", key)
+	server.expect(t, `ip address add 203.0.113.1/24 dev eth0; ip link set eth0 up
+systemd-id128 new >/etc/machine-id; systemctl restart systemd-journald; rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -qN '' -t ed25519 -f /etc/ssh/ssh_host_ed25519_key
 install -D -m 600 key /root/.ssh/authorized_keys
 useradd -m -s /bin/bash debian; install -D -o debian key ~debian/.ssh/authorized_keys
 mkdir -p /etc/sudoers.d; echo 'debian ALL=(ALL) NOPASSWD:ALL' >/etc/sudoers.d/90-cloud-init-users
 echo 'PasswordAuthentication yes' >/etc/ssh/sshd_config.d/50-cloud-init.conf; systemctl restart systemd-user-sessions ssh`, 0)
-	return r
+	return server
 }
 
 func (r rental) refuseWrongValues(t *testing.T) {

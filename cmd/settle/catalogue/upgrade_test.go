@@ -48,7 +48,8 @@ func TestDebianUpgrade(t *testing.T) {
 func rentMinimalServer(t *testing.T) upgrade {
 	t.Helper()
 	u := upgrade{rental{laptop: startLaptop(t)}}
-	u.server = u.laptop.rent(t, makeMinimalRoot(t, *debianUpgrade, "bookworm"))
+	server := u.laptop.rent(t, makeMinimalRoot(t, *debianUpgrade, "bookworm"))
+	u.server = &server
 	u.server.Shell(t, "sh "+u.server.share(t, "testdata/upgrade/docker.sh"))
 	// The roles install their own packages. One transaction for the others saves minutes.
 	u.server.Install(t, "locales tzdata git cron python3-venv busybox-static wireguard-go postgresql")

@@ -13,6 +13,8 @@ from remote import is_commit_id, resolve
 
 # The role of settle 0.6 refuses a settings.json with these keys under "settings", so they are stored beside it.
 LATER_SETTINGS = ("build_environment", "shared_files")
+# The role backup touches this file when it has loaded a database, whose schema may be older.
+RESTORED = Path("/var/lib/settle-restore/loaded")
 
 
 @dataclass
@@ -68,8 +70,14 @@ class Version:
     def locate_migrated(self) -> Path:
         return BASE / "migrated" / f"{self.commit[:12]}-{digest(self.settings.migrate)}"
 
+    def is_migrated(self) -> bool:
+        stamp = self.locate_migrated()
+        if not stamp.exists():
+            return False
+        return not RESTORED.exists() or RESTORED.stat().st_mtime_ns <= stamp.stat().st_mtime_ns
+
     def needs_migration(self) -> bool:
-        return bool(self.settings.migrate) and not IS_UNDOING and not self.locate_migrated().exists()
+        return bool(self.settings.migrate) and not IS_UNDOING and not self.is_migrated()
 
     def needs_user(self) -> bool:
         return not self.is_built() or self.needs_migration()

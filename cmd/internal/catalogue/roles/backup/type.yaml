@@ -10,6 +10,17 @@ description: |
   repository back. Only a complete backup removes old snapshots.
   The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
 
+  restore-NAME lists the snapshots. "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts
+  with --yes. It needs room for the restored data beside the present data, which it keeps: files in .settle-restore-TIME
+  at the top of their file system, and a database as DATABASE_old_TIME. Owners go by name, but ACLs keep their numbers.
+  What exclude covers, mount points and the repository stay where they are. Of /etc, /home and /root, it restores only
+  the parts that the command names. It loads neither dumps nor the accounts of a database server.
+
+  A restore stops the units app-* and job-*, which "settle apply" starts again. Until it has ended, also after a reboot,
+  the file /var/lib/settle-restore/unfinished keeps them from starting, and "settle check" finds them down.
+  After a kill, the same command finishes the work. Its output is in /run/settle-restore.log.
+  A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
+
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
   - backup:
@@ -101,6 +112,13 @@ vars:
     description: >-
       further dumps: the name of each file, with a command of bash that runs as root and prints the dump.
       It does not get environment, so write PGPASSWORD=… into it; only root can read the command
+  stop:
+    type: list
+    default: []
+    pattern: '^\w[\w@:.-]*$'
+    description: >-
+      further units that use the data, such as php8.2-fpm or redis-server. A restore stops them with app-* and job-*,
+      and starts them again at its end
   schedule:
     default: "02:00"
     description: when the backup starts, as OnCalendar of systemd takes it. Each start waits for up to 30 minutes
@@ -159,6 +177,7 @@ resources:
       - sqlite3: {when: len(var.sqlite) > 0}
       - ca-certificates: {keep: true}
       - openssh-client: {keep: true}
+  - package: [python3: {keep: true}] # without recommends, which the manifest may set for it
   - file:
       - environment: {path: "/etc/default/restic-${var.name}", jinja: environment.j2, mode: "0600"}
       - restic:
@@ -170,6 +189,38 @@ resources:
             exec restic "$@"
           require: [package#restic, file#environment]
       - script: {path: "/usr/local/sbin/job-backup-${var.name}", jinja: backup.sh.j2, mode: "0700", require: file#restic}
+      - /usr/local/lib/settle-restore: {ensure: directory, mode: "0755"}
+      - restore-settings:
+          path: /etc/default/restore-${var.name}.json
+          mode: "0600"
+          content: |
+            {
+              "name": ${toJSON(var.name)},
+              "repository": ${toJSON(var.repository startsWith "/" ? var.repository : "")},
+              "paths": ${toJSON(var.paths)},
+              "exclude": ${toJSON(var.exclude)},
+              "postgres": ${toJSON(var.postgres)},
+              "mysql": ${toJSON(var.mysql)},
+              "sqlite": ${toJSON(var.sqlite)},
+              "stop": ${toJSON(var.stop)}
+            }
+      - restore:
+          path: /usr/local/sbin/restore-${var.name}
+          mode: "0755"
+          content: |
+            #!/bin/sh
+            exec /usr/bin/python3 -BS /usr/local/lib/settle-restore/main.py /etc/default/restore-${var.name}.json "$@"
+  - file:
+      - defaults: {mode: "0644"}
+      - /usr/local/lib/settle-restore/common.py: {source: restore/common.py}
+      - /usr/local/lib/settle-restore/databases.py: {source: restore/databases.py}
+      - /usr/local/lib/settle-restore/files.py: {source: restore/files.py}
+      - /usr/local/lib/settle-restore/main.py: {source: restore/main.py}
+      - /usr/local/lib/settle-restore/plan.py: {source: restore/plan.py}
+      - /usr/local/lib/settle-restore/snapshot.py: {source: restore/snapshot.py}
+      - /usr/local/lib/settle-restore/steps.py: {source: restore/steps.py}
+      - /usr/local/lib/settle-restore/units.py: {source: restore/units.py}
+      - /usr/local/lib/settle-restore/volumes.py: {source: restore/volumes.py}
   - job:
       - backup-${var.name}:
           command: [nice, "/usr/local/sbin/job-backup-${var.name}"]

@@ -1,0 +1,205 @@
+"""Works out what a snapshot would replace, and whether it can. It changes nothing."""
+from __future__ import annotations
+
+import grp
+import os
+import pwd
+import shutil
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass, field
+
+from common import STATE, Failure, Settings, format_size, is_within
+from snapshot import Node, Snapshot, escape
+from volumes import find_volume, list_mounts
+
+# These describe the machine and its logins, so only a part that the command names is restored.
+PERSONAL = ("/etc", "/home", "/root")
+SERVERS = {"postgres": "/var/lib/postgresql", "mysql": "/var/lib/mysql"}
+# No path is replaced that is or contains one of these.
+SYSTEM = (*PERSONAL, *SERVERS.values(), "/boot", "/usr/bin", "/usr/local/lib", "/usr/local/sbin", str(STATE))
+BLOCK = 4096
+
+
+@dataclass
+class Target:
+    kind: str  # as in Swap
+    source: str  # the path in the snapshot
+    live: str  # the path on this machine, or the name of a database
+    size: int = 0
+
+    def is_file(self) -> bool:
+        return self.kind not in SERVERS
+
+
+@dataclass
+class Plan:
+    snapshot: Snapshot
+    targets: list[Target] = field(default_factory=list)
+    left: list[str] = field(default_factory=list)
+    uids: dict[int, int] = field(default_factory=dict)  # from those of the snapshot to those of this machine
+    gids: dict[int, int] = field(default_factory=dict)
+
+
+def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
+    plan = Plan(snapshot)
+    dumps = snapshot.find_dumps()
+    names = [os.path.normpath(name) for name in names]
+    asked = [*snapshot.paths, *settings.paths, *names, *list_mounts(), *list_mounts("--fstab")]
+    types = read_types(snapshot, {*asked, *map(os.path.realpath, asked)})
+    databases = list_databases(settings, dumps)
+    if names:
+        for name in names:
+            choose_named(plan, name, databases, types)
+    else:
+        choose_all(plan, settings, databases, types)
+    add_volumes(plan, types)
+    drop_repeated(plan)
+    if not plan.targets:
+        raise Failure("\n  ".join(["there is nothing to restore, because these are left:", *plan.left]))
+    map_owners(plan, measure(plan))
+    return plan
+
+
+def read_types(snapshot: Snapshot, paths: set[str]) -> dict[str, str]:
+    """Returns the type of each dump, and of those paths that the snapshot has."""
+    dumps = snapshot.find_dumps()
+    return {node["path"]: node["type"] for node in snapshot.list_nodes(["*"]) if node["path"] in paths or is_within(node["path"], dumps)}
+
+
+def list_databases(settings: Settings, dumps: str) -> list[Target]:
+    databases = [Target("postgres", f"{dumps}/postgres-{name}.dump", name) for name in settings.postgres]
+    databases += [Target("mysql", f"{dumps}/mysql-{name}.sql", name) for name in settings.mysql]
+    for path in settings.sqlite:
+        databases.append(Target("sqlite", f"{dumps}/sqlite{path.replace('/', '-')}", os.path.realpath(path)))
+    return databases
+
+
+def is_system(path: str) -> bool:
+    return any(is_within(directory, path) for directory in SYSTEM)
+
+
+def is_saved(plan: Plan, path: str) -> bool:
+    """A snapshot also has the directories above its paths, but not their other files."""
+    return any(is_within(path, saved) for saved in plan.snapshot.paths)
+
+
+def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: dict[str, str]) -> None:
+    dumps = plan.snapshot.find_dumps()
+    for path in plan.snapshot.paths:
+        live = os.path.realpath(path)
+        if is_system(live) or any(is_within(live, directory) for directory in PERSONAL):
+            plan.left.append(f"{path}: name the parts that you need after the id")
+        elif path != dumps and path in types:
+            plan.targets.append(Target("file", path, live))
+    for path in settings.paths:
+        if path not in types and os.path.realpath(path) not in types:
+            plan.left.append(f"{path}: the snapshot lacks it")
+    for database in databases:
+        choose_database(plan, database, types)
+    loaded = [dumps] + [database.source for database in databases]
+    for path in types:
+        if is_within(path, dumps) and path not in loaded:
+            what = "the accounts of PostgreSQL" if path.endswith("/postgres-globals.sql") else "a dump to load yourself"
+            plan.left.append(f"{what}: restic-{settings.name} dump {plan.snapshot.id[:8]} {path}")
+
+
+def choose_database(plan: Plan, database: Target, types: dict[str, str]) -> None:
+    if database.source in types:
+        plan.targets.append(database)
+    else:
+        plan.left.append(f"the database {database.live}: the snapshot lacks it")
+
+
+def choose_named(plan: Plan, name: str, databases: list[Target], types: dict[str, str]) -> None:
+    live = os.path.realpath(name) if name.startswith("/") else name
+    if is_system(live):
+        raise Failure(f"{name} is not replaced as a whole, because the machine runs on it; name a part of it")
+    covered = [database for database in databases if is_within(database.live, live)]
+    for database in covered:
+        choose_database(plan, database, types)
+    if any(database.live == live and database.source in types for database in covered):
+        return
+    source = live if live in types else name
+    if source not in types or not is_saved(plan, source):
+        raise Failure(f"{name} is neither a saved path nor a saved database of the snapshot {plan.snapshot.id[:8]}")
+    if types[source] == "symlink":  # it replaces the link, and not what the link leads to
+        live = os.path.join(os.path.realpath(os.path.dirname(source)), os.path.basename(source))
+    plan.targets.append(Target("file", source, live))
+
+
+def add_volumes(plan: Plan, types: dict[str, str]) -> None:
+    """No rename leaves its volume, so each volume inside a target is a target of its own."""
+    mounts = list_mounts()
+    for target in [target for target in plan.targets if target.is_file()]:
+        for point in list_mounts("--fstab") - mounts:
+            is_needed = is_within(target.live, point) or (is_within(point, target.live) and point in types)
+            if is_needed:
+                raise Failure(f"the volume {point} of /etc/fstab is not mounted; mount it first")
+        for point in sorted(mounts):
+            source = target.source + point.removeprefix(target.live)
+            if is_within(point, target.live) and types.get(source) == "dir":
+                plan.targets.append(Target("file", source, point))
+
+
+def drop_repeated(plan: Plan) -> None:
+    kept: list[Target] = []
+    for target in sorted(plan.targets, key=lambda target: (target.kind, target.live)):
+        if not any(includes(other, target) for other in kept):
+            kept.append(target)
+    plan.targets = kept
+
+
+def includes(outer: Target, inner: Target) -> bool:
+    if outer.kind != inner.kind or not is_within(inner.live, outer.live):
+        return False
+    if inner.source != outer.source + inner.live.removeprefix(outer.live):
+        raise Failure(f"a link makes {outer.source} and {inner.source} overlap; name one of them after the id")
+    return not inner.is_file() or find_volume(inner.live) == find_volume(outer.live)
+
+
+def measure(plan: Plan) -> list[Node]:
+    """Sets the size of each target, and returns a file for each pair of owner and group."""
+    innermost_first = sorted(plan.targets, key=lambda target: -len(target.source))
+    samples: dict[tuple[int, int], Node] = {}
+    for node in plan.snapshot.list_nodes([escape(target.source) for target in plan.targets]):
+        target = next(target for target in innermost_first if is_within(node["path"], target.source))
+        target.size += (node.get("size", 0) // BLOCK + 1) * BLOCK
+        samples[node["uid"], node["gid"]] = node
+    return list(samples.values())
+
+
+def map_owners(plan: Plan, nodes: list[Node]) -> None:
+    missing: set[str] = set()
+    plan.uids = map_ids(nodes, "uid", "user", lambda name: pwd.getpwnam(name).pw_uid, missing)
+    plan.gids = map_ids(nodes, "gid", "group", lambda name: grp.getgrnam(name).gr_gid, missing)
+    if missing:
+        raise Failure(f"this machine lacks owners of the snapshot's files: {', '.join(sorted(missing))}; "
+                      "apply the manifest, or create them with useradd and groupadd")
+
+
+def map_ids(nodes: list[Node], number: str, name: str, look_up: Callable[[str], int], missing: set[str]) -> dict[int, int]:
+    """An owner that had no name, as in a container's volume, keeps its number."""
+    ids = {}
+    for node in nodes:
+        if node.get(name):
+            try:
+                ids[node[number]] = look_up(node[name])
+            except KeyError:
+                missing.add(f"the {name} {node[name]}")
+    return ids
+
+
+def check_room(plan: Plan) -> None:
+    needed: Counter[str] = Counter()
+    for target in plan.targets:
+        if target.is_file():
+            needed[find_volume(target.live)] += target.size
+        else:  # the dump, and at least as much for the database
+            needed[find_volume(str(STATE))] += target.size
+            needed[find_volume(os.path.realpath(SERVERS[target.kind]))] += target.size
+    for volume, size in needed.items():
+        missing = size - shutil.disk_usage(volume).free
+        if missing > 0:
+            raise Failure(f"{volume} lacks {format_size(missing)} of the {format_size(size)} that the restore needs "
+                          "beside the present data; free that much, or name fewer paths after the id")
