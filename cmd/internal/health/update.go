@@ -129,11 +129,16 @@ func (u *update) addChecks() {
 	}
 }
 
-// waitsForResource reports whether the apply has left out the instance of an alert, or a resource that it covers.
+// waitsForResource reports whether the apply has left out a resource that an alert covers, or one of its instance.
 func (u *update) waitsForResource(alert model.Alert) bool {
 	instance := path.Dir(strings.TrimPrefix(alert.ID, model.AlertPrefix))
-	isLeftOut := func(id string) bool { return u.results[id] != nil && !u.isAsDeclared(id) }
-	return isLeftOut(instance) || slices.ContainsFunc(alert.Covers, isLeftOut)
+	for id, r := range u.results {
+		isConcerned := id == instance || slices.Contains(r.Instances, instance) || slices.Contains(alert.Covers, id)
+		if isConcerned && !u.isAsDeclared(id) {
+			return true
+		}
+	}
+	return false
 }
 
 // listAskedUpstream returns the resources with a question that each resource waits for directly.

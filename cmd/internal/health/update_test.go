@@ -53,6 +53,9 @@ func newApply(text string) *health.Apply {
 func newResult(id, outcome string) []model.ResourceReport {
 	var r model.ResourceReport
 	r.ID, r.Status = id, model.Stable
+	if name, isOfRole := strings.CutPrefix(id, "service#of-"); isOfRole {
+		r.Instances = []string{"role#" + name}
+	}
 	switch outcome {
 	case "unselected":
 		return nil
@@ -82,6 +85,7 @@ func TestWhatAnApplyStores(t *testing.T) {
 		{"a hold makes an apply a part", "alert:a=1 > held alert:a=2 check:a=1:passed", "alert:a=1 check:a=1"},
 		{"but a new alert is asked", "> held alert:a=1 alert:service#a/due=1 service#a=", "alert:a=1 alert:service#a/due=1"},
 		{"unless its instance is left out", "> held alert:service#a/due=1 service#a=:failed", ""},
+		{"or a resource of it", "> held alert:role#a/due=1 service#of-a=:failed alert:role#b/due=1 service#of-b=", "alert:role#b/due=1"},
 		{"an alert that has left goes during a hold", "alert:a=1 alert:b=1 > held alert:b=1", "alert:b=1"},
 		{"a hold does not keep the first questions out", "held alert:a=1", "alert:a=1"},
 		{"an undone apply stores nothing", "check:a=1:passed > undone check:a=2:passed service#a=1", "check:a=1"},

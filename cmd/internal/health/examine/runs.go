@@ -22,7 +22,7 @@ const (
 	idQuestions = "run:questions"
 )
 
-// downPrefix begins the id of an outage whose resource has also failed in the last apply. A monitor tells of each id once.
+// downPrefix begins the id of an outage whose resource or check has also failed in the last apply. A monitor tells of each id once.
 const downPrefix = "down:"
 
 const (
