@@ -234,13 +234,13 @@ systemctl reload nginx; settle check`, 1, "1 fault", "nginx serves a certificate
 	w.expect(t, "cp fresh.crt /etc/ssl/certs/own.crt; settle check", 1, "run systemctl reload nginx")
 	w.expect(t, "settle apply; settle check", 0, "new-certificate")
 	w.expect(t, `cd /etc/letsencrypt/live; mkdir ends.example.org; cp /share/web/demoCA/newcerts/* ends.example.org/cert.pem
-sh /share/web/types/letsencrypt/expires.sh ends.example.org || rm -r ends.example.org`, 0, "was not renewed")
+sh /share/web/types/letsencrypt/expires.sh ends.example.org || rm -r ends.example.org`, 0, "the certificate of ends.example.org was not renewed")
 	w.expect(t, `openssl ca -config ca.cnf -batch -notext -selfsign -rand_serial -md sha256 -keyfile /etc/ssl/private/own.key -in request -subj /CN=due \
   -startdate "$(date -ud '65 days ago' +%y%m%d%H%M%SZ)" -days 25 | install -D /dev/stdin /etc/letsencrypt/live/due/cert.pem
 sh types/letsencrypt/expires.sh due
 printf '[Service]\nExecStartPre=/bin/false\n' | install -Dm 644 /dev/stdin /run/systemd/system/certbot.service.d/fail.conf; systemctl daemon-reload
 systemctl start certbot || sh types/letsencrypt/expires.sh due || rm -r /etc/letsencrypt/live/due /run/systemd/system/certbot.service.d
-systemctl daemon-reload; systemctl reset-failed`, 0, "was not renewed")
+systemctl daemon-reload; systemctl reset-failed`, 0, "the certificate of due was not renewed")
 	w.expect(t, "test -f /etc/letsencrypt/renewal/old.example.org.conf", 0) // it was made by hand
 }
 

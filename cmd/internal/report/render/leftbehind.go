@@ -89,7 +89,7 @@ func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	if has(objectAuthorizedKey) {
 		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")
 	}
-	return cmp.Or(strings.Join(phrases, "; "), "to end the access, declare it with ensure: absent, or remove it by hand")
+	return cmp.Or(strings.Join(phrases, "; "), "if it lets a leaver in, remove it by hand; otherwise declare it again")
 }
 
 // nameLeftBehind names each resource once, with those of its objects that its name does not tell.

@@ -29,7 +29,7 @@ func TestNoNoteAdvisesToForgetAccess(t *testing.T) {
 		{
 			"a kept file of sshd",
 			[]model.LeftBehind{left("file#ben", model.ObjectPath, "/etc/ssh/sshd_config.d/ben.conf", "it was edited")},
-			[]string{"to end the access, declare it with ensure: absent, or remove it by hand"},
+			[]string{"if it lets a leaver in, remove it by hand; otherwise declare it again"},
 		},
 		{
 			"a single key",

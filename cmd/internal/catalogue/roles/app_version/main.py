@@ -161,7 +161,7 @@ def may_keep_former_values(running: Version | None, wanted: Version) -> bool:
     if not wanted.settings.build or not wanted.is_built() or wanted.settings.build_environment is not None:
         return False
     if not running or running.locate() != wanted.locate():  # the variables of a former build are not stored
-        return True
+        return bool(wanted.settings.environment)
     return running.settings.list_variables() != wanted.settings.list_variables()
 
 
