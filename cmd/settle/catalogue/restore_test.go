@@ -58,6 +58,7 @@ func startVictim(t *testing.T, root string) victim {
 	p.Install(t, "postgresql mariadb-server sqlite3 restic python3 git openssh-client ca-certificates")
 	p.share(t, "testdata/restore/data.sh")
 	p.share(t, "testdata/restore/kill.sh")
+	p.share(t, "testdata/restore/kill-rename.sh")
 	p.expect(t, "sh "+p.share(t, "testdata/restore/setup.sh")+"; cp "+p.share(t, "testdata/restore/settle.yaml")+` .
 printf '[Service]\nExecStart=sleep infinity\n' >/etc/systemd/system/reader.service; systemctl start reader
 systemd-id128 new >/etc/machine-id; systemctl restart systemd-journald; git init -q /var/git; cp /share/settle /usr/bin
@@ -85,14 +86,22 @@ ls -A / /srv/site/volume /var/lib/settle-restore; mariadb -e 'SHOW DATABASES'; c
 func (v victim) refuse(t *testing.T) {
 	t.Helper()
 	v.expect(t, v.restore(""), 0, "would replace: /srv/site/volume", "would replace: /var/linked", "the mysql database blog",
-		"would leave: /etc/motd", "own.txt", "the accounts of PostgreSQL", "reader.service", "job-settle-pull-site.timer")
+		"would leave: /etc/motd", "own.txt", "the accounts of PostgreSQL", "would leave: the database mysql", "reader.service", "job-settle-pull-site.timer")
 	v.expect(t, "/usr/local/sbin/restore-main latest", 1, "latest is not the id of a snapshot")
 	v.expect(t, v.restore("/etc"), 1, "/etc is not replaced as a whole")
 	v.expect(t, v.restore("/srv"), 1, "/srv is neither a saved path")
+	v.expect(t, v.restore("/var/lib/mysql/blog"), 1, "it belongs to a database server")
+	v.expect(t, v.restore("/srv/site/restic/data"), 1, "it belongs to the repository")
+	v.expect(t, "mv /var/linked /var/away; ln -s /var/git /var/linked; chown -h ana /var/linked\n"+
+		v.restore("--yes || rm /var/linked; mv -T /var/away /var/linked"), 0, "the link /var/linked belongs neither to root nor")
+	v.expect(t, "mv /srv/site/docs /srv/away; "+v.restore("/srv/site/docs/'a [1]*' --yes || mv /srv/away /srv/site/docs"), 0,
+		"needs the directory /srv/site/docs, which is missing; name it")
+	v.expect(t, "sed -i.old s,app.db,volume/upload, /etc/default/restore-main.json\n"+
+		v.restore("/srv/site/volume/upload --yes || mv /etc/default/restore-main.json.old /etc/default/restore-main.json"), 0, "has no dump of the database")
 	v.expect(t, "umount /srv/site/volume; "+v.restore("|| mount /srv/site/volume"), 0, "the volume /srv/site/volume of /etc/fstab is not mounted")
 	v.expect(t, "usermod -l anna ana; "+v.restore("--yes || usermod -l ana anna"), 0, "lacks owners of the snapshot's files: the user ana")
 	v.expect(t, `cd /; rename() { runuser -u postgres -- psql -c "ALTER ROLE $1 RENAME TO $2"; }
-rename shop store; `+v.restore("--yes || rename store shop"), 0, `role "shop" does not exist`, "Nothing was changed")
+rename shop store; `+v.restore("--yes || rename store shop"), 0, `role "shop" does not exist`, "postgres-globals.sql", "Nothing was changed")
 	v.expectUnchanged(t)
 }
 
@@ -103,6 +112,13 @@ func (v victim) fillDisk(t *testing.T) {
 	v.expectUnchanged(t)
 }
 
+// connect returns commands that start the unit client, and wait until it has read the table notes.
+func connect(client, before string) string {
+	return `: >/run/client; systemd-run -q --collect --unit client sh -c '{ echo "` + before + `SELECT * FROM notes;"; sleep infinity; } | ` + client + ` >/run/client'
+timeout 60 sh -c 'until grep -qE "second|12345" /run/client; do sleep 0.2; done'
+`
+}
+
 func (v victim) keepClients(t *testing.T) {
 	t.Helper()
 	for database, client := range map[string]string{
@@ -110,8 +126,7 @@ func (v victim) keepClients(t *testing.T) {
 		"blog":             "mariadb --unbuffered blog",
 		"/srv/site/app.db": "sqlite3 /srv/site/app.db",
 	} {
-		v.expect(t, `systemd-run -q --unit client sh -c '{ echo "SELECT * FROM notes;"; sleep infinity; } | `+client+"'\n"+
-			v.restore(database+" --yes || systemctl stop client"), 0, "the database "+database+" still has clients")
+		v.expect(t, connect(client, "")+v.restore(database+" --yes || systemctl stop client"), 0, "the database "+database+" still has clients")
 	}
 	v.expectUnchanged(t)
 }
@@ -121,13 +136,18 @@ func (v victim) goBack(t *testing.T) {
 	t.Helper()
 	out := v.expect(t, `usermod -l other ana; usermod -l ana ben; usermod -l ben other; chmod 700 /srv/site/volume
 echo second | tee /srv/site/docs/app.log /srv/site/cache/page /srv/site/docs/later /etc/motd
-`+v.restore("--yes"), 0)
+mkdir /srv/site/other; echo '{"repository": "/srv/site/other"}' >/etc/default/restore-other.json
+`+v.restore("--yes; test -d /srv/site/other"), 0, "rm -r --one-file-system")
 	v.expectData(t, "first")
 	v.expect(t, "cd /srv/site; stat -c '%n %U:%G %a' volume volume/twin app.db; cat docs/app.log cache/page /etc/motd; ls docs; systemctl is-active reader", 0,
 		"volume ana:ben 755\nvolume/twin ana:ben 2750\napp.db ana:root 644\nsecond\nsecond\nsecond\n", "!later")
 	v.expect(t, `cd /; runuser -u postgres -- psql -At my-shop -c 'SHOW work_mem' -c '\l my-shop'`, 0, "7MB", "my-shop|shop|LATIN1", "=T/shop")
 
 	back := "/usr/local/sbin/" + regexp.MustCompile(`restore-main --back .*`).FindString(out)
+	v.expect(t, "mount -t tmpfs none /srv/site/pages; "+back+" || umount /srv/site/pages", 0, "/srv/site/pages is a mount point")
+	v.expect(t, "mkdir /srv/site/pages/other; sed -i s,site,site/pages, /etc/default/restore-other.json; "+back, 1, "/srv/site/pages/other is a mount point or a repository")
+	v.expect(t, "rm /etc/default/restore-other.json; mv /var/linked /var/away; ln -s git /var/linked\n"+
+		back+" || rm /var/linked; mv -T /var/away /var/linked", 0, "a link now leads from /var/linked")
 	out = v.expect(t, back, 0)
 	v.expectData(t, "second")
 	v.expect(t, "cat /srv/site/docs/later; stat -c %a /srv/site/volume; "+back, 1, "second\n700\n", "cannot be taken back")
@@ -136,11 +156,21 @@ echo second | tee /srv/site/docs/app.log /srv/site/cache/page /srv/site/docs/lat
 	v.expectData(t, "second")
 }
 
+func (v victim) killAtTables(t *testing.T, step string) {
+	t.Helper()
+	v.expect(t, "install /share/kill.sh /usr/local/sbin/mariadb; echo "+step+" >/root/kill\n"+v.restore("--yes"), 1, "The restore has not ended")
+}
+
 func (v victim) kill(t *testing.T) {
 	t.Helper()
-	for _, step := range []string{"prepare", "aside", "place"} {
-		v.expect(t, "install /share/kill.sh /usr/local/sbin/mariadb; echo "+step+" >/root/kill\n"+v.restore("--yes"), 1, "The restore has not ended")
-	}
+	v.killAtTables(t, "prepare")
+	v.killAtTables(t, "aside")
+	v.expect(t, "sh /share/kill-rename.sh from "+v.id+" || echo status $?", 0, "status 137")
+	v.killAtTables(t, "place")
+	v.expect(t, "sh /share/kill-rename.sh to "+v.id+" || echo status $?", 0, "status 137")
+	// A program creates the database again, and leaves its journal.
+	v.expect(t, connect("sqlite3 /srv/site/app.db", "PRAGMA journal_mode = WAL; CREATE TABLE notes AS SELECT 12345 AS body; ")+
+		v.restore("--yes || systemctl kill --signal KILL client; test -s /srv/site/app.db-wal"), 0, "app.db still has clients", "current.json", "Remove the cause")
 	v.Run(t, "systemctl", "reboot")
 	v.BootAgain(t)
 	v.expect(t, "mountpoint /srv/site/volume || mount /srv/site/volume; systemctl start mariadb postgresql", 0)

@@ -13,8 +13,9 @@ description: |
   restore-NAME lists the snapshots. "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts
   with --yes. It needs room for the restored data beside the present data, which it keeps: files in .settle-restore-TIME
   at the top of their file system, and a database as DATABASE_old_TIME. Owners go by name, but ACLs keep their numbers.
-  What exclude covers, mount points and the repository stay where they are. Of /etc, /home and /root, it restores only
-  the parts that the command names. It loads neither dumps nor the accounts of a database server.
+  What exclude covers, mount points, repositories and the files of a database server stay where they are. Of /etc, /home
+  and /root, it restores only the parts that the command names. It loads neither dumps nor the accounts of a database server.
+  One thing is not kept: a damaged table of MariaDB that lies in ibdata1, and has no file of its own, is dropped.
 
   A restore stops the units app-* and job-*, which "settle apply" starts again. Until it has ended, also after a reboot,
   the file /var/lib/settle-restore/unfinished keeps them from starting, and "settle check" finds them down.

@@ -14,7 +14,7 @@ resources:
           paths: [/srv/site, /srv/site/link, /etc/motd]
           exclude: ["*.log", /srv/site/cache]
           postgres: [my-shop]
-          mysql: [blog]
+          mysql: [blog, mysql]
           sqlite: [/srv/site/app.db]
           dumps: {own.txt: echo own}
           stop: [reader]

@@ -8,7 +8,7 @@ useradd ana
 useradd ben
 
 # /srv/site has a volume, the repository, a link to another saved path, and files that exclude covers.
-mkdir -p /srv/site/volume /srv/site/cache /srv/site/docs /var/linked /share/volume
+mkdir -p /srv/site/volume /srv/site/cache /srv/site/docs /srv/site/pages /var/linked /share/volume
 echo '/share/volume /srv/site/volume none bind' >>/etc/fstab
 mount /srv/site/volume
 ln -s /var/linked /srv/site/link

@@ -12,7 +12,7 @@ from pathlib import Path
 from common import Failure, Settings, Swap, is_within
 from plan import Plan, Target
 from snapshot import Excludes
-from volumes import WORK_PREFIX, list_mounts, locate_work
+from volumes import WORK_PREFIX, list_mounts, list_repositories, locate_work
 
 SQLITE_SUFFIXES = ("", "-journal", "-wal", "-shm")
 
@@ -88,9 +88,8 @@ class Exchange:
         self.unpacked = f"{locate_unpacked(plan, target, run_id)}{target.source}"
         self.excludes = Excludes([*settings.exclude, WORK_PREFIX + "*", "lost+found"])
         self.former_excludes = Excludes(plan.snapshot.excludes)
-        self.fixed = list_mounts() | {other.source for other in plan.targets}
+        self.fixed = list_mounts() | list_repositories() | {other.source for other in plan.targets}
         self.fixed |= {os.path.realpath(path) + suffix for path in settings.sqlite for suffix in SQLITE_SUFFIXES}
-        self.repository = os.path.realpath(settings.repository) if settings.repository else None
         self.swaps: list[Swap] = []
         self.accesses: list[Access] = []
 
@@ -99,8 +98,6 @@ class Exchange:
         if self.target.kind == "sqlite":  # a journal that stayed would corrupt the restored database
             for suffix in SQLITE_SUFFIXES:
                 self.add(live + suffix)
-        elif self.repository and is_within(live, self.repository):
-            raise Failure(f"{live} belongs to the repository")
         elif is_directory(live):  # a container or a shell may have it open
             self.enter(live)
         else:
@@ -110,7 +107,7 @@ class Exchange:
         return self.unpacked + live.removeprefix(self.target.live)
 
     def stays(self, live: str) -> bool:
-        if live in self.fixed or live == self.repository:
+        if live in self.fixed:
             return True
         source = self.target.source + live.removeprefix(self.target.live)
         is_excluded = self.excludes.cover(live) or self.former_excludes.cover(source)
@@ -137,8 +134,20 @@ class Exchange:
                 self.add(live)
 
 
+def refuse_obstacles(swaps: list[Swap]) -> None:
+    """A link, a mount or a repository may have appeared since the paths were chosen."""
+    for live in [swap.live for swap in swaps if swap.kind in ("file", "sqlite")]:
+        parent = os.path.dirname(live)
+        if os.path.realpath(parent) != parent:
+            raise Failure(f"a link now leads from {parent} to {os.path.realpath(parent)}; remove it")
+        for path in list_mounts() | list_repositories():
+            if is_within(path, live):
+                raise Failure(f"{live} cannot be put aside, because {path} is a mount point or a repository; move that away")
+
+
 class Files:
     """The renames of files. Each can be repeated after a kill."""
+    suffixes: tuple[str, ...] = ("",)  # those of the files that belong together
 
     def exists(self, name: str) -> bool:
         return os.path.lexists(name)
@@ -151,11 +160,13 @@ class Files:
             self.rename(swap.live, swap.aside)
 
     def put_in_place(self, swap: Swap) -> None:
-        is_waiting = self.exists(swap.incoming)
-        if is_waiting and self.exists(swap.live):  # a program has created it again meanwhile
-            self.rename(swap.live, f"{swap.aside}_{os.urandom(2).hex()}")
-        if is_waiting:
-            self.rename(swap.incoming, swap.live)
+        if not self.exists(swap.incoming):
+            return
+        stray = f"{swap.aside}_{os.urandom(2).hex()}"
+        for suffix in self.suffixes:
+            if self.exists(swap.live + suffix):  # a program has created it again meanwhile
+                self.rename(swap.live + suffix, stray + suffix)
+        self.rename(swap.incoming, swap.live)
 
     def rename(self, old: str, new: str) -> None:
         os.makedirs(os.path.dirname(new), exist_ok=True)
@@ -163,6 +174,8 @@ class Files:
 
 
 class SQLite(Files):
+    suffixes = SQLITE_SUFFIXES
+
     def count_clients(self, name: str) -> int:
         count = 0
         for descriptor in glob.glob("/proc/[0-9]*/fd/*"):

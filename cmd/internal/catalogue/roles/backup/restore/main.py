@@ -21,6 +21,7 @@ from pathlib import Path
 import steps
 import units
 from common import STATE, Failure, Settings, format_size, run
+from files import refuse_obstacles
 from plan import Plan, check_room, make_plan
 from snapshot import find_snapshot, list_snapshots
 
@@ -93,7 +94,9 @@ def start_unit(settings: Settings) -> int:
     print(LOG.read_text(errors="replace"), end="")
     unfinished = steps.read_record(steps.CURRENT)
     if unfinished:
-        raise Failure(f"The restore has not ended. To finish it, run: {unfinished.command}")
+        raise Failure("The restore has not ended. The data may be partly exchanged, and then the applications and jobs stay stopped.\n"
+                      f'{steps.CURRENT} lists each path and database as "live", and where its former data goes as "aside".\n'
+                      f"Remove the cause of any error above. Then, to finish the restore, run: {unfinished.command}")
     return result.returncode
 
 
@@ -105,6 +108,7 @@ def begin(settings: Settings, arguments: argparse.Namespace) -> steps.Record:
             steps.prepare_way_back(record, settings, steps.read_former(arguments.back))
         else:
             steps.prepare(record, settings, plan_restore(settings, arguments))
+        refuse_obstacles(record.swaps)
         steps.refuse_clients(record)
     except (Failure, OSError) as failure:
         print(failure)
@@ -124,6 +128,8 @@ def restore(settings: Settings, arguments: argparse.Namespace) -> None:
         record = begin(settings, arguments)
     elif record.command == format_command(settings, arguments):
         units.hold(settings.stop)
+        if record.step != "end":
+            steps.refuse_clients(record)
     else:
         raise Failure(f"another restore has not ended; finish it first: {record.command}")
     steps.finish(record, settings)

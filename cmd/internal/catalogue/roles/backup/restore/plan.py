@@ -8,16 +8,18 @@ import shutil
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from pathlib import Path
 
 from common import STATE, Failure, Settings, format_size, is_within
 from snapshot import Node, Snapshot, escape
-from volumes import find_volume, list_mounts
+from volumes import find_volume, list_mounts, list_repositories
 
 # These describe the machine and its logins, so only a part that the command names is restored.
 PERSONAL = ("/etc", "/home", "/root")
 SERVERS = {"postgres": "/var/lib/postgresql", "mysql": "/var/lib/mysql"}
 # No path is replaced that is or contains one of these.
 SYSTEM = (*PERSONAL, *SERVERS.values(), "/boot", "/usr/bin", "/usr/local/lib", "/usr/local/sbin", str(STATE))
+MARIADB_SYSTEM = ("mysql", "sys", "information_schema", "performance_schema")
 BLOCK = 4096
 
 
@@ -57,6 +59,7 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
     drop_repeated(plan)
     if not plan.targets:
         raise Failure("\n  ".join(["there is nothing to restore, because these are left:", *plan.left]))
+    refuse_missing_parents(plan)
     map_owners(plan, measure(plan))
     return plan
 
@@ -71,8 +74,31 @@ def list_databases(settings: Settings, dumps: str) -> list[Target]:
     databases = [Target("postgres", f"{dumps}/postgres-{name}.dump", name) for name in settings.postgres]
     databases += [Target("mysql", f"{dumps}/mysql-{name}.sql", name) for name in settings.mysql]
     for path in settings.sqlite:
-        databases.append(Target("sqlite", f"{dumps}/sqlite{path.replace('/', '-')}", os.path.realpath(path)))
+        databases.append(Target("sqlite", f"{dumps}/sqlite{path.replace('/', '-')}", resolve(path)))
     return databases
+
+
+def resolve(path: str, seen: tuple[Path, ...] = ()) -> str:
+    """As realpath, but no user can lead a restore into the files of another."""
+    for part in [Path(path), *Path(path).parents]:
+        link = Path(os.path.realpath(part.parent), part.name)
+        if link in seen or not link.is_symlink():
+            continue
+        trusted = [0, link.stat().st_uid] if link.exists() else [0]
+        if link.lstat().st_uid not in trusted:
+            raise Failure(f"the link {link} belongs neither to root nor to the owner of {os.path.realpath(link)}; "
+                          "remove it, or give it to root with chown -h")
+        resolve(str(link.parent / link.readlink()), (*seen, link))
+    return os.path.realpath(path)
+
+
+def find_keeper(path: str) -> str:
+    """Returns what a path belongs to, if only that may change it."""
+    if any(is_within(path, os.path.realpath(directory)) for directory in SERVERS.values()):
+        return "a database server"
+    if any(is_within(path, repository) for repository in list_repositories()):
+        return "the repository of a backup"
+    return ""
 
 
 def is_system(path: str) -> bool:
@@ -87,8 +113,11 @@ def is_saved(plan: Plan, path: str) -> bool:
 def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: dict[str, str]) -> None:
     dumps = plan.snapshot.find_dumps()
     for path in plan.snapshot.paths:
-        live = os.path.realpath(path)
-        if is_system(live) or any(is_within(live, directory) for directory in PERSONAL):
+        live = resolve(path)
+        keeper = find_keeper(live)
+        if keeper:
+            plan.left.append(f"{path}: it belongs to {keeper}")
+        elif is_system(live) or any(is_within(live, directory) for directory in PERSONAL):
             plan.left.append(f"{path}: name the parts that you need after the id")
         elif path != dumps and path in types:
             plan.targets.append(Target("file", path, live))
@@ -105,14 +134,19 @@ def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: d
 
 
 def choose_database(plan: Plan, database: Target, types: dict[str, str]) -> None:
-    if database.source in types:
-        plan.targets.append(database)
-    else:
+    if database.source not in types:
         plan.left.append(f"the database {database.live}: the snapshot lacks it")
+    elif database.kind == "mysql" and database.live in MARIADB_SYSTEM:
+        plan.left.append(f"the database {database.live}: MariaDB runs on it; its dump is {database.source}")
+    else:
+        plan.targets.append(database)
 
 
 def choose_named(plan: Plan, name: str, databases: list[Target], types: dict[str, str]) -> None:
-    live = os.path.realpath(name) if name.startswith("/") else name
+    live = resolve(name) if name.startswith("/") else name
+    keeper = find_keeper(live)
+    if keeper:
+        raise Failure(f"{name} is not replaced, because it belongs to {keeper}")
     if is_system(live):
         raise Failure(f"{name} is not replaced as a whole, because the machine runs on it; name a part of it")
     covered = [database for database in databases if is_within(database.live, live)]
@@ -120,6 +154,8 @@ def choose_named(plan: Plan, name: str, databases: list[Target], types: dict[str
         choose_database(plan, database, types)
     if any(database.live == live and database.source in types for database in covered):
         return
+    if any(database.live == live for database in covered):  # a plain copy of SQLite would meet the present journal
+        raise Failure(f"the snapshot {plan.snapshot.id[:8]} has no dump of the database {name}")
     source = live if live in types else name
     if source not in types or not is_saved(plan, source):
         raise Failure(f"{name} is neither a saved path nor a saved database of the snapshot {plan.snapshot.id[:8]}")
@@ -136,7 +172,7 @@ def add_volumes(plan: Plan, types: dict[str, str]) -> None:
             is_needed = is_within(target.live, point) or (is_within(point, target.live) and point in types)
             if is_needed:
                 raise Failure(f"the volume {point} of /etc/fstab is not mounted; mount it first")
-        for point in sorted(mounts):
+        for point in sorted(point for point in mounts if not find_keeper(point)):
             source = target.source + point.removeprefix(target.live)
             if is_within(point, target.live) and types.get(source) == "dir":
                 plan.targets.append(Target("file", source, point))
@@ -156,6 +192,16 @@ def includes(outer: Target, inner: Target) -> bool:
     if inner.source != outer.source + inner.live.removeprefix(outer.live):
         raise Failure(f"a link makes {outer.source} and {inner.source} overlap; name one of them after the id")
     return not inner.is_file() or find_volume(inner.live) == find_volume(outer.live)
+
+
+def refuse_missing_parents(plan: Plan) -> None:
+    """Their owners and modes would be a guess."""
+    paths = [target.live for target in plan.targets if target.is_file()]
+    for path in paths:
+        missing = [str(parent) for parent in Path(path).parents if not parent.is_dir()]
+        if missing and not any(is_within(missing[-1], other) for other in paths):
+            advice = "name it after the id" if is_saved(plan, missing[-1]) else "create it"
+            raise Failure(f"{path} needs the directory {missing[-1]}, which is missing; {advice}")
 
 
 def measure(plan: Plan) -> list[Node]:

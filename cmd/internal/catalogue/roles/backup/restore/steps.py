@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 import shutil
 import time
@@ -11,7 +12,7 @@ from pathlib import Path
 import units
 from common import STATE, Failure, Settings, Swap, run, write_durably
 from databases import MariaDB, Postgres, derive_name
-from files import Access, Exchange, Files, SQLite, locate_aside, unpack
+from files import Access, Exchange, Files, SQLite, locate_aside, refuse_obstacles, unpack
 from plan import Plan
 from volumes import locate_work
 
@@ -72,7 +73,7 @@ def prepare(record: Record, settings: Settings, plan: Plan) -> None:
             unpack(plan, target, record.id)
         else:
             swap = Swap(target.kind, target.live, derive_name(target.live, "new", record.id), derive_name(target.live, "old", record.id))
-            load(record, plan, target.source, swap)
+            load(record, settings, plan, target.source, swap)
     stop(record, settings)
     for target in plan.targets:
         if target.is_file():
@@ -82,7 +83,7 @@ def prepare(record: Record, settings: Settings, plan: Plan) -> None:
             record.accesses += exchange.accesses
 
 
-def load(record: Record, plan: Plan, source: str, swap: Swap) -> None:
+def load(record: Record, settings: Settings, plan: Plan, source: str, swap: Swap) -> None:
     server = SERVERS[swap.kind]
     if server.exists(swap.incoming) or server.exists(swap.aside):
         raise Failure(f"the database {swap.incoming} or {swap.aside} exists already; is the clock right?")
@@ -94,7 +95,11 @@ def load(record: Record, plan: Plan, source: str, swap: Swap) -> None:
     try:
         server.load(Path(f"{directory}/dumps{source}"), swap)
     except Failure as failure:
-        raise Failure(f"the dump of the database {swap.live} cannot be loaded: {failure}") from failure
+        message = f"the dump of the database {swap.live} cannot be loaded: {failure}"
+        if re.search('role ".*" does not exist', message):
+            accounts = f"{plan.snapshot.id[:8]} {plan.snapshot.find_dumps()}/postgres-globals.sql"
+            message += f"\nCreate the role first. To see the saved accounts, run: restic-{settings.name} dump {accounts}"
+        raise Failure(message) from failure
     shutil.rmtree(directory / "dumps")
     record.swaps.append(swap)
 
@@ -107,6 +112,7 @@ def read_former(run_id: str) -> Record:
     for swap in former.swaps:
         if swap.was_present and not STORES[swap.kind].exists(swap.aside):
             raise Failure(f"{swap.aside} is gone, so the restore {run_id} cannot be taken back")
+    refuse_obstacles(former.swaps)
     return former
 
 
@@ -180,7 +186,7 @@ def report(record: Record, settings: Settings) -> None:
     print(f"To go back: restore-{settings.name} --back {record.id} --yes")
     print("The former data is kept. Once you need nothing of it, free its room:")
     if record.directories:
-        print("  " + shlex.join(["rm", "-r", *record.directories]))
+        print("  " + shlex.join(["rm", "-r", "--one-file-system", *record.directories]))
     for swap in record.swaps:
         if swap.kind in SERVERS and swap.was_present:
             print("  " + SERVERS[swap.kind].format_drop(swap.aside))

@@ -1,4 +1,4 @@
-"""Finds the file system of a path, because a rename cannot leave it."""
+"""Finds what limits a rename: the file systems, which it cannot leave, and the repositories, which it must not move."""
 from __future__ import annotations
 
 import functools
@@ -16,6 +16,13 @@ def list_mounts(*options: str) -> set[str]:
     output = subprocess.run(["findmnt", "--json", "--list", "--output", "TARGET", *options], capture_output=True).stdout
     points = [entry["target"] or "" for entry in json.loads(os.fsdecode(output) or "{}").get("filesystems", [])]
     return {os.path.realpath(point) for point in points if point.startswith("/")}
+
+
+@functools.cache
+def list_repositories() -> set[str]:
+    """Returns the local repositories of all backups of this machine."""
+    paths = [json.loads(file.read_text()).get("repository", "") for file in Path("/etc/default").glob("restore-*.json")]
+    return {os.path.realpath(path) for path in paths if os.path.isdir(path)}
 
 
 def is_volume(path: str) -> bool:
