@@ -137,7 +137,7 @@ func (v victim) goBack(t *testing.T) {
 	out := v.expect(t, `usermod -l other ana; usermod -l ana ben; usermod -l ben other; chmod 700 /srv/site/volume
 echo second | tee /srv/site/docs/app.log /srv/site/cache/page /srv/site/docs/later /etc/motd
 mkdir /srv/site/other; echo '{"repository": "/srv/site/other"}' >/etc/default/restore-other.json
-`+v.restore("--yes; test -d /srv/site/other"), 0, "rm -r --one-file-system")
+`+v.restore("--yes; test -d /srv/site/other"), 0, "goes on after Ctrl-C", "rm -r --one-file-system", "If a release is held")
 	v.expectData(t, "first")
 	v.expect(t, "cd /srv/site; stat -c '%n %U:%G %a' volume volume/twin app.db; cat docs/app.log cache/page /etc/motd; ls docs; systemctl is-active reader", 0,
 		"volume ana:ben 755\nvolume/twin ana:ben 2750\napp.db ana:root 644\nsecond\nsecond\nsecond\n", "!later")

@@ -17,9 +17,10 @@ description: |
   and /root, it restores only the parts that the command names. It loads neither dumps nor the accounts of a database server.
   One thing is not kept: a damaged table of MariaDB that lies in ibdata1, and has no file of its own, is dropped.
 
-  A restore stops the units app-* and job-*, which "settle apply" starts again. Until it has ended, also after a reboot,
-  the file /var/lib/settle-restore/unfinished keeps them from starting, and "settle check" finds them down.
-  After a kill, the same command finishes the work. Its output is in /run/settle-restore.log.
+  A restore stops the units app-* and job-*, which "settle apply" starts again, unless their release is held.
+  Until it has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps them from starting,
+  and "settle check" finds them down. Ctrl-C does not end it, and its output is in /run/settle-restore.log.
+  After a kill, the same command finishes the work.
   A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
 
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.

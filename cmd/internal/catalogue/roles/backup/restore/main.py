@@ -90,6 +90,7 @@ def start_unit(settings: Settings) -> int:
     LOG.touch(0o600)
     options = ["--quiet", "--collect", "--unit", UNIT, "--setenv=HOME=/root", f"--property=StandardOutput=truncate:{LOG}"]
     options.append("--service-type=oneshot")  # systemd-run waits for its end. --wait would need D-Bus
+    print(f"The restore goes on after Ctrl-C or a lost connection. Its output, with the way back, is in {LOG}.")
     result = subprocess.run(["systemd-run", *options, f"/usr/local/sbin/restore-{settings.name}", *sys.argv[2:], "--in-unit"])
     print(LOG.read_text(errors="replace"), end="")
     unfinished = steps.read_record(steps.CURRENT)
@@ -165,3 +166,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except (Failure, OSError) as error:
         sys.exit(str(error))
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -190,4 +190,5 @@ def report(record: Record, settings: Settings) -> None:
     for swap in record.swaps:
         if swap.kind in SERVERS and swap.was_present:
             print("  " + SERVERS[swap.kind].format_drop(swap.aside))
-    print("The applications and jobs are stopped. To migrate and start them, run: settle apply")
+    print("The applications and jobs are stopped. If a release is held, first set its ref back, or it stays down.")
+    print("To migrate and start them, run: settle apply")
