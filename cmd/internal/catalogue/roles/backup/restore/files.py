@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from common import Failure, Settings, Swap, is_within
-from plan import Plan, Target
+from plan import SERVERS, Plan, Target
 from snapshot import Excludes
 from volumes import WORK_PREFIX, list_mounts, list_repositories, locate_work
 
@@ -89,6 +89,7 @@ class Exchange:
         self.excludes = Excludes([*settings.exclude, WORK_PREFIX + "*", "lost+found"])
         self.former_excludes = Excludes(plan.snapshot.excludes)
         self.fixed = list_mounts() | list_repositories() | {other.source for other in plan.targets}
+        self.fixed |= {os.path.realpath(path) for path in SERVERS.values()}
         self.fixed |= {os.path.realpath(path) + suffix for path in settings.sqlite for suffix in SQLITE_SUFFIXES}
         self.swaps: list[Swap] = []
         self.accesses: list[Access] = []

@@ -84,12 +84,16 @@ def resolve(path: str, seen: tuple[Path, ...] = ()) -> str:
         link = Path(os.path.realpath(part.parent), part.name)
         if link in seen or not link.is_symlink():
             continue
-        trusted = [0, link.stat().st_uid] if link.exists() else [0]
-        if link.lstat().st_uid not in trusted:
+        if link.lstat().st_uid not in (0, find_owner(Path(os.path.realpath(link)))):
             raise Failure(f"the link {link} belongs neither to root nor to the owner of {os.path.realpath(link)}; "
                           "remove it, or give it to root with chown -h")
         resolve(str(link.parent / link.readlink()), (*seen, link))
     return os.path.realpath(path)
+
+
+def find_owner(path: Path) -> int:
+    """A lost file counts as that of its directory."""
+    return next(part for part in [path, *path.parents] if part.exists()).stat().st_uid
 
 
 def find_keeper(path: str) -> str:
