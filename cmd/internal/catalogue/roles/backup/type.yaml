@@ -15,6 +15,7 @@ description: |
   at the top of their file system, and a database as DATABASE_old_TIME. Owners go by name, but ACLs keep their numbers.
   What exclude covers, mount points, repositories and the files of a database server stay where they are. Of /etc, /home
   and /root, it restores only the parts that the command names. It loads neither dumps nor the accounts of a database server.
+  If a database server has its files outside /var/lib/postgresql and /var/lib/mysql, list them under exclude.
   One thing is not kept: a damaged table of MariaDB that lies in ibdata1, and has no file of its own, is dropped.
 
   A restore stops the units app-* and job-*, which "settle apply" starts again, unless their release is held.
