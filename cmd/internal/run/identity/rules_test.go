@@ -191,19 +191,54 @@ func TestAPlanDoesNotSayThatItHasRenamed(t *testing.T) {
 	}
 }
 
-func TestTheManualHasTheRulesInTheirOrder(t *testing.T) {
+// findMessages returns the messages that a pattern finds in the manual.
+func findMessages(t *testing.T, pattern string) []string {
+	t.Helper()
 	page, err := os.ReadFile("../../../settle/docs/identity.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	want, got := []string{"rule"}, []string{}
-	for _, rule := range rules {
-		want = append(want, rule.name)
+	var messages []string
+	for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(page), -1) {
+		messages = append(messages, found[1])
 	}
-	for _, row := range regexp.MustCompile(`(?m)^\| (.*?) \|`).FindAllSubmatch(page, -1) {
-		got = append(got, string(row[1]))
+	return messages
+}
+
+// listRulesSaying returns the rules that print a message of the manual, in which "…" stands for any text.
+func listRulesSaying(message string) []string {
+	pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(message), "…", ".*") + "$")
+	var names []string
+	for _, row := range rows {
+		for _, f := range admit(row.edits).Findings {
+			if pattern.MatchString(f.Message) {
+				names = append(names, f.Rule)
+			}
+		}
 	}
-	if !slices.Equal(got, want) {
-		t.Errorf("the table has %q, want %q", got, want)
+	return names
+}
+
+func TestTheManualHasTheRulesInTheirOrder(t *testing.T) {
+	messages := findMessages(t, "(?m)^\\| `(.*?)` \\|")
+	if len(messages) != len(rules) {
+		t.Fatalf("the tables have %d messages for %d rules: %q", len(messages), len(rules), messages)
+	}
+	for i, rule := range rules {
+		if !slices.Contains(listRulesSaying(messages[i]), rule.name) {
+			t.Errorf("the rule %q does not say %q", rule.name, messages[i])
+		}
+	}
+}
+
+func TestTheUsualMessagesOfTheManualAreReal(t *testing.T) {
+	messages := findMessages(t, "(?m)^\\*\\*`(.*?)`\\*\\*")
+	if len(messages) == 0 {
+		t.Fatal("the page has no usual messages")
+	}
+	for _, message := range messages {
+		if len(listRulesSaying(message)) == 0 {
+			t.Errorf("no rule says %q", message)
+		}
 	}
 }
