@@ -22,6 +22,8 @@ type importAnsibleCommand struct {
 	Path     string `arg:"" name:"path" help:"The playbook, or the folder of a role."`
 	Ansible  string `enum:"2.14,2.19" default:"2.19" placeholder:"VERSION" help:"2.19 for ansible-core 2.19 and later, 2.14 for earlier versions."`
 	Manifest string `default:"settle.yaml" placeholder:"NAME" help:"The name of the new manifest. Default: settle.yaml."`
+
+	Hosts []string `sep:"none" placeholder:"FILE" help:"The inventory: a file, a directory, or an ansible.cfg. The manifest names it under hosts. Default: that of ansible.cfg, or one called inventory or hosts. Repeatable."`
 }
 
 // Help is shown by settle import ansible --help.
@@ -31,10 +33,11 @@ func (*importAnsibleCommand) Help() string {
 Examples:
 
     settle import ansible site.yml
+    settle import ansible site.yml --hosts inventories/production
     settle import ansible --ansible 2.14 roles/web
     settle import ansible db.yml --manifest db.settle.yaml
 
-Exits 0 also when there are decisions, 65 for a playbook that Ansible would refuse, 66 when it cannot be read, and 73 when the manifest exists.`
+Exits 0 also when there are decisions, 65 for a playbook that Ansible would refuse, 66 when it or the inventory cannot be read, and 73 when the manifest exists.`
 }
 
 func (c *importAnsibleCommand) run(a *app) []exit.Ending {
@@ -44,7 +47,12 @@ func (c *importAnsibleCommand) run(a *app) []exit.Ending {
 	if _, err := os.Stat(c.Path); err != nil {
 		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w; name a playbook, or the folder of a role", c.Path, model.WithoutPath(err)))
 	}
-	project, err := importer.Convert(context.Background(), importer.Options{Path: c.Path, Manifest: c.Manifest, Ansible: c.Ansible})
+	for _, path := range c.Hosts {
+		if refused := checkInventory(path); refused != nil {
+			return a.printRefusal(refused)
+		}
+	}
+	project, err := importer.Convert(context.Background(), importer.Options{Path: c.Path, Manifest: c.Manifest, Ansible: c.Ansible, Hosts: c.Hosts})
 	if problems, ok := errors.AsType[model.Problems](err); ok {
 		publish.PrintProblems(a.err, &model.Report{Problems: problems}, a.Quiet)
 		err = errors.New(c.Path + ": " + model.CountNoun(len(problems), "problem") + ", so nothing was written")
@@ -58,5 +66,22 @@ func (c *importAnsibleCommand) run(a *app) []exit.Ending {
 	for line := range strings.Lines(project.Summary()) {
 		a.say(strings.TrimSuffix(line, "\n"))
 	}
+	return nil
+}
+
+// checkInventory refuses a value of --hosts that a manifest cannot name, such as a pipe.
+func checkInventory(path string) *exit.Refusal {
+	const advice = "name the file or the directory of the inventory"
+	switch info, err := os.Stat(path); {
+	case path == "":
+		return exit.Refuse(exit.Usage, "--hosts is empty: %s", advice)
+	case path == "-", err == nil && !info.IsDir() && !info.Mode().IsRegular():
+		return exit.Refuse(exit.Usage, "--hosts %s: the manifest cannot name a stream: %s", path, advice)
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return exit.Refuse(exit.Unreadable, "--hosts %s: %w; %s", path, model.WithoutPath(err), advice)
+	}
+	_ = f.Close() // nothing was written
 	return nil
 }

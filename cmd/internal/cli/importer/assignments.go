@@ -61,7 +61,7 @@ func (p *Project) planAssignments(d *draft) map[*playbook.Task]string {
 		value, question := p.combine(d, name, byName[name], firstRead)
 		if value != nil {
 			d.vars = append(d.vars, playbook.Pair{Key: name, Value: value})
-			p.site.Values[name] = append(p.site.Values[name], playbook.Value{Node: value, Role: d.Dir})
+			p.site.Values[name] = append(p.site.Values[name], playbook.Value{Node: value, Role: d.Dir, Rank: playbook.Included})
 		}
 		for _, a := range byName[name] {
 			questions[a.Task] = cmp.Or(questions[a.Task], question)
@@ -107,6 +107,7 @@ func (p *Project) combine(d *draft, name string, all []assignment, firstRead map
 	read, isRead := firstRead[name]
 	isBorrower := func(other *draft) bool { return other.sharesPlay(d) && !slices.Contains(p.setBy[name], other) }
 	isComputed := func(a assignment) bool { return a.Loop().Key != "" || len(a.Vars) > 0 || playbook.IsTemplate(name) }
+	isOfFile := func(v playbook.Value) bool { return v.Rank != playbook.Included }
 	switch {
 	case slices.ContainsFunc(all, isComputed):
 		return nil, "it sets " + name + " in a loop or with vars" + assignOnce
@@ -114,6 +115,8 @@ func (p *Project) combine(d *draft, name string, all []assignment, firstRead map
 		return nil, "it changes " + name + " after a task has read it" + assignOnce
 	case areDefaults && p.hasDefault(d, name):
 		return nil, ""
+	case areDefaults && d.Play != nil && slices.ContainsFunc(p.listValues(d, name), isOfFile):
+		return nil, "it sets " + name + " only where that has no value, and the vars of a play would replace the value that a file gives it: move the fallback into group_vars/all.yml, or delete it"
 	case !areDefaults: // the last one that runs counts
 		if question := p.findOtherValue(d, name, all); question != "" {
 			return nil, question
@@ -140,8 +143,11 @@ func (p *Project) findOtherValue(d *draft, name string, all []assignment) string
 	return ""
 }
 
-// hasDefault reports whether a role's defaults/main or vars/main has a name.
+// hasDefault reports whether a role's defaults/main or vars/main has a name, or the vars of a play.
 func (p *Project) hasDefault(d *draft, name string) bool {
+	if d.Play != nil {
+		return findPair(d.Play.Vars, name) != nil
+	}
 	return slices.ContainsFunc(slices.Concat(playbook.ListMainValues(d.Dir, "defaults"), playbook.ListMainValues(d.Dir, "vars")), func(path string) bool {
 		return d.Role != "" && findPair(playbook.Pairs(playbook.ReadValues(path)), name) != nil
 	})
@@ -187,6 +193,8 @@ func (c *conversion) checkAssigned(name string) {
 			c.decide("a set_fact wins over its variable " + name + ", and with would not: drop one of them")
 		case d.isConditional && d.Dir != c.draft.Dir && !slices.Contains(c.setBy[name], c.draft):
 			c.decide("it reads " + name + ", which the role " + d.Role + " sets only if its conditions hold: write the variable under vars of the play, with these conditions")
+		default:
+			c.checkSources(name, d)
 		}
 	}
 }

@@ -32,6 +32,8 @@ type Options struct {
 	Path     string // of the playbook or the role
 	Manifest string // the name of the new manifest, which lies beside the playbook
 	Ansible  string // the value of its key ansible
+
+	Hosts []string // the inventories, or an ansible.cfg; nil for those that the site has by default
 }
 
 // Project is a converted site that is not written yet.
@@ -64,7 +66,8 @@ type draft struct {
 	isKept bool // an earlier import has written the type
 
 	plays   []*draft // that use it
-	becomes bool     // each use of it has become
+	uses    []use
+	becomes bool // each use of it has become
 
 	hidesDiff, hidesLog bool   // a use of it does
 	isConditional       bool   // a use of it has a condition
@@ -75,12 +78,19 @@ type draft struct {
 
 	vars     []playbook.Pair
 	varsFrom []*yaml.Node
+	beaten   map[string]*playbook.Unit // the variables in the vars_files of a play, with the role whose value wins in Ansible
 	steps    []*step
 	handlers []*step
 
 	names map[model.Ref]bool // of its entries
 	reads map[string]bool    // see isRead; nil until it is needed
 	local map[string]origin  // the variables that its tasks have registered or set so far
+}
+
+// use is a task that runs a role or a file.
+type use struct {
+	*playbook.Task
+	in *draft
 }
 
 // step is the result of one task.
@@ -110,7 +120,7 @@ type entry struct {
 
 // Convert converts a site. An error is model.Problems.
 func Convert(ctx context.Context, o Options) (*Project, error) {
-	site, err := playbook.Read(o.Path)
+	site, err := playbook.Read(o.Path, o.Hosts)
 	if err != nil {
 		return nil, err
 	}
@@ -159,6 +169,9 @@ func (p *Project) noteUses(u *playbook.Unit, play *draft, becomes bool, seen map
 
 // noteUse notes the keywords that hold for a draft if any of its uses has them, also through the draft above.
 func (d *draft) noteUse(t *playbook.Task, above *draft) {
+	if !slices.Contains(d.uses, use{t, above}) {
+		d.uses = append(d.uses, use{t, above})
+	}
 	d.isConditional = d.isConditional || above.isConditional || len(t.When) > 0 || t.IsNever()
 	d.hidesDiff = d.hidesDiff || above.hidesDiff || t.HidesDiff
 	d.hidesLog = d.hidesLog || above.hidesLog || mayHold(t.NoLog)
@@ -210,11 +223,11 @@ func (p *Project) convertUses(u *playbook.Unit) {
 }
 
 // handOn gives a role the user and the environment that the role above it has got.
-func (d *draft) handOn(use *playbook.Task) {
+func (d *draft) handOn(t *playbook.Task) {
 	if d.names == nil && !d.isVaried {
-		d.handed = &use.Context
+		d.handed = &t.Context
 	} else {
-		d.noteHanded(use.Context)
+		d.noteHanded(t.Context)
 	}
 }
 

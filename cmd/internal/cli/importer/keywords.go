@@ -179,8 +179,9 @@ func (e *entry) setSwitch(property, text string) {
 func isFalse(n *yaml.Node) bool { return slices.Equal(playbook.ListConditions(n), []string{"false"}) }
 
 var (
-	succeeded = model.Pattern(`^(\w+( is |\s*\|\s*)(success|succeeded|successful|not failed)|\w+\.rc == 0|not \w+\.failed)$`)
-	codes     = model.Pattern(`^\w+\.rc (?:!= (\d+)|not in [\[(]([\d, ]+)[\])]|> (\d)|>= (\d))$`)
+	succeeded    = model.Pattern(`^(\w+( is |\s*\|\s*)(success|succeeded|successful|not failed)|\w+\.rc == 0|not \w+\.failed)$`)
+	waitsForZero = model.Pattern(`^\w+\.rc == 0$`)
+	codes        = model.Pattern(`^\w+\.rc (?:!= (\d+)|not in [\[(]([\d, ]+)[\])]|> (\d)|>= (\d))$`)
 )
 
 // readRetries converts until, retries and delay.
@@ -213,6 +214,10 @@ func (c *conversion) readResultTests(e *entry) {
 		c.remark("It reports a change whenever it runs: settle does not look at its output, as changed_when did.")
 	}
 	switch returns, isIgnored := c.readFailedWhen(); {
+	case c.runsCommand() && waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))): // until overrules failed_when
+	case isIgnored && c.runsCommand():
+		e.set("returns", str("{{ range(256) | list }}"))
+		e.set("ignore_failure", word("true")) // for a program that is missing
 	case isIgnored:
 		e.set("ignore_failure", word("true"))
 	case returns != nil && e.typ == "exec":
@@ -220,6 +225,11 @@ func (c *conversion) readResultTests(e *entry) {
 	case returns != nil:
 		c.decide("only a command has exit codes for its failed_when: write ignore_failure, or a guard")
 	}
+}
+
+// runsCommand reports whether Ansible counts the task as changed whatever its exit code is.
+func (c *conversion) runsCommand() bool {
+	return slices.Contains([]string{"command", "shell", "raw"}, c.Module)
 }
 
 // readFailedWhen returns the exit codes that failed_when accepts, nil without the keyword, or that it accepts every failure.

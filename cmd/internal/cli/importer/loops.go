@@ -44,8 +44,17 @@ func (c *conversion) readLoop() {
 	}
 }
 
-func (c *conversion) loopVariable() string {
-	return cmp.Or(playbook.TextOf(parse.Lookup(c.Keyword("loop_control"), "loop_var")), "item")
+func (c *conversion) loopVariable() string { return nameItem(c.Task) }
+
+// nameItem returns the variable that has the item of a task's loop.
+func nameItem(t *playbook.Task) string {
+	return cmp.Or(playbook.TextOf(parse.Lookup(t.Keyword("loop_control"), "loop_var")), "item")
+}
+
+// isOfLoop reports whether the loop of a task sets a name.
+func isOfLoop(t *playbook.Task, name string) bool {
+	index := playbook.TextOf(parse.Lookup(t.Keyword("loop_control"), "index_var"))
+	return t.Loop().Key != "" && (name == nameItem(t) || name == index)
 }
 
 // convertLoop returns the value of for_each, nil for a loop that has none.

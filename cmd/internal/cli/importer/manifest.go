@@ -22,7 +22,10 @@ func (p *Project) isRole() bool { return p.byUnit[p.site.Plays[0]] == nil }
 
 // isLocal reports whether the site is for the machine that runs it.
 func (p *Project) isLocal() bool {
-	return p.isRole() || !slices.ContainsFunc(p.site.Plays, func(u *playbook.Unit) bool { return !u.Play.IsLocal })
+	if p.isRole() {
+		return len(p.Hosts) == 0
+	}
+	return !slices.ContainsFunc(p.site.Plays, func(u *playbook.Unit) bool { return !u.Play.IsLocal })
 }
 
 // renderHead writes the keys that the manifest and its trials share.
@@ -97,6 +100,15 @@ func (p *Project) renderRole(w *page) {
 
 // listHosts returns the paths for the key hosts. Without an inventory it names a missing one, so that no run starts on the operator's machine.
 func (p *Project) listHosts() (paths []string) {
+	for _, path := range p.Hosts {
+		if way := relate(p.site.Dir, path); filepath.IsLocal(way) || !filepath.IsAbs(path) {
+			path = way
+		}
+		paths = append(paths, path)
+	}
+	if paths != nil {
+		return paths
+	}
 	if config := p.site.Config; len(config.Inventory) > 0 {
 		return []string{relate(p.site.Dir, config.Path)}
 	}

@@ -40,7 +40,8 @@ func (d *draft) addValues(file *yaml.Node, isOptional bool) {
 }
 
 func (p *Project) readValuesOfPlay(d *draft) {
-	inFiles := map[string]bool{}
+	inFiles, ofRoles := map[string]bool{}, listRoleVars(d.Unit)
+	d.beaten = map[string]*playbook.Unit{}
 	for _, name := range d.ListVarsFiles() {
 		path := d.FindVarsFile(name)
 		switch {
@@ -53,15 +54,58 @@ func (p *Project) readValuesOfPlay(d *draft) {
 		}
 		for _, pair := range playbook.Pairs(playbook.ReadValues(path)) {
 			inFiles[pair.Key] = true
+			if v, ok := ofRoles[pair.Key]; ok && !playbook.IsSame(v.node, pair.Value) {
+				d.beaten[pair.Key] = v.role
+			}
 		}
 	}
 	for _, pair := range d.Play.Vars {
 		switch {
 		case inFiles[pair.Key]: // the file wins
+		case ofRoles[pair.Key].role != nil: // and so does the role
 		case hasForeignTag(pair.Value):
 			p.decideInPlay(d, "vars "+pair.Key, "the value of "+pair.Key+" is encrypted or tagged: move it into a file under vars_from, or into group_vars")
 		default:
 			d.vars = append(d.vars, playbook.Pair{Key: pair.Key, Value: clone(pair.Value)})
+		}
+	}
+}
+
+// roleVar is a value in the vars/main of a role.
+type roleVar struct {
+	role *playbook.Unit
+	node *yaml.Node
+}
+
+// listRoleVars returns the values that roles give to a whole play. In Ansible they win over those of the play,
+// which in settle win everywhere but in that role. An include_role gives none.
+func listRoleVars(play *playbook.Unit) map[string]roleVar {
+	roles := slices.Clone(play.Play.Roles)
+	for _, t := range play.Tasks {
+		if t.Module == "import_role" && t.Uses != nil {
+			roles = append(roles, t.Uses)
+		}
+	}
+	vars := map[string]roleVar{}
+	for _, role := range roles {
+		for _, path := range playbook.ListMainValues(role.Dir, "vars") {
+			for _, pair := range playbook.Pairs(playbook.ReadValues(path)) {
+				vars[pair.Key] = roleVar{role, pair.Value}
+			}
+		}
+	}
+	return vars
+}
+
+// checkBeaten makes a decision of a task that would read the value of a play's file in place of a role's.
+func (c *conversion) checkBeaten(name string) {
+	isOwn := func(v playbook.Value) bool { return c.isOwnValue(v) && v.Rank >= playbook.OfRole }
+	for _, play := range c.draft.plays {
+		if play == nil || play.beaten[name] == nil {
+			continue
+		}
+		if !slices.ContainsFunc(c.site.Values[name], isOwn) && listBindings(c.Task, c.draft, play, name) == nil {
+			c.decide("it reads " + name + ", and in Ansible the vars of the role " + play.beaten[name].Role + " win over the vars_files of the play: delete one of the two values")
 		}
 	}
 }

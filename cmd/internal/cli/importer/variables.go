@@ -173,6 +173,7 @@ func (c *conversion) bindNames() {
 		case !ok:
 			c.checkOtherPlay(name)
 			c.checkAssigned(name)
+			c.checkBeaten(name)
 		case o.question != "":
 			c.isFollower = c.isFollower || c.question == ""
 			c.decide(fmt.Sprintf("it reads %s, which the decision at %s gives", name, o.place()))
@@ -218,7 +219,7 @@ func (c *conversion) noteRead(name string) {
 func explainResult(name string, o origin) string {
 	read := fmt.Sprintf("it reads %s, the result of the task at %s: ", name, o.place())
 	switch {
-	case len(o.entries) == 1 && o.entries[0].typ == model.FactType:
+	case len(o.entries) > 0 && o.entries[0].typ == model.FactType:
 		return read + "only the type of a fact can read it, and it has only its exit code and its output: declare it here too, or test those"
 	case o.task.Module == "command" || o.task.Module == "shell":
 		return read + "if that command changes nothing, make it a fact with format: result; or give this resource the guard onlyif or unless"

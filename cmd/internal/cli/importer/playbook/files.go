@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -123,8 +124,19 @@ func (s *Site) ListValueDirs() (dirs []string) {
 	return slices.Compact(append(dirs, s.Dir))
 }
 
-// ListInventories returns the inventories of ansible.cfg, or else the first one that has a usual name.
+// ListInventories returns the inventories that the user has named, or those of ansible.cfg, or else the first one that has a usual name.
 func (s *Site) ListInventories() []string {
+	var named []string
+	for _, path := range s.Hosts {
+		if ansiblecfg.IsConfig(path) {
+			named = append(named, s.Config.Inventory...)
+		} else {
+			named = append(named, path)
+		}
+	}
+	if named != nil {
+		return named
+	}
 	if len(s.Config.Inventory) > 0 {
 		return s.Config.Inventory
 	}
@@ -164,8 +176,28 @@ func (r *reader) readValues(path, role string) {
 	for _, file := range ListFiles(path) {
 		f, _, _, err := parseFile(file)
 		r.refuseLarge(file, err)
-		r.noteValues(f.Root, role)
+		r.noteValues(f.Root, role, rankFile(file, role))
 	}
+}
+
+var (
+	ofInventory = model.Pattern(`(^|/)(group|host)_vars/`)
+	ofAllHosts  = model.Pattern(`(^|/)group_vars/all($|[./])`)
+)
+
+// rankFile returns the rank of the values in a file. role may be "".
+func rankFile(path, role string) Rank {
+	switch {
+	case role == "" && ofInventory().MatchString(path) && !ofAllHosts().MatchString(path):
+		return Default
+	case role == "":
+		return Given
+	case strings.HasPrefix(path, filepath.Join(role, "defaults")):
+		return Default
+	case slices.Contains(ListMainValues(role, "vars"), path):
+		return OfRole
+	}
+	return Included
 }
 
 // refuseLarge refuses a file that is too large to read, since the import would miss its variables. A run reports the other errors.
@@ -181,8 +213,8 @@ func ReadValues(path string) *yaml.Node {
 	return f.Root
 }
 
-func (r *reader) noteValues(vars *yaml.Node, role string) {
+func (r *reader) noteValues(vars *yaml.Node, role string, rank Rank) {
 	for _, p := range Pairs(vars) {
-		r.Values[p.Key] = append(r.Values[p.Key], Value{p.Value, role})
+		r.Values[p.Key] = append(r.Values[p.Key], Value{p.Value, role, rank})
 	}
 }

@@ -24,6 +24,7 @@ type Site struct {
 	Path   string // of the playbook or the role
 	Dir    string // of the playbook; the working directory for a role
 	Config *ansiblecfg.Config
+	Hosts  []string // the inventories that the user has named, or an ansible.cfg
 	Plays  []*Unit
 	Units  []*Unit // the plays, the roles and their parts, each before those that it uses
 
@@ -35,7 +36,19 @@ type Site struct {
 type Value struct {
 	Node *yaml.Node
 	Role string // the directory of the role whose file has it; "" for another file
+	Rank Rank
 }
+
+// Rank says which definition of a variable wins in Ansible.
+type Rank int
+
+// The ranks, the lowest first.
+const (
+	Default  Rank = iota // of a role. The value of a group or a host has this rank too, since other hosts lack it
+	Given                // by a play, or by group_vars/all
+	OfRole               // in vars/main
+	Included             // by include_vars or set_fact
+)
 
 // Unit is a list of tasks that has values of its own: a play, a role, or a file that is included in a loop.
 type Unit struct {
@@ -58,6 +71,7 @@ type Play struct {
 	IsLocal   bool
 	Vars      []Pair
 	VarsFiles *yaml.Node // may be nil
+	Roles     []*Unit    // under roles, with their dependencies
 	Others    []Pair     // such as serial
 }
 
@@ -77,17 +91,18 @@ type reader struct {
 	count    int              // of the tasks so far
 }
 
-// Read reads the playbook or the role at a path. Every error is model.Problems.
-func Read(path string) (*Site, error) {
-	r := &reader{Site: &Site{Path: filepath.Clean(path), Dir: ".", Values: map[string][]Value{}}, files: map[string]*parse.File{}, roles: map[string]*Unit{}}
+// Read reads the playbook or the role at a path. hosts may be empty. Every error is model.Problems.
+func Read(path string, hosts []string) (*Site, error) {
+	r := &reader{Site: &Site{Path: filepath.Clean(path), Dir: ".", Hosts: hosts, Values: map[string][]Value{}}, files: map[string]*parse.File{}, roles: map[string]*Unit{}}
 	isRole := IsDir(path)
 	if !isRole {
 		r.Dir = filepath.Dir(path)
 	}
 	var err error
-	if r.Config, err = readConfig(r.Dir); err != nil {
+	if r.Config, err = readConfig(r.Dir, hosts); err != nil {
 		return nil, err
 	}
+	r.checkNamedConfigs()
 	r.readInventoryValues()
 	if isRole {
 		r.readLoneRole()
@@ -103,14 +118,31 @@ func Read(path string) (*Site, error) {
 	return r.Site, nil
 }
 
-// readConfig reads the ansible.cfg of the working directory, as Ansible does, or else the one beside the playbook.
-func readConfig(dir string) (*ansiblecfg.Config, error) {
+// readConfig reads the ansible.cfg among hosts. Without one it reads that of the working directory, as Ansible
+// does, or else the one beside the playbook.
+func readConfig(dir string, hosts []string) (*ansiblecfg.Config, error) {
+	if at := slices.IndexFunc(hosts, ansiblecfg.IsConfig); at >= 0 {
+		return ansiblecfg.Read(hosts[at])
+	}
 	for _, path := range []string{"ansible.cfg", filepath.Join(dir, "ansible.cfg")} {
 		if isFile(path) {
 			return ansiblecfg.Read(path)
 		}
 	}
 	return &ansiblecfg.Config{}, nil
+}
+
+// checkNamedConfigs refuses an ansible.cfg under which a run would find no hosts.
+func (r *reader) checkNamedConfigs() {
+	for _, path := range r.Hosts {
+		switch {
+		case !ansiblecfg.IsConfig(path):
+		case path != r.Config.Path:
+			r.refuse(model.Pos{File: path}, r.Config.Path+" is named too", "name only one")
+		case len(r.Config.Inventory) == 0:
+			r.refuse(model.Pos{File: path}, "the file has no inventory under [defaults]", "name the inventory in its place")
+		}
+	}
 }
 
 func (r *reader) refuse(pos model.Pos, message, suggestion string) {
@@ -171,7 +203,7 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 		play.Others = append(play.Others, Pair{"connection", parse.Lookup(n, "connection")})
 	}
 	r.Plays, r.Units = append(r.Plays, u), append(r.Units, u)
-	r.noteValues(parse.Lookup(n, "vars"), "")
+	r.noteValues(parse.Lookup(n, "vars"), "", Given)
 	for _, path := range u.ListVarsFiles() {
 		r.readValues(u.FindVarsFile(path), "")
 	}
@@ -190,6 +222,11 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	var roles []*Task
 	for _, use := range r.readRoleUses(f, parse.Lookup(n, "roles")) {
 		roles = append(roles, r.listRoles(u, use, c, hasRun)...)
+	}
+	for _, t := range roles {
+		if t.Uses != nil {
+			play.Roles = append(play.Roles, t.Uses)
+		}
 	}
 	add(append(roles, r.readTasks(u, f, parse.Lookup(n, "tasks"), c)...), true)
 	add(r.readTasks(u, f, parse.Lookup(n, "post_tasks"), c), true)

@@ -146,6 +146,9 @@ func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun 
 	return tasks
 }
 
+// IsSame reports whether two values are written alike.
+func IsSame(a, b *yaml.Node) bool { return show(a) == show(b) }
+
 // show returns a text that is equal for equal nodes.
 func show(n *yaml.Node) string {
 	text := parse.Target(n).Value
