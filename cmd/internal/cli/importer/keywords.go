@@ -213,10 +213,21 @@ func (c *conversion) readResultTests(e *entry) {
 	case e.typ == "exec":
 		c.remark("It reports a change whenever it runs: settle does not look at its output, as changed_when did.")
 	}
-	switch returns, isIgnored := c.readFailedWhen(); {
-	case c.runsCommand() && waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))): // until overrules failed_when
-	case isIgnored && c.runsCommand():
-		e.set("returns", str("{{ range(256) | list }}"))
+	c.addExitCodes(e)
+}
+
+const anyExitCode = "{{ range(256) | list }}"
+
+// addExitCodes converts failed_when.
+func (c *conversion) addExitCodes(e *entry) {
+	returns, isIgnored := c.readFailedWhen()
+	isRetried := waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))) // so its other exit codes have to fail
+	acceptsMore := returns != nil && !slices.Equal(playbook.Texts(returns), []string{"0"})
+	switch {
+	case isRetried && acceptsMore, isRetried && isIgnored && len(c.Notify) > 0:
+		c.decide("its until tries again after an exit code that its failed_when accepts, and settle tries again only after a failure: drop one of them, or repeat the command in a shell")
+	case isIgnored && c.runsCommand() && !isRetried:
+		e.set("returns", str(anyExitCode))
 		e.set("ignore_failure", word("true")) // for a program that is missing
 	case isIgnored:
 		e.set("ignore_failure", word("true"))
@@ -228,8 +239,8 @@ func (c *conversion) readResultTests(e *entry) {
 }
 
 // runsCommand reports whether Ansible counts the task as changed whatever its exit code is.
-func (c *conversion) runsCommand() bool {
-	return slices.Contains([]string{"command", "shell", "raw"}, c.Module)
+func (s *step) runsCommand() bool {
+	return slices.Contains([]string{"command", "shell", "raw"}, s.task.Module)
 }
 
 // readFailedWhen returns the exit codes that failed_when accepts, nil without the keyword, or that it accepts every failure.

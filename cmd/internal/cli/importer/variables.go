@@ -124,6 +124,9 @@ func (c *conversion) readChanges() {
 	}
 	references := &yaml.Node{Kind: yaml.SequenceNode}
 	for _, source := range c.listChanging(c.when[at]) {
+		if source.losesChange() {
+			c.decide("it runs after the command at " + source.place() + " also if that fails, and a failure refreshes nothing in settle: give that command returns, and this one subscribe with refreshonly")
+		}
 		c.needs = append(c.needs, source)
 		for _, e := range source.entries { // a name with Jinja stands for the task, with all its items
 			references.Content = append(references.Content, literal(e.typ+"#"+e.name))
@@ -138,6 +141,13 @@ func (c *conversion) readChanges() {
 		c.main.set("on_refresh", str("check"))
 	}
 	c.step.remarks = slices.DeleteFunc(c.step.remarks, func(text string) bool { return text == alwaysRuns })
+}
+
+// losesChange reports whether a step ignores the failure of a command, which Ansible has registered as a change.
+func (s *step) losesChange() bool {
+	e := s.entries[0]
+	isSilent := e.get("unchanged") != nil || e.text("returns") == anyExitCode
+	return s.runsCommand() && e.get("ignore_failure") != nil && !isSilent
 }
 
 // listChanging returns the steps of which a condition asks whether any has changed, nil for another condition.
