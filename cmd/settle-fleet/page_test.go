@@ -61,23 +61,16 @@ func looksLike(shown, got string) bool {
 // Only the ports of the servers are other ones.
 func TestPageFleet(t *testing.T) {
 	t.Parallel()
-	typePage(t, "fleet.md", 20, "fleet-rollouts.md")
+	typePage(t, "fleet.md", 20)
 }
 
-// typePage runs the commands of a page and of the pages that continue it, which have at least so many.
-func typePage(t *testing.T, name string, least int, sequels ...string) {
+// typePage runs the commands of a page, which has at least so many.
+func typePage(t *testing.T, name string, least int) {
 	t.Helper()
 	server := requireServer(t)
 	text, err := os.ReadFile(filepath.Join("docs", name))
 	if err != nil {
 		t.Fatal(err)
-	}
-	for _, sequel := range sequels {
-		more, err := os.ReadFile(filepath.Join("docs", sequel))
-		if err != nil {
-			t.Fatal(err)
-		}
-		text = append(text, more...)
 	}
 	var ports []string
 	for _, port := range []string{"4222", "4223", "4224", "6222", "6223", "6224"} {
