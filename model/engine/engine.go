@@ -10,7 +10,7 @@
 // cost is the number of resources plus edges, even in graphs with a huge number of paths. Details that depend on timing
 // are computed after the walk, so that the report is the same with any number of jobs.
 //
-// The function foresee in preview.go decides when a plan says "may run".
+// The function foresee in preview.go decides when a plan says "may run". overtake.go has the one case in which a resource gets a second turn.
 package engine
 
 import (
@@ -53,6 +53,7 @@ type Options struct {
 	Act            Act  // Apply or Preview
 	Jobs           int  // how many resources at once; below 1 is 1
 	FailFast       bool // start nothing more after the first failure that is not ignored
+	WarningsFail   bool // Act turns a warning into a failure
 	SkipGuards     bool // start no process for a guard
 	Probe          bool // let checks start programs that can tell what acting would change
 	Journal        Journal
@@ -80,6 +81,7 @@ func Run(ctx context.Context, plan *model.Plan, opts Options) ([]model.Result, e
 		}
 		w.receive(ctx)
 	}
+	w.concludeSetbacks()
 	w.recordFinalStates()
 	w.append(w.unsynced)
 	w.explainNotReached(ctx)
@@ -108,6 +110,9 @@ type walk struct {
 	own      chan message    // from this goroutine, when it does the work itself
 	err      error           // of the journal: it takes nothing more
 	stop     error           // Result.Stop of the first resource that has one
+
+	ended     int   // resources that have ended so far
+	followers []int // see listFollowers
 }
 
 // node is the state of one resource in a walk. Indexes of resources are -1 for no
@@ -131,6 +136,10 @@ type node struct {
 	isOutside   bool  // it is done, or left to a later walk
 	isOver      bool  // it is done, and so is everything upstream
 	peer        *peer // nil unless it joins
+
+	startedAt int      // walk.ended when it started
+	endedAt   int      // the same when it had ended; 0 before
+	setback   *setback // nil unless it gets a second try
 }
 
 // message is sent by a worker: a result, a process that started, or a panic.
@@ -203,9 +212,14 @@ func (w *walk) start(ctx context.Context) {
 			w.endOff(n)
 			continue
 		}
+		if w.isSetbackFinal(n) {
+			w.conclude(n, w.nodes[n].setback.result)
+			continue
+		}
 		task := w.task(n)
 		w.running++
-		if w.opts.Watch.Started != nil {
+		w.nodes[n].startedAt = w.ended
+		if w.opts.Watch.Started != nil && w.nodes[n].setback == nil {
 			w.opts.Watch.Started(n)
 		}
 		if w.actsItself() {
@@ -358,6 +372,9 @@ func (w *walk) tag(n int) string {
 	if !w.opts.RemembersState || !w.nodes[n].journaled {
 		return ""
 	}
+	if w.nodes[n].setback != nil { // a process of its first try may be left
+		n += len(w.nodes)
+	}
 	return w.plan.Run + "/" + strconv.Itoa(n+1)
 }
 
@@ -371,7 +388,7 @@ func (w *walk) recordProcess(n int, p *model.Process) error {
 // finish runs the rest of the work on a resource. itself is set in the deciding goroutine.
 func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 	n, r := msg.n, &w.m.Resources[msg.n]
-	stage := model.Stage{LastState: w.plan.Memory.LastStateOf(r), RemembersState: w.opts.RemembersState, ProcessTag: w.tag(n)}
+	stage := model.Stage{LastState: w.recallLastState(n), RemembersState: w.opts.RemembersState, ProcessTag: w.tag(n)}
 	if w.opts.Watch.Output != nil && !r.Sensitive {
 		stage.Output = func(line []byte) { w.opts.Watch.Output(n, line) }
 	}
@@ -391,10 +408,26 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 	return message{n: n, result: msg.rest(ctx, stage)}
 }
 
-// end stores the result of a resource and makes those ready that waited for it alone.
+// end records how a try of a resource has ended, and concludes the resource unless it gets a second try.
 func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
+	if w.nodes[n].journaled {
+		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
+	}
+	if o.LastState != "" || o.Acted && w.stillRemembers(n) {
+		w.records = append(w.records, lastStateRecord(r, o.LastState, lastStateRun(w.plan.Run, &o)))
+	}
+	if !w.postpone(n, &o) {
+		w.conclude(n, w.addFirstTry(n, o))
+	}
+}
+
+// conclude stores the result of a resource and makes those ready that waited for it alone.
+func (w *walk) conclude(n int, o model.Result) {
+	r := &w.m.Resources[n]
+	w.ended++
+	w.nodes[n].endedAt = w.ended
 	if o.Pending {
 		expect(w.outcomes, r, &o)
 		w.removals = w.removals || r.Removal
@@ -403,12 +436,6 @@ func (w *walk) end(n int, o model.Result) {
 	w.dismiss(n)
 	w.past.add(r, &o, w.nodes[n].independent)
 	w.countActed(n)
-	if w.nodes[n].journaled {
-		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
-	}
-	if o.LastState != "" || o.Acted && w.stillRemembers(n) {
-		w.records = append(w.records, lastStateRecord(r, o.LastState, lastStateRun(w.plan.Run, &o)))
-	}
 	if o.Stop != nil && w.stop == nil {
 		if differs, ok := errors.AsType[*ErrDiffers](o.Stop); ok {
 			differs.Earlier = w.listEarlier(n)
@@ -429,10 +456,14 @@ func (w *walk) end(n int, o model.Result) {
 func (w *walk) release(n int) {
 	for _, d := range w.nodes[n].downstream {
 		if w.nodes[d].waits--; w.nodes[d].waits == 0 {
-			heap.Push(&w.ready, d)
-			w.admit(d)
+			w.makeReady(d)
 		}
 	}
+}
+
+func (w *walk) makeReady(n int) {
+	heap.Push(&w.ready, n)
+	w.admit(n)
 }
 
 // stillRemembers reports whether the journal still has a last state of the

@@ -37,8 +37,8 @@ func (w *walk) task(n int) Task {
 	if p := w.nodes[n].peer; p != nil {
 		t.Ask.Peers = p.list
 	}
-	t.Ask.Unfinished = w.plan.Memory.UnfinishedIn(r)
-	t.Ask.LastState = w.plan.Memory.LastStateOf(r)
+	t.Ask.Unfinished = w.recallUnfinished(n)
+	t.Ask.LastState = w.recallLastState(n)
 	t.Ask.SkipGuards, t.Ask.Probe = w.opts.SkipGuards, w.opts.Probe
 	t.Ask.Acted, t.Ask.RemembersState = w.acted-w.actedOf[r.Type], w.opts.RemembersState
 	t.Ask.Early = t.Upstream != ""

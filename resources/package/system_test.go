@@ -162,6 +162,7 @@ func testApt(t *testing.T, root string) {
 		{"the index follows the sources, failed downloads and its age", (*host).testUpdates},
 		{"a signed repository is added and used in one apply", (*host).testRepository},
 		{"a repository agrees with the other sources, or says that it does not", (*host).testOtherSources},
+		{"nothing fails because its package waits for a repository further down", (*host).testRepositoryFurtherDown},
 		{"a priority is a pin", (*host).testPriority},
 		{"a plan binds no version after a package that adds a repository", (*host).testReleasePackage},
 		{"a key that has expired is downloaded again", (*host).testExpiredKey},

@@ -110,6 +110,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 
 	opts := w.opts.Engine
 	opts.Act = w.act
+	opts.WarningsFail = w.run.Strict
 	opts.Watch = w.follow(ctx, opts.Watch)
 	opts.Outcomes = &w.outcomes
 	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
