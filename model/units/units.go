@@ -37,6 +37,7 @@ type Unit struct {
 	Triggers string // the units that start it when it is needed
 	Sockets  string // the sockets among them that listen or start at boot, if the manager was asked for those
 	Listen   string // of a socket: its addresses as the manager has loaded them, each followed by its type
+	Parts    string // of a oneshot: the units that it wants or requires, and that are PartOf it
 }
 
 // Respawning is the Sub of a service whose program has ended, and that OpenRC is about to start again.

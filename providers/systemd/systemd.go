@@ -19,7 +19,8 @@ import (
 
 // properties lists what Show asks of each unit.
 const properties = "Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,Type,RemainAfterExit," +
-	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy,MainPID,Listen"
+	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy,MainPID,Listen," +
+	"Wants,Requires,ConsistsOf"
 
 // Manager runs systemctl. Run runs a command to its end. Command builds it from
 // its words and extra environment variables.
@@ -191,7 +192,20 @@ func parseUnit(v map[string]string, now time.Duration) units.Unit {
 		CanReload: v["CanReload"] == "yes",
 		CanStart:  v["CanStart"] != "no" && v["RefuseManualStart"] != "yes",
 		PID:       number("MainPID"), Triggers: strings.Join(parseList(v["TriggeredBy"]), " "), Listen: v["Listen"],
+		Parts: listParts(v),
 	}
+}
+
+// listParts returns Unit.Parts. A unit that is only wanted, such as network.target, does none of the work
+// of the oneshot. Neither does a part that only starts by hand.
+func listParts(v map[string]string) string {
+	if v["Type"] != "oneshot" {
+		return ""
+	}
+	wanted := parseList(v["Wants"] + " " + v["Requires"])
+	parts := slices.DeleteFunc(parseList(v["ConsistsOf"]), func(name string) bool { return !slices.Contains(wanted, name) })
+	slices.Sort(parts)
+	return strings.Join(parts, " ")
 }
 
 // ReadFileStates reads anew whether units start at boot or are masked. Show does not know

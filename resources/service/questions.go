@@ -105,5 +105,8 @@ func (s *service) explainFault(ctx context.Context, m Manager, u units.Unit) err
 	case units.Suffix(u.ID) == ".timer" && u.Sub == "elapsed":
 		return errors.New("no further start is scheduled")
 	}
+	if failed := m.listFailedParts(ctx, u); len(failed) > 0 {
+		return &partError{failed[0]}
+	}
 	return sign.Err
 }

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -221,6 +222,9 @@ func (r *run) explainFailure(ctx context.Context, effect model.Effect, after uni
 		return effect, failure
 	}
 	speaker := after.ID
+	if failed, ok := errors.AsType[*partError](failure); ok {
+		speaker = failed.part.ID
+	}
 	if after.Active == "inactive" && verb != "stop" {
 		if dependency := r.manager.FindFailedDependency(ctx, showTimeout, after.ID); dependency != "" {
 			speaker, failure = dependency, fmt.Errorf("%s: %s, which it needs, failed", verb, dependency)

@@ -63,6 +63,8 @@ type service struct {
 	isTask  bool
 	// isLinkless says that systemctl enable has made no link in this run, so the unit stays disabled.
 	isLinkless bool
+	// formerParts are its parts before the first try of a refresh. A further try finds them failed already.
+	formerParts []units.Unit
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -183,6 +185,9 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if !decision.Act || ask.Preview { // else Run tells what is left
 		s.tellOfSockets(m, u, &decision.Notes, &decision.Warnings)
 	}
+	if !decision.Act {
+		decision.Notes = append(decision.Notes, s.noteFailedParts(ctx, m, u)...)
+	}
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
 	}
@@ -232,6 +237,9 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if err != nil {
 		return model.Effect{}, err
 	}
+	if refreshed && s.formerParts == nil {
+		s.formerParts = m.showParts(ctx, before)
+	}
 	verb, failure := r.reach(ctx, before, refreshed)
 	if !r.linked.IsZero() {
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
@@ -239,12 +247,13 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	after, err := r.look(ctx)
 	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces, Notes: r.notes}
 	if failure == nil && err == nil {
-		failure = r.verify(after)
+		failure = cmp.Or(r.verify(after), r.verifyParts(ctx, verb, s.formerParts, after))
 	}
 	s.tellOfSockets(m, after, &effect.Notes, &effect.Warnings)
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)
 	}
+	effect.Notes = append(effect.Notes, s.noteFailedParts(ctx, m, after)...)
 	s.machine.query.forgetStale(s.unit)
 	if effect.Unchanged = !effect.Began; effect.Unchanged {
 		effect.Reason = describe(after)

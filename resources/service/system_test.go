@@ -255,6 +255,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"an undo puts units back", (*host).testUndo},
 		{"a socket that would start a service is named", (*host).testSockets},
 		{"a socket does not start a service by the alias that disable has removed", (*host).testAliasBehindSocket},
+		{"a oneshot stands for its parts", (*host).testParts},
 		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
 		{"nginx", (*host).testNginx},
 		{"a reboot waits for a failed refresh", (*host).testRebootAfterFailedRefresh},

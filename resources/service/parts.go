@@ -1,0 +1,64 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model/units"
+)
+
+// An exited oneshot such as postgresql.service runs no program. It stays active when the units fail that do
+// its work, so settle looks at these parts.
+
+// partError says that a part of a unit has failed.
+type partError struct{ part units.Unit }
+
+func (e *partError) Error() string {
+	return fmt.Sprintf("its part %s %s", e.part.ID, e.part.WhyNotRunning())
+}
+
+// showParts returns the parts of a unit that counts as running. It starts no program for a unit without
+// parts. A manager that does not answer says nothing about them.
+func (m Manager) showParts(ctx context.Context, u units.Unit) []units.Unit {
+	if u.Parts == "" || !u.IsRunning() {
+		return nil
+	}
+	parts, _ := m.Show(ctx, showTimeout, strings.Fields(u.Parts)...)
+	return parts
+}
+
+// listFailedParts returns the parts that have failed, also those that systemd is about to restart.
+func (m Manager) listFailedParts(ctx context.Context, u units.Unit) []units.Unit {
+	return slices.DeleteFunc(m.showParts(ctx, u), func(part units.Unit) bool {
+		return part.Active != "failed" && part.Sub != "auto-restart"
+	})
+}
+
+// noteFailedParts returns a note for each failed part of a unit that has to run. A declared part has its own resource.
+func (s *service) noteFailedParts(ctx context.Context, m Manager, u units.Unit) (notes []string) {
+	if s.ensure != "running" {
+		return nil
+	}
+	for _, part := range m.listFailedParts(ctx, u) {
+		if _, isDeclared := s.machine.declared.Load(part.ID); !isDeclared {
+			notes = append(notes, fmt.Sprintf("%s: see systemctl status %s, and declare that unit if settle should start it", &partError{part}, part.ID))
+		}
+	}
+	return notes
+}
+
+// verifyParts returns an error for a part that ran before a step, and has failed since.
+func (r *run) verifyParts(ctx context.Context, verb string, before []units.Unit, after units.Unit) error {
+	if len(before) == 0 {
+		return nil
+	}
+	for _, part := range r.manager.listFailedParts(ctx, after) {
+		hasRun := func(former units.Unit) bool { return former.ID == part.ID && former.IsRunning() }
+		if slices.ContainsFunc(before, hasRun) {
+			return fmt.Errorf("%s: %w", verb, &partError{part})
+		}
+	}
+	return nil
+}
