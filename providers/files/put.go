@@ -146,10 +146,15 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile, labe
 			return nil, err
 		}
 	}
-	if n.Ready != nil {
-		if err := p.checkReady(temp, n.Ready); err != nil {
-			return nil, err
-		}
+	switch {
+	case n.Ready == nil:
+	case n.Kind == disk.Regular && isUnitName(base):
+		err = p.checkCopy(made, base, n.Ready)
+	default:
+		err = p.checkReady(temp, n.Ready)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return lost, nil
 }

@@ -155,6 +155,11 @@ func flock(fd, how int) error {
 // removeRemains removes the entry that a killed run left under the temporary name of
 // another one. A tree in it that was taking its place does so first.
 func (p *parent) removeRemains(name string) error {
+	if isUnitName(name) {
+		if err := p.removeRemains(nameCopyDirectory(name)); err != nil {
+			return err
+		}
+	}
 	temp := temporary(name)
 	st, err := p.stat(temp)
 	if err != nil {
