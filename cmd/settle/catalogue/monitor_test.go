@@ -62,7 +62,7 @@ echo 'PermitRootLogin yes' >/etc/ssh/sshd_config.d/0.conf
 `+check, 1, "filter.d/misnamed", "iptables allows all ports", "sshd lets root log in")
 	r.server.expect(t, "rm /etc/fail2ban/jail.d/mine.conf; ufw default deny; echo 'KbdInteractiveAuthentication yes' >/etc/ssh/sshd_config.d/0.conf\n"+
 		strings.TrimSpace(check)+" || rm /etc/ssh/sshd_config.d/0.conf", 0, "through KbdInteractiveAuthentication")
-	r.server.expect(t, "echo LogLevel QUIET >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-logins jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
+	r.server.expect(t, "(echo LogLevel QUIET; echo Match LocalPort 2222) >/etc/ssh/sshd_config.d/0.conf; /usr/local/lib/settle-alert-logins jails || rm /etc/ssh/sshd_config.d/0.conf", 0, "raise its LogLevel")
 	r.server.expect(t, `printf '[DEFAULT]\n_daemon = former\n' >/etc/fail2ban/filter.d/sshd.local
 `+strings.TrimSpace(check)+" || rm /etc/fail2ban/filter.d/sshd.local", 0, "does not recognise a failed login")
 	r.server.expect(t, `useradd -p x carl; printf 'Match User carl\nKbdInteractiveAuthentication yes\n' >/etc/ssh/sshd_config.d/carl.conf

@@ -51,6 +51,7 @@ func (h host) testSettings(t *testing.T) {
 		{"unread list", "echo AllowUsers root >>sshd_config", dropIn("a", "AllowUsers root ana\nPort 2222"), "AllowUsers, Port"},
 		{"line below Match", addMatch, edit("line", "line: "+setting), "below Match Group upload"},
 		{"block below Match", addMatch, edit("block", "content: "+setting), "below Match Group upload"},
+		{"beside Match LocalPort", "echo Match LocalPort 2222 >>sshd_config", dropIn("a", setting), unread},
 		{"twice", "", dropIn("a.conf", "MaxSessions 2\nMaxSessions 3"), "MaxSessions: sshd takes the first value"},
 		{"overridden", "echo PasswordAuthentication yes >sshd_config.d/0.conf", dropIn("a.conf", setting), "sshd ignores this"},
 		{

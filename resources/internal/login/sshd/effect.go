@@ -92,7 +92,7 @@ func explainIneffective(all Config, s Line) string {
 // variants compares other configurations with the present one.
 type variants struct {
 	env     *kit.Env
-	flag    string
+	flags   []string
 	config  string
 	present []string // the lines that sshd prints for config
 }
@@ -104,8 +104,9 @@ func newVariants(ctx context.Context, env *kit.Env) *variants {
 		return nil
 	}
 	// -G of OpenSSH 9.3 prints what -T does. It needs no /run/sshd, which is missing while sshd waits behind its socket.
-	for _, flag := range []string{"-G", "-T"} {
-		p := &variants{env: env, flag: flag, config: string(config)}
+	// Match LocalPort needs a port, which not every sshd takes beside -G. No block names this port.
+	for _, flags := range [][]string{{"-G"}, {"-G", "-C", "lport=1"}, {"-T", "-C", "lport=1"}} {
+		p := &variants{env: env, flags: flags, config: string(config)}
 		p.present = p.listSettings(ctx, p.config)
 		if p.present != nil {
 			return p
@@ -121,7 +122,7 @@ func (p *variants) differsWith(ctx context.Context, line string) bool {
 }
 
 func (p *variants) listSettings(ctx context.Context, config string) []string {
-	cmd := p.env.System([]string{"/usr/sbin/sshd", p.flag, "-f", "/dev/stdin"}) // -o would show a secret to all users
+	cmd := p.env.System(append([]string{"/usr/sbin/sshd", "-f", "/dev/stdin"}, p.flags...)) // -o would show a secret to all users
 	cmd.Stdin, cmd.Reply, cmd.Timeout = []byte(config), model.MaxReply, queryLimit
 	exit, err := p.env.Run(ctx, cmd)
 	if err != nil || exit.Code != 0 {

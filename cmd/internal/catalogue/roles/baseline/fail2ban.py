@@ -38,7 +38,8 @@ def test_configuration() -> None:
 
 
 def test_log_level() -> None:
-    settings = run("/usr/sbin/sshd", "-T").stdout.lower().splitlines()
+    # sshd -T needs a port if a block matches LocalPort. No block names this port.
+    settings = run("/usr/sbin/sshd", "-T", "-C", "lport=1").stdout.lower().splitlines()
     for level in ("silent", "quiet", "fatal", "error"):
         if f"loglevel {level}" in settings:
             sys.exit("sshd logs no failed login for fail2ban; raise its LogLevel to INFO")

@@ -49,7 +49,7 @@ def find_configured() -> set:
     """Returns where sshd listens after its next start, unless a socket decides that. Only a run with changes takes that time."""
     if "SETTLE_SECOND_LOOK" not in os.environ:
         return set()
-    succeeded, output = run("sshd", "-T")
+    succeeded, output = run("sshd", "-T", "-C", "lport=1")  # Match LocalPort needs a port, and any will do
     addresses = [line.split()[1] for line in output.lower().splitlines() if succeeded and line.startswith("listenaddress ")]  # newer versions print capitals
     return {(6 if address.startswith("[") else 4, int(address.rpartition(":")[2])) for address in addresses}
 

@@ -83,6 +83,7 @@
       stable: true
     - do: | # a timer's run that moves sshd behind the firewall goes back
         ssh-keygen -q -t ed25519 -N "" -f key; install -D -m 600 key.pub /root/.ssh/authorized_keys2
+        printf 'Match LocalPort 2022\nX11Forwarding no\n' >/etc/ssh/sshd_config.d/match.conf # a plain sshd -T then fails
         cp settle.yaml good.yaml; sed -i 's/Port 2222/Port 2200/' settle.yaml
         settle apply --undo auto | tr -s ' \n' ' ' | grep 'which the firewall closes.*check:settle/admin passes again'
         mv good.yaml settle.yaml; ss -Hltn | grep ':2222 '
@@ -97,7 +98,7 @@
         useradd -p '*' -s /bin/sh leaver; mkdir /srv/sudoers.d # the rule of a successor stays
         printf '%s\n' '- user: [leaver: {locked: true}]' '- file: [/srv/sudoers.d/next: {content: "next ALL=(ALL) ALL"}]' >>bare.yaml
         settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
-        userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d
+        userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d /etc/ssh/sshd_config.d/match.conf
       stable: true
     - do: | # so it does with a directory service, unless sshd has not run before
         install -D /dev/null /etc/sssd/sssd.conf
