@@ -99,6 +99,7 @@ func (w web) refuseWrongValues(t *testing.T) {
 		{`postgres: [a: {password: long-enough, from: [office]}]`, "", "from: "},
 		{`php: [www: {}]`, "", "neither www"},
 		{`php: [a: {environment: {A: $b}}]`, "", "dollar sign"},
+		{`site: [a.org: {proxy: "http://a:99999"}]`, "", "a port is 1 to 65535"},
 		{`site: [a.org: {proxy: "http://a", php: /a}]`, "", "php needs root"},
 		{`php: [a: {settings: {opcache.memory_consumption: 256}}]`, "", "all pools share"},
 		{`site: [a.org: {root: /a, php: /a, config: "location /admin { if ($a) { break; } auth_basic a; }"}]`, "", "location ^~ PATH"},

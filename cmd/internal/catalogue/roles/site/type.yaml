@@ -106,6 +106,8 @@ check:
     message: the name of a site is its domain in lower case, such as shop.example.org
   - that: 'count([var.proxy != nil, var.root != nil, var.redirect != nil], #) == 1'
     message: give either proxy for an application, or root for static files, or redirect
+  - that: 'all([float(trim(regexFind(var.proxy ?? "", ":[0-9]+/?$") ?? "80", ":/"))], # >= 1 && # <= 65535)'
+    message: a port is 1 to 65535
   - {that: var.php == nil || var.root != nil, message: php needs root}
   # This finds a "location /PATH" without ^~ that has deny, internal, return 4xx, auth_basic or auth_request.
   - that: >-

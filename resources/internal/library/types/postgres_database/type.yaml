@@ -44,6 +44,9 @@ vars:
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
+  # Debian's psql takes 0 for the default server.
+  - that: (var.port ?? 0) >= 0 && (var.port ?? 0) <= 65535 || var.ensure == "absent"
+    message: a port is a number from 1 to 65535
   - that: var.reassign_from == nil || (var.owner != nil && !(var.owner in var.reassign_from))
     message: reassign_from needs an owner, which is not one of its roles
   - that: 'all(var.grants ?? [], string(#) matches "^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*( privileges)?|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$")'

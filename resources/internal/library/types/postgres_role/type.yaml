@@ -28,6 +28,9 @@ vars:
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
+  # Debian's psql takes 0 for the default server.
+  - that: (var.port ?? 0) >= 0 && (var.port ?? 0) <= 65535 || var.ensure == "absent"
+    message: a port is a number from 1 to 65535
 after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
 program: role.sh
 get_many: true

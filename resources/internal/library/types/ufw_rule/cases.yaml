@@ -22,8 +22,8 @@
       shows: [an earlier rule takes its effect away]
     - {do: "sed -i 's/six: {/&action: reject, port: 99, /' settle.yaml", verify: "ufw status | grep REJECT"}
     - {do: "sed -i 's/action: reject/action: deny/' settle.yaml", shows: [action reject → deny], verify: "! ufw status | grep REJECT", undone: ufw status | grep REJECT}
-    - {do: "sed -i 's/port: 99/port: 99999/' settle.yaml", refused: is not within 1 to 65535}
-    - {do: "sed -i \"s/port: 99999/protocol: tcp, port: '$(seq -s, 16)'/\" settle.yaml", refused: at most 15 ports}
+    - {do: "sed -i 's/port: 99/ensure: absent, port: 99999/' settle.yaml", refused: is not within 1 to 65535}
+    - {do: "sed -i \"s/ensure: absent, port: 99999/protocol: tcp, port: '$(seq -s, 16)'/\" settle.yaml", refused: at most 15 ports}
     - {do: "sed -i \"s/protocol: tcp, port: '.*'/port: 99/\" settle.yaml", stable: true}
   pruned: test "$(ufw status | grep -c -e ALLOW -e DENY)" = "$(ufw status | grep -c ^22)"
 

@@ -45,6 +45,15 @@ check:
   - {that: 'var.port != nil && !("any" in flatten([var.port])) || !("any" in flatten([var.from])) || var.to != "any" || var.interface != nil || var.protocol != "any"', message: "the rule would match every packet: give port or from, or set the policy of the ufw resource"}
   - {that: 'var.port == nil || var.protocol in ["tcp", "udp"] || var.protocol == "any" && none(flatten([var.port]), string(#) matches "[,:]")', message: "this port needs protocol: tcp or udp"}
   - {that: 'var.interface == nil || var.direction == "routed" || !(var.interface contains " ")', message: "two interfaces need direction: routed"}
+  # An absent rule is right on a machine without ufw, whatever its ports.
+  - that: >-
+      all(map(filter(flatten(map(flatten([var.port ?? []]), split(string(#), ","))), # matches "^[0-9]+(:[0-9]+)?$"), split(#, ":")),
+      float(#[0]) >= 1 && float(#[0]) <= float(#[-1]) && float(#[-1]) <= 65535) || var.ensure == "absent"
+    message: &ports a port is a number from 1 to 65535, and a range starts with its lower end
+  - that: >-
+      all(map(filter(flatten(map(flatten([var.from]), split(split(string(#), " port ")[-1], ","))), # matches "^[0-9]+(:[0-9]+)?$"), split(#, ":")),
+      float(#[0]) >= 1 && float(#[0]) <= float(#[-1]) && float(#[-1]) <= 65535) || var.ensure == "absent"
+    message: *ports
 program: ufw.sh
 get_many: true
 undo: true
