@@ -189,6 +189,9 @@ func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Probl
 	if refused == nil && (!c.Payload.IsLenient || c.Publish.Mode == mode.Render) {
 		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
 	}
+	if refused == nil {
+		_, _ = c.warn(load.NoteIgnoredBySubmodules(ctx, c.Publish.Verbose), false) // notes refuse nothing
+	}
 	return problems, refused
 }
 
@@ -198,8 +201,10 @@ func (c *Command) warn(warnings model.Problems, isStrict bool) (model.Problems, 
 	if isStrict && len(problems) > 0 {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", cmp.Or(c.Flags.Hosts...), model.CountNoun(len(problems), "problem"))
 	}
-	for i := 0; !c.Publish.Quiet && i < len(warnings); i++ {
-		c.Publish.Err.PrintText(render.WarningText(warnings[i], render.Options{Color: c.Publish.Err.Color}))
+	for _, w := range warnings {
+		if w.IsAlert || !c.Publish.Quiet {
+			c.Publish.Err.PrintText(render.WarningText(w, render.Options{Color: c.Publish.Err.Color}))
+		}
 	}
 	return nil, nil
 }
