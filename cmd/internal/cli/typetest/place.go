@@ -89,12 +89,17 @@ func (p *Place) Write(name, text string) {
 // writeManifest writes a manifest with the resources. The rest follows them, so that they begin
 // in the same line of every manifest.
 func (p *Place) writeManifest(name string, resources Resources, rest string) {
+	p.Write(name, p.formatManifest(resources, rest))
+}
+
+// formatManifest returns the text of writeManifest, and notes the resources for locate.
+func (p *Place) formatManifest(resources Resources, rest string) string {
 	if strings.HasPrefix(resources.Text, "[") { // only a list with dashes may begin in the column of its key
 		resources.Text = " " + resources.Text
 		resources.At.Column--
 	}
 	p.written = resources
-	p.Write(name, p.formatHead()+strings.TrimSuffix(resources.Text, "\n")+"\n"+rest)
+	return p.formatHead() + strings.TrimSuffix(resources.Text, "\n") + "\n" + rest
 }
 
 func (p *Place) formatHead() string {

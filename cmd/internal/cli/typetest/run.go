@@ -24,8 +24,9 @@ type Options struct {
 // It stops when ctx ends.
 func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 	skipped, held := 0, ""
-	say := func(text string, isFailure bool) {
-		if held += text; isFailure || !o.IsQuiet {
+	hasRun := false
+	say := func(text string, isUrgent bool) {
+		if held += text; isUrgent || !o.IsQuiet {
 			o.Print([]byte(held))
 			held = ""
 		}
@@ -33,12 +34,7 @@ func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 	for _, c := range s.cases {
 		held = ""
 		say(escape.Text(c.Name)+"\n", false)
-		if reason := explainSkip(&c, o.IsDisposable); reason != "" {
-			skipped++
-			say("  skip  "+escape.Text(reason)+"\n", false)
-			continue
-		}
-		s.runCase(ctx, &c, func(check string, err error) {
+		report := func(check string, err error) {
 			switch {
 			case ctx.Err() != nil:
 			case err == nil:
@@ -49,13 +45,26 @@ func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 				failed++
 				say("  FAIL  "+check+"\n"+indent(err.Error()), true)
 			}
-		})
+		}
+		if reason := explainSkip(&c, o.IsDisposable); reason == "" {
+			hasRun = true
+			s.runCase(ctx, &c, report)
+		} else if err := s.validateSkipped(ctx, &c); err != nil {
+			report("validate", err)
+		} else {
+			skipped++
+			say("  skip  "+escape.Text(reason)+"\n", false)
+		}
 		if ctx.Err() != nil {
 			return failed
 		}
 	}
 	held = ""
-	say(fmt.Sprintf("%d passed, %d failed, %d skipped\n", len(s.cases)-failed-skipped, failed, skipped), failed > 0)
+	summary := fmt.Sprintf("%d passed, %d failed, %d skipped", len(s.cases)-failed-skipped, failed, skipped)
+	if !hasRun {
+		summary += "; no case has run"
+	}
+	say(summary+"\n", failed > 0 || !hasRun)
 	return failed
 }
 
