@@ -140,7 +140,9 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 			m := parseNeedy(row.resources, done)
 			finished := map[int]int{}
 			opts := row.opts
-			opts.Act, opts.Journal, opts.Now = Apply, done, time.Now
+			opts.Act = Apply
+			opts.Journal = done
+			opts.Now = time.Now
 			opts.Watch.Finished = func(n int, _ *model.Result) { finished[n]++ }
 			results, err := Run(ctx, &model.Plan{Manifest: m, Run: "1", Later: row.later}, opts)
 			if err != nil {
