@@ -37,7 +37,7 @@ func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *project.L
 	if !isYAML(src) { // so its hosts are not known; the load names the place
 		return nil
 	}
-	return refused.See("hosts-together")
+	return refused.See("rollouts#a-timer-says-who-it-is")
 }
 
 func isYAML(src manifests.Source) bool {
@@ -55,7 +55,7 @@ func refuseWithoutSelf(src manifests.Source) *exit.Refusal {
 		return nil
 	}
 	if problems := payload.CheckWithoutHosts(src.Path, head); problems != nil {
-		return exit.Refuse(exit.Invalid, "%w", problems).See("hosts-together")
+		return exit.Refuse(exit.Invalid, "%w", problems).See("rollouts#a-timer-says-who-it-is")
 	}
 	return nil
 }

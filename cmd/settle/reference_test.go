@@ -52,6 +52,9 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 	}
 }
 
+// wordsInCell is the most that a reader of a table takes in.
+const wordsInCell = 40
+
 // shortKinds are the words of the tables for common kinds. The page explains them once.
 var shortKinds = map[model.Kind]string{
 	model.Text: "text", model.Line: "string", model.Lines: "strings", model.Bool: "boolean", model.Int: "integer",
@@ -65,7 +68,13 @@ func propertyTables() string {
 	cell := strings.NewReplacer("|", `\|`, "\n", " ").Replace
 	table := func(title, text string, properties []model.Property) {
 		fmt.Fprintf(&b, "## %s\n\n%s\n\n| name | value | default | meaning |\n|---|---|---|---|\n", title, text)
+		var long []string // too long for a cell
 		for _, p := range properties {
+			meaning := cell(p.Meaning)
+			if len(strings.Fields(meaning)) > wordsInCell {
+				long = append(long, fmt.Sprintf("`%s`: %s.\n\n", p.Name, p.Meaning))
+				meaning = "see below"
+			}
 			value := p.Kind.String()
 			if short, ok := shortKinds[p.Kind]; ok {
 				value = short
@@ -77,9 +86,9 @@ func propertyTables() string {
 			if isWords := strings.Contains(fallback, " ") && !strings.ContainsAny(fallback, `[\`); fallback != "" && fallback != "unchanged" && !isWords {
 				fallback = "`" + fallback + "`"
 			}
-			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", p.Name, cell(value), fallback, cell(p.Meaning))
+			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", p.Name, cell(value), fallback, meaning)
 		}
-		b.WriteString("\n")
+		b.WriteString("\n" + strings.Join(long, ""))
 	}
 	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
 	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)

@@ -19,11 +19,14 @@ import (
 //go:embed docs/*.md
 var pageFiles embed.FS
 
+//go:embed docs/moved.txt
+var movedTopics string
+
 // commandTopics has the page of each command that has one of its own. Its help and its errors name that.
 var commandTopics = map[string]string{
-	"access": "access-guide", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "writing-a-type", "helper": "helpers",
-	"restore": "removing", "owed": "state", "forget": "state", "pause": "state", "resume": "state", "history": "state", "show": "state",
-	"status": "status-guide", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
+	"access": "logins", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
+	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
+	"status": "daily", "check": "alerts", "type add": "catalogue", "type update": "catalogue", "type list": "catalogue",
 }
 
 const (
@@ -88,7 +91,18 @@ func (a *app) runPager(text string) bool {
 
 func (a *app) openManual() *manual.Manual {
 	own, _ := fs.Sub(pageFiles, "docs") // only an invalid name fails
-	return &manual.Manual{Folders: []fs.FS{own, fleet.Pages}, Commands: listCommandNames(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color}
+	return &manual.Manual{Folders: []fs.FS{own, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color}
+}
+
+// listMovedTopics returns the present place of each topic that only earlier releases have.
+func listMovedTopics() map[string]string {
+	moved := map[string]string{}
+	for line := range strings.Lines(movedTopics) {
+		if words := strings.Fields(line); len(words) == 2 {
+			moved[words[0]] = words[1]
+		}
+	}
+	return moved
 }
 
 // listCommandNames is quicker than building the grammar.

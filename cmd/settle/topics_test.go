@@ -20,7 +20,7 @@ func TestHelpShowsEachPageWhole(t *testing.T) {
 	tier.SkipIfShort(t)
 	m := (&app{}).openManual()
 	hidden, word := regexp.MustCompile(`(?s)<!--.*?-->|\]\(\S+\)`), regexp.MustCompile(`\w+`)
-	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\]\\(\\S+\\.md|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)
+	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\]\\(\\S+\\.md|^\\|---"), regexp.MustCompile(`\[help\s+([^\s[]+?)\]`)
 	topics := map[string]bool{}
 	for name, page := range readPagesOf(t, "*") {
 		if !strings.Contains(name, "/docs/") || path.Base(name) == "README.md" {
@@ -62,6 +62,30 @@ func TestErrorsNameTopicsThatExist(t *testing.T) {
 	checkTopics(t, slices.Collect(maps.Values(commandTopics)))
 }
 
+// Released programs print topics, also on a host whose admin has a later settle.
+func TestFormerTopicsLeadToTheirText(t *testing.T) {
+	m := (&app{}).openManual()
+	for former := range m.Moved {
+		if _, err := m.Show(former); err != nil {
+			t.Errorf("settle help %s: %v", former, err)
+		}
+	}
+	for former, title := range map[string]string{
+		"helpers":                   "provision",
+		"access-guide":              "Who must get in",
+		"state#where-it-is":         "Where it is",
+		"state#owed-refreshes":      "Owed refreshes",
+		"backups#restore":           "One file",
+		"backups#a-lost-server":     "A lost server",
+		"Writing-A-Type.md#test-it": "2. Run its cases",
+	} {
+		first, _, _ := strings.Cut(readHelp(t, "help "+former), "\n")
+		if !strings.Contains(first, "# "+title) {
+			t.Errorf("settle help %s begins with %q, want %q", former, first, title)
+		}
+	}
+}
+
 func checkTopics(t *testing.T, topics []string) {
 	t.Helper()
 	if len(topics) == 0 {
@@ -95,13 +119,12 @@ func TestSearchBeginsWithThePageAboutTheWord(t *testing.T) {
 		{"ssh", "ssh", "the name, before an earlier title"},
 		{"backup", "backups", "a plural"},
 		{"secret", "secrets", "a plural"},
-		{"user", "accounts", "the title"},
-		{"cron", "unattended", "the title, before an earlier line of the index"},
-		{"provision", "helpers", "the index, before a heading"},
+		{"provision", "provision", "the name"},
+		{"leaver", "logins", "the title"},
+		{"timer", "unattended", "the title, before an earlier line of the index"},
 		{"hold", "undo-guide", "the index, before a heading"},
 		{"docker", "containers", "the index, in another case"},
 		{"CI", "pipelines", "a whole word, before the name deciding"},
-		{"firewall", "new-server", "a whole word, before the name firewalld-selinux"},
 		{"exit codes", "reference", "several words"},
 		{"afterwards", "undo-guide#afterwards", "a heading, before the text"},
 		{"troublesh", "troubleshooting", "a part of a word"},

@@ -34,9 +34,9 @@ func TopicOf(r *model.Report) string {
 	case r == nil:
 		return ""
 	case hasFailed(r, model.CheckAccess):
-		return "access-guide"
+		return "logins#who-must-get-in"
 	case hasFailed(r, model.CheckOthers), hasFailed(r, model.CheckOnlyFrom):
-		return "outsiders"
+		return "logins#who-must-stay-out"
 	case r.Held != nil || r.Undo != nil:
 		return "undo-guide"
 	case r.CountFailedChecks() > len(r.ListEarlyChecks()):

@@ -18,7 +18,7 @@ import (
 )
 
 // accessTopic is the page of the key access.
-const accessTopic = "access-guide"
+const accessTopic = "logins"
 
 // TestAccess makes the tests of the key access for a manifest of Prepare. It returns no rows after refusing the manifest.
 func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model.AccessRows, violations model.Openings) {

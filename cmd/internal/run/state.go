@@ -108,7 +108,7 @@ func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
 		reportOwed(store, l)
-		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout)).See("state")
+		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout)).See("state-reference#one-apply-at-a-time")
 	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
 		return nil, &exit.Refusal{Code: exit.Later, Err: err}
 	case err != nil:
@@ -132,7 +132,7 @@ func checkPaused(store journal.Store, l *project.Loaded) *exit.Refusal {
 	pause, err := store.Paused(time.Now())
 	if err == nil && pause != nil {
 		l.Report.Causes = []model.Cause{{Kind: model.CausePaused}}
-		return exit.Refuse(exit.Later, "%s: %w", l.Report.Manifest, pause).See("state")
+		return exit.Refuse(exit.Later, "%s: %w", l.Report.Manifest, pause).See("daily")
 	}
 	return state.Refuse(err)
 }
@@ -185,7 +185,7 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 	}
 	switch action {
 	case "fail":
-		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir).See("state")
+		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir).See("state-reference#machines-that-lose-their-state")
 	case "refresh":
 		m.Memory = model.Replay(owed)
 		return state.Refuse(m.Append(owed, false))

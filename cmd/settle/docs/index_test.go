@@ -15,16 +15,13 @@ import (
 	"unicode"
 )
 
-const (
-	index = "cmd/settle/docs/README.md"
-	// moved only leads to the new place of its page.
-	moved = "cmd/settle-fleet/docs/many-machines.md"
-)
+const index = "cmd/settle/docs/README.md"
 
 var (
 	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	fenced    = regexp.MustCompile("(?ms)^```.*?^```$")
 	heading   = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	tableRow  = regexp.MustCompile(`(?m)^\|.*`)
 	notInSlug = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 	invisible = regexp.MustCompile("(?s:<!--.*?-->)|(?m:^```.*)|" + link.String())
 )
@@ -81,15 +78,17 @@ func countWords(text string) (n int) {
 
 func TestIndexListsEveryPageOnce(t *testing.T) {
 	listed := map[string]int{}
-	for _, name := range slices.Concat(listPart(t, "Start"), listPart(t, "Guides"), listPart(t, "Reference")) {
-		listed[name]++
-	}
-	for _, name := range listPart(t, "Choria") { // it also leads to sections of the reference
-		listed[name] = max(listed[name], 1)
+	for _, part := range []string{"Start", "One server", "Every day", "Subjects", "Reference", "Appendix"} {
+		for _, name := range listPart(t, part) {
+			listed[name]++
+		}
 	}
 	names, err := fs.Glob(os.DirFS(top), "cmd/*/docs/*.md")
 	if err != nil || len(names) == 0 {
 		t.Fatalf("%d pages, %v", len(names), err)
+	}
+	if len(names) > 60 {
+		t.Errorf("the manual has %d pages, and may have 60: give a new feature a section in the page of its subject", len(names))
 	}
 	topics := map[string]bool{}
 	for _, name := range names {
@@ -97,14 +96,14 @@ func TestIndexListsEveryPageOnce(t *testing.T) {
 			t.Errorf("%s has the name of another page, so settle help and the packages would lose one", name)
 		}
 		topics[path.Base(name)] = true
-		if name != index && name != moved && listed[name] != 1 {
+		if name != index && listed[name] != 1 {
 			t.Errorf("the index lists %s %d times", name, listed[name])
 		}
 	}
 }
 
 func TestIndexListsEveryExample(t *testing.T) {
-	listed := slices.Concat(listPart(t, "Examples"), listPart(t, "Choria"))
+	listed := listPart(t, "Examples")
 	names, err := fs.Glob(os.DirFS(top), "manifests/examples/[^.]*")
 	if err != nil || len(names) == 0 {
 		t.Fatalf("%d examples, %v", len(names), err)
@@ -147,9 +146,11 @@ func TestGuidesAreShort(t *testing.T) {
 	if n := countWords(example); n != 5 {
 		t.Fatalf("%d words in %q", n, example)
 	}
-	for _, name := range listPart(t, "Guides") {
-		if n := countWords(readFile(t, top, name)); n > 1200 {
-			t.Errorf("%s has %d words, and a guide at most 1,200: move its exceptions to the reference", name, n)
+	for part, most := range map[string]int{"One server": 1200, "Every day": 1200, "Subjects": 1600} {
+		for _, name := range listPart(t, part) {
+			if n := countWords(readFile(t, top, name)); n > most {
+				t.Errorf("%s has %d words, and may have %d: move its exceptions to the reference", name, n, most)
+			}
 		}
 	}
 	start := 0
@@ -158,6 +159,21 @@ func TestGuidesAreShort(t *testing.T) {
 	}
 	if start > 3000 {
 		t.Errorf("the pages under Start have %d words, and may have 3,000", start)
+	}
+}
+
+func TestCellsAreShort(t *testing.T) {
+	for name, text := range pages(t) {
+		if !strings.Contains(name, "/docs/") {
+			continue
+		}
+		for _, row := range tableRow.FindAllString(text, -1) {
+			for cell := range strings.SplitSeq(row, " | ") {
+				if n := countWords(cell); n > 40 {
+					t.Errorf("%s has a cell of %d words, and 40 are allowed: write it as prose: %s", name, n, cell)
+				}
+			}
+		}
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 type Manual struct {
 	Folders  []fs.FS // no two have a page of the same name
 	Commands []string
+	Moved    map[string]string // where the text of a former PAGE or PAGE#SECTION is
 	Columns  int
 	Color    bool
 }
@@ -84,7 +85,7 @@ func (m *Manual) ListTopics() (topics []Topic) {
 // Show returns a page, or one section for TOPIC#SECTION. A type without a page has its section of the properties.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
-	name = strings.TrimSuffix(name, ".md")
+	name, section = m.follow(strings.TrimSuffix(name, ".md"), section)
 	blocks := parse(m.read(name))
 	switch {
 	case len(blocks) == 0:
@@ -99,6 +100,17 @@ func (m *Manual) Show(topic string) (string, error) {
 		return "", m.refuse(topic)
 	}
 	return m.layOut(blocks), nil
+}
+
+// follow returns the present place of a page or section. A section that Moved lacks has moved with its page.
+func (m *Manual) follow(name, section string) (newName, newSection string) {
+	page := strings.TrimSuffix(name, guideSuffix)
+	if place := m.Moved[page+"#"+section]; place != "" {
+		newName, newSection, _ = strings.Cut(place, "#")
+		return newName, newSection
+	}
+	newName, newSection, _ = strings.Cut(m.Moved[page], "#")
+	return cmp.Or(newName, name), cmp.Or(section, newSection)
 }
 
 func (m *Manual) refuse(topic string) error {

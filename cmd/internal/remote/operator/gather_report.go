@@ -53,7 +53,7 @@ func (g *gathering) conclude() exit.Ending {
 		g.Publish.Err.PrintError(e.Unwritten.Error())
 		e.Refused = nil
 	case len(report.Failures) > 0:
-		e.Refused.Code, e.Refused.Topic = exit.Failed, "hosts-together"
+		e.Refused.Code, e.Refused.Topic = exit.Failed, "rollouts"
 	}
 	e.IsPending = g.Gather.Check && isDue
 	switch {

@@ -123,7 +123,7 @@ func findTopic(o *runinfo.HostRun) string {
 	case o.Connection != "" || o.ExitCode == exit.Denied:
 		return "ssh"
 	case o.Error != "" && o.ExitCode == exit.Later && o.State.Dir != "":
-		return "state"
+		return "daily"
 	}
 	return exit.TopicOf(&o.Report)
 }
