@@ -67,7 +67,7 @@ type Options struct {
 
 // Run walks the plan and returns one result for each resource, in the order of
 // the manifest. Results do not depend on Jobs or on timing, except for what had
-// started before the walk was stopped by FailFast or by ctx.
+// started before the walk was stopped by FailFast or by ctx, and for the second try, which needs one job.
 //
 // When ctx ends, no further resource starts, and Run waits for those that run: a Spec's Run
 // has to end on ctx. Run returns an error when the journal can no longer be written, and
@@ -137,7 +137,7 @@ type node struct {
 	isOver      bool  // it is done, and so is everything upstream
 	peer        *peer // nil unless it joins
 
-	startedAt int      // walk.ended when it started
+	startedAt int      // walk.ended when it first started
 	endedAt   int      // the same when it had ended; 0 before
 	setback   *setback // nil unless it gets a second try
 }
@@ -218,15 +218,22 @@ func (w *walk) start(ctx context.Context) {
 		}
 		task := w.task(n)
 		w.running++
-		w.nodes[n].startedAt = w.ended
-		if w.opts.Watch.Started != nil && w.nodes[n].setback == nil {
-			w.opts.Watch.Started(n)
+		if w.nodes[n].setback == nil {
+			w.noteStart(n)
 		}
 		if w.actsItself() {
 			w.own <- w.runTask(ctx, n, task, true) // which has room for it
 		} else {
 			w.handOver(ctx, n, task)
 		}
+	}
+}
+
+// noteStart notes the first start of a resource.
+func (w *walk) noteStart(n int) {
+	w.nodes[n].startedAt = w.ended
+	if w.opts.Watch.Started != nil {
+		w.opts.Watch.Started(n)
 	}
 }
 
@@ -435,7 +442,7 @@ func (w *walk) conclude(n int, o model.Result) {
 	w.results[n] = o
 	w.dismiss(n)
 	w.past.add(r, &o, w.nodes[n].independent)
-	w.countActed(n)
+	w.countActed(n, &o)
 	if o.Stop != nil && w.stop == nil {
 		if differs, ok := errors.AsType[*ErrDiffers](o.Stop); ok {
 			differs.Earlier = w.listEarlier(n)

@@ -19,8 +19,8 @@ type setback struct {
 	overtaken []int // the packages that it waits for
 }
 
-// postpone reports whether a resource that has ended waits for a second try. A failure that cannot
-// get one gets advice.
+// postpone reports whether a resource that has ended waits for a second try. With one job, a failure that
+// cannot get one gets advice.
 func (w *walk) postpone(n int, o *model.Result) bool {
 	if w.opts.Jobs > 1 || w.nodes[n].setback != nil || !w.isWorthAnotherTry(o) {
 		return false
@@ -36,6 +36,7 @@ func (w *walk) postpone(n int, o *model.Result) bool {
 	}
 	w.nodes[n].setback = &setback{result: *o, overtaken: overtaken}
 	w.dismiss(n)
+	w.countActed(n, o) // later checks must not use what was read before this try
 	for _, p := range overtaken {
 		if w.nodes[p].endedAt == 0 {
 			w.nodes[n].waits++
@@ -62,15 +63,14 @@ func (w *walk) isWorthAnotherTry(o *model.Result) bool {
 	return o.Status == model.Failed
 }
 
-// listOvertaken returns the packages above a resource that wait for a repository, and had not ended
-// when it started. It leaves out those that wait for the resource itself.
+// listOvertaken returns the packages above a resource that waited for a repository when it
+// started. It leaves out those that wait for the resource itself.
 func (w *walk) listOvertaken(n int) (overtaken []int) {
 	if w.m.Resources[n].Removal {
 		return nil
 	}
 	for _, p := range w.listFollowers() {
-		hadEnded := w.nodes[p].endedAt != 0 && w.nodes[p].endedAt <= w.nodes[n].startedAt
-		if p < n && !hadEnded {
+		if p < n && w.findRepository(p, w.nodes[n].startedAt) >= 0 {
 			overtaken = append(overtaken, p)
 		}
 	}
@@ -88,16 +88,21 @@ func (w *walk) listFollowers() []int {
 	}
 	w.followers = []int{}
 	for p := range w.nodes {
-		_, isDone := w.plan.Done[w.results[p].ID]
-		if !isDone && w.findRepository(p) >= 0 {
+		if !w.hadEnded(p, 0) && w.findRepository(p, 0) >= 0 {
 			w.followers = append(w.followers, p)
 		}
 	}
 	return w.followers
 }
 
-// findRepository returns the lowest repository for which a package waits, or -1.
-func (w *walk) findRepository(p int) int {
+// hadEnded reports whether a resource had ended at a value of walk.ended, or in an earlier pass.
+func (w *walk) hadEnded(n, at int) bool {
+	_, isDone := w.plan.Done[w.results[n].ID]
+	return isDone || w.nodes[n].endedAt != 0 && w.nodes[n].endedAt <= at
+}
+
+// findRepository returns the lowest repository for which a package waited at a value of walk.ended, or -1.
+func (w *walk) findRepository(p, at int) int {
 	has := func(n int, role model.Role) bool {
 		return slices.ContainsFunc(w.m.Resources[n].Objects, func(c model.Claim) bool {
 			return c.Role == role && c.Object == packages.Repository("")
@@ -108,7 +113,7 @@ func (w *walk) findRepository(p int) int {
 		return lowest
 	}
 	for _, e := range w.m.Resources[p].Upstream {
-		if has(e.On, model.RoleProvides) {
+		if has(e.On, model.RoleProvides) && !w.hadEnded(e.On, at) {
 			lowest = max(lowest, e.On)
 		}
 	}
@@ -137,7 +142,7 @@ func (w *walk) explainOvertaking(n int, overtaken []int) string {
 		return cmp.Compare(rankMaker(&w.m.Resources[n], &w.m.Resources[a]), rankMaker(&w.m.Resources[n], &w.m.Resources[b]))
 	})
 	return fmt.Sprintf("its turn comes before %s, which waits for %s: if it needs that package, add require: %[1]s",
-		w.results[p].ID, w.results[w.findRepository(p)].ID)
+		w.results[p].ID, w.results[w.findRepository(p, w.nodes[n].startedAt)].ID)
 }
 
 // isSetbackFinal reports whether a second try is of no use, because none of the packages has changed.
@@ -168,6 +173,9 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 		return s.result
 	case !s.result.Began:
 		return o
+	case o.Status == model.Stable && model.HasCause(o.Causes, model.CauseGuard): // half of the work may satisfy a guard
+		s.result.Notes = append(s.result.Notes, w.explainOvertaking(n, s.overtaken))
+		return s.result
 	}
 	o = keepEarlier(o, &w.m.Resources[n], true)
 	o.Acted = true

@@ -47,7 +47,13 @@ func (n *needy) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		isMissing := !slices.Contains(n.trail.tries, "creates!")
 		return model.Decision{Act: isMissing || ask.Unfinished != "", Missing: isMissing}, nil
 	case "guarded": // its guard says no after its first try
-		return model.Decision{Act: !slices.Contains(n.trail.tries, "guarded!")}, nil
+		if slices.Contains(n.trail.tries, "guarded!") {
+			return model.Decision{Causes: []model.Cause{{Kind: model.CauseGuard, Property: "unless"}}}, nil
+		}
+	case "healed": // the package does its work
+		return model.Decision{Act: !n.isServed()}, nil
+	case "reader": // it reads the machine again only after another type has acted
+		return model.Decision{Act: ask.Acted > 0}, nil
 	case "subscriber":
 		return model.Decision{Act: ask.Refresh == model.Yes}, nil
 	}
@@ -78,6 +84,8 @@ func parseNeedy(words string, t *trail) *model.Manifest {
 		case "package", "installed":
 			r.Objects = []model.Claim{{Object: packages.Repository(""), Role: model.RoleNeeds}}
 			r.Footprint.Installs = []string{name}
+		case "reader":
+			r.Type = "other"
 		case "repository":
 			r.Objects = []model.Claim{{Object: packages.Repository(""), Role: model.RoleProvides}}
 		}
@@ -117,7 +125,10 @@ func TestAResourceThatHasOvertakenAPackageGetsASecondTry(t *testing.T) {
 		{why: "a check fails", resources: "package service?package key repository?key z", tries: "key repository package service z"},
 		{why: "a command fails", resources: "package a?package b?a repository z", tries: "a! b! repository package a b z", isAdvised: true},
 		{why: "its subscriber waits", resources: "package service?package subscriber<service repository", tries: "repository package service subscriber"},
-		{why: "a failed try may have changed something", resources: "package guarded?package subscriber<guarded repository", tries: "guarded! repository package subscriber", isAdvised: true},
+		{why: "a failed try may have changed something", resources: "package healed?package subscriber<healed repository", tries: "healed! repository package subscriber", isAdvised: true},
+		{why: "a guard does not hide a failure", resources: "package guarded?package subscriber<guarded repository", tries: "guarded! repository package", failed: "guarded", isAdvised: true},
+		{why: "the next check knows of the first try", resources: "package a?package reader repository", tries: "a! reader repository package a", isAdvised: true},
+		{why: "the package waits for something else", resources: "repository package<z a?never z", tries: "repository a! z package", failed: "a"},
 		{why: "a path that appears with a failure does not count", resources: "package creates?package repository", tries: "creates! repository package creates", isAdvised: true},
 		{why: "there is no third try", resources: "package a?never repository", tries: "a! repository package a!", failed: "a", isAdvised: true},
 		{why: "a dependent has not overtaken the package", resources: "package service?package b?never<service repository", tries: "repository package service b!", failed: "b"},

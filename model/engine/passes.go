@@ -24,7 +24,7 @@ func (w *walk) takeOverPasses() {
 			continue
 		}
 		w.results[n] = o
-		w.countActed(n)
+		w.countActed(n, &o)
 		if root, ok := index[o.RootCause]; ok {
 			node.root = root
 		}
@@ -46,8 +46,8 @@ func (w *walk) passOver(n int) {
 	w.release(n)
 }
 
-func (w *walk) countActed(n int) {
-	if w.results[n].Acted {
+func (w *walk) countActed(n int, o *model.Result) {
+	if o.Acted {
 		w.acted++
 		w.actedOf[w.m.Resources[n].Type]++
 	}
