@@ -231,7 +231,7 @@ func (f *file) compareKind(c *comparison) error {
 	case c.have.Kind == disk.Special:
 		return fmt.Errorf("%s is a device, a pipe or a socket, which settle never replaces: remove it first", c.path)
 	case c.have.Kind == disk.Directory && !f.force:
-		return fmt.Errorf("%s is a directory: only force: true replaces it with all that is in it", c.path)
+		return fmt.Errorf("%s is a directory: to put something into it, add a name to the path; only force: true replaces it with all that is in it", c.path)
 	case c.kind == disk.Directory && !f.force:
 		return fmt.Errorf("%s is %s: only force: true replaces it by a directory", c.path, c.have.Kind)
 	case c.have.Kind == disk.Link:
