@@ -93,7 +93,7 @@ func (c *conversion) addGuards(e *entry) {
 		c.checkPath("creates")
 	}
 	if removes != "" {
-		e.set("onlyif", str("test -e "+quote(removes)))
+		e.set("onlyif", str("test -e "+quote(removes)+" -o -L "+quote(removes)))
 	}
 	switch isGuarded := creates != "" || removes != ""; {
 	case isGuarded && c.isHandler:

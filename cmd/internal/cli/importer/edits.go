@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"regexp"
+	"regexp/syntax"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
@@ -16,13 +17,35 @@ func (c *conversion) finishEdit() {
 	e := c.main
 	c.checkPath("path")
 	c.placeEdit()
+	if e.text("create") == "true" && e.get("ensure") == nil {
+		c.addParent()
+	}
 	if e.text("create") != "true" || c.Argument("owner") != nil && c.Argument("group") != nil {
 		c.user = "" // the file keeps its owner
 	}
 	c.sortProperties("path", "section", "line", "match")
 	if c.Argument("owner", "group", "mode") != nil {
-		c.addAttributes()
+		c.addAttributes(e.text("path"), e.get("ensure") != nil)
 	}
+}
+
+// addParent adds the directory of a file that an edit may create.
+func (c *conversion) addParent() {
+	parent := parentOf(c.main.text("path"))
+	if c.isDeclared(parent) {
+		return
+	}
+	e := c.prepare("file", "directory")
+	e.set("path", str(parent))
+	e.set("ensure", str("directory"))
+	if c.user == "" {
+		e.set("parents", word("true"))
+		return
+	}
+	e.set("same_parents", word("true"))
+	e.set("owner", str(c.user))
+	e.set("group", str(c.text("group")))
+	e.set("unless", str("test -d "+quote(parent)))
 }
 
 // placeEdit converts insertafter and insertbefore.
@@ -34,7 +57,7 @@ func (c *conversion) placeEdit() {
 		e.set("insert_before", str("^"))
 	case before != "" && before != "EOF":
 		if e.set("insert_before", str(before)); !isFirst {
-			c.remark("If several lines match insert_before, settle takes the first. Ansible took the last.")
+			c.decide("Ansible inserts before the last line that matches, and settle before the first: if only one line matches, write insert_before")
 		}
 	case after != "" && after != "EOF" && isFirst:
 		c.decide("settle inserts after the last line that matches: write a pattern that finds only the first")
@@ -43,17 +66,17 @@ func (c *conversion) placeEdit() {
 	}
 }
 
-// addAttributes adds a file for the owner, the group and the mode of an edit.
-func (c *conversion) addAttributes() {
-	e, file := c.main, c.add("file")
-	file.set("path", e.get("path"))
+// addAttributes adds a file for the owner, the group and the mode of the task.
+func (c *conversion) addAttributes(path string, mayBeMissing bool) {
+	file := c.add("file")
+	file.set("path", str(path))
 	for _, property := range []string{"owner", "group", "mode"} {
 		if n := c.Argument(property); n != nil {
 			file.set(property, c.fit("file", property, n))
 		}
 	}
-	if e.get("ensure") != nil { // it must not create the file
-		file.set("onlyif", str("test -e "+quote(e.text("path"))))
+	if mayBeMissing { // it must not create the file
+		file.set("onlyif", str("test -e "+quote(path)))
 	}
 }
 
@@ -80,14 +103,32 @@ func convertLine(c *conversion) {
 		e.unset("line")
 		e.set("match", str(matchWholeLine(e.text("match"))))
 		e.set("replace", str(translateReplacement(line)))
-		e.set("multiple", str("last"))
+		e.set("multiple", str(choose(c.truth(false, "firstmatch"), "first", "last")))
+		c.checkGrowth()
 	case c.truth(false, "backrefs"):
 		e.set("if_missing", str("skip"))
+		c.requireFile()
 		fallthrough
 	case e.get("match") != nil:
 		e.set("multiple", str(choose(c.truth(false, "firstmatch"), "first", "last")))
+		c.checkMatch(line)
 	}
 	c.finishEdit()
+}
+
+// checkMatch remarks on a pattern that does not find the line of its task.
+func (c *conversion) checkMatch(line string) {
+	pattern, err := regexp.Compile(c.guess(c.main.text("match")))
+	if err == nil && !pattern.MatchString(c.guess(line)) {
+		c.remark("If the line already stands beside a match, settle may keep that match. Ansible wrote the line a second time.")
+	}
+}
+
+// requireFile fails an edit whose file is missing, where the resource would have nothing to do.
+func (c *conversion) requireFile() {
+	if path := c.main.text("path"); !c.truth(false, "create") && !c.isDeclared(path) {
+		c.failIf("the file is missing", "! -e "+quote(path))
+	}
 }
 
 // quotePattern returns a regular expression that finds a text, which may have Jinja.
@@ -122,6 +163,8 @@ func translateReplacement(text string) string {
 var (
 	escapes    = model.Pattern(`(?s:\{\{.*?\}\})|\$|\\g<\w+>|\\.`)
 	spansLines = model.Pattern(`\\n|\n|\(\?[a-z]*s|\[\\s\\S\]|\\[AZ]`)
+	// takesEmptyLines matches a pattern whose white space also finds the empty lines around its line.
+	takesEmptyLines = model.Pattern(`^\^(#\?)?\\s[*+]|\\s[*+]\$$`)
 )
 
 func convertReplace(c *conversion) {
@@ -129,17 +172,61 @@ func convertReplace(c *conversion) {
 	if spansLines().MatchString(e.text("match") + replacement) {
 		c.decide("its pattern or its replacement spans lines, and settle edits one line at a time: write a block, or the whole file")
 	}
+	if takesEmptyLines().MatchString(e.text("match")) {
+		c.decide(`the \s at an end of its pattern spans lines, so Ansible also removes empty lines: write a line with replace, and [ \t] in place of \s`)
+	}
 	e.set("replace", str(translateReplacement(replacement)))
 	e.set("multiple", str("all"))
+	c.checkGrowth()
 	c.finishEdit()
+}
+
+// checkGrowth makes a decision of a replacement that each run would apply again, which settle refuses.
+func (c *conversion) checkGrowth() {
+	fill := func(property string) string { return tag().ReplaceAllString(c.guess(c.main.text(property)), "x") }
+	pattern, err := regexp.Compile(fill("match"))
+	if err != nil {
+		return // a load reports it
+	}
+	tree, _ := syntax.Parse(pattern.String(), syntax.Perl) // it has compiled
+	once := pattern.ReplaceAllString(makeSample(tree), fill("replace"))
+	if pattern.ReplaceAllString(once, fill("replace")) != once {
+		c.decide("its pattern finds its own result, so Ansible changes the line again in each run: write a line whose match does not find the new text, or finds all of it")
+	}
+}
+
+// makeSample returns a short text that a pattern finds.
+func makeSample(re *syntax.Regexp) string {
+	switch {
+	case re.Op == syntax.OpLiteral:
+		return string(re.Rune)
+	case re.Op == syntax.OpCharClass && len(re.Rune) > 0:
+		return string(re.Rune[len(re.Rune)-1])
+	case re.Op == syntax.OpAnyChar, re.Op == syntax.OpAnyCharNotNL:
+		return "x"
+	case re.Op == syntax.OpAlternate:
+		return makeSample(re.Sub[0])
+	case re.Op == syntax.OpRepeat:
+		return strings.Repeat(makeSample(re.Sub[0]), re.Min)
+	}
+	var text strings.Builder
+	for _, part := range re.Sub {
+		text.WriteString(makeSample(part))
+	}
+	return text.String()
 }
 
 func convertBlock(c *conversion) {
 	if c.main.get("marker") == nil {
 		c.main.set("marker", str("# {mark} ANSIBLE MANAGED BLOCK"))
 	}
-	if c.main.get("content") == nil && c.main.get("ensure") == nil {
+	if c.main.text("content") == "" && c.main.get("ensure") == nil {
+		c.main.unset("content")
 		c.main.set("ensure", str("absent"))
+	}
+	if c.main.text("ensure") == "absent" {
+		c.remark("Ansible also added a missing newline at the end of the file.")
+		c.requireFile()
 	}
 	c.finishEdit()
 }
@@ -158,9 +245,9 @@ func convertSetting(c *conversion) {
 		separator := choose(c.truth(false, "no_extra_spaces"), "=", " = ")
 		e.set("line", str(option+separator+c.fit("line", "line", c.Argument("value")).Value))
 		e.set("match", str(`^[#;]?[ \t]*`+quotePattern(option)+`[ \t]*(=|$)`))
-		e.set("multiple", str("first"))
+		e.set("multiple", str("all"))
 		e.set("create", word(choose(c.truth(true, "create"), "true", "false")))
-		c.remark("If the section has the option several times, settle changes the first. Ansible also removed the others.")
+		c.remark("If the section has the option several times, settle sets each. Ansible kept one. The empty line before a new section may differ.")
 	}
 	c.finishEdit()
 }

@@ -38,6 +38,7 @@ func convertFile(c *conversion) {
 	e, state, recurses := c.main, c.text("state"), c.truth(false, "recurse")
 	c.checkPath("path")
 	c.takeUser()
+	keepsTimes := c.Argument("modification_time") != nil && c.Argument("access_time") != nil
 	switch {
 	case state == "absent":
 		e.properties = slices.DeleteFunc(e.properties, func(p playbook.Pair) bool { return p.Key != "path" && p.Key != "ensure" })
@@ -48,12 +49,17 @@ func convertFile(c *conversion) {
 		c.decide("it has src without state: link: write ensure: link if a link is meant")
 	case state == "directory" || recurses:
 		c.convertDirectory(recurses)
-	case state == "touch" && c.Argument("modification_time") == nil && len(c.Notify) > 0:
+	case !c.truth(true, "follow"):
+		c.decide("with follow: false it changes a link itself, and settle changes its target: write a file, with ensure: link if a link is meant")
+	case state == "file":
+		c.failIf("the file is missing", "! -f "+quote(e.text("path")))
+	case state == "":
+		c.failIf("the path is missing", "! -e "+quote(e.text("path")))
+	case keepsTimes:
+	case len(c.Notify) > 0:
 		c.decide("it touches the file in each run, and so notifies its handler: write a command that always runs")
-	case state == "touch" && c.Argument("modification_time") == nil:
+	default:
 		c.remark("settle creates the file, and leaves its times alone.")
-	case state != "touch" && c.isFolder(e.text("path")):
-		e.set("ensure", str("directory"))
 	}
 }
 
@@ -71,64 +77,71 @@ func (c *conversion) convertDirectory(recurses bool) {
 	default:
 		e.set("same_parents", word("true"))
 	}
-	if recurses && (e.get("owner") != nil || e.get("group") != nil) {
+	if recurses {
+		c.convertRecursion()
+	}
+}
+
+// closesFolders matches a mode with which somebody may read a directory, but not enter it.
+var closesFolders = model.Pattern(`^[0-7]*[46][0-7]{0,2}$|[=+]w?rw?(,|$)`)
+
+func (c *conversion) convertRecursion() {
+	e := c.main
+	if cmp.Or(e.get("owner"), e.get("group")) != nil {
 		e.set("recurse_owner", word("true"))
 	}
-	if recurses && e.get("mode") != nil {
+	if e.get("mode") != nil {
 		e.set("recurse_mode", word("true"))
-		c.remark("A directory that may be read also gets the right to enter it.")
+	}
+	switch {
+	case cmp.Or(e.get("recurse_owner"), e.get("recurse_mode")) == nil:
+	case closesFolders().MatchString(c.guess(e.text("mode"))):
+		c.decide("its mode takes from directories the right to enter them, and settle keeps that right: write a directory with recurse_mode, and a mode such as u=rwX,go=rX")
+	case c.truth(true, "follow"):
+		c.decide("Ansible follows the links in the directory, and also changes their targets outside of it. If that is not needed, " +
+			"write a directory with recurse_owner or recurse_mode, or give the task follow: false and import again")
 	}
 }
 
 // convertLink converts a link. Ansible gives its attributes to the target, unless follow is false.
 func (c *conversion) convertLink() {
 	e := c.main
-	var ofTarget []playbook.Pair
-	for _, property := range []string{"owner", "group", "mode"} {
-		if n := e.get(property); n != nil && c.truth(true, "follow") {
-			ofTarget = append(ofTarget, playbook.Pair{Key: property, Value: n})
-			e.unset(property)
-		}
+	link := quote(e.text("path"))
+	target := c.locateTarget()
+	isForced := c.truth(false, "force")
+	if c.Argument("owner", "group", "mode") != nil && c.truth(true, "follow") {
+		c.addAttributes(target, isForced)
+		e.unset("owner")
+		e.unset("group")
 	}
 	e.unset("mode")
-	if slices.ContainsFunc(ofTarget, func(p playbook.Pair) bool { return p.Value.Value != "root" }) {
-		c.decide("Ansible gives its owner, group and mode to the target of the link: declare them at the target, and write the link without them")
+	switch isInTheWay := "-e " + link + " -a ! -L " + link; {
+	case isForced:
+		removal := c.prepare("exec", "remove an empty directory")
+		removal.set("command", str("rmdir "+link))
+		removal.set("onlyif", str("test -d "+link+" -a ! -L "+link))
+	case c.isDeclared(target):
+		c.failIf("a file is in the way", isInTheWay)
+	default:
+		c.failIf("the target is missing, or a file is in the way", "! -e "+quote(target)+" -o "+isInTheWay)
 	}
 }
 
-// systemFolders returns directories that every machine has.
-func systemFolders() []string {
-	return strings.Fields(`/ /etc /opt /srv /var /home /root /tmp /run /mnt /usr/bin /usr/sbin /usr/local /usr/local/bin /usr/local/sbin /usr/local/etc
-		/usr/local/src /usr/share /usr/src /var/lib /var/log /var/tmp /var/cache /etc/default /etc/systemd/system /lib/systemd/system
-		/etc/cron.daily /etc/cron.hourly /etc/cron.weekly /etc/cron.monthly`)
-}
-
-// isFolder reports whether the project shows that a path is a directory.
-func (c *conversion) isFolder(text string) bool {
-	guessed := c.guess(text)
-	return c.folders[text] || strings.HasSuffix(guessed, "/") || strings.HasSuffix(guessed, ".d") || slices.Contains(systemFolders(), guessed)
-}
-
-// placeInFolder adds the name of a source to a path that is a directory, as Ansible does.
-func (c *conversion) placeInFolder(source string) {
-	dest := c.main.text("path")
-	if !c.isFolder(dest) {
-		return
+// locateTarget returns the path of the target of a link. A relative target starts at the directory of the link.
+func (c *conversion) locateTarget() string {
+	target := c.main.text("target")
+	parent := parentOf(c.main.text("path"))
+	switch guessed := c.guess(target); {
+	case strings.HasPrefix(guessed, "/"), rolePath().MatchString(guessed), c.isDeclared(target):
+		return target
+	case !strings.HasPrefix(guessed, "{"):
+		return parent + "/" + target
 	}
-	name := source[strings.LastIndexByte(source, '/')+1:]
-	if code, ok := toExpression(str(source)); playbook.IsTemplate(name) || strings.Contains(name, "}}") {
-		if !ok {
-			c.decide("its dest is a directory: add the name of the file to the path")
-		}
-		if m := output().FindAllStringSubmatchIndex(name, -1); len(m) == 1 && m[0][0] == 0 {
-			name = "{{ " + enclose(name[m[0][2]:m[0][3]]) + " | basename }}" + name[m[0][1]:]
-		} else {
-			name = "{{ " + code + " | basename }}"
-		}
+	code, ok := toExpression(list(str(parent), str(target)))
+	if !ok {
+		c.decide("settle cannot tell whether its src is relative: write a file with ensure: link")
 	}
-	if c.main.set("path", str(strings.TrimSuffix(dest, "/")+"/"+name)); strings.HasSuffix(dest, "/") && c.Module != "get_url" && !slices.Contains(systemFolders(), path.Clean(dest)) {
-		c.main.set("parents", word("true"))
-	}
+	return "{{ " + code + " | path_join }}"
 }
 
 var rolePath = model.Pattern(`^\{\{\s*(role_path|playbook_dir)\s*\}\}/`)
@@ -170,13 +183,23 @@ func convertTemplate(c *conversion) {
 	c.takeUser()
 	c.placeInFolder(c.text("src"))
 	c.sortProperties("path", "jinja")
+	c.spareExisting()
+}
+
+// spareExisting converts force: false, with which Ansible also leaves the owner and the mode of an existing file alone.
+func (c *conversion) spareExisting() {
+	e := c.main
+	if e.get("replace") == nil || c.Argument("owner", "group", "mode", "setype") == nil || c.truth(true, "force") {
+		return
+	}
+	e.unset("replace")
+	e.set("unless", str("test -e "+quoteComputed(e.text("path"))))
 }
 
 func convertCopy(c *conversion) {
 	e, source := c.main, c.text("src")
 	c.checkPath("path")
 	c.takeUser()
-	defer c.sortProperties("path", "source", "content")
 	switch content := e.get("content"); {
 	case content != nil && content.Kind != yaml.ScalarNode:
 		c.decide("its content is a list or a map: write it with to_json")
@@ -187,9 +210,12 @@ func convertCopy(c *conversion) {
 		if !strings.HasPrefix(c.guess(source), "/") && !playbook.IsTemplate(source) || strings.HasSuffix(source, "/") {
 			c.decide("it copies a directory or a relative path on the host: write source with an absolute path, and recurse for a directory")
 		}
+		c.addNewCopy()
 	default:
 		c.copyFromProject()
 	}
+	c.sortProperties("path", "source", "content")
+	c.spareExisting()
 }
 
 func (c *conversion) copyFromProject() {
@@ -216,17 +242,33 @@ func (c *conversion) readSources(files []string) {
 		info, err := os.Stat(file)
 		hasOwnMode = hasOwnMode || err == nil && info.Mode()&0o144 != 0o044
 	}
+	if vaults > 0 {
+		e.set("decrypt", word("true"))
+	}
 	switch {
 	case vaults > 0 && vaults < len(files):
 		c.decide("some of its files are encrypted: write one resource with decrypt: true for these, and one for the others")
-	case vaults > 0 && e.get("mode") == nil:
-		c.remark("A decrypted file that is new gets the mode 0600. Ansible gave it 0644.")
-		fallthrough
-	case vaults > 0:
-		e.set("decrypt", word("true"))
-	case hasOwnMode && e.get("mode") == nil:
-		c.remark("A new copy is executable or private if its source is. Ansible gave it the mode 0644.")
+	case e.get("mode") != nil:
+	case cmp.Or(e.get("decrypt"), e.get("sensitive")) != nil:
+		c.decide("it copies a secret without a mode. Ansible lets everybody read a new copy, and settle only its owner: write the mode")
+	case hasOwnMode && e.get("recurse") != nil:
+		c.decide("some of its files are executable or private. Ansible gives a new copy the mode 0644, and settle that of its source: write the mode of these files")
+	case hasOwnMode:
+		c.addNewCopy()
 	}
+}
+
+// addNewCopy gives a missing file the mode that Ansible gives it. settle would take the mode of the source.
+func (c *conversion) addNewCopy() {
+	e := c.main
+	if e.get("mode") != nil {
+		return
+	}
+	c.sortProperties("path", "source")
+	first := c.addBefore("file", "create it")
+	first.properties = slices.Clone(e.properties)
+	first.set("mode", str("0644"))
+	first.set("unless", str("test -e "+quoteComputed(e.text("path"))))
 }
 
 // listBelow returns the files at some paths and below them.
@@ -262,67 +304,6 @@ func (c *conversion) copyTree(source string) {
 func (c *conversion) sortProperties(first ...string) {
 	rank := func(p playbook.Pair) int { return slices.Index(append(slices.Clip(first), p.Key), p.Key) }
 	slices.SortStableFunc(c.main.properties, func(a, b playbook.Pair) int { return rank(a) - rank(b) })
-}
-
-func convertDownload(c *conversion) {
-	e := c.main
-	if sum := c.text("sha256sum"); sum != "" {
-		e.set("checksum", str("sha256:"+sum))
-	}
-	c.checkPath("path")
-	c.takeUser()
-	url, _, _ := strings.Cut(e.text("source"), "?")
-	c.placeInFolder(url)
-	kind, sum, _ := strings.Cut(c.guess(e.text("checksum")), ":")
-	switch {
-	case strings.Contains(sum, "://") || sum != "" && kind != "sha256" && kind != "sha512" && !playbook.IsTemplate(kind):
-		c.decide("settle takes a checksum only as sha256:HEX or sha512:HEX: write that of the file")
-	case e.get("checksum") != nil:
-	case c.truth(false, "force"):
-		c.decide("it downloads in each run: write the checksum of the file that is meant, or replace: false to download it once")
-	default:
-		e.set("replace", word("false"))
-		c.remark("Without a checksum, settle downloads the file once. Ansible also took a newer one.")
-	}
-	c.sortProperties("path", "source")
-}
-
-var stripOption = model.Pattern(`^--strip(?:-components)?[= ](\d+)$`)
-
-func convertArchive(c *conversion) {
-	e, source := c.main, c.text("src")
-	c.checkPath("extract_parent")
-	c.takeUser()
-	switch options := strings.Join(playbook.Texts(c.Argument("extra_opts")), " "); {
-	case stripOption().MatchString(options):
-		e.set("strip", word(stripOption().FindStringSubmatch(options)[1]))
-	case options != "":
-		c.decide("settle unpacks an archive itself, and of the options of tar it knows only --strip-components")
-	}
-	switch {
-	case !c.truth(false, "remote_src") && c.truth(true, "copy"):
-		c.decide("it unpacks an archive of the project: copy the archive with a file, and give an archive its path as a file:// URL")
-	case strings.Contains(c.guess(source), "://"):
-		e.set("url", str(source))
-	case strings.HasPrefix(c.guess(source), "/"):
-		e.set("url", str("file://"+source))
-	default:
-		c.decide("settle cannot tell whether its src is a URL: write url, with file:// before a path")
-	}
-	if e.get("creates") == nil {
-		c.remark("Without creates, the first apply unpacks the archive once more. Later ones do so only for a new url or checksum.")
-	}
-	isDownload := func(s *step) bool {
-		return s.has("file") && s.entries[0].text("path") == source && s.task.Loop().Key == ""
-	}
-	if at := slices.IndexFunc(c.draft.steps, isDownload); at >= 0 && e.get("creates") == nil {
-		if sum := c.draft.steps[at].entries[0].get("checksum"); sum != nil {
-			e.set("checksum", sum)
-		} else {
-			c.decide("settle would not unpack a new file at the same path: give the archive the url of the download, or the checksum of the file")
-		}
-	}
-	c.sortProperties("url", "extract_parent")
 }
 
 func convertCheckout(c *conversion) {

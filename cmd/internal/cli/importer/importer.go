@@ -115,7 +115,8 @@ type step struct {
 type entry struct {
 	typ, name  string
 	properties []playbook.Pair
-	from, to   int // its lines in the last text of its type
+	from, to   int  // its lines in the last text of its type
+	prepares   bool // it only prepares the change of its task, so nothing waits for its own change
 }
 
 // Convert converts a site. An error is model.Problems.

@@ -161,7 +161,7 @@ func (c *conversion) addOutcome(e *entry) {
 	for _, name := range c.Notify {
 		handlers = append(handlers, strings.TrimSpace(name))
 	}
-	if len(handlers) > 0 && !isFalse(c.Keyword("changed_when")) {
+	if len(handlers) > 0 && !isFalse(c.Keyword("changed_when")) && !e.prepares {
 		e.set("notify", oneOrList(handlers, 0))
 	}
 }

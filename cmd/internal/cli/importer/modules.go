@@ -90,6 +90,9 @@ func (c *conversion) convertModule() {
 	if c.module.rule != nil && c.question == "" {
 		c.module.rule(c)
 	}
+	if c.main != nil && c.main.get("backup") != nil {
+		c.addRemark("With backup, the replaced file lies in the state directory, for settle restore. Ansible left it beside the new file.")
+	}
 	c.checkLogin()
 }
 

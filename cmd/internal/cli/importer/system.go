@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules for packages, accounts and the settings of the system.
+// This file has the rules of the modules for packages and the settings of the system.
 
 // drop takes back the entries of a task that settle does not need.
 func (c *conversion) drop(reason string) {
@@ -173,68 +173,6 @@ func convertPip(c *conversion) {
 	}
 	if c.user != "" {
 		e.set("user", str(c.user))
-	}
-	c.user = ""
-}
-
-func convertUser(c *conversion) {
-	e := c.main
-	if e.text("ensure") == "absent" {
-		e.properties = slices.DeleteFunc(e.properties, func(p playbook.Pair) bool { return !slices.Contains([]string{"user", "ensure", "remove_home"}, p.Key) })
-		return
-	}
-	if e.get("ensure") == nil {
-		e.unset("remove_home")
-	}
-	if e.get("system") != nil && e.get("create_home") == nil { // Ansible gives a system account a home too
-		e.set("create_home", word("true"))
-	}
-	if groups := e.get("groups"); groups != nil {
-		c.convertGroups(groups)
-	}
-	if code, ok := wholeExpression(c.text("generate_ssh_key")); ok {
-		kind, _ := toExpression(str(cmp.Or(c.text("ssh_key_type"), "rsa")))
-		e.set("ssh_key_pair", str("{{ "+kind+" if "+enclose(code)+" | bool else omit }}"))
-	} else if c.truth(false, "generate_ssh_key") {
-		e.set("ssh_key_pair", str(cmp.Or(c.text("ssh_key_type"), "rsa")))
-	}
-}
-
-// convertGroups converts groups and append. Without append, Ansible takes the user out of all other groups.
-func (c *conversion) convertGroups(groups *yaml.Node) {
-	e := c.main
-	if groups.Kind == yaml.ScalarNode && !playbook.IsTemplate(groups.Value) {
-		names := list()
-		for _, name := range strings.Fields(strings.ReplaceAll(groups.Value, ",", " ")) {
-			names.Content = append(names.Content, str(name))
-		}
-		e.set("groups", names)
-	}
-	var conditions []string
-	if code, ok := wholeExpression(groups.Value); ok && strings.Contains(code, "omit") {
-		conditions = append(conditions, enclose(code)+" != omit")
-	}
-	if code, ok := wholeExpression(c.text("append")); ok {
-		conditions = append(conditions, "not "+enclose(strings.ReplaceAll(code, "omit", "false"))+" | bool")
-	} else if c.truth(false, "append") {
-		return
-	}
-	if e.set("only_groups", word("true")); conditions != nil {
-		e.set("only_groups", str("{{ "+strings.Join(conditions, " and ")+" }}"))
-	}
-}
-
-func convertKey(c *conversion) {
-	if key := c.guess(c.main.text("key")); strings.HasPrefix(key, "http") || strings.Contains(key, "'url'") {
-		c.decide("settle takes no key from a URL, whose owner could add keys at any time: put the key into the project")
-	}
-}
-
-func convertKnownHost(c *conversion) {
-	if c.main.get("path") == nil {
-		c.main.set("user", str(cmp.Or(c.user, "root")))
-	} else {
-		c.checkPath("path")
 	}
 	c.user = ""
 }

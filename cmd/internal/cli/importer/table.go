@@ -8,7 +8,7 @@ import (
 
 const (
 	attributes = "owner group mode setype unsafe_writes- "
-	editing    = "path|dest|destfile|name validate backup owner* group* mode* unsafe_writes- "
+	editing    = "path|dest|destfile|name backup owner* group* mode* unsafe_writes- "
 	toPostgres = "login_host=localhost,127.0.0.1 login_user- login_password- login_unix_socket=/var/run/postgresql,/run/postgresql port|login_port "
 	toMySQL    = "login_host=localhost,127.0.0.1 login_user- login_password- login_unix_socket=/run/mysqld/mysqld.sock,/var/run/mysqld/mysqld.sock,/var/lib/mysql/mysql.sock check_implicit_admin- "
 )
@@ -37,7 +37,7 @@ func listFileModules() []module {
 		{names: "template", typ: "file", rule: convertTemplate, hasOwner: true, parameters: attributes + "dest>path src* force>replace backup validate follow=false trim_blocks=true lstrip_blocks=false"},
 		{
 			names: "get_url", typ: "file", rule: convertDownload, hasOwner: true, hasEnvironment: true,
-			parameters: attributes + "dest>path url>source checksum sha256sum* force* backup timeout- tmp_dest- validate_certs=true use_proxy=true",
+			parameters: attributes + "dest>path url>source checksum force- backup timeout- tmp_dest- validate_certs=true use_proxy=true",
 		},
 		{
 			names: "unarchive", typ: "archive", rule: convertArchive, hasOwner: true, hasEnvironment: true,
@@ -45,12 +45,12 @@ func listFileModules() []module {
 		},
 		{
 			names: "lineinfile", typ: "line", rule: convertLine, hasOwner: true, states: "present absent>absent",
-			parameters: editing + "line|value regexp|regex>match search_string* insertafter* insertbefore* create backrefs* firstmatch*",
+			parameters: editing + "validate line|value regexp|regex>match search_string* insertafter* insertbefore* create backrefs* firstmatch*",
 		},
-		{names: "replace", typ: "line", rule: convertReplace, hasOwner: true, parameters: editing + "regexp>match replace* encoding=utf-8"},
+		{names: "replace", typ: "line", rule: convertReplace, hasOwner: true, parameters: editing + "validate regexp>match replace* encoding=utf-8"},
 		{
 			names: "blockinfile", typ: "block", rule: convertBlock, hasOwner: true, states: "present absent>absent *",
-			parameters: editing + "content|block marker marker_begin=BEGIN marker_end=END insertafter* insertbefore* create",
+			parameters: editing + "validate content|block marker marker_begin=BEGIN marker_end=END insertafter* insertbefore* create",
 		},
 		{
 			names: "ini_file", typ: "line", rule: convertSetting, hasOwner: true, states: "present absent>absent",
@@ -194,6 +194,7 @@ var parameterAdvice = map[string]string{
 	"user password_lock":         "locked also ends logins with a key",
 	"postgresql_user priv":       "write grants of the postgres_database",
 	"unarchive mode":             "add a file with mode and recurse_mode",
+	"get_url sha256sum":          "write checksum: sha256:HEX",
 	"get_url headers":            "an archive has headers",
 	"cron env":                   "write a file in /etc/cron.d with the variable and its jobs, and remove these jobs from the crontab",
 	"replace after":              "let match find the whole line",

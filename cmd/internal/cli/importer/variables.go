@@ -129,7 +129,9 @@ func (c *conversion) readChanges() {
 		}
 		c.needs = append(c.needs, source)
 		for _, e := range source.entries { // a name with Jinja stands for the task, with all its items
-			references.Content = append(references.Content, literal(e.typ+"#"+e.name))
+			if !e.prepares {
+				references.Content = append(references.Content, literal(e.typ+"#"+e.name))
+			}
 		}
 	}
 	if c.when = slices.Delete(slices.Clone(c.when), at, at+1); len(references.Content) == 1 {
@@ -229,7 +231,7 @@ func (c *conversion) noteRead(name string) {
 func explainResult(name string, o origin) string {
 	read := fmt.Sprintf("it reads %s, the result of the task at %s: ", name, o.place())
 	switch {
-	case len(o.entries) > 0 && o.entries[0].typ == model.FactType:
+	case len(o.entries) > 0 && o.entries[0].typ == model.FactType && !o.entries[0].prepares:
 		return read + "only the type of a fact can read it, and it has only its exit code and its output: declare it here too, or test those"
 	case o.task.Module == "command" || o.task.Module == "shell":
 		return read + "if that command changes nothing, make it a fact with format: result; or give this resource the guard onlyif or unless"
@@ -257,7 +259,7 @@ func (c *conversion) define() {
 		names = c.listIncluded()
 	}
 	for _, name := range names {
-		isUnchanged := isFalse(c.Keyword("changed_when")) && c.has("exec") // the command says so itself
+		isUnchanged := isFalse(c.Keyword("changed_when")) && c.has("exec") && c.main.typ == "exec" // the command says so itself
 		o := origin{step: c.step, isChanged: c.Keyword("changed_when") != nil && !isUnchanged}
 		if c.main != nil && c.main.typ == model.FactType {
 			o.fact = c.main.name

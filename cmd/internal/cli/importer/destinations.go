@@ -1,0 +1,80 @@
+package importer
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
+	"github.com/settle-cm/settle/model"
+)
+
+// This file finds out whether the destination of a copy is a directory.
+
+// systemFolders returns directories that every machine has.
+func systemFolders() []string {
+	return strings.Fields(`/ /etc /opt /srv /var /home /root /tmp /run /mnt /usr/bin /usr/sbin /usr/local /usr/local/bin /usr/local/sbin /usr/local/etc
+		/usr/local/src /usr/share /usr/src /var/lib /var/log /var/tmp /var/cache /etc/default /etc/systemd/system /lib/systemd/system
+		/etc/cron.daily /etc/cron.hourly /etc/cron.weekly /etc/cron.monthly`)
+}
+
+// isFolder reports whether the project shows that a path is a directory.
+func (c *conversion) isFolder(text string) bool {
+	guessed := c.guess(text)
+	return c.folders[text] || strings.HasSuffix(guessed, "/") || strings.HasSuffix(guessed, ".d") || slices.Contains(systemFolders(), guessed)
+}
+
+// mayBeFolder reports whether only the host can tell if the destination of a source is a directory.
+// A name with a dot, a part of the source's name, and an entry of bin or of NAME.d are taken for files.
+func (c *conversion) mayBeFolder(dest, source string) bool {
+	parent, name := path.Split(c.guess(dest))
+	if strings.ContainsAny(name, ".{}") || strings.Contains(path.Base(c.guess(source)), name) {
+		return false
+	}
+	return !strings.HasSuffix(parent, ".d/") && !strings.HasSuffix(parent, "bin/")
+}
+
+// placeInFolder adds the name of a source to a path that is a directory, as Ansible does.
+func (c *conversion) placeInFolder(source string) {
+	dest := c.main.text("path")
+	isFolder := c.isFolder(dest)
+	if !isFolder && !c.mayBeFolder(dest, source) {
+		return
+	}
+	name := source[strings.LastIndexByte(source, '/')+1:]
+	if code, ok := toExpression(str(source)); playbook.IsTemplate(name) || strings.Contains(name, "}}") {
+		if !ok {
+			c.decide("its dest is a directory: add the name of the file to the path")
+		}
+		if m := output().FindAllStringSubmatchIndex(name, -1); len(m) == 1 && m[0][0] == 0 {
+			name = "{{ " + enclose(name[m[0][2]:m[0][3]]) + " | basename }}" + name[m[0][1]:]
+		} else {
+			name = "{{ " + code + " | basename }}"
+		}
+	}
+	if !isFolder && !c.variesByItem(source) {
+		c.askForFolder(dest, name)
+		return
+	}
+	if c.main.set("path", str(strings.TrimSuffix(dest, "/")+"/"+name)); strings.HasSuffix(dest, "/") && c.Module != "get_url" && !slices.Contains(systemFolders(), path.Clean(dest)) {
+		c.main.set("parents", word("true"))
+	}
+}
+
+// askForFolder lets a fact decide whether a name is added to the destination.
+func (c *conversion) askForFolder(dest, name string) {
+	if c.loop != nil {
+		c.decide("its dest may be a directory, and a fact cannot ask that in a loop: write the path of the file")
+	}
+	fact := c.prepare(model.FactType, "")
+	fact.name = strings.ReplaceAll(c.claim(model.FactType, "dest_is_directory"), " ", "_")
+	fact.set("command", str("test -d "+quote(dest)))
+	fact.set("format", str("result"))
+	c.main.set("path", str(dest+"{% if "+fact.name+".rc == 0 %}/"+name+"{% endif %}"))
+}
+
+// variesByItem reports whether a loop has several sources for one destination, which is then a directory.
+func (c *conversion) variesByItem(source string) bool {
+	readsItem := func(text string) bool { return slices.Contains(listNamesInText(text), c.loopVariable()) }
+	return readsItem(source) && !readsItem(c.main.text("path"))
+}

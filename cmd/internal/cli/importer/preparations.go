@@ -1,0 +1,77 @@
+package importer
+
+import (
+	"slices"
+	"strings"
+)
+
+// This file has the entries that come before the resource of a task, where a module does more than any property.
+
+// addBefore adds an entry before the resource of the task. Its name says what it is for.
+func (c *conversion) addBefore(typ, purpose string) *entry {
+	e := &entry{typ: typ, name: c.claim(typ, c.title()+" ("+purpose+")")}
+	c.entries = slices.Insert(c.entries, slices.Index(c.entries, c.main), e)
+	return e
+}
+
+// prepare is addBefore for an entry whose change notifies nobody.
+func (c *conversion) prepare(typ, purpose string) *entry {
+	e := c.addBefore(typ, purpose)
+	e.prepares = true
+	return e
+}
+
+// failIf fails the task where the module refuses and the resource would act. test holds the arguments of the program test.
+func (c *conversion) failIf(reason, test string) {
+	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may go on
+		for _, e := range c.entries {
+			e.set("unless", str("test "+test))
+		}
+	}
+	e := c.prepare("exec", "fails if "+reason)
+	e.set("command", str("false"))
+	e.set("onlyif", str("test "+test))
+	e.set("undo", str("skip"))
+}
+
+// isDeclared reports whether a path exists whenever the task runs: every machine has it, or an earlier task of the unit makes it.
+func (c *conversion) isDeclared(path string) bool {
+	if slices.Contains(systemFolders(), path) {
+		return true
+	}
+	isMaker := func(s *step) bool {
+		isNarrower := slices.ContainsFunc(s.task.When, func(condition string) bool { return !slices.Contains(c.When, condition) })
+		if isNarrower || s.task.Loop().Key != "" || s.task.IgnoreErrors != "" {
+			return false
+		}
+		return slices.ContainsFunc(s.entries, func(e *entry) bool {
+			return e.typ == "file" && e.text("path") == path && e.text("ensure") != "absent"
+		})
+	}
+	return slices.ContainsFunc(c.draft.steps, isMaker)
+}
+
+// parentOf returns the directory of a path, which may have Jinja.
+func parentOf(path string) string {
+	at := strings.LastIndexByte(path, '/')
+	if at >= 0 && !strings.ContainsAny(path[at:], "{}") {
+		return path[:max(at, 1)]
+	}
+	return filterText(path, "dirname")
+}
+
+// quoteComputed is quote for a path that may have statements of Jinja.
+func quoteComputed(path string) string {
+	if strings.Contains(path, "{%") {
+		return filterText(path, "quote")
+	}
+	return quote(path)
+}
+
+// filterText returns a template that passes a text, which may have Jinja, through a filter.
+func filterText(text, filter string) string {
+	if code, ok := toExpression(str(text)); ok {
+		return "{{ " + code + " | " + filter + " }}"
+	}
+	return "{% filter " + filter + " %}" + text + "{% endfilter %}"
+}

@@ -1,0 +1,88 @@
+package importer
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+)
+
+// The rows in testdata/import/table compare these modules with Ansible. A new parameter or state needs a row there.
+func TestEachConvertedParameterHasARow(t *testing.T) {
+	compared := "file copy template get_url unarchive lineinfile replace blockinfile ini_file user group authorized_key known_hosts command"
+	used := listUsedParameters(t)
+	for name := range strings.FieldsSeq(compared) {
+		m := findModule(name)
+		isUsed := func(parameter string) bool { return used[m.names+" "+parameter] }
+		for written := range strings.FieldsSeq(m.parameters) {
+			form := parameterForm().FindStringSubmatch(written)
+			if form[4] != "-" && !slices.ContainsFunc(strings.Split(form[1], "|"), isUsed) {
+				t.Errorf("no row has the parameter %s of %s", form[1], name)
+			}
+		}
+		for written := range strings.FieldsSeq(m.states) {
+			state, _, _ := strings.Cut(written, ">")
+			if state != "*" && state != "present" && !isUsed("state="+state) {
+				t.Errorf("no row has the state %s of %s", state, name)
+			}
+		}
+	}
+}
+
+// listUsedParameters returns "MODULES PARAMETER" and "MODULES state=STATE" for the tasks of all rows.
+func listUsedParameters(t *testing.T) map[string]bool {
+	t.Helper()
+	used := map[string]bool{}
+	paths, _ := filepath.Glob("../../../../testdata/import/table/*.yaml") // the pattern is well formed
+	for _, path := range paths {
+		data, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var rows []struct{ Task map[string]any }
+		if err := yaml.Unmarshal(data, &rows); err != nil {
+			t.Fatal(err)
+		}
+		for _, row := range rows {
+			for name, arguments := range row.Task {
+				names := findModule(name).names
+				pairs, _ := arguments.(map[string]any)
+				for parameter := range pairs {
+					used[names+" "+parameter] = true
+				}
+				if state, ok := pairs["state"].(string); ok {
+					used[names+" state="+state] = true
+				}
+			}
+		}
+	}
+	return used
+}
+
+// A row has one task without keywords. These rules read the tasks before it, its loop or its keywords.
+func TestRulesThatLookBeyondTheParameters(t *testing.T) {
+	const link = "file: {src: /srv/t, dest: /srv/l, state: link}"
+	for _, c := range []struct{ tasks, decision, want string }{
+		{tasks: "{group: {name: a}}, {user: {name: a}}", decision: "a group of its name exists"},
+		{tasks: "{group: {name: a}}, {user: {name: a, group: a}}", want: "group: a"},
+		{tasks: "{copy: {content: a, dest: /srv/t}}, {" + link + "}", want: "onlyif: test -e /srv/l -a ! -L /srv/l\n"},
+		{tasks: "{copy: {content: a, dest: /srv/t}, when: false}, {" + link + "}", want: "onlyif: test ! -e /srv/t -o"},
+		{tasks: "{" + link + ", ignore_errors: true}", want: "unless: test ! -e /srv/t -o"},
+		{tasks: "{name: l, " + link + ", register: r}, {command: a, when: r is changed}", want: "subscribe: file#l\n"},
+		{tasks: `{copy: {src: "{{ item }}", dest: /srv/sites}, loop: [a.conf]}`, want: "path: /srv/sites/{{ item | basename }}\n"},
+		{tasks: "{copy: {src: a.conf, dest: /srv/sites}, loop: [1]}", decision: "may be a directory"},
+	} {
+		t.Run(c.tasks, func(t *testing.T) {
+			p := convertPlay(t, "tasks: ["+c.tasks+"]", files{"files/a.conf": "a"})
+			if checkDecision(t, p, c.decision) {
+				return
+			}
+			if text := p.render(p.byUnit[p.site.Plays[0]], false); !strings.Contains(text, c.want) {
+				t.Errorf("want %q in:\n%s", c.want, text)
+			}
+		})
+	}
+}
