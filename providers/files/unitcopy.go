@@ -20,7 +20,7 @@ func isUnitName(name string) bool { return units.Suffix(name) != "" }
 func nameCopyDirectory(base string) string { return base + ".copy" }
 
 // checkCopy runs a check on a copy of the new file under its final name, because systemd-analyze
-// takes the kind of a unit from the name. The copy is in a private directory, which lies
+// takes the kind of a unit from the name. The copy is in a directory of its own, which lies
 // beside the file so that the next run finds it after a kill.
 func (p *parent) checkCopy(made *newEntry, base string, check func(path string) error) error {
 	name := nameCopyDirectory(base)
@@ -29,10 +29,11 @@ func (p *parent) checkCopy(made *newEntry, base string, check func(path string) 
 		return err
 	}
 	defer dir.close()
-	private := &parent{fd: dir.hold, path: p.join(temporary(name))}
-	err = private.writeCopy(made, base)
+	own := &parent{fd: dir.hold, path: p.join(temporary(name))}
+	err = own.writeCopy(made, base)
 	if err == nil {
-		err = private.checkReady(base, check)
+		_ = unix.Fchmod(dir.hold, 0o711) // a check may change to a user whom the file's mode lets read
+		err = own.checkReady(base, check)
 	}
 	if left := p.removeAll(temporary(name)); err == nil {
 		return left
