@@ -11,6 +11,7 @@ import (
 func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 	for _, row := range []struct{ line, want string }{
 		{"converge", `unknown command converge; did you mean "settle apply"?`},
+		{"rollback", `unknown command rollback; did you mean "settle undo"?`},
 		{"noop --help", `unknown command noop; did you mean "settle plan"?`},
 		{"site.yaml", `unknown command site.yaml; did you mean "settle apply site.yaml"?`},
 		{"sub/site.yml --only x#y", `unknown command sub/site.yml; did you mean "settle apply sub/site.yml"?`},

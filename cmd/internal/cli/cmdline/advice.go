@@ -23,6 +23,7 @@ var CommandReplacements = map[string]string{
 	"log": "history", "logs": "history", "runs": "history", "pending": "owed", "debts": "owed",
 	"new": "init", "create": "init", "ls": "list", "doc": "explain", "docs": "explain", "describe": "explain",
 	"clear": "forget", "reset": "forget", "disable": "pause", "enable": "resume", "unpause": "resume",
+	"rollback": "undo",
 }
 
 // FlagReplacements maps flags of other tools to settle's flags and commands.
