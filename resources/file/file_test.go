@@ -138,7 +138,7 @@ func TestPlanNamesAndApplyMakesEveryDifference(t *testing.T) {
 		{"two names", `mode: "0644"`, `would_run: mode 0600 → 0644 (DIR/path has other names (hard links): they keep what they have)`, "0644 old\n"},
 		{"two names", `content: x`, `would_run: content differs (DIR/path has other names (hard links): they keep what they have)`, "0600 x"},
 		{"dir", `ensure: directory, mode: "0755"`, `would_run: mode 0700 → 0755`, "0755/"},
-		{"dir", `content: x`, `failed: DIR/path is a directory: ` + noForce + ` replaces it with all that is in it`, "0700/"},
+		{"dir", `content: x`, `failed: DIR/path is a directory: to put something into it, add a name to the path; ` + noForce + ` replaces it with all that is in it`, "0700/"},
 		{"dir", `content: x, force: true`, `would_run: removes DIR/path (a directory with 1 entry below it); a directory → a file`, "0644 x"},
 		{"dir", `ensure: absent`, `failed: DIR/path is a directory: ` + noForce + ` removes it with all that is in it`, "0700/"},
 		{"dir", `ensure: absent, force: true`, `would_run: removes DIR/path (a directory with 1 entry below it); a directory is there`, ""},
