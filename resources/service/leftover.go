@@ -178,7 +178,7 @@ func (m *machine) halt(ctx context.Context, unit string, record func(ports []str
 	if err := record(nil); err != nil {
 		return err
 	}
-	err = r.changeState(ctx, step{verb: "stop", unit: r.unit}, 0)
+	err = r.changeState(ctx, step{verb: "stop", unit: r.unit}, units.Unit{})
 	for port := range m.Ports() {
 		delete(ports, port)
 	}
@@ -198,7 +198,7 @@ func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (s
 	if err != nil || runs {
 		return false, err
 	}
-	err = r.changeState(ctx, step{verb: "start", unit: r.unit}, 0)
+	err = r.changeState(ctx, step{verb: "start", unit: r.unit}, units.Unit{})
 	return err == nil, err
 }
 

@@ -82,6 +82,7 @@ func (m Manager) addFaults(ctx context.Context, services []questioned, faults ma
 		}
 		u := list[i]
 		if why := s.explainFault(ctx, m, u); why != nil {
+			s.blamePart(why)
 			faults[s.id] = fmt.Errorf("%s: %w; see %s", u.Name, why, s.About().Command)
 		}
 		if s.mustBeEnabled && (u.File == "disabled" || u.File == "masked") {

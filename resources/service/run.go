@@ -112,7 +112,7 @@ func (r *run) reach(ctx context.Context, u units.Unit, refreshed bool) (verb str
 		case "start", "restart", "reload", "stop", "watch":
 			verb = s.verb
 			if err = r.loadBeforeStop(ctx, s, u); err == nil {
-				err = r.changeState(ctx, s, u.Restarts)
+				err = r.changeState(ctx, s, u)
 			}
 		default:
 			err = r.changeLinks(ctx, s)
@@ -142,8 +142,8 @@ func (r *run) changeLinks(ctx context.Context, s step) error {
 }
 
 // changeState starts, stops, restarts or reloads the unit, and watches one that shall run.
-// restarts is how often the manager had restarted it before.
-func (r *run) changeState(ctx context.Context, s step, restarts int) error {
+func (r *run) changeState(ctx context.Context, s step, before units.Unit) error {
+	restarts := before.Restarts
 	if s.verb == "watch" {
 		return r.watch(ctx, s.verb, restarts)
 	}
@@ -154,7 +154,9 @@ func (r *run) changeState(ctx context.Context, s step, restarts int) error {
 		if err != nil {
 			return err
 		}
-		_, _ = r.manager.Do(ctx, r.stage, timeout, "reset-failed", s.unit)
+		for _, unit := range append(strings.Fields(before.Parts), s.unit) {
+			_, _ = r.manager.Do(ctx, r.stage, timeout, "reset-failed", unit)
+		}
 		restarts = 0
 	}
 	_, err := r.do(ctx, s)

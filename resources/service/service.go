@@ -11,6 +11,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -65,6 +66,8 @@ type service struct {
 	isLinkless bool
 	// formerParts are its parts before the first try of a refresh. A further try finds them failed already.
 	formerParts []units.Unit
+	// blamed is the part by which it has failed, or nil.
+	blamed atomic.Pointer[partError]
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -89,11 +92,14 @@ func (m *machine) declare(s *service, b *model.Body) {
 }
 
 // About describes the resource without asking the service manager. The command is what a
-// person runs to look at the unit.
+// person runs to look at the unit, or at the part by which it has failed.
 func (s *service) About() model.About {
 	about := model.About{Command: "systemctl status " + s.unit, Waits: true, Watches: s.steady > 0 && s.ensure != "stopped"}
 	if m, d, err := s.manager(); err == nil && m.Name == "openrc" {
 		about.Command = "rc-service " + d.unit + " status"
+	}
+	if failed := s.blamed.Load(); failed != nil {
+		about.Command = "systemctl status " + failed.part.ID
 	}
 	return about
 }
@@ -249,6 +255,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if failure == nil && err == nil {
 		failure = cmp.Or(r.verify(after), r.verifyParts(ctx, verb, s.formerParts, after))
 	}
+	s.blamePart(failure)
 	s.tellOfSockets(m, after, &effect.Notes, &effect.Warnings)
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)

@@ -46,9 +46,12 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 // readSign judges sshd together with its socket: while that listens, logins work although sshd is idle.
 // That also applies with ensure: any. An idle sshd is down when its socket has failed.
 func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
+	if u.Parts != "" && u.IsRunning() {
+		return judgeParts(s.ref.String(), m.showParts(ctx, u)), s.ensure == "running"
+	}
 	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
 	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}
-	sign.IsFinal = u.Sub == "failed" && !u.IsTriggered // systemd has given up, so waiting only prolongs the outage
+	sign.IsFinal = hasGivenUp(u) // waiting only prolongs the outage
 	if u.IsRunning() && u.Up > 0 {
 		sign.Started = time.Now().Add(-u.Up)
 	}
@@ -67,8 +70,12 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 		}
 	}
 	isOneshot := u.IsOneshot && u.Load == "loaded" // systemd also gives that type to a unit that has lost its ExecStart
-	return sign, s.ensure == "running" && !isOneshot
+	standsForParts := u.Parts != "" && !u.Transient
+	return sign, s.ensure == "running" && (!isOneshot || standsForParts)
 }
+
+// hasGivenUp reports whether a unit has failed, and systemd will not start it again.
+func hasGivenUp(u units.Unit) bool { return u.Sub == "failed" && !u.IsTriggered }
 
 // explainDown returns why a unit does not do its job, nil when it does.
 func explainDown(u units.Unit) error {

@@ -2,7 +2,10 @@
 
 package service_test
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // The units are built as PostgreSQL's are. The oneshot wants one of its parts, and a unit that is no part.
 func (h *host) testParts() {
@@ -27,18 +30,48 @@ systemctl daemon-reload; ! systemctl start piece@manual`)
 
 	h.sh("systemctl kill -s KILL piece@main")
 	h.await("systemctl -q is-failed piece@main")
-	expect("check", "good", 1, part)
+	expect("check", "good", 1, part+" (signal, status 9); see systemctl status piece@main.service")
 	expect("apply --strict --detailed-exitcode", "good", 0, part)
 	expect("apply", "wrong", 0, part) // it did not run before this refresh
 	expect("apply", "good", 0, noPart)
 	expect("apply", "wrong", 1, "restart: "+part)
 	expect("apply", "good", 0, noPart)
 
+	h.testUndoOfParts()
+
 	defer h.logCalls()()
-	h.converges("stay: {steady: 0}")
+	const plain = "name: plain\nresources: [service: [stay: {steady: 0}]]\n" // under its own name, it has no leftovers to ask about
+	h.says("apply", plain, 0)
 	h.sh("rm /root/calls")
-	h.settle("apply", "stay: {steady: 0}")
+	h.says("apply", plain, 0)
 	if calls := h.sh("cat /root/calls"); calls != "show" {
 		h.t.Errorf("for a oneshot without parts, systemctl was called for\n%s", calls)
 	}
+}
+
+func (h *host) testUndoOfParts() {
+	manifest := func(name, refresh string) string {
+		return fmt.Sprintf(`edition: 3
+name: group-%[1]s
+resources:
+  - file: [/root/member.%[1]s: {content: wrong, notify: service#group}]
+  - service: [group: {unit: group@%[1]s, refresh: %[2]s}]
+`, name, refresh)
+	}
+	// Only a part that has been up for ten seconds is judged. These have started with the machine.
+	h.await("test $(ps -o etimes= -p $(systemctl show --value -p MainPID member@restart)) -gt 11")
+	for _, refresh := range []string{"restart", "reload"} {
+		part := "member@" + refresh + ".service"
+		h.says("apply", manifest(refresh, refresh), 1, refresh+": its part "+part+" failed", "systemctl status "+part, "service#group passes again")
+		h.expect(part, "ActiveState", "active")
+		h.says("apply", manifest(refresh, refresh), 1, "would repeat a change that was undone")
+	}
+
+	h.sh(`printf '[Unit]\nPartOf=group@pair.service\n[Service]\nExecStart=/bin/false\n' >/etc/systemd/system/dud.service
+systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; systemctl kill -s KILL member@down`)
+	h.await("systemctl -q is-failed dud && systemctl -q is-failed member@down")
+	h.says("apply", manifest("pair", "restart"), 1, "service#group passes again")
+	h.expect("member@pair", "ActiveState", "active")
+	h.says("apply", manifest("down", "restart"), 0, "set unit: member@down.service if settle should start it")
+	h.sh("grep -q wrong /root/member.down")
 }

@@ -114,8 +114,27 @@ unit /etc/systemd/system/elder.service <<'U'
 ExecStart=/bin/sleep 1000
 ExecReload=/bin/grep -q good /root/elder
 U
+unit /etc/systemd/system/group@.service <<'U'
+[Unit]
+Wants=member@%i.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/true
+ExecReload=/bin/true
+U
+unit /etc/systemd/system/member@.service <<'U'
+[Unit]
+PartOf=group@%i.service
+ReloadPropagatedFrom=group@%i.service
+Before=group@%i.service
+[Service]
+ExecStartPre=/bin/sh -c '! grep -s wrong /root/member.%i'
+ExecStart=/bin/sleep 1000
+ExecReload=/bin/sh -c 'while grep -s wrong /root/member.%i && kill -9 $MAINPID; do sleep 0.01; done'
+U
 systemctl daemon-reload
-systemctl start elder
+systemctl start elder group@restart group@reload group@pair group@down
 `
 
 // host is a machine with settle and the units in it.

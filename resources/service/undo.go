@@ -152,10 +152,23 @@ func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Reason: "it did not run before"}, s.err
 	}
 	s.machine.query.forget()
+	if s.part == model.PartRefresh && s.needsRestart(ctx, ask) {
+		s.refresh = "restart"
+	}
 	d, err := s.service.Check(ctx, ask)
 	d.Traces, d.LastState = nil, ""
 	if d.Act && s.part == kit.PartDaemon { // the step has the id of its package, whose creation reads "installed"
 		d.Action, d.Reason, d.Causes = model.ActionChange, s.unit+" ran before", nil
 	}
 	return d, err
+}
+
+// needsRestart reports whether the unit stands for a unit that has failed, which a reload would not start.
+func (s undoStep) needsRestart(ctx context.Context, ask model.Ask) bool {
+	m, _, err := s.manager()
+	if err != nil {
+		return false
+	}
+	u, err := s.machine.query.look(ctx, m, &s.declaration, ask.Moment())
+	return err == nil && len(m.listFailedParts(ctx, u)) > 0
 }
