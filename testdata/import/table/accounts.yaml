@@ -93,10 +93,8 @@
   before: *account
   targets: {different: keys 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl old\n'}
   silent: true
-  comment: the comment of a key that is there
-  apart: (ana|old)\\n
 - name: key with a handler and no comment
-  task: {authorized_key: {user: NAME, key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl ana}}
+  task: {authorized_key: {user: NAME, key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl}}
   decision: only the comment
 - name: key in an open file
   task: {authorized_key: {user: NAME, key: ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl ana}}

@@ -139,7 +139,7 @@
   task: {ini_file: {path: DIR/d/f, section: s, option: b, value: 2}}
   targets: {missing: "", different: "mkdir d; put d/f '[r]\\na = 1\\n'"}
   comment: empty line
-  apart: \\n
+  apart: (\\n)*\[s\]
 - name: setting with attributes
   task: {ini_file: {path: DIR/f, section: s, option: b, value: 2, no_extra_spaces: true, create: false, owner: daemon, group: adm, mode: "0640", backup: true}}
   targets: {missing: "", right: "put f '[s]\\nb=2\\n' 640 daemon:adm", different: "put f '[s]\\nb=1\\n'"}

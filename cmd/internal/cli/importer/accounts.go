@@ -77,7 +77,8 @@ func (c *conversion) convertGroups(groups *yaml.Node) {
 	} else if c.truth(false, "append") {
 		return
 	}
-	if e.set("only_groups", word("true")); conditions != nil {
+	e.set("only_groups", word("true"))
+	if conditions != nil {
 		e.set("only_groups", str("{{ "+strings.Join(conditions, " and ")+" }}"))
 	}
 }
@@ -86,6 +87,7 @@ func convertKey(c *conversion) {
 	if key := c.guess(c.main.text("key")); strings.HasPrefix(key, "http") || strings.Contains(key, "'url'") {
 		c.decide("settle takes no key from a URL, whose owner could add keys at any time: put the key into the project")
 	}
+	c.takeComment()
 	switch {
 	case c.main.get("path") != nil:
 		c.decide("Ansible gives the file and its directory to the user, with the modes 0600 and 0700: write an authorized_key with path, and a file for each mode that is meant")
@@ -94,6 +96,18 @@ func convertKey(c *conversion) {
 		c.decide("Ansible also notifies its handler when only the comment of the key differs: write an authorized_key, with comment if that is meant")
 	default:
 		c.addRemark("An authorized_key keeps the modes of an existing .ssh and its file, and without comment, the comment of a key that is there. Ansible set them.")
+	}
+}
+
+// commentedKey matches one key without options and without Jinja. Its group is the comment.
+var commentedKey = model.Pattern(`^(?:ssh|ecdsa|sk)-[\w@.-]+ +[\w+/=]+ +([^{\s][^{\n]*)\n?$`)
+
+// takeComment declares the comment in the text of a key, because Ansible replaces another one.
+func (c *conversion) takeComment() {
+	e := c.main
+	m := commentedKey().FindStringSubmatch(e.text("key"))
+	if m != nil && e.get("comment") == nil && e.text("ensure") != "absent" {
+		e.set("comment", str(strings.Join(strings.Fields(m[1]), " ")))
 	}
 }
 

@@ -107,14 +107,7 @@ func (c *conversion) finishArchive(source string) {
 
 // handOverDirectory gives the directory the owner of the archive. With strip, Ansible takes it for the top directory of the archive.
 func (c *conversion) handOverDirectory() {
-	e := c.prepare("file", "directory")
-	e.set("path", c.main.get("extract_parent"))
-	e.set("ensure", str("directory"))
-	for _, property := range []string{"owner", "group"} {
-		if n := c.main.get(property); n != nil {
-			e.set(property, n)
-		}
-	}
+	e := c.prepareFolder(c.main.text("extract_parent"))
 	if creates := c.main.text("creates"); creates != "" {
 		e.set("unless", str("test -e "+quote(creates)))
 	}

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -24,14 +25,17 @@ func (c *conversion) isFolder(text string) bool {
 	return c.folders[text] || strings.HasSuffix(guessed, "/") || strings.HasSuffix(guessed, ".d") || slices.Contains(systemFolders(), guessed)
 }
 
+// holdsFiles matches the directories whose entries are files, whatever they are called.
+var holdsFiles = model.Pattern(`(\.d|bin|/sites-available|/sites-enabled|^/etc/default)/$`)
+
 // mayBeFolder reports whether only the host can tell if the destination of a source is a directory.
-// A name with a dot, a part of the source's name, and an entry of bin or of NAME.d are taken for files.
+// A name with a dot, a part of the source's name, and an entry of holdsFiles are taken for files.
 func (c *conversion) mayBeFolder(dest, source string) bool {
 	parent, name := path.Split(c.guess(dest))
 	if strings.ContainsAny(name, ".{}") || strings.Contains(path.Base(c.guess(source)), name) {
 		return false
 	}
-	return !strings.HasSuffix(parent, ".d/") && !strings.HasSuffix(parent, "bin/")
+	return !holdsFiles().MatchString(parent)
 }
 
 // placeInFolder adds the name of a source to a path that is a directory, as Ansible does.
@@ -56,8 +60,23 @@ func (c *conversion) placeInFolder(source string) {
 		c.askForFolder(dest, name)
 		return
 	}
-	if c.main.set("path", str(strings.TrimSuffix(dest, "/")+"/"+name)); strings.HasSuffix(dest, "/") && c.Module != "get_url" && !slices.Contains(systemFolders(), path.Clean(dest)) {
+	dir := strings.TrimSuffix(dest, "/")
+	c.main.set("path", str(dir+"/"+name))
+	if strings.HasSuffix(c.guess(dest), "/") && c.Module != "get_url" {
+		c.addFolder(cmp.Or(dir, "/"))
+	}
+}
+
+// addFolder makes a destination that ends with a slash. Ansible gives the new directories the owner and the group of the file.
+func (c *conversion) addFolder(dir string) {
+	switch {
+	case c.isDeclared(dir):
+	case c.main.isRoots():
 		c.main.set("parents", word("true"))
+	default:
+		e := c.prepareFolder(dir)
+		e.set("same_parents", word("true"))
+		e.set("unless", str("test -d "+quoteComputed(dir)))
 	}
 }
 

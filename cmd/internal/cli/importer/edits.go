@@ -32,7 +32,7 @@ func (c *conversion) finishEdit() {
 // addParent adds the directory of a file that an edit may create.
 func (c *conversion) addParent() {
 	parent := parentOf(c.main.text("path"))
-	if c.isDeclared(parent) {
+	if c.isDeclared(parent) || c.isDeclared(c.main.text("path")) {
 		return
 	}
 	e := c.prepare("file", "directory")
@@ -56,7 +56,8 @@ func (c *conversion) placeEdit() {
 	case after == "BOF" || before == "BOF":
 		e.set("insert_before", str("^"))
 	case before != "" && before != "EOF":
-		if e.set("insert_before", str(before)); !isFirst {
+		e.set("insert_before", str(before))
+		if !isFirst {
 			c.decide("Ansible inserts before the last line that matches, and settle before the first: if only one line matches, write insert_before")
 		}
 	case after != "" && after != "EOF" && isFirst:

@@ -53,6 +53,7 @@ func convertFile(c *conversion) {
 		c.decide("with follow: false it changes a link itself, and settle changes its target: write a file, with ensure: link if a link is meant")
 	case state == "file":
 		c.failIf("the file is missing", "! -f "+quote(e.text("path")))
+	case state == "" && c.isDeclared(e.text("path")):
 	case state == "":
 		c.failIf("the path is missing", "! -e "+quote(e.text("path")))
 	case keepsTimes:
@@ -134,6 +135,8 @@ func (c *conversion) locateTarget() string {
 	switch guessed := c.guess(target); {
 	case strings.HasPrefix(guessed, "/"), rolePath().MatchString(guessed), c.isDeclared(target):
 		return target
+	case strings.HasPrefix(guessed, "~"):
+		c.decide("its src begins with ~: write the absolute path")
 	case !strings.HasPrefix(guessed, "{"):
 		return parent + "/" + target
 	}
@@ -294,10 +297,14 @@ func (c *conversion) copyTree(source string) {
 	e.set("path", str(dest))
 	e.set("recurse", word("true"))
 	e.set("parents", word("true"))
-	isRoots := func(property string) bool { return cmp.Or(e.text(property), "root") == "root" }
-	if !isRoots("owner") || !isRoots("group") || e.get("mode") != nil || dest == "/" {
+	if !e.isRoots() || e.get("mode") != nil || dest == "/" {
 		c.decide("it copies a directory with an owner or a mode, which Ansible gives only to some of its entries: write a file with source and recurse, and look at its plan")
 	}
+}
+
+// isRoots reports whether an entry names no other owner and group than root.
+func (e *entry) isRoots() bool {
+	return cmp.Or(e.text("owner"), "root") == "root" && cmp.Or(e.text("group"), "root") == "root"
 }
 
 // sortProperties moves some properties to the front.

@@ -21,6 +21,19 @@ func (c *conversion) prepare(typ, purpose string) *entry {
 	return e
 }
 
+// prepareFolder adds a directory with the owner and the group of the task's resource.
+func (c *conversion) prepareFolder(path string) *entry {
+	e := c.prepare("file", "directory")
+	e.set("path", str(path))
+	e.set("ensure", str("directory"))
+	for _, property := range []string{"owner", "group"} {
+		if n := c.main.get(property); n != nil {
+			e.set(property, n)
+		}
+	}
+	return e
+}
+
 // failIf fails the task where the module refuses and the resource would act. test holds the arguments of the program test.
 func (c *conversion) failIf(reason, test string) {
 	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may go on
@@ -45,7 +58,8 @@ func (c *conversion) isDeclared(path string) bool {
 			return false
 		}
 		return slices.ContainsFunc(s.entries, func(e *entry) bool {
-			return e.typ == "file" && e.text("path") == path && e.text("ensure") != "absent"
+			mayBeMissing := e.text("ensure") == "absent" || e.get("onlyif") != nil
+			return e.typ == "file" && e.text("path") == path && !mayBeMissing
 		})
 	}
 	return slices.ContainsFunc(c.draft.steps, isMaker)

@@ -74,6 +74,11 @@ func TestRulesThatLookBeyondTheParameters(t *testing.T) {
 		{tasks: "{name: l, " + link + ", register: r}, {command: a, when: r is changed}", want: "subscribe: file#l\n"},
 		{tasks: `{copy: {src: "{{ item }}", dest: /srv/sites}, loop: [a.conf]}`, want: "path: /srv/sites/{{ item | basename }}\n"},
 		{tasks: "{copy: {src: a.conf, dest: /srv/sites}, loop: [1]}", decision: "may be a directory"},
+		{tasks: "{copy: {src: a.conf, dest: /etc/nginx/sites-available/default}}", want: "path: /etc/nginx/sites-available/default\n"},
+		{tasks: "{copy: {src: a.conf, dest: /srv/d/, owner: bin}}", want: "ensure: directory\n          owner: bin\n          same_parents: true\n          unless: test -d /srv/d\n"},
+		{tasks: `{set_fact: {d: /srv/d/}}, {copy: {src: a.conf, dest: "{{ d }}"}}`, want: "parents: true\n"},
+		{tasks: "{file: {src: ~/t, dest: /srv/l, state: link}}", decision: "src begins with ~"},
+		{tasks: "{lineinfile: {path: /srv/t, line: a, state: absent, owner: bin}}, {file: {path: /srv/t, group: bin}}", want: "onlyif: test ! -e /srv/t\n"},
 	} {
 		t.Run(c.tasks, func(t *testing.T) {
 			p := convertPlay(t, "tasks: ["+c.tasks+"]", files{"files/a.conf": "a"})
@@ -82,6 +87,23 @@ func TestRulesThatLookBeyondTheParameters(t *testing.T) {
 			}
 			if text := p.render(p.byUnit[p.site.Plays[0]], false); !strings.Contains(text, c.want) {
 				t.Errorf("want %q in:\n%s", c.want, text)
+			}
+		})
+	}
+}
+
+func TestADeclaredPathNeedsNoPreparation(t *testing.T) {
+	for _, task := range []string{
+		"file: {path: /srv/d/f, owner: bin}",
+		"lineinfile: {path: /srv/d/f, line: a, create: true}",
+		"copy: {src: a.conf, dest: /srv/e/, owner: bin}",
+	} {
+		t.Run(task, func(t *testing.T) {
+			const makers = "{copy: {content: a, dest: /srv/d/f}}, {file: {path: /srv/e, state: directory}}"
+			p := convertPlay(t, "tasks: ["+makers+", {"+task+"}]", files{"files/a.conf": "a"})
+			checkDecision(t, p, "")
+			if entries := p.drafts[0].steps[2].entries; len(entries) != 1 {
+				t.Errorf("want one entry, got:\n%s", p.render(p.drafts[0], false))
 			}
 		})
 	}
