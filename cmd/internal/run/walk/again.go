@@ -76,55 +76,89 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	return d
 }
 
-// walkAgain goes through the manifest once more, if a removal has made a resource due. A part of the manifest would
-// not do: a later resource may have to mend the result of that resource.
+// walkAgain goes through the manifest once more, if a removal or an overtaken package has made a resource due.
+// That resource alone would not do: a later one may have to mend its result.
 func (w *Walk) walkAgain(ctx context.Context) error {
-	if len(w.removals) == 0 || w.hasStopped(ctx) {
+	if w.hasStopped(ctx) {
 		return nil
 	}
 	if w.isPlan {
 		w.announceGuards()
+		w.doubtOvertakers(ctx)
 		return nil
 	}
+	if w.repeatsForRemovals(ctx) {
+		return w.repeat(ctx, 0)
+	}
+	return w.repeatForPackages(ctx)
+}
+
+// repeatsForRemovals reports whether a removal has made a resource due, and nothing forbids a second walk.
+func (w *Walk) repeatsForRemovals(ctx context.Context) bool {
 	w.askGuards(ctx, false)
 	due := w.listIDs(func(n int) bool { return w.guards.due[n] })
 	if len(due) == 0 {
-		return nil
+		return false
 	}
 	madeDue := "a removal has made " + model.ListPaths(due) + " due, "
-	if slices.ContainsFunc(w.progress.results, (*model.Result).Blocks) {
+	if w.hasBlockingResult() {
 		w.noteRun(madeDue+"which the next apply runs", "")
-		return nil
+		return false
 	}
 	if w.run.HasSavedPlan {
 		w.noteRun(madeDue+"which the plan did not show", "apply once more")
-		return nil
+		return false
 	}
 	if fact := w.run.Project.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
 		w.noteRun(madeDue+"and "+fact+" has to be read again for that", "apply once more")
-		return nil
+		return false
 	}
-	return w.repeat(ctx)
+	return true
 }
 
 // hasStopped reports whether the walk was ended by a signal, an error or fail_fast.
 func (w *Walk) hasStopped(ctx context.Context) bool {
-	if ctx.Err() != nil || slices.Contains(w.progress.results, nil) {
+	if ctx.Err() != nil || w.hasDecision(func(o *model.Result) bool { return o.Status == model.NotReached }) {
 		return true
 	}
-	endsRun := func(o *model.Result) bool { return hasFailed(o) && !o.Ignored }
-	return w.opts.Engine.FailFast && slices.ContainsFunc(w.progress.results, endsRun)
+	return w.opts.Engine.FailFast && w.hasDecision(func(o *model.Result) bool { return hasFailed(o) && !o.Ignored })
 }
 
-// repeat walks the declared resources and the purges a second time. What has left the manifest is dealt with.
+func (w *Walk) hasBlockingResult() bool { return w.hasDecision((*model.Result).Blocks) }
+
+func (w *Walk) hasDecision(matches func(*model.Result) bool) bool {
+	for n := range w.Decisions {
+		if matches(&w.Decisions[n]) {
+			return true
+		}
+	}
+	return false
+}
+
+// markRepeated marks the declared resources from first on, and those that depend on them.
+func (w *Walk) markRepeated(first int) []bool {
+	marked := make([]bool, len(w.Decisions))
+	for _, n := range w.Schedule.Manifest.Order {
+		follows := slices.ContainsFunc(w.node(n).Upstream, func(e model.Edge) bool { return marked[e.On] })
+		marked[n] = n < len(w.declared) && (n >= first || follows)
+	}
+	return marked
+}
+
+// repeat walks the resources of markRepeated and their purges a second time. What has left the manifest is dealt with.
 // The manifest, its values and its templates are not read again, even if the first walk has changed them.
-func (w *Walk) repeat(ctx context.Context) error {
+func (w *Walk) repeat(ctx context.Context, first int) error {
 	done := w.listEnded()
+	isRepeated := w.markRepeated(first)
 	for n := range w.declared {
-		delete(done, w.declared[n].ID())
+		id := w.declared[n].ID()
+		delete(done, id)
+		if !isRepeated[n] {
+			done[id] = model.Result{ID: id, Status: model.Stable, Acted: w.Decisions[n].Acted}
+		}
 	}
 	for _, r := range w.removals {
-		if r.isPurge() {
+		if r.isPurge() && isRepeated[r.scheduled.Dir] {
 			delete(done, r.resource.ID())
 		}
 		r.early = nil
@@ -137,7 +171,7 @@ func (w *Walk) repeat(ctx context.Context) error {
 	opts.Watch = engine.Watch{Output: second.shown.Output, Finished: second.finish}
 	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)
 	for n := range results {
-		if results[n].Status == model.NotReached && !w.Decisions[n].Acted {
+		if results[n].Status == model.NotReached && !w.Decisions[n].Acted && !second.isMerged[n] {
 			second.finish(n, &results[n])
 		}
 	}
@@ -185,7 +219,7 @@ func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 func (s *secondWalk) noteSkipped(t *engine.Task) {
 	for _, e := range t.Resource.Upstream {
 		if on := &s.walk.Decisions[e.On]; s.isMerged[e.On] && on.Status == model.Changed {
-			s.walk.alertRun(on.ID+" has acted after a removal, and "+t.ID+", which requires it, has not run a second time",
+			s.walk.alertRun(on.ID+" has acted in a second pass, and "+t.ID+", which requires it, has not run a second time",
 				"apply once more if it has to; with subscribe it follows each change")
 			return
 		}
@@ -204,6 +238,9 @@ func (s *secondWalk) finish(n int, o *model.Result) {
 
 // announceGuards tells a plan which guards the apply asks again.
 func (w *Walk) announceGuards() {
+	if len(w.removals) == 0 {
+		return
+	}
 	precedesRemoval := map[int]bool{}
 	isRemovalAhead := false
 	for _, n := range slices.Backward(w.Schedule.Manifest.Order) {

@@ -30,7 +30,7 @@
 //	When does a removed object come back in the same run?            putback.go
 //	When is a departing daemon stopped for its successor?            handover.go
 //	When does a purge act before its turn, for a failed check?       early.go
-//	When is the manifest walked a second time?                       again.go
+//	When is the manifest walked a second time?                       again.go, overtakers.go
 //	What is asked after the last change?                             look.go, review.go
 //	How is a resource asked out of its turn?                         probe.go
 //	What does a plan leave open, and what does a saved plan allow?   unsure.go, savedplan.go

@@ -62,6 +62,7 @@ type declared struct {
 	errorAfter   string // checkError occurs only when this resource has acted
 	isStopped    bool   // by its onlyif
 	stoppedWhile string // its guard stops it while this is there
+	stoppedUntil string // its guard stops it until this resource has acted
 	isAllowed    bool   // it has a guard that always passes
 	fails        bool
 	failsWhile   string       // it fails while this is there
@@ -78,7 +79,16 @@ func (d *declared) About() model.About {
 	return about
 }
 
-func (d *declared) hasGuard() bool { return d.isStopped || d.isAllowed || d.stoppedWhile != "" }
+func (d *declared) hasGuard() bool {
+	return d.isStopped || d.isAllowed || d.stoppedWhile+d.stoppedUntil != ""
+}
+
+func (d *declared) isStoppedNow() bool {
+	if d.stoppedUntil != "" {
+		return !d.m.isDone[d.stoppedUntil]
+	}
+	return d.isStopped || (d.stoppedWhile != "" && d.m.isThere(d.stoppedWhile))
+}
 
 func (d *declared) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	d.m.asks[d.id] = append(d.m.asks[d.id], ask)
@@ -89,7 +99,7 @@ func (d *declared) Check(_ context.Context, ask model.Ask) (model.Decision, erro
 	if d.hasGuard() {
 		decision.Guards, decision.Read = []model.GuardResult{{Property: "onlyif"}}, []string{"onlyif"}
 	}
-	if d.isStopped || (d.stoppedWhile != "" && d.m.isThere(d.stoppedWhile)) {
+	if d.isStoppedNow() {
 		decision.Causes = []model.Cause{{Kind: model.CauseGuard, Property: "onlyif"}}
 		return decision, nil
 	}

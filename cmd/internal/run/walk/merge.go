@@ -99,6 +99,9 @@ func (w *Walk) mergeSecondResult(n int, second *model.Result) bool {
 	if w.guards.due[n] {
 		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
 	}
+	if note := w.secondNotes[n]; note != "" {
+		merged.Notes = append(merged.Notes, note)
+	}
 	w.Decisions[n] = merged
 	return true
 }

@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"context"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -20,6 +21,16 @@ func (w *Walk) chooseAct(n int) engine.Act {
 		return engine.Apply
 	}
 	return w.opts.Engine.Act
+}
+
+// checkNode is the Act of a node. In a second walk, a saved plan binds only what is due: the work that it has shown is done.
+func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	if t.Ask.IsRepeated && w.run.HasSavedPlan {
+		if o, rest := engine.Apply(ctx, t); rest == nil {
+			return o, nil
+		}
+	}
+	return w.chooseAct(t.Index)(ctx, t)
 }
 
 // goesWithShownAccount reports whether a removal takes a membership from an account whose own removal a saved plan

@@ -19,6 +19,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/model/graph"
+	"github.com/settle-cm/settle/model/packages"
 	"github.com/settle-cm/settle/providers/files"
 )
 
@@ -189,9 +191,28 @@ func (s situation) makeManifest(m *machine) *model.Manifest {
 			}
 		}
 		manifest.Resources = append(manifest.Resources, r)
-		manifest.Order = append(manifest.Order, n)
 	}
+	orderManifest(manifest)
 	return manifest
+}
+
+// orderManifest lets each package wait for each repository, and finds the order.
+func orderManifest(m *model.Manifest) {
+	upstream := make([][]int, len(m.Resources))
+	for n := range m.Resources {
+		r := &m.Resources[n]
+		for on := range m.Resources {
+			if repository := &m.Resources[on]; r.Type == "package" && repository.Type == "repository" {
+				r.Objects = append(r.Objects, model.Claim{Object: packages.Repository(""), Role: model.RoleNeeds})
+				repository.Objects = append(repository.Objects, model.Claim{Object: packages.Repository(""), Role: model.RoleProvides})
+				r.Upstream = append(r.Upstream, model.Edge{On: on, By: model.ByObject})
+			}
+		}
+		for _, e := range r.Upstream {
+			upstream[n] = append(upstream[n], e.On)
+		}
+	}
+	m.Order, _ = graph.Order(upstream)
 }
 
 func (d *declared) makeResource() model.Resource {

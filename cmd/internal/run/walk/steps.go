@@ -27,7 +27,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	w.prepare(ctx, &t)
 	w.looks.noteCheck(t.Index)
 	t.Ask.Batched = w.batches.take(ctx, t.Resource.Type, t.Index)
-	o, rest := w.chooseAct(t.Index)(ctx, t)
+	o, rest := w.checkNode(ctx, t)
 	if rest == nil {
 		w.failOnWarnings(t.Resource, &o)
 		w.confirm(t.Resource, &o)

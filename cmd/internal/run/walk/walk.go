@@ -63,6 +63,7 @@ type Walk struct {
 	packaged     map[string][]model.Object // see findPackaged
 	skippedEdits sync.Map                  // see hasEdit
 	foreseen     []model.Result            // see foreseeRest
+	secondNotes  map[int]string            // by node: why the second walk has looked at it
 	isCutShort   bool                      // see closeAfterStop
 }
 
