@@ -58,6 +58,7 @@ type declared struct {
 	says         model.Decision // beside Act
 	isDue        bool           // until it has acted
 	dueAfter     string         // it is due again while this resource is the last that has acted
+	keepsAnswer  bool           // until a later moment of the run, as a service does
 	checkError   error
 	errorAfter   string // checkError occurs only when this resource has acted
 	isStopped    bool   // by its onlyif
@@ -91,7 +92,11 @@ func (d *declared) isStoppedNow() bool {
 }
 
 func (d *declared) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	d.m.asks[d.id] = append(d.m.asks[d.id], ask)
+	earlier := d.m.asks[d.id]
+	d.m.asks[d.id] = append(earlier, ask)
+	if d.keepsAnswer && len(earlier) > 0 && !ask.Moment().IsAfter(earlier[0].Moment()) {
+		return d.says, nil
+	}
 	if d.checkError != nil && (d.errorAfter == "" || d.m.isDone[d.errorAfter]) {
 		return model.Decision{}, d.checkError
 	}

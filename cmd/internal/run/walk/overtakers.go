@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -105,11 +106,13 @@ func (w *Walk) hasBecomeDue(ctx context.Context, n int) bool {
 	return w.foundNothingToDo(n) && w.isDueNow(ctx, n)
 }
 
-// isDueNow also counts a check that fails, so that the second walk reports it.
+// isDueNow asks as at the start of a second walk: a probe could get what a type or the guard of an instance has
+// read before the package. It also counts a check that fails, so that the second walk reports it.
 func (w *Walk) isDueNow(ctx context.Context, n int) bool {
-	ask := w.askAfter(n, &w.Decisions[n])
-	ask.IsRepeated = true // the guard of an instance keeps its first answer otherwise
-	d, err := w.probeDeclared(ctx, n, ask)
+	t := engine.Task{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
+	t.Ask.IsRepeated = true
+	w.prepare(ctx, &t)
+	d, err := t.Resource.Spec.Check(ctx, t.Ask)
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready { // as while its server restarts
 		return false
 	}

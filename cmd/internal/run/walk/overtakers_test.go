@@ -19,6 +19,9 @@ func TestAResourceThatHasOvertakenAPackageIsAskedAgain(t *testing.T) {
 		declared: []declared{nginx, site, reload, vendor}, acts: first + "; file#default; exec#reload",
 		says: []string{"file#default changed", "its turn came before package#nginx, which waited for repository#vendor"},
 	}, {
+		name:     "it starts a service that has to be stopped",
+		declared: []declared{nginx, {id: "service#nginx", dueAfter: nginx.id, keepsAnswer: true}, vendor}, acts: first + "; service#nginx",
+	}, {
 		name:     "it changes the answer of a guard, and a later resource mends the result",
 		declared: []declared{nginx, setup, vendor, {id: "file#list", dueAfter: setup.id}}, acts: first + "; exec#setup; file#list",
 	}, {
