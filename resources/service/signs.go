@@ -69,9 +69,14 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 			return sign, true
 		}
 	}
+	return sign, s.ensure == "running" && !isPlainOneshot(u)
+}
+
+// isPlainOneshot reports whether a unit is a oneshot that stands for no parts.
+func isPlainOneshot(u units.Unit) bool {
 	isOneshot := u.IsOneshot && u.Load == "loaded" // systemd also gives that type to a unit that has lost its ExecStart
 	standsForParts := u.Parts != "" && !u.Transient
-	return sign, s.ensure == "running" && (!isOneshot || standsForParts)
+	return isOneshot && !standsForParts
 }
 
 // hasGivenUp reports whether a unit has failed, and systemd will not start it again.

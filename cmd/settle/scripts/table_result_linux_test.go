@@ -110,7 +110,7 @@ func (a accounts) describeFiles(t *testing.T, share, top string) (text string) {
 			return err
 		}
 		path := filepath.Join(share, name)
-		content := ""
+		var content string
 		switch {
 		case ansibleBackup.MatchString(name):
 			text += "BACKUP\n"

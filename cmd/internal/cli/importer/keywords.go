@@ -146,14 +146,7 @@ func (c *conversion) addOutcome(e *entry) {
 		c.readResultTests(e)
 	}
 	e.setSwitch("ignore_failure", c.IgnoreErrors)
-	e.setSwitch("sensitive", c.NoLog)
-	if (c.HidesDiff || c.draft.hidesDiff) && slices.Contains([]string{"file", "line", "block"}, e.typ) {
-		e.set("sensitive", word("true"))
-	}
-	isPrivate := e.get("sensitive") != nil || c.draft.hidesLog
-	if isPrivate && e.typ == "file" && cmp.Or(e.get("mode"), e.get("ensure")) == nil {
-		c.remark("A sensitive file that is new gets the mode 0600. Ansible gave it 0644.")
-	}
+	c.addSensitive(e)
 	if seconds := c.Timeout; seconds != "" && seconds != "0" && c.Uses == nil {
 		e.set("timeout", str(seconds+"s"))
 	}
@@ -163,6 +156,18 @@ func (c *conversion) addOutcome(e *entry) {
 	}
 	if len(handlers) > 0 && !isFalse(c.Keyword("changed_when")) && !e.prepares {
 		e.set("notify", oneOrList(handlers, 0))
+	}
+}
+
+// addSensitive makes an entry sensitive if its task hides its log or its diff.
+func (c *conversion) addSensitive(e *entry) {
+	e.setSwitch("sensitive", c.NoLog)
+	if (c.HidesDiff || c.draft.hidesDiff) && slices.Contains([]string{"file", "line", "block"}, e.typ) {
+		e.set("sensitive", word("true"))
+	}
+	isPrivate := e.get("sensitive") != nil || c.draft.hidesLog
+	if isPrivate && e.typ == "file" && cmp.Or(e.get("mode"), e.get("ensure")) == nil {
+		c.remark("A sensitive file that is new gets the mode 0600. Ansible gave it 0644.")
 	}
 }
 

@@ -124,7 +124,7 @@ func (w *Walk) isDueNow(ctx context.Context, n int) bool {
 func (w *Walk) repeatForPackages(ctx context.Context) error {
 	due := slices.DeleteFunc(w.listOvertakers(), func(o overtaker) bool { return !w.hasBecomeDue(ctx, o.node) })
 	if len(due) == 0 || ctx.Err() != nil {
-		return nil
+		return nil //nolint:nilerr // the caller reports an interrupted run
 	}
 	if w.hasBlockingResult() || w.run.Project.Facts.FindUnsteady(ctx) != "" {
 		for _, o := range due {

@@ -196,12 +196,7 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	if !r.checkPlay(f, n, play) {
 		return
 	}
-	play.IsLocal = slices.Equal(play.Hosts, []string{"localhost"}) || slices.Equal(play.Hosts, []string{"127.0.0.1"})
-	if runsHere := TextOf(parse.Lookup(n, "connection")) == "local"; runsHere && slices.Equal(play.Hosts, []string{"all"}) && r.ListInventories() == nil {
-		play.IsLocal = true
-	} else if runsHere && !play.IsLocal {
-		play.Others = append(play.Others, Pair{"connection", parse.Lookup(n, "connection")})
-	}
+	r.readConnection(n, play)
 	r.Plays, r.Units = append(r.Plays, u), append(r.Units, u)
 	r.noteValues(parse.Lookup(n, "vars"), "", Given)
 	for _, path := range u.ListVarsFiles() {
@@ -233,6 +228,16 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	handlers := c
 	handlers.When, handlers.Tags, handlers.isHandler = nil, nil, true
 	u.Handlers = r.readTasks(u, f, parse.Lookup(n, "handlers"), handlers)
+}
+
+// readConnection finds out whether a play is for the local machine.
+func (r *reader) readConnection(n *yaml.Node, play *Play) {
+	play.IsLocal = slices.Equal(play.Hosts, []string{"localhost"}) || slices.Equal(play.Hosts, []string{"127.0.0.1"})
+	if runsHere := TextOf(parse.Lookup(n, "connection")) == "local"; runsHere && slices.Equal(play.Hosts, []string{"all"}) && r.ListInventories() == nil {
+		play.IsLocal = true
+	} else if runsHere && !play.IsLocal {
+		play.Others = append(play.Others, Pair{"connection", parse.Lookup(n, "connection")})
+	}
 }
 
 // checkPlay refuses a play that Ansible refuses, and notes the keywords that only a play has.
