@@ -81,7 +81,7 @@ func (s *service) noteFailedParts(ctx context.Context, m Manager, u units.Unit) 
 	}
 	for _, part := range m.listFailedParts(ctx, u) {
 		if _, isDeclared := s.machine.declared.Load(part.ID); !isDeclared {
-			notes = append(notes, fmt.Sprintf("%s: see systemctl status %s, and declare that unit too if settle should start it", &partError{part}, part.ID))
+			notes = append(notes, fmt.Sprintf("%s: see systemctl status %s", &partError{part}, part.ID))
 		}
 	}
 	return notes

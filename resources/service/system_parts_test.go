@@ -72,6 +72,6 @@ systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; sy
 	h.await("systemctl -q is-failed dud && systemctl -q is-failed member@down")
 	h.says("apply", manifest("pair", "restart"), 1, "service#group passes again")
 	h.expect("member@pair", "ActiveState", "active")
-	h.says("apply", manifest("down", "restart"), 0, "systemctl status member@down.service, and declare that unit too")
+	h.says("apply", manifest("down", "restart"), 0, "systemctl status member@down.service")
 	h.sh("grep -q wrong /root/member.down")
 }
