@@ -14,6 +14,9 @@ func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planne
 	if f.Waited == nil {
 		f.Waited = map[string]bool{}
 	}
+	if planned != nil {
+		followTasks(before, whole, planned)
+	}
 	var only []string
 	ids := before.ListIDs()
 	for n := range listWaiting(before) {
