@@ -43,8 +43,16 @@ func (c *conversion) failIf(reason, test string) {
 	}
 	e := c.prepare("exec", "fails if "+reason)
 	e.set("command", str("false"))
-	e.set("onlyif", str("test "+test))
+	e.set("unless", str("test "+negateTest(test))) // with onlyif, a saved plan would stop once another role has made the path
 	e.set("undo", str("skip"))
+}
+
+// negateTest returns the arguments with which the program test gives the other answer.
+func negateTest(test string) string {
+	if rest, ok := strings.CutPrefix(test, "! "); ok && !strings.Contains(rest, " -o ") {
+		return rest
+	}
+	return "! '(' " + test + " ')'"
 }
 
 // isDeclared reports whether a path exists whenever the task runs: every machine has it, or an earlier task of the unit makes it.

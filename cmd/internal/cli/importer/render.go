@@ -60,6 +60,7 @@ func (w *page) key(name string, n *yaml.Node) {
 
 // render returns the type of a draft. isTrial leaves out what ends a load on purpose.
 func (p *Project) render(d *draft, isTrial bool) string {
+	p.requireMakers(d)
 	w := &page{isTrial: isTrial}
 	w.comment("", "Imported from "+relate(p.site.Dir, d.Source)+". See: settle help from-ansible")
 	if len(d.Needs) > 0 {

@@ -217,6 +217,11 @@ func TestVariablesHaveTheValuesOfAnsible(t *testing.T) {
 		{name: "not those of an include_role", play: "vars: {dir: play}, tasks: [{include_role: {name: owner}}, " + show + "]", want: "play"},
 		{name: "they win over vars_files", play: "vars_files: [more.yml], roles: [owner, reader]", files: files{"more.yml": "dir: file"}, decision: "role owner win over the vars_files"},
 		{name: "vars_files agree with them", play: "vars_files: [more.yml], roles: [owner, reader]", files: files{"more.yml": "dir: role"}, want: "role"},
+		{name: "the vars of an item of roles reach the play", play: "vars: {dir: play}, roles: [reader, {role: idle, vars: {dir: b}}]", files: files{"roles/idle/tasks/main.yml": "[]"}, decision: "before ansible-core 2.15"},
+		{name: "and another use of the role", play: "vars: {dir: play}, roles: [{role: reader, port: 1}, {role: reader, vars: {dir: b}}]", decision: "before ansible-core 2.15"},
+		{name: "each use has its own", play: "roles: [{role: reader, dir: a}, {role: reader, vars: {dir: b}}]", want: "a, b"},
+		{name: "they agree with the play", play: "vars: {dir: b}, roles: [{role: reader, port: 1}, {role: reader, vars: {dir: b}}]", want: "b"},
+		{name: "a parameter stays with its role", play: "vars: {dir: play}, roles: [reader, {role: reader, dir: b}]", want: "b, play"},
 		{name: "vars_files win over vars", play: "vars: {dir: play}, vars_files: [more.yml], roles: [reader]", files: files{"more.yml": "dir: file"}, want: "file"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

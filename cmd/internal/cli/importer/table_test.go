@@ -68,8 +68,9 @@ func TestRulesThatLookBeyondTheParameters(t *testing.T) {
 	for _, c := range []struct{ tasks, decision, want string }{
 		{tasks: "{group: {name: a}}, {user: {name: a}}", decision: "a group of its name exists"},
 		{tasks: "{group: {name: a}}, {user: {name: a, group: a}}", want: "group: a"},
-		{tasks: "{copy: {content: a, dest: /srv/t}}, {" + link + "}", want: "onlyif: test -e /srv/l -a ! -L /srv/l\n"},
-		{tasks: "{copy: {content: a, dest: /srv/t}, when: false}, {" + link + "}", want: "onlyif: test ! -e /srv/t -o"},
+		{tasks: "{copy: {content: a, dest: /srv/t}}, {" + link + "}", want: "unless: test ! '(' -e /srv/l -a ! -L /srv/l ')'\n"},
+		{tasks: "{copy: {content: a, dest: /srv/t}, when: false}, {" + link + "}", want: "unless: test ! '(' ! -e /srv/t -o"},
+		{tasks: "{name: a, command: a}, {copy: {content: a, dest: /srv/x}}, {" + link + "}, {name: b, command: b}", want: "require: exec#a\n"},
 		{tasks: "{" + link + ", ignore_errors: true}", want: "unless: test ! -e /srv/t -o"},
 		{tasks: "{name: l, " + link + ", register: r}, {command: a, when: r is changed}", want: "subscribe: file#l\n"},
 		{tasks: `{copy: {src: "{{ item }}", dest: /srv/sites}, loop: [a.conf]}`, want: "path: /srv/sites/{{ item | basename }}\n"},
@@ -78,7 +79,7 @@ func TestRulesThatLookBeyondTheParameters(t *testing.T) {
 		{tasks: "{copy: {src: a.conf, dest: /srv/d/, owner: bin}}", want: "ensure: directory\n          owner: bin\n          same_parents: true\n          unless: test -d /srv/d\n"},
 		{tasks: `{set_fact: {d: /srv/d/}}, {copy: {src: a.conf, dest: "{{ d }}"}}`, want: "parents: true\n"},
 		{tasks: "{file: {src: ~/t, dest: /srv/l, state: link}}", decision: "src begins with ~"},
-		{tasks: "{lineinfile: {path: /srv/t, line: a, state: absent, owner: bin}}, {file: {path: /srv/t, group: bin}}", want: "onlyif: test ! -e /srv/t\n"},
+		{tasks: "{lineinfile: {path: /srv/t, line: a, state: absent, owner: bin}}, {file: {path: /srv/t, group: bin}}", want: "unless: test -e /srv/t\n"},
 	} {
 		t.Run(c.tasks, func(t *testing.T) {
 			p := convertPlay(t, "tasks: ["+c.tasks+"]", files{"files/a.conf": "a"})

@@ -110,6 +110,51 @@ func (c *conversion) checkBeaten(name string) {
 	}
 }
 
+// checkShared makes a decision of a task that would miss the vars of another item of roles. Before ansible-core 2.15, the whole play sees them.
+func (c *conversion) checkShared(name string) {
+	isOwn := func(v playbook.Value) bool { return c.isOwnValue(v) && v.Rank >= playbook.OfRole }
+	if c.Ansible != "2.14" || slices.ContainsFunc(c.site.Values[name], isOwn) {
+		return
+	}
+	for _, play := range c.draft.plays {
+		giver, value := findShared(play, name)
+		if giver == nil || isBound(use{c.Task, c.draft}, play, name, map[*draft]bool{}) {
+			continue
+		}
+		usual := listWinners(c.listValues(c.draft, name))
+		if len(usual) == 0 || slices.ContainsFunc(usual, func(v playbook.Value) bool { return !playbook.IsSame(v.Node, value) }) {
+			c.decide("it reads " + name + ", and before ansible-core 2.15 the whole play sees the vars of the role " + giver.Name +
+				" under roles: move the value to the vars of the play, or write it beside role if it is for that role alone, and import again")
+		}
+	}
+}
+
+// findShared returns the last item of the roles of a play, which may be nil, that has a name under vars.
+func findShared(play *draft, name string) (*playbook.Task, *yaml.Node) {
+	if play == nil {
+		return nil, nil
+	}
+	for _, t := range slices.Backward(play.Tasks) {
+		if t.Module != "role" {
+			continue
+		}
+		if value := findPair(playbook.Pairs(findPair(playbook.Pairs(t.Node), "vars")), name); value != nil {
+			return t, value
+		}
+	}
+	return nil, nil
+}
+
+// isBound reports whether vars, a parameter or a loop give a name its value on each way from a play to a task.
+func isBound(at use, play *draft, name string, seen map[*draft]bool) bool {
+	if isOfLoop(at.Task, name) || findPair(at.Vars, name) != nil || seen[at.in] {
+		return true
+	}
+	seen[at.in] = true
+	isOpen := func(u use) bool { return slices.Contains(u.in.plays, play) && !isBound(u, play, name, seen) }
+	return at.in != play && !slices.ContainsFunc(at.in.uses, isOpen)
+}
+
 // decideInPlay adds a decision about a keyword of a play.
 func (p *Project) decideInPlay(d *draft, name, question string) {
 	d.steps = append(d.steps, p.convert(d, &playbook.Task{Pos: d.Play.Pos, Name: name, Module: "meta", Context: playbook.Context{Doubt: question}}, nil, false))

@@ -186,6 +186,7 @@ func (c *conversion) bindNames() {
 			c.checkOtherPlay(name)
 			c.checkAssigned(name)
 			c.checkBeaten(name)
+			c.checkShared(name)
 		case o.question != "":
 			c.isFollower = c.isFollower || c.question == ""
 			c.decide(fmt.Sprintf("it reads %s, which the decision at %s gives", name, o.place()))
