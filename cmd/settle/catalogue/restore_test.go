@@ -168,9 +168,9 @@ func (v victim) kill(t *testing.T) {
 	v.expect(t, "sh /share/kill-rename.sh from "+v.id+" || echo status $?", 0, "status 137")
 	v.killAtTables(t, "place")
 	v.expect(t, "sh /share/kill-rename.sh to "+v.id+" || echo status $?", 0, "status 137")
-	// A program creates the database again, and leaves its journal.
+	// A program creates the database again, and leaves its journal. Unless it is stopped first, it may see the end of its input and clean up.
 	v.expect(t, connect("sqlite3 /srv/site/app.db", "PRAGMA journal_mode = WAL; CREATE TABLE notes AS SELECT 12345 AS body; ")+
-		v.restore("--yes || systemctl kill --signal KILL client; test -s /srv/site/app.db-wal"), 0, "app.db still has clients", "current.json", "Remove the cause")
+		v.restore("--yes || { systemctl kill --signal STOP client; systemctl kill --signal KILL client; }; test -s /srv/site/app.db-wal"), 0, "app.db still has clients", "current.json", "Remove the cause")
 	v.Run(t, "systemctl", "reboot")
 	v.BootAgain(t)
 	v.expect(t, "mountpoint /srv/site/volume || mount /srv/site/volume; systemctl start mariadb postgresql", 0)
