@@ -233,7 +233,8 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 // readConnection finds out whether a play is for the local machine.
 func (r *reader) readConnection(n *yaml.Node, play *Play) {
 	play.IsLocal = slices.Equal(play.Hosts, []string{"localhost"}) || slices.Equal(play.Hosts, []string{"127.0.0.1"})
-	if runsHere := TextOf(parse.Lookup(n, "connection")) == "local"; runsHere && slices.Equal(play.Hosts, []string{"all"}) && r.ListInventories() == nil {
+	runsHere := TextOf(parse.Lookup(n, "connection")) == "local"
+	if runsHere && slices.Equal(play.Hosts, []string{"all"}) && r.ListInventories() == nil {
 		play.IsLocal = true
 	} else if runsHere && !play.IsLocal {
 		play.Others = append(play.Others, Pair{"connection", parse.Lookup(n, "connection")})
