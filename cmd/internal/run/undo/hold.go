@@ -1,7 +1,6 @@
 package undo
 
 import (
-	"context"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -22,9 +21,6 @@ type Hold struct {
 	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
 	Undone map[string]string `json:"undone,omitempty"`
 	Cause  *Cause            `json:"cause,omitempty"`
-	// Units are the ids of the changes of units. Other units, sockets and reboots start and stop these too,
-	// so their plan tells of a correction only after an edit. A hold of 0.6 has none.
-	Units []string `json:"units,omitempty"`
 
 	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
 	IsOfAccess  bool  `json:"is_of_access,omitempty"` // the test of the key access has found that lock-out
@@ -53,7 +49,7 @@ const (
 )
 
 // newHold returns the hold of each step of which something is back.
-func (a *attempt) newHold(ctx context.Context) *Hold {
+func (a *attempt) newHold() *Hold {
 	order := &a.choice.order
 	h := &Hold{
 		Run: a.record.Run(), Record: filepath.Base(a.record.log.dir), Hash: a.record.hash,
@@ -68,13 +64,9 @@ func (a *attempt) newHold(ctx context.Context) *Hold {
 		case returned == 0, s.outcome == outcomeParents:
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
-		case !h.isEmpty() && a.isRepair(ctx, s): // the hold of the earlier steps prevents the damage
 		default:
 			isExact := staying == 0 && !slices.ContainsFunc(s.Items, func(n int) bool { return inexact[n] })
 			h.addChange(s, isExact && len(a.record.Runs) == 1)
-			if a.changesOnlyUnits(s) {
-				h.Units = append(h.Units, s.ID)
-			}
 		}
 	}
 	for _, id := range a.opts.WaitingRemovals {
@@ -83,34 +75,6 @@ func (a *attempt) newHold(ctx context.Context) *Hold {
 		}
 	}
 	return h
-}
-
-// partStarted is the part of a unit that says whether it runs, as the type service records it.
-const partStarted = "started"
-
-// isRepair reports whether a step has only answered what an earlier one did to its objects. It has nothing
-// to do after the undo, which would look like a correction.
-func (a *attempt) isRepair(ctx context.Context, s *step) bool {
-	return !slices.ContainsFunc(s.Items, func(n int) bool { return a.isBack[n] && !a.isRepaired(ctx, s, a.record.items[n]) })
-}
-
-// isRepaired reports whether an item is the start of a service that ran before the run, or an object that the rest
-// of the undo has made again as the run had left it.
-func (a *attempt) isRepaired(ctx context.Context, s *step, it *item) bool {
-	switch {
-	case it.isRefresh():
-		return true
-	case it.Kind == model.ObjectUnit && it.Part == partStarted:
-		return it.Former.IsAbsent && a.record.Before[s.ID]
-	case it.after == "":
-		return false
-	}
-	sum, err := it.readSum(ctx, a.opts.Reversers)
-	return err == nil && sum == it.after
-}
-
-func (a *attempt) changesOnlyUnits(s *step) bool {
-	return !slices.ContainsFunc(s.Items, func(n int) bool { return a.record.items[n].Kind != model.ObjectUnit })
 }
 
 // NewFailureHold returns the hold of a change that has failed in a run of a manifest.
@@ -182,7 +146,6 @@ func (h *Hold) join(further *Hold) *Hold {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
-	further.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(h.Units, further.Units))))
 	further.Gates = append(slices.DeleteFunc(further.Gates, h.HasGate), h.Gates...)
 	if h.IsOfAccess {
 		further.IsOfAccess = true

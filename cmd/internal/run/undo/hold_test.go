@@ -71,20 +71,6 @@ var endings = []struct {
 	},
 	{name: "so does one that only an older run has declared", undone: []change{conf, newUser}, next: []change{conf}},
 
-	{
-		name: "a unit that something else has started leaves the others held", undone: []change{conf, worker},
-		statuses: map[string]model.Status{"unit#worker": model.Stable},
-	},
-	{name: "so does one that needs something else", undone: []change{conf, worker}, next: []change{conf, {id: "unit#worker", from: "failed", to: "on"}}},
-	{
-		name: "the commit that has started a unit was reverted", undone: []change{conf, worker}, isEdited: true,
-		statuses: map[string]model.Status{"unit#worker": model.Stable}, want: true,
-	},
-	{
-		name: "a unit that the run had brought down is no correction after an edit", undone: []change{conf, cluster}, isEdited: true,
-		statuses: map[string]model.Status{"unit#cluster": model.Stable},
-	},
-
 	{name: "an undone removal stays held after an edit", undone: []change{removal}, next: []change{motd}, isEdited: true},
 	{name: "until its resource is declared again", undone: []change{removal}, next: []change{conf}, isEdited: true, want: true},
 
@@ -104,8 +90,6 @@ var (
 	removal      = change{id: "path#conf", from: "old", isRemoval: true}
 	newUser      = change{id: "user#app", to: "there"}
 	userWithHome = change{id: "user#app", from: "only a home", to: "there"}
-	worker       = change{id: "unit#worker", part: "started", to: "on"}
-	cluster      = change{id: "unit#cluster", part: "started", to: "on"} // it passed before the run
 	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
 )
 
@@ -141,14 +125,6 @@ func TestWhenAHoldEnds(t *testing.T) {
 			expect(t, "the hold ends", hold.Review(outlook), c.want)
 		})
 	}
-}
-
-func TestAUnitEndsAHoldOfAnOlderRelease(t *testing.T) {
-	changes := []change{conf, worker}
-	whole := declare("first", changes)
-	hold := undo.DecodeHolds([]byte(`{"run":"1","hash":"first","changes":{"path#conf":"","unit#worker":"sum"}}`))[0]
-	planned := plan(whole, changes, map[string]model.Status{"unit#worker": model.Stable})
-	expect(t, "the hold ends", hold.Review(undo.Outlook{Whole: whole, Part: whole, Planned: planned}), true)
 }
 
 func TestWhenAHoldHasToLearnTheChangeAnew(t *testing.T) {
@@ -321,8 +297,6 @@ func TestWhatAHoldHas(t *testing.T) {
 		want    string
 	}{
 		{name: "what has gone back, but not its refreshes", runs: [][]change{{conf, web}}, want: "path#conf"},
-		{name: "not the start of a unit that an earlier step has brought down", runs: [][]change{{conf, cluster}}, want: "path#conf"},
-		{name: "but a start without an earlier step", runs: [][]change{{cluster}}, want: "unit#cluster"},
 		{name: "not what has stayed", runs: [][]change{{schema, migrate, motd}}, want: "path#motd"},
 		{name: "nothing, when nothing has gone back", runs: [][]change{{schema, migrate}}},
 		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#motd path#conf"},

@@ -164,7 +164,7 @@ func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result)
 // followStable is followChange for a resource that has nothing to do.
 func (h *Hold) followStable(r *model.Resource, isEdited bool) (isCorrected bool) {
 	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // its object is not back exactly, or it is a command
-	if (tellsNothing || slices.Contains(h.Units, r.ID())) && !isEdited {
+	if tellsNothing && !isEdited {
 		delete(h.Changes, r.ID())
 		return false
 	}
@@ -178,7 +178,7 @@ func (h *Hold) followDue(r *model.Resource, planned *model.Result, isEdited bool
 	case undone != "" && isSameChange(now, undone):
 		h.Changes[id] = undone
 		return false
-	case held != "" && (isEdited || !slices.Contains(h.Units, id)):
+	case held != "":
 		return !isSameChange(now, held)
 	case isEdited || h.hasEditedSource(r, planned): // without a sum, each edit may be the correction
 		return true

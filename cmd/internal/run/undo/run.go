@@ -69,7 +69,7 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	if isPlan || err != nil || exit.StoppedShort(a.results) {
 		return result, errors.Join(unrecorded, err)
 	}
-	err = a.finish(ctx)
+	err = a.finish()
 	return result, cmp.Or(unrecorded, err)
 }
 
@@ -122,9 +122,9 @@ func (a *attempt) newWatch() engine.Watch {
 }
 
 // finish puts the records of creation back, saves what must not be repeated, and ends the undo.
-func (a *attempt) finish(ctx context.Context) error {
+func (a *attempt) finish() error {
 	unrestored := a.opts.Journal.Append(a.restoreCreations(), true)
-	holds := DecodeHolds(a.opts.State.ReadHold()).add(a.newHold(ctx))
+	holds := DecodeHolds(a.opts.State.ReadHold()).add(a.newHold())
 	if hold := holds[len(holds)-1]; hold.Cause != nil && a.opts.Whole != nil {
 		hold.Cause.Connected = hold.listConnected(a.opts.Whole)
 	}
