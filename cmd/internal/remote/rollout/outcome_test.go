@@ -84,7 +84,7 @@ func TestEndingOfAllHosts(t *testing.T) {
 		{"settle exits 1 if a host has failed", []runinfo.HostRun{undone, away}, exit.Failed, "undo-guide"},
 		{"settle exits 75 if no host has failed, but one was unreachable", []runinfo.HostRun{good, away}, exit.Later, "ssh"},
 		{"a host that lacks rights leads to --sudo", []runinfo.HostRun{denied}, exit.Denied, "ssh"},
-		{"a busy host leads to the page on the state", []runinfo.HostRun{busy}, exit.Later, "state"},
+		{"a busy host leads to the daily commands", []runinfo.HostRun{busy}, exit.Later, "daily"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := Ending(c.hosts).Refused; got.Code != c.code || got.Topic != c.topic {
