@@ -58,6 +58,9 @@ const ObjectCommand = "command"
 // PartRefresh is the part of a subject whose step acts on a refresh: that of a service, or a command with undo: again.
 const PartRefresh = "refresh"
 
+// PartStarted is the part of a unit that says whether it runs.
+const PartStarted = "started"
+
 // Description is an object as it is at one moment.
 type Description struct {
 	IsAbsent bool   `json:"absent,omitempty"` // for a part of a unit: it is not started, or not enabled

@@ -16,7 +16,7 @@ import (
 // The parts of a unit that settle undoes when its resource leaves the manifest.
 const (
 	partEnabled = "enabled"
-	partStarted = "started"
+	partStarted = model.PartStarted
 )
 
 // traces returns what the steps of a work do to a unit in state u. A unit that the machine has

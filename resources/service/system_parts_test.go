@@ -38,6 +38,7 @@ systemctl daemon-reload; ! systemctl start piece@manual`)
 	expect("apply", "good", 0, noPart)
 
 	h.testUndoOfParts()
+	h.testUndoOfRepairs()
 
 	defer h.logCalls()()
 	const plain = "name: plain\nresources: [service: [stay: {steady: 0}]]\n" // under its own name, it has no leftovers to ask about
@@ -74,4 +75,28 @@ systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; sy
 	h.expect("member@pair", "ActiveState", "active")
 	h.says("apply", manifest("down", "restart"), 0, "systemctl status member@down.service")
 	h.sh("grep -q wrong /root/member.down")
+}
+
+// Each run brings a service down that was up, and the resource of that service starts it again.
+func (h *host) testUndoOfRepairs() {
+	const both = `edition: 3
+name: group-both
+resources:
+  - file: [/root/member.both: {content: wrong, notify: service#group@both}, /root/other: {content: %s}]
+  - service: [group@both: {}, member@both: {}]
+`
+	h.says("apply", fmt.Sprintf(both, "a"), 1, "undo of this run")
+	h.says("apply", fmt.Sprintf(both, "b"), 1, "held: file#/root/member.both would repeat")
+	h.says("apply", fmt.Sprintf(both, "b"), 1, "held: file#/root/member.both would repeat")
+	h.expect("member@both", "ActiveState", "active")
+
+	const paused = `edition: 3
+name: group-paused
+resources:
+  - exec: [pause: {command: systemctl stop member@paused, undo: /bin/true}]
+  - service: [member@paused: {steady: 0}]
+`
+	h.says("apply", paused, 0, "started")
+	h.says("undo --yes", paused, 0, "exec#pause")
+	h.expect("member@paused", "ActiveState", "active")
 }

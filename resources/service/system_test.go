@@ -134,7 +134,7 @@ ExecStart=/bin/sleep 1000
 ExecReload=/bin/sh -c 'while grep -s wrong /root/member.%i && kill -9 $MAINPID; do sleep 0.01; done'
 U
 systemctl daemon-reload
-systemctl start elder group@restart group@reload group@pair group@down
+systemctl start elder group@restart group@reload group@pair group@down group@both group@paused
 `
 
 // host is a machine with settle and the units in it.

@@ -90,6 +90,8 @@ var (
 	removal      = change{id: "path#conf", from: "old", isRemoval: true}
 	newUser      = change{id: "user#app", to: "there"}
 	userWithHome = change{id: "user#app", from: "only a home", to: "there"}
+	cluster      = change{id: "unit#cluster", part: model.PartStarted, to: "on"} // it was up before the run
+	worker       = change{id: "unit#worker", part: model.PartStarted, to: "on"}
 	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
 )
 
@@ -297,6 +299,7 @@ func TestWhatAHoldHas(t *testing.T) {
 		want    string
 	}{
 		{name: "what has gone back, but not its refreshes", runs: [][]change{{conf, web}}, want: "path#conf"},
+		{name: "not the start of a service that was up before the run", runs: [][]change{{conf, cluster, worker}}, want: "path#conf unit#worker"},
 		{name: "not what has stayed", runs: [][]change{{schema, migrate, motd}}, want: "path#motd"},
 		{name: "nothing, when nothing has gone back", runs: [][]change{{schema, migrate}}},
 		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#motd path#conf"},

@@ -226,7 +226,7 @@ func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Record
 	}
 	recorder := &undo.Recorder{
 		Store: m.store(), Run: run, Reversers: m.reversers, Creations: m.journal.Memory().Creations, Redact: hide,
-		Start:   func() map[string]bool { return map[string]bool{"check:site": true} },
+		Start:   func() map[string]bool { return map[string]bool{"check:site": true, "unit#cluster": true} },
 		Current: func() (*model.Manifest, []string) { return manifest, m.secrets },
 
 		ReadHold: m.state.ReadHold,

@@ -261,9 +261,21 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	if err != nil {
 		return 0, fmt.Errorf("record %s for undo: %w", s.Object, err)
 	}
+	if c.hasGoneDown(r, it) {
+		it.Former.IsAbsent = false
+		it.IsRepair = !it.isRefresh()
+	}
 	c.described[key] = len(c.record.items) + len(e.Items)
 	e.Items = append(e.Items, it)
 	return c.described[key], nil
+}
+
+// hasGoneDown reports whether an item finds a service stopped that was up before the run, as after the restart of
+// another unit. A removal may have the id of a declared service, but another unit.
+func (c *Recorder) hasGoneDown(r *model.Resource, it *item) bool {
+	wasUp := c.record.Before[r.ID()] && !r.Removal
+	saysWhetherItRuns := it.Kind == model.ObjectUnit && (it.Part == model.PartStarted || it.isRefresh())
+	return wasUp && saysWhetherItRuns && it.Former.IsAbsent
 }
 
 // isMixed reports whether something else has written to a file since its last step.
