@@ -8,15 +8,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Succeed returns the resources of a new load that a run selects. before are those that it selected in the
-// last load. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
-func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
+// Succeed returns the resources of a new load that a run selects. before are those that it selected in
+// last, the load before. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
+func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
 	if f.Waited == nil {
 		f.Waited = map[string]bool{}
 	}
-	if planned != nil {
-		followTasks(before, whole, planned)
-	}
+	tasks := mapTasks(last, whole)
+	followTasks(tasks, planned)
 	var only []string
 	ids := before.ListIDs()
 	for n := range listWaiting(before) {
@@ -40,7 +39,9 @@ func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planne
 	}
 	if len(s.Only)+len(s.Tags) > 0 { // the edges to the resources that a fact requires are gone once it is known
 		for i := range before.Resources {
-			only = append(only, before.Resources[i].ID())
+			id := before.Resources[i].ID()
+			only = append(only, id)
+			only = append(only, tasks[id]...)
 		}
 		s.Only = slices.Concat(s.Only, only)
 	}

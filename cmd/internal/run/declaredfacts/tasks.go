@@ -26,20 +26,31 @@ func listTaskIDs(m *model.Manifest) map[taskPlace][]string {
 	return ids
 }
 
-// followTasks moves the decisions in planned to the ids that tasks have in a new load. A task is named
-// after its path once a fact has told that, and may take this id from a later task.
-func followTasks(before, whole *model.Manifest, planned map[string]model.SavedDecision) {
-	moved := map[string]model.SavedDecision{}
+// mapTasks returns the ids that the items of tasks have in a new load, by their ids in the last. A task is named after
+// its path once a fact has told that, and may take this id from a later task. A loop over a fact becomes its items.
+func mapTasks(last, whole *model.Manifest) map[string][]string {
+	successors := map[string][]string{}
 	now := listTaskIDs(whole)
-	for place, ids := range listTaskIDs(before) {
-		if len(now[place]) != len(ids) {
-			continue
-		}
-		for item, id := range ids {
-			if decision, ok := planned[id]; ok {
-				decision.ID = now[place][item]
-				moved[decision.ID] = decision
+	for place, ids := range listTaskIDs(last) {
+		switch {
+		case len(ids) == len(now[place]):
+			for item, id := range ids {
+				successors[id] = now[place][item : item+1]
 			}
+		case len(ids) == 1:
+			successors[ids[0]] = now[place]
+		}
+	}
+	return successors
+}
+
+// followTasks moves the decisions in planned to the ids that mapTasks has returned.
+func followTasks(successors map[string][]string, planned map[string]model.SavedDecision) {
+	moved := map[string]model.SavedDecision{}
+	for id, decision := range planned {
+		if ids := successors[id]; len(ids) == 1 {
+			decision.ID = ids[0]
+			moved[decision.ID] = decision
 		}
 	}
 	maps.Copy(planned, moved)

@@ -80,7 +80,7 @@ func (r *Run) LoadAgain(ctx context.Context) error {
 	known := r.Report().Warnings
 	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
 	next.Report.Warnings = slices.Concat(known, added)
-	next.Manifest = next.Facts.Succeed(r.Project.Manifest, next.Whole, r.Selection, r.Planned)
+	next.Manifest = next.Facts.Succeed(r.Project.Whole, r.Project.Manifest, next.Whole, r.Selection, r.Planned)
 	*r.Project = next
 	return nil
 }
