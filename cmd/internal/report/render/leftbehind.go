@@ -71,22 +71,23 @@ func isAccess(o model.Object) bool {
 	if o.Kind == model.ObjectPath {
 		return model.FindGrantor(o.Name) != "" || strings.Contains(o.Name, "/authorized_keys")
 	}
-	return slices.Contains([]string{model.ObjectUser, model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
+	return mayBeLeaver(o) || slices.Contains([]string{model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
 }
+
+func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o.Name != "root" }
 
 // adviseOnAccess never names settle forget, after which a leaver would keep the access for good.
 func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
-	has := func(kind string) bool {
-		return slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == kind })
-	}
+	hasLeaver := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return mayBeLeaver(l.Object) })
+	hasKey := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == objectAuthorizedKey })
 	var phrases []string
 	if canPrune {
 		phrases = append(phrases, "remove with --prune")
 	}
-	if !canPrune && has(model.ObjectUser) {
+	if !canPrune && hasLeaver {
 		phrases = append(phrases, "a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent")
 	}
-	if has(objectAuthorizedKey) {
+	if hasKey {
 		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")
 	}
 	return cmp.Or(strings.Join(phrases, "; "), "if it lets a leaver in, remove it by hand; otherwise declare it again")

@@ -20,6 +20,11 @@ func TestNoNoteAdvisesToForgetAccess(t *testing.T) {
 		want      []string
 	}{
 		{"an account", []model.LeftBehind{account}, []string{lock}},
+		{
+			"root, who is no leaver",
+			[]model.LeftBehind{left("user#root", model.ObjectUser, "root", "it was there before")},
+			[]string{"settle forget user#root keeps it for good, and ends this note"},
+		},
 		{"another object of its resource", []model.LeftBehind{left("user#ben", model.ObjectGroup, "ben", ""), account}, []string{prune, lock}},
 		{"a file beside it", []model.LeftBehind{account, file}, []string{lock, "settle forget file#/a keeps it for good, and ends this note"}},
 		{"a membership", []model.LeftBehind{left("user#ben", model.ObjectMembership, "ben in sudo", "")}, []string{prune}},
