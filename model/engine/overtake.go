@@ -103,18 +103,10 @@ func (w *walk) hadEnded(n, at int) bool {
 
 // findRepository returns the lowest repository for which a package waited at a value of walk.ended, or -1.
 func (w *walk) findRepository(p, at int) int {
-	has := func(n int, role model.Role) bool {
-		return slices.ContainsFunc(w.m.Resources[n].Objects, func(c model.Claim) bool {
-			return c.Role == role && c.Object == packages.Repository("")
-		})
-	}
 	lowest := -1
-	if !has(p, model.RoleNeeds) {
-		return lowest
-	}
-	for _, e := range w.m.Resources[p].Upstream {
-		if has(e.On, model.RoleProvides) && !w.hadEnded(e.On, at) {
-			lowest = max(lowest, e.On)
+	for _, n := range packages.ListAwaited(w.m, p) {
+		if !w.hadEnded(n, at) {
+			lowest = max(lowest, n)
 		}
 	}
 	return lowest

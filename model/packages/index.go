@@ -2,12 +2,31 @@ package packages
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
 
 // Repository returns the object of a repository. Without a name it stands for all of them.
 func Repository(name string) model.Object { return model.Object{Kind: "repository", Name: name} }
+
+// ListAwaited returns the indexes of the repositories for which the resource at an index of a manifest waits.
+func ListAwaited(m *model.Manifest, n int) (repositories []int) {
+	has := func(n int, role model.Role) bool {
+		return slices.ContainsFunc(m.Resources[n].Objects, func(c model.Claim) bool {
+			return c.Role == role && c.Object == Repository("")
+		})
+	}
+	if !has(n, model.RoleNeeds) {
+		return nil
+	}
+	for _, e := range m.Resources[n].Upstream {
+		if has(e.On, model.RoleProvides) {
+			repositories = append(repositories, e.On)
+		}
+	}
+	return repositories
+}
 
 // Source is a file that names repositories, in one state of its content.
 type Source struct{ Path, Sum string }

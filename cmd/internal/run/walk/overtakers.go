@@ -50,19 +50,10 @@ func (w *Walk) listOvertakers() (list []overtaker) {
 
 // findLastRepository returns the place in the order of the last repository for which a package waits, or -1.
 func (w *Walk) findLastRepository(p int) int {
-	has := func(n int, role model.Role) bool {
-		return slices.ContainsFunc(w.node(n).Objects, func(c model.Claim) bool {
-			return c.Role == role && c.Object == packages.Repository("")
-		})
-	}
+	m := w.Schedule.Manifest
 	last := -1
-	if !has(p, model.RoleNeeds) {
-		return last
-	}
-	for _, e := range w.node(p).Upstream {
-		if has(e.On, model.RoleProvides) {
-			last = max(last, slices.Index(w.Schedule.Manifest.Order, e.On))
-		}
+	for _, n := range packages.ListAwaited(m, p) {
+		last = max(last, slices.Index(m.Order, n))
 	}
 	return last
 }
