@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 const (
@@ -112,18 +113,13 @@ func (u *unmadeFiles) list(dir string) (names []string, err error) {
 }
 
 func (u *unmadeFiles) isOfTypes(path string) bool {
-	return slices.ContainsFunc(u.TypesFrom, func(dir string) bool { return isWithin(path, dir) })
+	return slices.ContainsFunc(u.TypesFrom, func(dir string) bool { return disk.IsWithin(path, dir) })
 }
 
 // isKnown reports whether a path is in the directory of the case, where no setup changes it.
 func (u *unmadeFiles) isKnown(path string) bool {
 	if u.Setup == "" {
-		return isWithin(path, u.Dir)
+		return disk.IsWithin(path, u.Dir)
 	}
-	return isWithin(path, filepath.Join(u.Dir, "types"))
-}
-
-func isWithin(path, dir string) bool {
-	below, err := filepath.Rel(dir, path)
-	return err == nil && filepath.IsLocal(below)
+	return disk.IsWithin(path, filepath.Join(u.Dir, "types"))
 }
