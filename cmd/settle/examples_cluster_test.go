@@ -11,7 +11,7 @@ import (
 
 // cmd/settle/ssh applies the example to four machines, with -cluster.
 func TestExampleClusterFollowsItsFacts(t *testing.T) {
-	tier.SkipIfShort(t)
+	tier.RequireLong(t, "it loads the example for each host many times")
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(top, "manifests", "examples", "cluster"))); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 
 // A part of the grammar has to mean what the whole means, or nothing.
 func TestAPartOfTheGrammarMeansTheSame(t *testing.T) {
-	tier.SkipIfShort(t)
+	tier.RequireLong(t, "it builds the grammar twice for each line")
 	for _, line := range []string{
 		"apply", "apply site.yaml -o json", "-v apply --parallel 2 a.yaml b.yaml", "--color never plan --no-guards -", "plan apply.yaml",
 		"plan apply", "apply plan", "version --json", "list -o json settle.yaml", "graph -o mermaid", "show last list", "helper run --helper x --input y",

@@ -112,7 +112,7 @@ func TestHelpFitsAScreenAndNamesEveryPage(t *testing.T) {
 }
 
 func TestSearchBeginsWithThePageAboutTheWord(t *testing.T) {
-	tier.SkipIfShort(t)
+	tier.RequireLong(t, "it searches the manual for each word")
 	for _, c := range []struct{ word, want, why string }{
 		{"exec", "exec", "the name"},
 		{"undo", "undo-guide", "the name, before an earlier line of the index"},

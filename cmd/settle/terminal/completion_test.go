@@ -188,6 +188,7 @@ func TestShellsTakeWhatIsCompleted(t *testing.T) {
 // With bash-completion, which changes what bash breaks words at and calls
 // completions of other programs, it is the same.
 func TestBashCompletionChangesNothing(t *testing.T) {
+	tier.RequireLong(t, "bash takes a second for each line")
 	const loaded = "/usr/share/bash-completion/bash_completion"
 	if _, err := os.Stat(loaded); err != nil {
 		t.Skip("bash-completion is not installed")

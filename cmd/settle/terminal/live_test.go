@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // The first command fills the screen a little: tmux scrolls what it has to wrap,
@@ -56,6 +58,7 @@ func TestStatusAreaOnATerminal(t *testing.T) {
 
 // A download that takes long says how far it is, above the status area.
 func TestLongDownloadShowsItsProgress(t *testing.T) {
+	tier.RequireLong(t, "a download shows its progress only after seconds")
 	t.Parallel()
 	seen := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -84,6 +87,7 @@ func TestLongDownloadShowsItsProgress(t *testing.T) {
 }
 
 func TestNoStatusAreaWithoutATerminal(t *testing.T) {
+	tier.RequireLong(t, "it waits for four slow applies")
 	t.Parallel()
 	dir := t.TempDir()
 	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, command: sleep 0.7}\n")
