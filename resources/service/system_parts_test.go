@@ -77,18 +77,24 @@ systemctl add-wants group@pair.service dud.service 2>&1; systemctl start dud; sy
 	h.sh("grep -q wrong /root/member.down")
 }
 
-// Each run brings a service down that was up, and the resource of that service starts it again.
+// Each run brings a running service down, and the resource of that service starts it again.
 func (h *host) testUndoOfRepairs() {
-	const both = `edition: 3
-name: group-both
+	manifest := func(name, other, member string) string {
+		return fmt.Sprintf(`edition: 3
+name: group-%[1]s
 resources:
-  - file: [/root/member.both: {content: wrong, notify: service#group@both}, /root/other: {content: %s}]
-  - service: [group@both: {}, member@both: {}]
-`
-	h.says("apply", fmt.Sprintf(both, "a"), 1, "undo of this run")
-	h.says("apply", fmt.Sprintf(both, "b"), 1, "held: file#/root/member.both would repeat")
-	h.says("apply", fmt.Sprintf(both, "b"), 1, "held: file#/root/member.both would repeat")
+  - file: [/root/member.%[1]s: {content: wrong, notify: service#group@%[1]s}, /root/other.%[1]s: {content: %[2]s}]
+  - service: [group@%[1]s: {}, member@%[1]s: {%[3]s}]
+`, name, other, member)
+	}
+	h.says("apply", manifest("both", "a", ""), 1, "undo of this run")
+	h.says("apply", manifest("both", "b", ""), 1, "held: file#/root/member.both")
+	h.says("apply", manifest("both", "b", ""), 1, "held: file#/root/member.both")
 	h.expect("member@both", "ActiveState", "active")
+
+	// The step also enables the unit, so the next plan shows only a part of it.
+	h.says("apply", manifest("enabled", "a", "enable: true"), 1, "undo of this run")
+	h.says("apply", manifest("enabled", "a", "enable: true"), 1, "held: file#/root/member.enabled")
 
 	const paused = `edition: 3
 name: group-paused

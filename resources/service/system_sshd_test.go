@@ -52,7 +52,7 @@ printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.serv
 	h.changeSSHD("undo --yes", "Port 2222", reloads, outcome{0, "22", "restarted ssh.socket"})
 
 	h.sh("systemctl -q add-requires ssh.service ssh.socket; systemctl stop ssh.service") // as Ubuntu boots
-	h.changeSSHD("apply", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
+	h.changeSSHD("apply --undo auto", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
 	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
 	const runtime = "name: runtime\nundo: manual\nresources: [file: [/run/sshd: {ensure: directory}]]\n"

@@ -132,9 +132,11 @@ Before=group@%i.service
 ExecStartPre=/bin/sh -c '! grep -s wrong /root/member.%i'
 ExecStart=/bin/sleep 1000
 ExecReload=/bin/sh -c 'while grep -s wrong /root/member.%i && kill -9 $MAINPID; do sleep 0.01; done'
+[Install]
+WantedBy=multi-user.target
 U
 systemctl daemon-reload
-systemctl start elder group@restart group@reload group@pair group@down group@both group@paused
+systemctl start elder group@restart group@reload group@pair group@down group@both group@enabled group@paused
 `
 
 // host is a machine with settle and the units in it.

@@ -84,8 +84,8 @@ func TestContract(parent *testing.T) {
 	machines.Wait()
 }
 
-// slowCases take many seconds each. In the usual tier, another case stands for their type if it has one.
-var slowCases = []string{"a certificate through its life", "a checkout through its life", "what only the checkout has"}
+// slowCases take many seconds each, so another case stands for their type in the usual tier.
+var slowCases = []string{"a certificate through its life", "a checkout through its life"}
 
 // chooseCases returns the cases of one file for the present tier. The usual tier gets the first case that is not slow.
 // It also gets the conflicts, which are quick, and the cases for a disposable machine, which have their own switch.

@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Succeed returns the resources of a new load that a run selects. before are those that it selected in
-// last, the load before. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
+// Succeed returns the resources of a new load that a run selects. last is the previous load, and before is what the run
+// selected in it. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
 func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
 	if f.Waited == nil {
 		f.Waited = map[string]bool{}

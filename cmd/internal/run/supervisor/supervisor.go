@@ -77,10 +77,11 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	s.run.Recorder = &undo.Recorder{
 		Store: records, Run: s.run.Report().Run, Rollout: s.run.Rollout, Creations: s.run.Memory.Creations,
 		Reversers: sync.OnceValue(s.run.NewReversers), ReadHold: s.run.State().ReadHold, ReadFreeSpace: files.ReadFreeSpace,
-		Questions: s.run.State().ReadQuestions,
-		Start:     func() map[string]bool { return s.judge.Before() },
-		Redact:    s.run.Redact,
-		Current:   func() (*model.Manifest, []string) { return s.run.Project.Whole, s.run.Project.Secrets },
+		Questions:  s.run.State().ReadQuestions,
+		Start:      func() map[string]bool { return s.judge.Before() },
+		WasRunning: func(id string) bool { return s.judge.WasRunning(id) },
+		Redact:     s.run.Redact,
+		Current:    func() (*model.Manifest, []string) { return s.run.Project.Whole, s.run.Project.Secrets },
 	}
 	return s.run.Recorder.Inherit(open)
 }

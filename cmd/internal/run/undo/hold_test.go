@@ -90,7 +90,7 @@ var (
 	removal      = change{id: "path#conf", from: "old", isRemoval: true}
 	newUser      = change{id: "user#app", to: "there"}
 	userWithHome = change{id: "user#app", from: "only a home", to: "there"}
-	cluster      = change{id: "unit#cluster", part: model.PartStarted, to: "on"} // it was up before the run
+	cluster      = change{id: "unit#cluster", part: model.PartStarted, to: "on"} // it ran before the run
 	worker       = change{id: "unit#worker", part: model.PartStarted, to: "on"}
 	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
 )
@@ -299,7 +299,7 @@ func TestWhatAHoldHas(t *testing.T) {
 		want    string
 	}{
 		{name: "what has gone back, but not its refreshes", runs: [][]change{{conf, web}}, want: "path#conf"},
-		{name: "not the start of a service that was up before the run", runs: [][]change{{conf, cluster, worker}}, want: "path#conf unit#worker"},
+		{name: "not the start of a service that ran before the run", runs: [][]change{{conf, cluster, worker}}, want: "path#conf unit#worker"},
 		{name: "not what has stayed", runs: [][]change{{schema, migrate, motd}}, want: "path#motd"},
 		{name: "nothing, when nothing has gone back", runs: [][]change{{schema, migrate}}},
 		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#motd path#conf"},

@@ -226,8 +226,9 @@ func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Record
 	}
 	recorder := &undo.Recorder{
 		Store: m.store(), Run: run, Reversers: m.reversers, Creations: m.journal.Memory().Creations, Redact: hide,
-		Start:   func() map[string]bool { return map[string]bool{"check:site": true, "unit#cluster": true} },
-		Current: func() (*model.Manifest, []string) { return manifest, m.secrets },
+		Start:      func() map[string]bool { return map[string]bool{"check:site": true} },
+		WasRunning: func(id string) bool { return id == "unit#cluster" },
+		Current:    func() (*model.Manifest, []string) { return manifest, m.secrets },
 
 		ReadHold: m.state.ReadHold,
 		ReadFreeSpace: func(string) (int64, bool) {

@@ -23,6 +23,8 @@ type Recorder struct {
 	Creations []*model.Creation // before the run
 	// Start returns what passed before the first change.
 	Start func() map[string]bool
+	// WasRunning reports whether the service of an id ran before the first change.
+	WasRunning func(id string) bool
 	// Current returns the whole manifest and its secrets, which change from pass to pass.
 	Current       func() (whole *model.Manifest, secrets []string)
 	Redact        func(string) string // hides these secrets
@@ -270,12 +272,12 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	return c.described[key], nil
 }
 
-// hasGoneDown reports whether an item finds a service stopped that was up before the run, as after the restart of
+// hasGoneDown reports whether an item finds a service stopped that ran before the run, as after the restart of
 // another unit. A removal may have the id of a declared service, but another unit.
 func (c *Recorder) hasGoneDown(r *model.Resource, it *item) bool {
-	wasUp := c.record.Before[r.ID()] && !r.Removal
 	saysWhetherItRuns := it.Kind == model.ObjectUnit && (it.Part == model.PartStarted || it.isRefresh())
-	return wasUp && saysWhetherItRuns && it.Former.IsAbsent
+	isDown := saysWhetherItRuns && it.Former.IsAbsent
+	return isDown && !r.Removal && c.WasRunning(r.ID())
 }
 
 // isMixed reports whether something else has written to a file since its last step.

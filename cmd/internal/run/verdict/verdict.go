@@ -70,6 +70,9 @@ func (j *Judge) askBefore(ctx context.Context) {
 	all := slices.Concat(j.answers, j.ForeseeAdmins(ctx))
 	for _, a := range all {
 		j.before[a.ID] = j.countsAsPassed(a)
+		if a.Err == nil && !a.Started.IsZero() {
+			j.before[wasRunningPrefix+a.ID] = true
+		}
 	}
 	if j.run.Undoes() {
 		j.opts.Access.Remember(j.before, all)
@@ -86,6 +89,12 @@ func (j *Judge) countsAsPassed(a Answer) bool {
 
 // Before returns what passed before the first change. It is nil until then.
 func (j *Judge) Before() Before { return j.before }
+
+// wasRunningPrefix and the id of a service are a key of Before. To have passed says less: an idle sshd passes behind its socket.
+const wasRunningPrefix = "running:"
+
+// WasRunning reports whether the process of a service ran before the first change. Only a run that undoes knows that.
+func (j *Judge) WasRunning(id string) bool { return j.before[wasRunningPrefix+id] }
 
 // IsWorse reports whether something passed before the run's first change, and fails now.
 func (j *Judge) IsWorse(a Answer) bool {
