@@ -61,7 +61,7 @@ def list_ssh_options(known_hosts: str) -> list[str]:
 
 def explain(messages: str) -> str:
     if "Host key verification failed" in messages:
-        return "the server's key is not known, or has changed: name it in host_key (ssh-keyscan prints it)"
+        return "the server's key is not known, or has changed: name it in host_key (ssh-keyscan prints it after the host's name)"
     for line in messages.splitlines():
         if line.strip(" @") and not line.startswith(("Warning", "Cloning into")):
             return line.strip(" @")
