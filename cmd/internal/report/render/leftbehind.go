@@ -66,6 +66,8 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 
 const objectAuthorizedKey = "authorized_key"
 
+var rootAccount = model.UserObject("root")
+
 // isAccess reports whether an object may let a leaver in, or give one root.
 func isAccess(o model.Object) bool {
 	if o.Kind == model.ObjectPath {
@@ -74,7 +76,7 @@ func isAccess(o model.Object) bool {
 	return mayBeLeaver(o) || slices.Contains([]string{model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
 }
 
-func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o.Name != "root" }
+func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o != rootAccount }
 
 // adviseOnAccess never names settle forget, after which a leaver would keep the access for good.
 func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
@@ -86,6 +88,9 @@ func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	}
 	if !canPrune && hasLeaver {
 		phrases = append(phrases, "a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent")
+	}
+	if slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object == rootAccount }) {
+		phrases = append(phrases, "declare root again, with only the keys that should stay")
 	}
 	if hasKey {
 		phrases = append(phrases, "a key still logs in until it is pruned or declared with ensure: absent")

@@ -25,6 +25,11 @@ func TestNoNoteAdvisesToForgetAccess(t *testing.T) {
 			[]model.LeftBehind{left("user#root", model.ObjectUser, "root", "it was there before")},
 			[]string{"settle forget user#root keeps it for good, and ends this note"},
 		},
+		{
+			"root with keys",
+			[]model.LeftBehind{left("user#root", model.ObjectUser, "root", "it was there before"), left("user#root", model.ObjectKeys, "root", "")},
+			[]string{"declare root again, with only the keys that should stay", prune},
+		},
 		{"another object of its resource", []model.LeftBehind{left("user#ben", model.ObjectGroup, "ben", ""), account}, []string{prune, lock}},
 		{"a file beside it", []model.LeftBehind{account, file}, []string{lock, "settle forget file#/a keeps it for good, and ends this note"}},
 		{"a membership", []model.LeftBehind{left("user#ben", model.ObjectMembership, "ben in sudo", "")}, []string{prune}},
