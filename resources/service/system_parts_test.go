@@ -103,6 +103,11 @@ resources:
   - service: [member@paused: {steady: 0}]
 `
 	h.says("apply", paused, 0, "started")
+	const askProcess = "systemctl show --value -p MainPID member@paused"
+	ofTheRun := h.sh(askProcess)
 	h.says("undo --yes", paused, 0, "exec#pause")
 	h.expect("member@paused", "ActiveState", "active")
+	if h.sh(askProcess) == ofTheRun {
+		h.t.Error("the process that the undone run has started still runs")
+	}
 }

@@ -263,21 +263,25 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	if err != nil {
 		return 0, fmt.Errorf("record %s for undo: %w", s.Object, err)
 	}
-	if c.hasGoneDown(r, it) {
-		it.Former.IsAbsent = false
-		it.IsRepair = !it.isRefresh()
-	}
+	c.noteRepair(r, it)
 	c.described[key] = len(c.record.items) + len(e.Items)
 	e.Items = append(e.Items, it)
 	return c.described[key], nil
 }
 
-// hasGoneDown reports whether an item finds a service stopped that ran before the run, as after the restart of
-// another unit. A removal may have the id of a declared service, but another unit.
-func (c *Recorder) hasGoneDown(r *model.Resource, it *item) bool {
-	saysWhetherItRuns := it.Kind == model.ObjectUnit && (it.Part == model.PartStarted || it.isRefresh())
-	isDown := saysWhetherItRuns && it.Former.IsAbsent
-	return isDown && !r.Removal && c.WasRunning(r.ID())
+// noteRepair marks the items that find a service down which ran before the run, as after the restart of another unit.
+// An undo stops such a service as any that the run has started, and its refresh starts it again.
+func (c *Recorder) noteRepair(r *model.Resource, it *item) {
+	isOff := it.Kind == model.ObjectUnit && it.Former.IsAbsent
+	if !isOff || r.Removal || !c.WasRunning(r.ID()) { // a removal may have the id of a declared service, but another unit
+		return
+	}
+	switch it.Part {
+	case model.PartStarted:
+		it.IsRepair = true
+	case model.PartRefresh:
+		it.Former.IsAbsent = false
+	}
 }
 
 // isMixed reports whether something else has written to a file since its last step.

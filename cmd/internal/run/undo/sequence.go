@@ -145,9 +145,13 @@ func (c *choice) listRefreshed() map[string]bool {
 
 // listSubscribers returns the ids of the resources that the return of an item refreshes.
 func (c *choice) listSubscribers(n int) (ids []string) {
+	it := c.record.items[n]
 	steps := c.owners[n]
-	if it := c.record.items[n]; it.isRefresh() {
+	if it.isRefresh() {
 		steps = slices.DeleteFunc(c.record.listSteps(), func(s *step) bool { return s.ID != it.ID })
+	}
+	if it.IsRepair {
+		ids = append(ids, it.ID)
 	}
 	for _, s := range steps {
 		ids = slices.Concat(ids, s.Subscribers, c.followers[s.ID])
