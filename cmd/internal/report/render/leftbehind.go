@@ -66,8 +66,6 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 
 const objectAuthorizedKey = "authorized_key"
 
-var rootAccount = model.UserObject("root")
-
 // isAccess reports whether an object may let a leaver in, or give one root.
 func isAccess(o model.Object) bool {
 	if o.Kind == model.ObjectPath {
@@ -76,11 +74,12 @@ func isAccess(o model.Object) bool {
 	return mayBeLeaver(o) || slices.Contains([]string{model.ObjectMembership, model.ObjectKeys, objectAuthorizedKey}, o.Kind)
 }
 
-func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o != rootAccount }
+func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o.Name != "root" }
 
 // adviseOnAccess never names settle forget, after which a leaver would keep the access for good.
 func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	hasLeaver := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return mayBeLeaver(l.Object) })
+	hasRoot := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Name == "root" })
 	hasKey := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == objectAuthorizedKey })
 	var phrases []string
 	if canPrune {
@@ -89,7 +88,7 @@ func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	if !canPrune && hasLeaver {
 		phrases = append(phrases, "a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent")
 	}
-	if slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object == rootAccount }) {
+	if !canPrune && hasRoot {
 		phrases = append(phrases, "declare root again, with only the keys that should stay")
 	}
 	if hasKey {

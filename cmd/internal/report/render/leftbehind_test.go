@@ -30,6 +30,11 @@ func TestNoNoteAdvisesToForgetAccess(t *testing.T) {
 			[]model.LeftBehind{left("user#root", model.ObjectUser, "root", "it was there before"), left("user#root", model.ObjectKeys, "root", "")},
 			[]string{"declare root again, with only the keys that should stay", prune},
 		},
+		{
+			"the kept keys of root",
+			[]model.LeftBehind{left("user#root", model.ObjectKeys, "root", "they may be the only way in")},
+			[]string{"declare root again, with only the keys that should stay"},
+		},
 		{"another object of its resource", []model.LeftBehind{left("user#ben", model.ObjectGroup, "ben", ""), account}, []string{prune, lock}},
 		{"a file beside it", []model.LeftBehind{account, file}, []string{lock, "settle forget file#/a keeps it for good, and ends this note"}},
 		{"a membership", []model.LeftBehind{left("user#ben", model.ObjectMembership, "ben in sudo", "")}, []string{prune}},
