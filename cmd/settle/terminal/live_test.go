@@ -26,6 +26,7 @@ resources:
 // The status area is there while something runs, and fits. It never mixes with other
 // output, and leaves nothing behind, also when the terminal becomes narrower.
 func TestStatusAreaOnATerminal(t *testing.T) {
+	tier.RequireLong(t, "it takes ten seconds")
 	t.Parallel()
 	for _, columns := range []int{80, 20} {
 		t.Run(fmt.Sprint(columns), func(t *testing.T) {
