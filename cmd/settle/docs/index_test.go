@@ -134,7 +134,7 @@ func TestReadmeIsShortAndBeginsWithCommands(t *testing.T) {
 		t.Errorf("the README has %d words, want fewer than 1,200: move a fact to the page that owns it", n)
 	}
 	beginning, _, _ := strings.Cut(text, "\n## ")
-	for _, want := range []string{"go run ./cmd/settle", "go test ./...", "exec:", "creates:", "subscribe:", "refreshonly:", "CI", "`provision`", "--ask-helpers"} {
+	for _, want := range []string{"go run ./cmd/settle", "go test -vet=off ./...", "exec:", "creates:", "subscribe:", "refreshonly:", "CI", "`provision`", "--ask-helpers"} {
 		if !strings.Contains(beginning, want) {
 			t.Errorf("the README lacks %q before its first section", want)
 		}
