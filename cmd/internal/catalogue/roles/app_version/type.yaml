@@ -20,7 +20,7 @@ vars:
   username: {default: git, compare: false, description: as for git}
   password: {type: string, secret: true, compare: false, description: as for git}
   key_file: {type: string, pattern: '^/.+$', compare: false, description: as for git; root reads it}
-  host_key: {type: list, pattern: '^(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]+( .*)?$', compare: false, description: "the git server's public key without its name, as ssh-ed25519 AAAA…"}
+  host_key: {type: list, pattern: '^(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]+( .*)?$', compare: false, description: "the git server's public key without the host's name, as ssh-ed25519 AAAA…"}
   accept_host_key: {default: false, compare: false, description: as for git}
   user: {type: string, required: true, compare: false, description: the account that builds and migrates}
   command: {default: "", description: 'text for "/bin/sh -e"; empty if another program runs the code'}
