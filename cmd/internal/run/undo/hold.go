@@ -107,7 +107,7 @@ func (a *attempt) listInexact() map[int]bool {
 		switch it := a.record.items[node.item]; it.Kind {
 		case model.ObjectUser: // a new one leaves its home
 			inexact[node.item] = it.Former.IsAbsent
-		case model.ObjectUnit: // a repaired service runs now, so the next plan lacks its start
+		case model.ObjectUnit: // the undo starts the service of a repair again, so the next plan lacks its start
 			inexact[node.item] = it.IsRepair
 		case model.ObjectPackage: // a new one leaves its dependencies, and one that is back in another version has a note
 			inexact[node.item] = it.Former.IsAbsent || len(a.results[n].Notes) > 0

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Before has what passed before the first change of a run, by id. Access and WasRunning have keys of their own.
+// Before has what passed before the first change of a run, by id. Access, WasRunning and IsEdited have keys of their own.
 type Before = map[string]bool
 
 // Options are what a judge needs beside its run.
