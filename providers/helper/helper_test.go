@@ -47,14 +47,26 @@ func write(t *testing.T, name, content string, mode os.FileMode) string {
 	return path
 }
 
+func waitForFile(path string) error {
+	for end := time.Now().Add(time.Minute); ; time.Sleep(5 * time.Millisecond) {
+		_, err := os.Stat(path)
+		if err == nil || time.Now().After(end) {
+			return err
+		}
+	}
+}
+
 // kinds are the ways in which an exchange can fail, each with its own words.
 func kinds(t *testing.T) map[string]struct {
 	c    model.Command
 	want string
 } {
 	t.Helper()
-	timeout := script("echo waiting >&2; sleep 600")
+	ready := filepath.Join(t.TempDir(), "ready")
+	timeout := script("echo waiting >&2; : >" + ready + "; sleep 600")
 	timeout.Timeout = 50 * time.Millisecond
+	timeout.RecordAtOnce = true
+	timeout.Started = func(model.Process) error { return waitForFile(ready) } // the timeout waits for this
 	held := script("sleep 600 & sleep 600")
 	held.Timeout = 50 * time.Millisecond
 	crlf := write(t, "crlf", "#!/bin/sh\r\necho {}\r\n", 0o755)

@@ -74,6 +74,28 @@ func until(t *testing.T, what string, ok func() bool) {
 	}
 }
 
+// paused returns a shell command that begins when resume is called, so that Started finds it running.
+func paused(t *testing.T, text string) (c model.Command, resume func()) {
+	t.Helper()
+	resumed := filepath.Join(t.TempDir(), "resumed")
+	c = sh("until test -e %s; do sleep 0.01; done; %s", resumed, text)
+	c.Timeout = time.Minute
+	return c, func() { copyFile(t, "/dev/null", resumed) }
+}
+
+// whenReady delays the timeout of a command until that command has created the file $READY.
+func whenReady(t *testing.T, c model.Command) model.Command {
+	t.Helper()
+	ready := filepath.Join(t.TempDir(), "ready")
+	c.Env = append(c.Env, "READY="+ready)
+	c.RecordAtOnce = true
+	c.Started = func(model.Process) error {
+		until(t, "the command is ready", func() bool { _, err := os.Stat(ready); return err == nil })
+		return nil
+	}
+	return c
+}
+
 // pidIn waits for a file that holds a pid. The process does not outlive the test.
 func pidIn(t *testing.T, file string) int {
 	t.Helper()
@@ -184,9 +206,10 @@ func TestStdinIsWritten(t *testing.T) {
 
 func TestStartedGetsTheProcess(t *testing.T) {
 	t.Parallel()
-	c := sh("echo $$; sleep 0.1")
+	c, resume := paused(t, "echo $$")
 	var p model.Process
 	c.Started = func(got model.Process) error {
+		defer resume()
 		p = got
 		if !Alive(got) {
 			t.Error("it is not alive")

@@ -89,7 +89,7 @@ func TestReplyBesideAChildThatHoldsThePipe(t *testing.T) {
 }
 
 func TestReplyIsKeptAtATimeout(t *testing.T) {
-	c := asked(100, `echo part; sleep 600`)
+	c := whenReady(t, asked(100, `echo part; : >"$READY"; sleep 600`))
 	c.Timeout = 200 * time.Millisecond
 	exit, err := Run(t.Context(), c)
 	if err == nil || err.Error() != "timed out after 200ms" || string(exit.Reply) != "part\n" {

@@ -17,24 +17,28 @@ import (
 
 func TestTimeoutEndsTheGroup(t *testing.T) {
 	t.Parallel()
+	const short, long = 200 * time.Millisecond, 10 * time.Second // only what ignores TERM uses up its grace
 	for _, tt := range []struct {
-		name, text string
-		want       string // how the leader ended
+		name, trap, text string
+		grace            time.Duration
+		want             string // how the leader ended
 	}{
-		{"a shell and its child", "sleep 600; true", "killed by SIGTERM"},
-		{"a background child as well", "sleep 60 & sleep 60", "killed by SIGTERM"},
-		{"a closed output", "exec >&- 2>&-; sleep 60", "killed by SIGTERM"},
-		{"exit 0 in the end", "trap 'exit 0' TERM; sleep 60 & wait", "exit 0"},
-		{"TERM is ignored", "trap '' TERM; sleep 60 & sleep 60; sleep 60", "killed by SIGKILL"},
-		{"only the child ignores TERM", "(trap '' TERM; sleep 60) & sleep 60", "killed by SIGTERM"},
-		{"stopped", "kill -STOP $$", "killed by SIGTERM"},
-		{"floods its output", "yes", "killed by SIGTERM"},
+		{"a shell and its child", "-", "sleep 600; true", long, "killed by SIGTERM"},
+		{"a background child as well", "-", "sleep 60 & sleep 60", long, "killed by SIGTERM"},
+		{"a closed output", "-", "exec >&- 2>&-; sleep 60", long, "killed by SIGTERM"},
+		{"exit 0 in the end", "exit 0", "sleep 60 & wait", long, "exit 0"},
+		{"TERM is ignored", "", "sleep 60 & sleep 60; sleep 60", short, "killed by SIGKILL"},
+		{"only the child ignores TERM", "-", "(trap '' TERM; sleep 60) & sleep 60", short, "killed by SIGTERM"},
+		{"stopped", "-", "kill -STOP $$", long, "killed by SIGTERM"},
+		{"floods its output", "-", "yes", long, "killed by SIGTERM"},
 	} {
 		for _, listen := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/listen=%v", tt.name, listen), func(t *testing.T) {
 				t.Parallel()
 				dir := t.TempDir()
-				c := mark(sh("cd %s; exec 3>held; %s", dir, tt.text), "r/"+t.Name())
+				c := sh(`cd %s; exec 3>held; trap '%s' TERM; : >"$READY"; %s`, dir, tt.trap, tt.text)
+				c = whenReady(t, mark(c, "r/"+t.Name()))
+				c.Grace = tt.grace
 				c.Timeout = 200 * time.Millisecond
 				if listen {
 					c.Output = func([]byte) {}
@@ -81,8 +85,10 @@ func TestEscapedProcessesAreEnded(t *testing.T) {
 	}
 	finished := pidIn(t, dir+"/finished")
 
-	c := mark(sh("%s env -u SETTLE_RUN_ID %s while ! test -s %s/stranger; do sleep 0.01; done; sleep 60", daemon("escaped"), daemon("stranger"), dir), "run/1")
+	c := mark(sh(`%s env -u SETTLE_RUN_ID %s cd %s
+		until test -s escaped && test -s stranger; do sleep 0.01; done; : >"$READY"; sleep 60`, daemon("escaped"), daemon("stranger"), dir), "run/1")
 	c.Env[len(c.Env)-1] = "SETTLE_RUN_ID=outer/7 run/1" // as under a settle
+	c = whenReady(t, c)
 	c.Timeout = time.Second
 	began := time.Now()
 	_, err := Run(t.Context(), c)
@@ -181,6 +187,7 @@ func TestInterruptByOtherCause(t *testing.T) {
 	cause := errors.New("the run took longer than 1h")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	c := sh("trap 'echo got it; exit 0' TERM; echo ready; while :; do sleep 0.02; done")
+	c.Grace = 10 * time.Second
 	c.Started = func(model.Process) error { return nil }
 	c.Output = func([]byte) { cancel(cause) }
 	e, err := Run(ctx, c)
@@ -197,8 +204,10 @@ func TestInterruptKeepsTheResultOfAFinishedCommand(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancelCause(t.Context())
-	c := mark(sh("sleep 60 & echo $! >%s/pid", dir), "run/linger")
+	c, resume := paused(t, "sleep 60 & echo $! >"+dir+"/pid")
+	c = mark(c, "run/linger")
 	c.Started = func(p model.Process) error {
+		resume()
 		go func() {
 			for !hasExited(p.PID) {
 				time.Sleep(time.Millisecond)
@@ -220,9 +229,11 @@ func TestInterruptKeepsTheResultOfAFinishedCommand(t *testing.T) {
 func TestExitWinsOverInterrupt(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancelCause(t.Context())
-	c := sh("sleep 0.1; exit 3")
-	c.Timeout = recordDelay + time.Millisecond
+	c, resume := paused(t, "exit 3")
+	c.RecordAtOnce = true
+	c.Timeout = time.Millisecond
 	c.Started = func(p model.Process) error {
+		resume()
 		until(t, "it exits", func() bool { return hasExited(p.PID) })
 		cancel(&Signalled{syscall.SIGINT})
 		return nil
@@ -267,10 +278,11 @@ func TestKillAllSkipsTheGrace(t *testing.T) {
 // TestBlockedListenerDoesNotDelayTheTimeout: it holds up lines, not the deadline.
 func TestBlockedListenerDoesNotDelayTheTimeout(t *testing.T) {
 	t.Parallel()
-	c := sh("yes")
+	c := whenReady(t, sh(`echo y; : >"$READY"; yes`))
 	c.Timeout = 200 * time.Millisecond
 	started := make(chan model.Process, 1)
-	c.Started = func(p model.Process) error { started <- p; return nil }
+	waitForOutput := c.Started
+	c.Started = func(p model.Process) error { started <- p; return waitForOutput(p) }
 	blocked, release := make(chan struct{}, 1), make(chan struct{})
 	c.Output = func([]byte) {
 		select {
@@ -305,8 +317,8 @@ func TestSlowListenerLosesNothing(t *testing.T) {
 	lines, last := 0, ""
 	c.Output = func(line []byte) {
 		if string(line) == "first" {
-			copyFile(t, "/dev/null", dir+"/heard")
 			p := <-started
+			copyFile(t, "/dev/null", dir+"/heard")
 			until(t, "the leader exits", func() bool { return !Alive(p) })
 			time.Sleep(backgroundGrace + 100*time.Millisecond) // the point of the test
 		}
@@ -344,7 +356,8 @@ func TestTimeoutSignalsTheGroupOnce(t *testing.T) {
 func TestForeignProcessDoesNotUseUpTheGrace(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := mark(sh("env -u SETTLE_RUN_ID setsid sleep 60 & echo $! >%s/pid; sleep 60", dir), "run/stranger")
+	c := sh(`env -u SETTLE_RUN_ID setsid sh -c 'echo $$ >%s/pid; : >"$READY"; exec sleep 60' & sleep 60`, dir)
+	c = whenReady(t, mark(c, "run/stranger"))
 	c.Timeout, c.Grace = 300*time.Millisecond, time.Minute
 	began := time.Now()
 	e, err := Run(t.Context(), c)
@@ -357,8 +370,9 @@ func TestForeignProcessDoesNotUseUpTheGrace(t *testing.T) {
 // TestStolenStatusIsAnError: a status that someone else took is no exit 0.
 func TestStolenStatusIsAnError(t *testing.T) {
 	t.Parallel()
-	c := sh("sleep 0.1; exit 3")
+	c, resume := paused(t, "exit 3")
 	c.Started = func(p model.Process) error {
+		resume()
 		_, err := syscall.Wait4(p.PID, nil, 0, nil)
 		return err
 	}
