@@ -92,9 +92,11 @@ resources:
 	h.says("apply", manifest("both", "b", ""), 1, "held: file#/root/member.both")
 	h.expect("member@both", "ActiveState", "active")
 
-	// The step also enables the unit, so the next plan shows only a part of it.
+	// The step also enables the unit. The next plan shows only that part, which is no correction.
 	h.says("apply", manifest("enabled", "a", "enable: true"), 1, "undo of this run")
-	h.says("apply", manifest("enabled", "a", "enable: true"), 1, "held: file#/root/member.enabled")
+	h.says("apply", manifest("enabled", "b", "enable: true"), 1, "held: file#/root/member.enabled")
+	h.expect("member@enabled", "ActiveState", "active")
+	h.expect("member@enabled", "UnitFileState", "enabled")
 
 	const paused = `edition: 3
 name: group-paused

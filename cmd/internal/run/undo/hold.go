@@ -62,6 +62,7 @@ func (a *attempt) newHold() *Hold {
 		returned, staying := a.countBack(s)
 		switch {
 		case returned == 0, s.outcome == outcomeParents:
+		case a.record.hasRepair(s): // the next plan lacks the start, and would pass for a correction
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
 		default:
@@ -107,8 +108,6 @@ func (a *attempt) listInexact() map[int]bool {
 		switch it := a.record.items[node.item]; it.Kind {
 		case model.ObjectUser: // a new one leaves its home
 			inexact[node.item] = it.Former.IsAbsent
-		case model.ObjectUnit: // the undo starts the service of a repair again, so the next plan lacks its start
-			inexact[node.item] = it.IsRepair
 		case model.ObjectPackage: // a new one leaves its dependencies, and one that is back in another version has a note
 			inexact[node.item] = it.Former.IsAbsent || len(a.results[n].Notes) > 0
 		}

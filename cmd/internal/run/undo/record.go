@@ -91,7 +91,7 @@ type item struct {
 	RawName  []byte            `json:"raw_name,omitempty"` // a Name that is no UTF-8, which JSON would change
 	Former   model.Description `json:"former"`
 	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
-	// IsRepair says that the item is the start of a service that ran before the run. Its return refreshes that service. The start is not held.
+	// IsRepair says that the item is the start of a service that ran before the run. Its return refreshes that service, and its step is not held.
 	IsRepair bool `json:"repair,omitempty"`
 
 	after    string // its sum after the run; "" when that is not known

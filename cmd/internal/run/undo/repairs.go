@@ -1,6 +1,10 @@
 package undo
 
-import "github.com/settle-cm/settle/model"
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
 
 // noteRepair handles an item whose service ran before the run but is down now, as after the restart of another unit.
 // An undo stops that service like any other that the run has started, and then refreshes it.
@@ -15,4 +19,8 @@ func (c *Recorder) noteRepair(r *model.Resource, it *item) {
 	case model.PartRefresh:
 		it.Former.IsAbsent = false // so that the refresh starts it
 	}
+}
+
+func (r *Record) hasRepair(s *step) bool {
+	return slices.ContainsFunc(s.Items, func(n int) bool { return r.items[n].IsRepair })
 }

@@ -171,7 +171,7 @@ func (a *attempt) describeEnd() *undone {
 func (a *attempt) countBack(s *step) (returned, staying int) {
 	for _, n := range s.Items {
 		switch it := a.record.items[n]; {
-		case it.isRefresh() || it.isUnchanged() || it.IsRepair:
+		case it.isRefresh() || it.isUnchanged():
 		case a.isBack[n]:
 			returned++
 		case !it.isBack:
