@@ -160,8 +160,9 @@ func TestInterruptPassesTheSignalOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithCancelCause(t.Context())
-			c := mark(sh("for s in INT TERM HUP; do trap \"echo $s\" $s; done; echo ready; while :; do sleep 0.02; done"), "run/"+name)
-			c.Grace = 500 * time.Millisecond
+			c := mark(sh(`for s in INT TERM HUP; do trap "echo $s; heard=1" $s; done; echo ready
+				until test -n "$heard"; do sleep 0.02; done; sleep 0.5; exit 7`), "run/"+name) // time for a second signal
+			c.Grace = time.Minute
 			c.Output = func(line []byte) {
 				if string(line) == "ready" {
 					cancel(&Signalled{sig})
@@ -169,13 +170,13 @@ func TestInterruptPassesTheSignalOnce(t *testing.T) {
 			}
 			began := time.Now()
 			e, err := Run(ctx, c)
-			quick(t, began, c.Grace+2*time.Second)
+			quick(t, began, 2*time.Second)
 			cause := (*Signalled)(nil)
 			if !errors.As(err, &cause) || cause.Signal != sig || err.Error() != "interrupted by SIG"+name {
 				t.Errorf("error %v", err)
 			}
 			// the shell may add that its sleep was "Terminated"
-			if strings.Count(e.Output, name) != 1 || e.Signal != "SIGKILL" {
+			if strings.Count(e.Output, name) != 1 || e.Code != 7 {
 				t.Errorf("%v, output %q", e, e.Output)
 			}
 		})
