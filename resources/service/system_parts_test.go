@@ -98,6 +98,12 @@ resources:
 	h.expect("member@enabled", "ActiveState", "active")
 	h.expect("member@enabled", "UnitFileState", "enabled")
 
+	// That part stays due while the service waits for the held file.
+	const waiting = "enable: true, require: file#/root/member.waiting"
+	h.says("apply", manifest("waiting", "a", waiting), 1, "undo of this run")
+	h.says("apply", manifest("waiting", "b", waiting), 1, "held: file#/root/member.waiting")
+	h.expect("member@waiting", "ActiveState", "active")
+
 	const paused = `edition: 3
 name: group-paused
 resources:

@@ -136,7 +136,7 @@ ExecReload=/bin/sh -c 'while grep -s wrong /root/member.%i && kill -9 $MAINPID; 
 WantedBy=multi-user.target
 U
 systemctl daemon-reload
-systemctl start elder group@restart group@reload group@pair group@down group@both group@enabled group@paused
+systemctl start elder group@restart group@reload group@pair group@down group@both group@enabled group@waiting group@paused
 `
 
 // host is a machine with settle and the units in it.

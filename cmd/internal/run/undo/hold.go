@@ -30,7 +30,7 @@ type Hold struct {
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
 	Selection model.Selection `json:"selection,omitzero"`
 
-	// Apart are the ids of the resources that another hold has had beside this one.
+	// Apart are the ids of the resources that another hold has had beside this one, and of the services that the run has repaired.
 	Apart []string `json:"apart,omitempty"`
 	// IsOlder says that a later run was undone before this one. Hash is then that of the later run.
 	IsOlder bool `json:"is_older,omitempty"`
@@ -63,6 +63,7 @@ func (a *attempt) newHold() *Hold {
 		switch {
 		case returned == 0, s.outcome == outcomeParents:
 		case a.record.hasRepair(s): // the next plan lacks the start, and would pass for a correction
+			h.Apart = append(h.Apart, s.ID)
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
 		default:

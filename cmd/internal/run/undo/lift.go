@@ -132,7 +132,7 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 }
 
 // isOtherHalf reports whether an edit changes an object that is connected with a held one. That may complete
-// the undone change, as the application's copy of a password does. A resource of another hold completes nothing.
+// the undone change, as the application's copy of a password does. A resource of Apart completes nothing.
 func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) bool {
 	if h.HasChange(planned.ID) || slices.Contains(h.Apart, planned.ID) || !h.isEdited(o.Whole) {
 		return false
