@@ -41,6 +41,11 @@ var endings = []struct {
 		next: []change{conf, {id: "path#copy", from: "old", to: "new", requires: "path#conf"}},
 	},
 	{
+		name: "what is due of a connected service that the run had to start again is no correction", isEdited: true,
+		undone: []change{conf, {id: "unit#cluster", part: model.PartStarted, to: "on", requires: "path#conf"}},
+		next:   []change{conf, {id: "unit#cluster", part: "enabled", to: "on", requires: "path#conf"}},
+	},
+	{
 		name: "a connected command that always runs is no correction", undone: []change{conf}, isEdited: true,
 		next: []change{conf, {id: "exec#backup", requires: "path#conf"}},
 	},
