@@ -7,6 +7,8 @@ type filter struct {
 	at          int32  // state
 	held        []byte // undecided: the beginning of a value, as long as the state is deep
 	matches     []span // matched values, or their rest, within held or before it
+	escapes     []span // escape sequences within held, which do not count as part of a value
+	unscanned   int    // how many bytes at the end of held begin an escape sequence
 	out         []byte
 }
 
@@ -25,25 +27,45 @@ func (f *filter) write(p []byte, end bool) []byte {
 		f.held = append(f.held, p...)
 		text = f.held
 	}
-	for i := len(text) - len(p); i < len(text); i++ {
-		if f.at == 0 && f.redactor.roots[text[i]] == 0 {
-			continue
-		}
-		f.at = f.redactor.next(f.at, text[i])
-		if n := int(f.redactor.nodes[f.at].found); n > 0 {
-			f.add(narrow(text, i+1-n, i+1))
-		}
-	}
+	scanned := f.scan(text, len(text)-len(p)-f.unscanned, end)
+	f.unscanned = len(text) - scanned
 	decided := len(text)
 	if !end {
-		decided -= int(f.redactor.nodes[f.at].depth)
+		decided = f.findStart(scanned, f.redactor.nodes[f.at].depth)
 	}
+	f.shiftEscapes(decided)
 	out := text[:decided]
 	if len(f.held) > 0 || len(f.matches) > 0 {
 		out = f.release(text, decided)
 	}
 	f.held = append(f.held[:0], text[decided:]...)
 	return out
+}
+
+// scan finds the values in text from an offset on, and returns the offset at which it has
+// stopped. That is the end of the text, or the start of an incomplete escape sequence.
+func (f *filter) scan(text []byte, from int, end bool) int {
+	for i := from; i < len(text); i++ {
+		if f.at == 0 && f.redactor.roots[text[i]] == 0 {
+			continue
+		}
+		next := f.redactor.next(f.at, text[i])
+		if next == 0 && text[i] == esc {
+			length, isIncomplete := measureEscape(text[i:])
+			if isIncomplete && !end {
+				return i
+			}
+			if length > 0 && f.skipEscape(i, i+length) {
+				i += length - 1
+				continue
+			}
+		}
+		f.at = next
+		if n := f.redactor.nodes[f.at].found; n > 0 {
+			f.add(narrow(text, f.findStart(i+1, n), i+1))
+		}
+	}
+	return len(text)
 }
 
 // add adds a value or a match. A match ends after all earlier ones and is merged

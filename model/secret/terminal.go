@@ -1,0 +1,69 @@
+package secret
+
+import "slices"
+
+// This file lets the filter find a value that has terminal escape sequences inside it. A program
+// such as grep --color highlights a part of a token, and the reader still sees the whole token.
+
+const esc = 0x1b
+
+// maxEscapes is how many bytes of consecutive escape sequences may stand between two bytes
+// of a value. The limit bounds what a filter holds back.
+const maxEscapes = 256
+
+// measureEscape returns the length of the escape sequence at the start of text, or 0 if there is none.
+// It knows control sequences such as colours (ESC [ … letter), and the ESC ( B that tput prints with
+// a reset. isIncomplete reports that more bytes could complete a sequence.
+func measureEscape(text []byte) (length int, isIncomplete bool) {
+	if len(text) < 2 {
+		return 0, true
+	}
+	if text[1] != '[' && text[1] != '(' {
+		return 0, false
+	}
+	for i := 2; i < min(len(text), maxEscapes); i++ {
+		switch c := text[i]; {
+		case c >= '@' && c <= '~': // the final byte
+			return i + 1, false
+		case c < '0' || c > '?': // not a parameter
+			return 0, false
+		}
+	}
+	return 0, len(text) < maxEscapes
+}
+
+// skipEscape records an escape sequence inside a possible value. It returns false if there are too many in a row.
+func (f *filter) skipEscape(from, to int) bool {
+	if last := len(f.escapes) - 1; last >= 0 && f.escapes[last].to == from {
+		if to-f.escapes[last].from > maxEscapes {
+			return false
+		}
+		f.escapes[last].to = to
+		return true
+	}
+	f.escapes = append(f.escapes, span{from: from, to: to})
+	return true
+}
+
+// findStart returns the offset at which the n bytes before end start, not counting skipped escape sequences.
+func (f *filter) findStart(end int, n int32) int {
+	start := end - int(n)
+	for _, s := range slices.Backward(f.escapes) {
+		if s.to <= start {
+			break
+		}
+		start -= s.to - s.from
+	}
+	return start
+}
+
+// shiftEscapes drops the escape sequences before an offset, and makes the others relative to that offset.
+func (f *filter) shiftEscapes(offset int) {
+	kept := f.escapes[:0]
+	for _, s := range f.escapes {
+		if s.from >= offset {
+			kept = append(kept, span{from: s.from - offset, to: s.to - offset})
+		}
+	}
+	f.escapes = kept
+}
