@@ -24,6 +24,10 @@ type Command struct {
 	// before the run returns. The line is valid during the call only. nil: the
 	// lines are dropped.
 	Output func(line []byte)
+	// Copy receives the same output as Output, redacted but neither split into lines nor
+	// escaped. It is called for each read, so a chunk may be empty, and the last call has
+	// end set. The chunk is valid during the call only. It may be nil.
+	Copy func(chunk []byte, end bool)
 	// Reply is the limit in bytes of a standard output that is returned unchanged
 	// in Exit.Reply. Output and Exit.Output then hold standard error alone. A
 	// larger reply ends the process. 0: Output holds both streams.
@@ -40,6 +44,16 @@ type Command struct {
 	Started      func(Process) error
 	RecordAtOnce bool // call Started also for a process that ends within milliseconds
 }
+
+// OutputMode says when people may see the output of a command. The values are those of logoutput.
+type OutputMode string
+
+// The output modes.
+const (
+	OutputAlways    OutputMode = "true"
+	OutputOnFailure OutputMode = "on_failure"
+	OutputNever     OutputMode = "false"
+)
 
 // MaxReply is how many bytes a helper of a provision, or systemctl, may answer with.
 const MaxReply = 16 << 20

@@ -450,6 +450,10 @@ type Stage struct {
 	RemembersState bool                       // a later run will read the effect's LastState
 	Approve        func(steps []string) error // to be called before SharedWork.Steps are taken; nil allows all
 	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
+
+	// CommandStarts is called by an exec before each attempt of its command, and returns
+	// the Command.Copy for that attempt. It may be nil.
+	CommandStarts func(OutputMode) func(chunk []byte, end bool)
 }
 
 // Record returns run for the programs of a resource that do not carry its ProcessTag. Each

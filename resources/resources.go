@@ -90,6 +90,8 @@ type World struct {
 	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
 	Login    string         // the account of a plan over ssh that names no next login; else ""
 
+	// RedactCommand is as in exec.Inherited. It may be nil.
+	RedactCommand func(model.Redactor) model.Redactor
 	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
 	TestsAccess func() bool
 	// HasAccess reports whether the manifest has the key access. It may be nil.
@@ -211,7 +213,7 @@ func NewTable(w World) Table {
 }
 
 func newCommands(w World) *exec.Commands {
-	return exec.NewCommands(exec.Inherited{Environ: w.Environ, CleanEnv: w.CleanEnv, Grace: w.Grace, RunID: w.Run, Redact: w.Redact})
+	return exec.NewCommands(exec.Inherited{Environ: w.Environ, CleanEnv: w.CleanEnv, Grace: w.Grace, RunID: w.Run, Redact: w.Redact, RedactCommand: w.RedactCommand})
 }
 
 // commandInputs gives the exec type the functions that find and remember input files.

@@ -46,6 +46,9 @@ type Watch struct {
 	Output   func(n int, line []byte)
 	Finished func(n int, o *model.Result)
 	Passed   func(n int, o *model.Result) // in place of Started and Finished, for a resource of Plan.Done
+
+	// CommandStarts is Stage.CommandStarts for resource n. It is called from any goroutine, and may be nil.
+	CommandStarts func(n int, mode model.OutputMode) func(chunk []byte, end bool)
 }
 
 // Options are everything a walk needs beside the plan.
@@ -398,6 +401,14 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 	stage := model.Stage{LastState: w.recallLastState(n), RemembersState: w.opts.RemembersState, ProcessTag: w.tag(n)}
 	if w.opts.Watch.Output != nil && !r.Sensitive {
 		stage.Output = func(line []byte) { w.opts.Watch.Output(n, line) }
+	}
+	if w.opts.Watch.CommandStarts != nil {
+		stage.CommandStarts = func(mode model.OutputMode) func([]byte, bool) {
+			if r.Sensitive {
+				mode = model.OutputNever
+			}
+			return w.opts.Watch.CommandStarts(n, mode)
+		}
 	}
 	if w.opts.RemembersState && w.nodes[n].journaled {
 		stage.Started = func(p model.Process) error {

@@ -16,12 +16,25 @@ const cutMark = "..."
 // starts the line over, as on a terminal, so only the last state of a progress bar
 // is reported. Lines longer than lineLimit come in pieces.
 type splitter struct {
-	emit func(line []byte)
+	emit  func(line []byte)
+	isRaw bool // lines are not escaped
 
 	line []byte // the line so far, at most lineLimit of it
 	cr   bool   // a carriage return came last: what follows replaces the line, or ends it
 	cut  bool   // the line's beginning has been told already
 	out  []byte // the line as it is told
+}
+
+// SplitLines returns a function for Command.Copy that passes each line to emit. The lines are
+// those of Command.Output, except that they are not escaped.
+func SplitLines(emit func(line []byte)) func(chunk []byte, end bool) {
+	s := &splitter{emit: emit, isRaw: true}
+	return func(chunk []byte, end bool) {
+		s.write(chunk)
+		if end {
+			s.close()
+		}
+	}
 }
 
 func (s *splitter) write(p []byte) {
@@ -86,7 +99,11 @@ func (s *splitter) emitLine(more bool) {
 	if s.cut {
 		s.out = append(s.out, cutMark...)
 	}
-	s.out = appendSafe(s.out, s.line)
+	if s.isRaw {
+		s.out = append(s.out, s.line...)
+	} else {
+		s.out = appendSafe(s.out, s.line)
+	}
 	if more {
 		s.out = append(s.out, cutMark...)
 	}

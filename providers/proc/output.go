@@ -12,8 +12,12 @@ import (
 type sink struct {
 	redact func(chunk []byte, end bool) []byte // nil: nothing to hide
 	kept   capture
-	lines  *splitter // nil: no listener
+	lines  *splitter                    // nil without Command.Output
+	copy   func(chunk []byte, end bool) // Command.Copy
 }
+
+// hasListener reports whether the output goes to a function of the caller, which may block.
+func (s *sink) hasListener() bool { return s.lines != nil || s.copy != nil }
 
 // write takes a chunk; the last call has end set.
 func (s *sink) write(p []byte, end bool) {
@@ -21,6 +25,9 @@ func (s *sink) write(p []byte, end bool) {
 		p = s.redact(p, end)
 	}
 	s.kept.write(p)
+	if s.copy != nil {
+		s.copy(p, end)
+	}
 	if s.lines != nil {
 		s.lines.write(p)
 		if end {

@@ -40,6 +40,7 @@ func (o *output) open(c *model.Command, wake *waker) {
 	if c.Output != nil {
 		o.sink.lines = &splitter{emit: c.Output}
 	}
+	o.sink.copy = c.Copy
 }
 
 // startListener starts the listener's goroutine. Most commands write nothing, and
@@ -85,7 +86,7 @@ func (o *output) readOnce() {
 	case n <= 0:
 		_ = syscall.Close(o.fd)
 		o.fd = -1
-	case o.sink.lines == nil:
+	case !o.sink.hasListener():
 		o.read += int64(n)
 		o.sink.write(o.buf[:n], false)
 	default:

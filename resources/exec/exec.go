@@ -81,6 +81,10 @@ type Inherited struct {
 	Grace    time.Duration  // between TERM and KILL
 	RunID    string         // first part of every ProcessTag
 	Redact   model.Redactor // removes secrets from output; nil: there are no secrets
+
+	// RedactCommand returns the redactor for the command of an exec, given Redact. Unlike a
+	// guard or a helper, such a command can declare further secrets in its output. It may be nil.
+	RedactCommand func(model.Redactor) model.Redactor
 }
 
 // Commands builds every child command of a run: those of exec and its guards,

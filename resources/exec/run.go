@@ -179,9 +179,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		return model.Effect{}, err
 	}
 	cmd.Started = stage.Started
-	if c.log == "true" {
-		cmd.Output = stage.Output
-	}
+	c.connectOutput(&cmd, stage)
 	exit, err := c.startOwn(ctx, cmd)
 	accounts.Forget()
 	effect := model.Effect{
@@ -211,6 +209,19 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		effect.Warnings = append(effect.Warnings, "did not create "+model.ListPaths(absent)+": it will run again")
 	}
 	return effect, nil
+}
+
+// connectOutput sets the functions that redact and receive the output of the command itself.
+func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
+	if c.w.Commands.RedactCommand != nil {
+		cmd.Redact = c.w.Commands.RedactCommand(cmd.Redact)
+	}
+	if c.log == "true" {
+		cmd.Output = stage.Output
+	}
+	if stage.CommandStarts != nil {
+		cmd.Copy = stage.CommandStarts(model.OutputMode(c.log))
+	}
 }
 
 // relevantTexts returns the declaration of the command and of its environment, for inputs.

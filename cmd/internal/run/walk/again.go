@@ -168,7 +168,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 	opts := w.opts.Engine
 	opts.Jobs = 1
 	opts.Act = second.act
-	opts.Watch = engine.Watch{Output: second.shown.Output, Finished: second.finish}
+	opts.Watch = engine.Watch{Output: second.shown.Output, CommandStarts: second.shown.CommandStarts, Finished: second.finish}
 	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)
 	for n := range results {
 		if results[n].Status == model.NotReached && !w.Decisions[n].Acted && !second.isMerged[n] {

@@ -27,7 +27,7 @@ func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
 	if len(w.Schedule.Nodes) == len(w.declared) {
 		return shown
 	}
-	watch := engine.Watch{Output: shown.Output}
+	watch := engine.Watch{Output: shown.Output, CommandStarts: shown.CommandStarts}
 	watch.Started = func(n int) {
 		switch {
 		case w.kindOf(n) == schedule.KindPurge:
