@@ -33,6 +33,38 @@ func (r *Report) Redact(redact func(string) string) {
 	}
 }
 
+// Redacted returns a copy of the report on which Redact was called. The report itself does not change.
+func (r Report) Redacted(redact func(string) string) Report {
+	r.Causes = slices.Clone(r.Causes)
+	r.Problems = slices.Clone(r.Problems)
+	r.Warnings = slices.Clone(r.Warnings)
+	r.LeftBehind = slices.Clone(r.LeftBehind)
+	r.Resources = cloneResources(r.Resources)
+	r.Checks = slices.Clone(r.Checks)
+	r.Access = slices.Clone(r.Access)
+	r.Violations = slices.Clone(r.Violations)
+	if r.Undo != nil {
+		undo := *r.Undo
+		undo.Resources = cloneResources(undo.Resources)
+		undo.Stayed = slices.Clone(undo.Stayed)
+		r.Undo = &undo
+	}
+	r.Redact(redact)
+	return r
+}
+
+// cloneResources copies resources, including the lists that Redact changes in place.
+func cloneResources(resources []ResourceReport) []ResourceReport {
+	resources = slices.Clone(resources)
+	for i := range resources {
+		r := &resources[i]
+		r.Guards = slices.Clone(r.Guards)
+		r.Warnings = slices.Clone(r.Warnings)
+		r.Causes = slices.Clone(r.Causes)
+	}
+	return resources
+}
+
 // Redact is the part of Report.Redact for one resource, which is published as soon as it has finished.
 func (r *ResourceReport) Redact(redact func(string) string) {
 	redactTexts(redact, &r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff)

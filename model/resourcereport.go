@@ -58,6 +58,8 @@ type Declaration struct {
 type Presentation struct {
 	Expects string // what counts as success, e.g. "expected 0, 2"; empty for 0
 	Quiet   bool   // text formats leave its output out
+
+	IsOutputLogged bool // the job log has the output of its command
 }
 
 // redacted replaces a text that must not be shown.

@@ -6,6 +6,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -30,6 +31,8 @@ type app struct {
 	color   bool // write colour to out
 	columns int  // the width of out; 0 when it is no terminal
 	canAsk  bool // a person can read a question and answer it
+
+	environSecrets *redact.Set // the values of variables such as NPM_TOKEN
 
 	signals  signals.Handler
 	host     func() (map[string]any, error) // the facts of this machine, found once

@@ -54,7 +54,7 @@ func (c *applyCommand) Validate() error {
 }
 
 func (c *applyCommand) run(a *app) []exit.Ending {
-	j := newJob(mode.Apply, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j := a.newJob(mode.Apply, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
 	j.PlanFile, j.Labels = c.Plan, c.Label.ByKey()
 	if c.Keep != nil {
 		j.Keep = *c.Keep

@@ -59,6 +59,8 @@ type runFlags struct {
 	Follow bool `help:"This checkout is a branch that the host pulls: wait (exit 75) until it has the commit that a person applied, and then follow it wherever it moves."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
+
+	Stream *bool `help:"Print each line that a command writes, at once and after the name of its resource. Default: SETTLE_STREAM."`
 }
 
 // span is a length of time, written as in a manifest: 90s, 5m, 1d.
@@ -85,7 +87,8 @@ func (f *runFlags) Validate() error {
 	case f.NoState && f.OnMissingState != "":
 		return errors.New("--no-state and --on-missing-state exclude each other: without state there is no state that can be missing")
 	}
-	return nil
+	_, err := f.streams()
+	return err
 }
 
 // selectFlags belong to the commands that can be about a part of a manifest.

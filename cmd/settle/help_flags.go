@@ -17,7 +17,7 @@ var flagSubjects = []struct{ title, names string }{
 	{"Values and secrets:", "var var-file fact facts-file identity vault-password-file vault-id ask-vault-pass"},
 	{"Pruning and undo:", "prune prune-now undo again"},
 	{"Execution:", "parallel fail-fast run-timeout grace clean-env"},
-	{"Reports and exit codes:", "output report ci label strict detailed-exitcode"},
+	{"Reports and exit codes:", "output stream report ci label strict detailed-exitcode"},
 	{"State:", "state-dir no-state lock-timeout on-missing-state adopt keep"},
 }
 

@@ -138,6 +138,7 @@ func (c *showCommand) run(a *app) []exit.Ending {
 		}
 	}
 	format, _ := render.FindFormat(c.Output) // Validate has checked it
-	a.print(format.Render([]model.Report{*report}, render.Options{Verbose: a.Verbose, Color: a.color, Columns: a.columns, ASCII: terminal.IsASCII(os.Getenv)}))
+	options := render.Options{Verbose: a.Verbose, Color: a.color, Columns: a.columns, ASCII: terminal.IsASCII(os.Getenv)}
+	a.print(publish.Render(format, []model.Report{*report}, options, a.environSecrets))
 	return []exit.Ending{o.end}
 }

@@ -33,6 +33,7 @@ var rooms = map[string][]string{
 	"cmd/internal/bounded":    {},
 	"cmd/internal/mode":       {},
 	"cmd/internal/catalogue":  {},
+	"cmd/internal/redact":     {"model"},
 	"cmd/internal/git":        {"model"},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
 	"cmd/internal/runinfo":    {"model", "cmd/internal/exit", "cmd/internal/mode"},
@@ -44,8 +45,8 @@ var rooms = map[string][]string{
 		"cmd/internal/run/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
 	},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
-	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/health": {
 		"model", "providers", "manifests", "resources", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo",

@@ -100,7 +100,7 @@ func (a *app) loadAlone(path string, o project.LoadOptions, f valueFlags) *proje
 // printProblems prints why a command that makes no report cannot do its work, to
 // standard error and as annotations of the pipeline.
 func (a *app) printProblems(l *project.Loaded) {
-	p := publish.NewPipeline("auto", a.err, a.Quiet) // first: it keeps the CI system from reading the problems as commands
+	p := publish.NewPipeline("auto", a.err) // first: it keeps the CI system from reading the problems as commands
 	publish.PrintProblems(a.err, &l.Report, a.Quiet)
 	p.Annotate([]model.Report{l.Report})
 }

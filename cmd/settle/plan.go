@@ -46,7 +46,7 @@ func (c *planCommand) Validate() error {
 // run walks the manifests as apply does. Only the act differs, so a plan and its apply
 // decide alike.
 func (c *planCommand) run(a *app) []exit.Ending {
-	j := newJob(mode.Plan, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j := a.newJob(mode.Plan, c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
 	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
 	if c.Remote.IsRemote() {
 		return a.runRemote(j, &c.Remote, c.Manifests, false)

@@ -21,7 +21,7 @@ func (a *app) newPublisher(m mode.Mode, f reportFlags, titled bool) *publish.Pub
 func (a *app) publishOptions(m mode.Mode, f reportFlags) publish.Options {
 	return publish.Options{
 		Out: a.out, Err: a.err, Version: version, Mode: m, Output: f.Output, CI: f.CI, Files: f.Report,
-		Quiet: a.Quiet, Verbose: a.Verbose, Color: a.color, Columns: a.columns,
+		Quiet: a.Quiet, Verbose: a.Verbose, Color: a.color, Columns: a.columns, EnvironSecrets: a.environSecrets,
 	}
 }
 
@@ -56,7 +56,7 @@ func (a *app) closeReports(show *publish.Publisher, j *run.Request, all []*proje
 // writeReports writes the report of one ending to files, without a publisher. A file
 // that cannot be written changes the ending.
 func (a *app) writeReports(to []publish.File, e *exit.Ending) {
-	if err := publish.WriteFiles(to, []model.Report{*e.Report}); err != nil {
+	if err := publish.WriteFiles(to, []model.Report{*e.Report}, a.environSecrets); err != nil {
 		a.err.PrintError(err.Error())
 		e.AddUnwritten(err)
 	}

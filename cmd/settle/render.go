@@ -60,6 +60,6 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if c.Output == "json" {
 		text = manifests.JSON(text)
 	}
-	a.print(publish.NewPipeline("auto", a.err, a.Quiet).EscapeJSON(text)) // the escapes of JSON are valid in YAML, too
+	a.print(publish.NewPipeline("auto", a.err).EscapeJSON(text)) // the escapes of JSON are valid in YAML, too
 	return []exit.Ending{{Report: &l.Report}}
 }

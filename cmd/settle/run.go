@@ -19,17 +19,19 @@ type job struct {
 	report  reportFlags
 	values  valueFlags
 	timeout time.Duration // of each manifest
+	streams bool          // --stream, or SETTLE_STREAM
 
 	hostsPlan  *operator.Plan // of --plan, if it is one over ssh
 	unreadPlan *exit.Refusal  // why the file of --plan is none
 }
 
-func newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
-	return &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), Request: run.Request{
+func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
+	streams, _ := f.streams() // Validate has checked it
+	return &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), streams: streams, Request: run.Request{
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
-		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt,
+		Undo: f.Undo, Again: f.Again, Older: f.Older, Follow: f.Follow, Adopt: f.Adopt, Masks: a.newMasks(report.CI),
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
 	}}
 }
@@ -67,7 +69,9 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 // runManifests runs the manifests in turn. When one of them is refused, none is run,
 // and the report of each says why.
 func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) []exit.Ending {
-	show := a.newPublisher(j.Mode, j.report, len(all) > 1)
+	o := a.publishOptionsOf(j)
+	o.Titled = len(all) > 1
+	show := publish.New(o)
 	for _, l := range all {
 		if l.Whole == nil {
 			j.Labels = nil // its secrets are not known
@@ -88,7 +92,9 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*project.Loaded) [
 		if blocker != nil && l.Refused == nil {
 			l.Refuse(exit.Refuse(blocker.Code(), "%s: not started because of %s", l.Report.Manifest, blocker.Report.Manifest))
 		}
-		show.Begin(published(l))
+		current := published(l)
+		current.IsParallel = j.IsParallel(l.Manifest)
+		show.Begin(current)
 		limited, stop := a.signals.Limit(ctx, j.timeout, j.Grace)
 		endings[i] = j.Run(limited, l, publish.Progress{Publisher: show, Current: func() publish.Run { return published(l) }})
 		stop()

@@ -23,7 +23,7 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
 	c := a.newRemote(ctx, j.Mode, defaultToSettleYAML(paths)[0], f, j.values)
-	c.Confirm, c.Publish = confirm, a.publishOptions(j.Mode, j.report)
+	c.Confirm, c.Publish = confirm, a.publishOptionsOf(j)
 	c.PlanFile, c.Plan, c.Refused = cmp.Or(j.Out, j.PlanFile), j.hostsPlan, cmp.Or(j.unreadPlan, c.Refused)
 	c.Payload.Strict, c.Payload.CheckSelection = j.Strict, j.CheckSelection
 	return []exit.Ending{c.Run(ctx)}
@@ -88,7 +88,7 @@ func (a *app) runRelayed(f hostFlags, r relayed, adjust func(*operator.Command))
 
 // ownFlags stay on this machine, with those of the groups ssh and general. The contents
 // of files of values are sent in their place.
-var ownFlags = []string{"output", "out", "plan", "ci", "report", "var-file", "facts-file", "identity", "vault-password-file", "vault-id", "ask-vault-pass"}
+var ownFlags = []string{"output", "out", "plan", "ci", "stream", "report", "var-file", "facts-file", "identity", "vault-password-file", "vault-id", "ask-vault-pass"}
 
 // passFlags returns the command and the flags of a command line that the hosts get: all that are
 // not the operator's, so a new flag needs nothing here. Every short flag is the operator's.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"syscall"
@@ -76,6 +77,7 @@ func (a *app) serve() error {
 	if g.Site.Manifest != "" {
 		args = append(args, g.Site.Manifest)
 	}
+	_ = os.Unsetenv(streamVariable) // the operator decides; Unsetenv fails only for an invalid name
 	general, c, err := parseCommand(args, io.Discard)
 	if err != nil {
 		return err
@@ -87,6 +89,7 @@ func (a *app) serve() error {
 	b.err.SetOutput(link.Log())
 	b.err.SetLevel(a.err.GetLevel())  // quiet only about progress, which the operator shows
 	b.signals.StopWaiting = func() {} // the link blocks no run for long
+	b.findEnvironSecrets()
 	var values valueFlags
 	switch c := c.(type) {
 	case *planCommand:

@@ -119,7 +119,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 // walk plans the undo, or makes it.
 func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
-	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
+	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.newMasks("none")}
 	if a.guest != nil {
 		j.Gate = a.guest.OpenGate(false) // an undo asks no checks, and may go back to a run that failed too
 	}
@@ -129,7 +129,9 @@ func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending
 	}
 	ctx, stop := a.signals.Watch(context.Background(), grace)
 	defer stop()
-	show := a.newPublisher(m, reportFlags{Output: c.Output, CI: "none"}, false)
+	o := a.publishOptions(m, reportFlags{Output: c.Output, CI: "none"})
+	o.Masks = j.Masks
+	show := publish.New(o)
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, grace) })
 	defer a.signals.Announce(nil)
 	current := published(l)

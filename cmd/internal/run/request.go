@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -57,6 +58,8 @@ type Request struct {
 	Machine      *lockout.Machine
 	HasNextLogin bool // a run over ssh names the login that is to confirm it
 
+	Masks *redact.Set // collects the values that commands mask; with nil, no command can mask a value
+
 	Earlier *runinfo.Earlier // nil unless the apply goes on after a reboot
 	Rollout time.Time        // when the operator began the apply over ssh; its hosts share it
 
@@ -80,6 +83,9 @@ type Request struct {
 // World returns the settings that resource types need: of this process and of the flags.
 func (j *Request) World() resources.World {
 	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace, Login: j.LastingLogin}
+	if j.Masks != nil {
+		w.RedactCommand = j.Masks.CollectMasks
+	}
 	if !j.NoState {
 		w.StateDir, _ = journal.Dir(j.StateDir, os.Getenv, os.Geteuid()) // openState reports the error
 	}
@@ -142,6 +148,9 @@ func (j *Request) checkPermission(l *project.Loaded) {
 		}
 	}
 }
+
+// IsParallel reports whether several resources of a manifest may run at the same time. m may be nil.
+func (j *Request) IsParallel(m *model.Manifest) bool { return m != nil && parallelism(j, m) > 1 }
 
 func parallelism(j *Request, m *model.Manifest) int {
 	if j.Parallel != nil {

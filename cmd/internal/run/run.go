@@ -109,7 +109,8 @@ func (j *Request) newRun(l *project.Loaded, show Progress) *run {
 		IsPlan: j.Mode == mode.Plan, Selection: j.Selection, SkipGuards: j.SkipGuards, Again: j.Again, Strict: j.Strict && j.Mode == mode.Apply,
 		HasSavedPlan: j.saved != nil, Planned: j.planned, Rollout: j.Rollout, HasNextLogin: j.HasNextLogin, Gate: j.Gate,
 	}
-	end := exit.Ending{Report: &l.Report, Began: time.Now(), Redact: shared.Redact}
+	end := exit.Ending{Report: &l.Report, Began: time.Now()}
+	end.Redact = func(text string) string { return j.Masks.Redact(shared.Redact(text)) }
 	return &run{Request: j, l: l, show: show, scope: shared, end: end}
 }
 
@@ -291,7 +292,14 @@ func (r *run) record() {
 		err = r.savePlan()
 	}
 	r.end.Unwritten = err
+	r.closeState()
+}
+
+// closeState completes the report, stores it in the history, and releases the lock. It redacts the masked
+// values first, because a command can mask a value that an earlier part of the report contains.
+func (r *run) closeState() {
 	r.end.Finish()
+	r.l.Report = r.Masks.RedactReport(r.l.Report)
 	r.state.close(&r.end)
 }
 

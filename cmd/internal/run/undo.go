@@ -71,8 +71,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied, r.end.Unwritten = exit.AllDenied(results), err
-	r.end.Finish()
-	r.state.close(&r.end)
+	r.closeState()
 	return r.end
 }
 

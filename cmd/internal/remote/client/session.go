@@ -45,6 +45,8 @@ type Partner struct {
 	Plan    func(*wire.Plan)
 	Event   func(runinfo.Event)
 	Log     func(line string)
+	JobLog  func(runinfo.LogEntry)
+	Secrets func(wire.Secrets)
 	Notes   func() model.Problems // of the operator, for the report; may be nil
 	// CommonNotes are further notes of the operator, which the host may have made too. It may be nil.
 	CommonNotes func() model.Problems
@@ -178,7 +180,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 	for total := 0; ; {
 		m, size, err := s.receive()
 		with.revise(&m)
-		if m.Event == nil && m.Log == "" && !m.Beat {
+		if !m.IsProgress() {
 			if total += size; total > maxReport {
 				err = fmt.Errorf("the report of the host is larger than %d MiB", maxReport>>20)
 			}
@@ -231,6 +233,8 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		with.Plan(m.Plan)
 	case m.Output != nil:
 		with.Output(*m.Output)
+	case m.Secrets != nil:
+		with.Secrets(*m.Secrets)
 	default:
 		s.showProgress(m, size, with)
 	}
@@ -246,6 +250,8 @@ func (s *Session) showProgress(m *wire.Message, size int, with Partner) {
 		with.Event(*m.Event)
 	case m.Log != "":
 		with.Log(m.Log)
+	case m.JobLog != nil:
+		with.JobLog(*m.JobLog)
 	}
 }
 

@@ -89,6 +89,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable), filepath.Dir(c.Payload.Path))
 	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.Project, run.FindLogin = peekProject(c.Payload.Path), c.findLogin
+	run.JobLog = c.Publish.Log
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {
@@ -232,7 +233,7 @@ func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 		c.names = []string{""}
 	}
 	show := c.newShow(c.Publish.Files)
-	publish.PrintProblems(c.Publish.Err, e.Report, c.Publish.Quiet)
+	publish.PrintProblems(c.Publish.Err, new(c.Publish.EnvironSecrets.RedactReport(*e.Report)), c.Publish.Quiet)
 	outcomes := make([]runinfo.HostRun, len(c.names))
 	for n, name := range c.names {
 		outcomes[n].Report = *e.Report

@@ -45,6 +45,7 @@ type Run struct {
 
 	Hooks         Hooks
 	RebootTimeout time.Duration // 0: no host is waited for
+	JobLog        runinfo.LogOptions
 
 	// Ask asks a person, and returns the answer. It is nil when there is no person.
 	Ask func(ctx context.Context, question string) (string, error)
@@ -205,7 +206,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	if err != nil {
 		return client.Result{}, err
 	}
-	partner.Log = func(line string) { r.Show.Log(n, line) }
+	r.attachLog(n, &partner)
 	partner.Event = func(e runinfo.Event) {
 		s.remember(e)
 		r.Show.Event(n, r.adoptEvent(e))
@@ -226,6 +227,20 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	return r.rejoin(ctx, n, result, err)
 }
 
+// attachLog connects the log of a host to the publisher, and shares masked values between the hosts.
+func (r *Run) attachLog(n int, partner *client.Partner) {
+	partner.Log = func(line string) { r.Show.Log(n, line) }
+	partner.JobLog = func(e runinfo.LogEntry) { r.Show.LogEntry(n, e) }
+	partner.Secrets = func(found wire.Secrets) { r.Show.AddSecrets(found.Masks, found.Environ) }
+	redactDeclared := partner.Redact
+	partner.Redact = func(m *wire.Message) {
+		if redactDeclared != nil {
+			redactDeclared(m)
+		}
+		m.Redact(r.Show.RedactMasks)
+	}
+}
+
 // completeRequest adds what only the rollout knows. earlier is nil before a reboot.
 func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Earlier) {
 	request.Host = r.Hosts[n].ID
@@ -233,6 +248,7 @@ func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Ear
 	request.Beat = r.Dialer.Beat
 	request.HasNextLogin = r.Hosts[n].Next != ""
 	request.RebootTimeout = r.RebootTimeout
+	request.JobLog = r.JobLog
 	request.Earlier = earlier
 	if earlier != nil { // the journal has these refreshes now
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
@@ -41,6 +42,9 @@ type Guest struct {
 	keys      *encrypted.Keys
 	opened    map[string]wire.Clear // by the digest of the encrypted file
 	refused   *exit.Refusal         // why the site is not in place
+
+	masking sync.Mutex
+	masks   []string // that commands have masked so far
 }
 
 // Accept waits for the request of the operator. The working directory is the one that settle has
@@ -222,6 +226,7 @@ func (g *Guest) Finish(report *model.Report) {
 			Message: "files that the host had in the manifest's directory were in the way of the project, and are now " + model.ListPaths(kept),
 		}})
 	}
+	g.repeatMasks()
 	if g.login.finish(report, g.signals.Err() != nil) {
 		g.link.SendReport(*report, false)
 		g.awaitRelease(report)

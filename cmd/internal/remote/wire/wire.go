@@ -59,6 +59,8 @@ type Request struct {
 	RebootTimeout time.Duration    `json:"reboot_timeout"`
 	Earlier       *runinfo.Earlier `json:"earlier"` // nil before a reboot
 
+	JobLog runinfo.LogOptions `json:"job_log"` // the operator's environment decides, and not that of the host
+
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
 	Rollout  time.Time      `json:"rollout"` // see run.Request
@@ -133,6 +135,9 @@ type Message struct {
 	Report    *model.Report  `json:"report,omitempty"`   // without its resources
 	Asks      bool           `json:"asks,omitempty"`     // the report is the plan of --confirm
 
+	JobLog  *runinfo.LogEntry `json:"job_log,omitempty"`
+	Secrets *Secrets          `json:"secrets,omitempty"`
+
 	EarlyChecks []string `json:"early_checks,omitempty"` // beside Report: the ids of its checks with IsEarly
 
 	WillChange bool     `json:"will_change,omitempty"` // the run waits before its first change
@@ -145,6 +150,8 @@ func (m *Message) QuotesHost() bool {
 		return r != nil && (r.Output != "" || r.Status == model.Failed || r.Diff != "" && r.Action != model.ActionCreate)
 	}
 	switch {
+	case m.JobLog != nil:
+		return m.JobLog.Lines != ""
 	case m.Resource != nil:
 		return quotes(&m.Resource.Report)
 	case m.Event != nil:
@@ -160,6 +167,8 @@ func (m *Message) Redact(redact func(string) string) {
 	switch {
 	case m.Log != "":
 		m.Log = redact(m.Log)
+	case m.JobLog != nil:
+		m.JobLog.Lines = redact(m.JobLog.Lines)
 	case m.Resource != nil:
 		m.Resource.Report.Redact(redact)
 	case m.Report != nil:
@@ -172,6 +181,17 @@ func (m *Message) Redact(redact func(string) string) {
 	case m.Event.Report != nil:
 		m.Event.Report.Redact(redact)
 	}
+}
+
+// IsProgress reports whether a message only shows how the run is going, and is no part of its report.
+func (m *Message) IsProgress() bool {
+	return m.Event != nil || m.Log != "" || m.JobLog != nil || m.Beat
+}
+
+// Secrets are values that the host has found, and that the operator has to hide too. See package redact.
+type Secrets struct {
+	Masks   []string `json:"masks,omitempty"`
+	Environ []string `json:"environ,omitempty"`
 }
 
 // Drained says that an earlier run has not got as far as the operator's command after.

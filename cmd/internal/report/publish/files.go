@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
@@ -75,7 +76,7 @@ func (f *reportFiles) writeEvent(line []byte) {
 }
 
 // write writes all files. It goes on after a file that cannot be written.
-func (f *reportFiles) write(reports []model.Report, families []render.Family) error {
+func (f *reportFiles) write(reports []model.Report, families []render.Family, environSecrets *redact.Set) error {
 	var all []error
 	events := f.events
 	for _, r := range f.to {
@@ -89,7 +90,7 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family) er
 			if format.Follows {
 				o.Previous, _ = bounded.ReadFile(r.Path, bounded.Data) // without the file there are no earlier runs to count
 			}
-			err = writeReport(r.Path, format.Render(reports, o))
+			err = writeReport(r.Path, Render(format, reports, o, environSecrets))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("write report %s: %w", r.Path, replace.ExplainError(err)))
@@ -98,10 +99,18 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family) er
 	return errors.Join(all...)
 }
 
+// Render returns reports in a format. If that format is for people, it redacts environSecrets.
+func Render(format render.Format, reports []model.Report, o render.Options, environSecrets *redact.Set) []byte {
+	if format.ForPeople {
+		reports = environSecrets.RedactReports(reports)
+	}
+	return format.Render(reports, o)
+}
+
 // WriteFiles writes reports to files, for commands that run no manifest.
-func WriteFiles(to []File, reports []model.Report) error {
+func WriteFiles(to []File, reports []model.Report, environSecrets *redact.Set) error {
 	f := &reportFiles{to: to} // there are no events: a report is all that jsonl gets
-	return f.write(reports, nil)
+	return f.write(reports, nil, environSecrets)
 }
 
 // CheckOutsideState refuses reports and other files that would replace something of settle's

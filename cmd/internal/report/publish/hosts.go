@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/redact"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/providers/replace"
@@ -56,10 +57,12 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
-			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), line)
+			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.logSecrets().RedactLine(line))
 		}
 	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return
+	default:
+		h.p.printer.Finish(host, h.p.logSecrets().RedactResource(e.Resource), false)
 	}
 	e.Host, e.Report = host, nil
 	h.p.writeEvent(e)
@@ -67,7 +70,37 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 
 // Log shows a line that a host has logged.
 func (h *Hosts) Log(n int, line string) {
-	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(line))
+	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(h.p.logSecrets().Redact(line)))
+}
+
+// LogEntry prints an entry of a host's job log.
+func (h *Hosts) LogEntry(n int, e runinfo.LogEntry) {
+	e.Lines = h.p.logSecrets().Redact(e.Lines)
+	h.p.printEntry(n, h.names[n], e)
+}
+
+// AddSecrets adds secrets that a host has found. They are hidden in the texts of all hosts.
+func (h *Hosts) AddSecrets(masks, environSecrets []string) {
+	h.p.Masks.Add(masks...)
+	h.p.EnvironSecrets.Add(environSecrets...)
+}
+
+// RedactMasks hides the values that the commands of any host have masked so far.
+func (h *Hosts) RedactMasks(text string) string { return h.p.Masks.Redact(text) }
+
+// redactRuns returns copies of the runs without some secrets. The copies also say which output the job log has.
+func (h *Hosts) redactRuns(runs []runinfo.HostRun, secrets *redact.Set) []runinfo.HostRun {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		run := &runs[i]
+		run.Report = secrets.RedactReport(run.Report)
+		run.Said = secrets.Redact(run.Said)
+		run.Resources = slices.Clone(run.Resources)
+		for n := range run.Resources {
+			h.p.markLogged(run.Host, &run.Resources[n])
+		}
+	}
+	return runs
 }
 
 // Report publishes the last event of a host, and those before it when none has come.
@@ -85,6 +118,7 @@ func (h *Hosts) Report(n int, run runinfo.HostRun) {
 // PrintText writes the reports for people, if standard output is for them.
 func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	if p := h.p; p.Output == "text" {
+		runs = h.redactRuns(h.redactRuns(runs, p.Masks), p.logSecrets())
 		p.print(p.pipeline.EscapeText(render.HostsText(runs, p.textOptions())))
 	}
 }
@@ -92,7 +126,10 @@ func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 // Close writes what covers all hosts, except for the text. An error names every file that could
 // not be written.
 func (h *Hosts) Close(runs []runinfo.HostRun) error {
-	p, titled := h.p, render.HostReports(runs, "")
+	p := h.p
+	runs = h.redactRuns(runs, p.Masks)
+	forPeople := h.redactRuns(runs, p.EnvironSecrets)
+	titled := render.HostReports(forPeople, "")
 	all := []error{p.pipeline.writeOutputs(titled)}
 	events := p.files.events
 	for _, file := range p.Files {
@@ -100,7 +137,7 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 		if file.Format == "jsonl" {
 			err, events = events[0].close(), events[1:]
 		} else {
-			err = writeReport(file.Path, renderHosts(file, runs))
+			err = writeReport(file.Path, renderHosts(file, runs, forPeople))
 		}
 		if err != nil {
 			all = append(all, fmt.Errorf("write report %s: %w", file.Path, replace.ExplainError(err)))
@@ -109,18 +146,22 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	if p.Output == "json" {
 		p.print(p.pipeline.EscapeJSON(render.HostsJSON(runs)))
 	}
-	p.pipeline.end(titled, func() []byte { return render.HostsMarkdown(runs) }, p.Output == "text", p.print)
+	p.pipeline.end(titled, func() []byte { return render.HostsMarkdown(forPeople) }, p.Output == "text", p.print)
 	return errors.Join(all...)
 }
 
-func renderHosts(file File, runs []runinfo.HostRun) []byte {
+// renderHosts returns the content of a report file. forPeople are the runs without the secrets of the environment.
+func renderHosts(file File, runs, forPeople []runinfo.HostRun) []byte {
+	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
+	if format.ForPeople {
+		runs = forPeople
+	}
 	if file.Format == "json" {
 		return render.HostsJSON(runs)
 	}
 	if file.Format == "markdown" {
 		return render.HostsMarkdown(runs)
 	}
-	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
 	o := render.Options{ByHost: true}
 	if format.Follows {
 		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // without the file there are no earlier runs to count

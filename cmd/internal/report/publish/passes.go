@@ -19,7 +19,10 @@ type Progress struct {
 // results of earlier passes, by id. They are redacted again, because the manifest may have further secrets now.
 func (p Progress) Watch(resources []model.Resource, done map[string]model.Result) engine.Watch {
 	before, m := p.pass, &model.Manifest{Resources: resources}
-	p.pass = pass{make([]model.ResourceReport, len(resources)), make([]model.Times, len(resources)), make([]bool, len(resources))}
+	p.pass = pass{
+		resources: make([]model.ResourceReport, len(resources)), times: make([]model.Times, len(resources)),
+		published: make([]bool, len(resources)), hasLines: make([]bool, len(resources)),
+	}
 	if before.published == nil {
 		p.run.Manifest = m
 		p.beginWalk(m)
@@ -31,7 +34,7 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 		p.run.Manifest = m
 		p.continueWalk(m, before, done)
 	}
-	w := engine.Watch{Started: p.started, Finished: p.finished}
+	w := engine.Watch{Started: p.started, Finished: p.finished, CommandStarts: p.startCommand}
 	if p.wantsEvents() || !p.Quiet {
 		w.Output = p.outputWriter(m)
 	}
@@ -40,9 +43,8 @@ func (p Progress) Watch(resources []model.Resource, done map[string]model.Result
 
 func (p *Publisher) beginWalk(m *model.Manifest) {
 	p.progress.Begin(len(m.Resources))
-	p.pipeline.begin(m)
 	if p.Mode == mode.Apply && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
-		p.text = render.NewRunningText(p.run.Report, m.Resources, p.textOptions())
+		p.text = render.NewRunningText(new(p.logSecrets().RedactReport(*p.run.Report)), m.Resources, p.textOptions())
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
@@ -64,9 +66,6 @@ func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string
 		}
 	}
 	p.progress.Resize(len(m.Resources))
-	if p.pipeline.sections != nil {
-		p.pipeline.sections.m = m
-	}
 	if p.text != nil {
 		p.text.Renumber(m.Resources, moved)
 	}
@@ -86,13 +85,14 @@ func (p Progress) Await(check string) (done func()) {
 // Inform prints a message, unless it is empty.
 func (p Progress) Inform(message string) {
 	if message != "" {
-		p.Err.Info(escape.Text(message))
+		p.Err.Info(escape.Text(p.logSecrets().Redact(p.Masks.Redact(message))))
 	}
 }
 
 // Insist prints a warning that a quiet report would leave out.
 func (p Progress) Insist(warning model.Problem) {
 	if p.Quiet {
+		warning.Message = p.logSecrets().Redact(p.Masks.Redact(warning.Message))
 		p.Err.PrintText(render.WarningText(warning, render.Options{Color: p.Err.Color}))
 	}
 }

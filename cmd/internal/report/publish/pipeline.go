@@ -27,6 +27,11 @@ func DetectCI(flag string) string {
 	return "none"
 }
 
+// IsCI reports whether the log is that of a CI job, for a value of --ci. Most CI systems set the variable CI.
+func IsCI(flag string) bool {
+	return DetectCI(flag) != "none" || flag == "auto" && os.Getenv("CI") != ""
+}
+
 // The variables in which GitHub names the files that a step appends to.
 const (
 	summaryVariable = "GITHUB_STEP_SUMMARY"
@@ -43,52 +48,26 @@ func PipelineFiles(flag string) []string {
 }
 
 // Pipeline is the CI system around this process, if there is one. It gets
-// annotations, sections and summaries in the form that it understands.
+// annotations, masks and summaries in the form that it understands.
 type Pipeline struct {
-	console  *terminal.Console
-	quiet    bool
-	system   string
-	sections *sections // of GitLab, for the manifest that is run
+	console *terminal.Console
+	system  string
 }
 
 // NewPipeline returns the pipeline for a value of --ci. From here on commands in
 // the output of others are fenced off.
-func NewPipeline(flag string, c *terminal.Console, quiet bool) *Pipeline {
-	p := &Pipeline{console: c, quiet: quiet, system: DetectCI(flag)}
+func NewPipeline(flag string, c *terminal.Console) *Pipeline {
+	p := &Pipeline{console: c, system: DetectCI(flag)}
 	if p.system == "github" {
 		c.SetFence(render.Fence("settle-" + rand.Text()))
 	}
 	return p
 }
 
-// hideSecrets asks the pipeline to hide values in its log.
-func (p *Pipeline) hideSecrets(values []string) {
+// HideSecrets asks the pipeline to hide values in its log.
+func (p *Pipeline) HideSecrets(values []string) {
 	if p.system == "github" {
 		p.console.WriteCommand(render.MaskCommands(values))
-	}
-}
-
-// begin is called before a manifest is walked.
-func (p *Pipeline) begin(m *model.Manifest) {
-	if p.system == "gitlab" && !p.quiet {
-		p.sections = newSections(p.console, m)
-	}
-}
-
-// printOutput writes a line of a resource's output into its section. It returns
-// false when the pipeline has no sections.
-func (p *Pipeline) printOutput(n int, line []byte) (printed bool) {
-	if p.sections == nil {
-		return false
-	}
-	p.sections.printLine(n, line)
-	return true
-}
-
-// finished ends the section of a resource.
-func (p *Pipeline) finished(n int, o *model.ResourceReport) {
-	if p.sections != nil {
-		p.sections.finished(n, o)
 	}
 }
 

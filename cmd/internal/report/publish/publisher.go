@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/joblog"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
@@ -36,6 +38,13 @@ type Options struct {
 	Columns int  // the width of standard output; 0 when it is no terminal
 
 	JoinsConverged bool // as in render.Options
+
+	Log         runinfo.LogOptions
+	SendLog     func(runinfo.LogEntry) // on a host of a run over ssh, it gets the job log in place of Err; else nil
+	StripColors bool                   // remove the colours from the output of commands
+
+	Masks          *redact.Set // the values that commands have masked; may be nil
+	EnvironSecrets *redact.Set // hidden only in what people read; may be nil
 }
 
 // Run is the run of one manifest. Manifest is nil when it was refused.
@@ -44,6 +53,8 @@ type Run struct {
 	Report   *model.Report
 	Redact   func(string) string // hides the secrets of the manifest
 	Secrets  []string
+
+	IsParallel bool // several resources may run at the same time
 }
 
 // Publisher publishes the runs of one command, one manifest after the other.
@@ -52,6 +63,8 @@ type Publisher struct {
 	files    *reportFiles
 	progress *terminal.Progress
 	pipeline *Pipeline
+	recorder *joblog.Recorder
+	printer  *joblog.Printer
 	printed  bool                // a report in text form is on standard output
 	text     *render.RunningText // of the run; nil when its table is printed at the end
 	reports  []*model.Report
@@ -69,19 +82,21 @@ type pass struct {
 	resources []model.ResourceReport // those that were published are filled in
 	times     []model.Times
 	published []bool
+	hasLines  []bool // the log has lines of its output; only for resources that are no exec
 }
 
 // New returns a publisher and publishes the first event.
 func New(o Options) *Publisher {
 	p := &Publisher{Options: o}
-	p.files, p.progress, p.pipeline = newReportFiles(o.Files), terminal.NewProgress(o.Err), NewPipeline(o.CI, o.Err, o.Quiet)
+	p.files, p.progress, p.pipeline = newReportFiles(o.Files), terminal.NewProgress(o.Err), NewPipeline(o.CI, o.Err)
+	p.openJobLog()
 	p.writeEvent(runinfo.Event{Type: runinfo.EventVersion, Schema: runinfo.EventsSchema, Version: o.Version})
 	return p
 }
 
 // HideSecrets asks the pipeline to hide values in its log. It has to be called
 // before anything that may hold them is written.
-func (p *Publisher) HideSecrets(values []string) { p.pipeline.hideSecrets(values) }
+func (p *Publisher) HideSecrets(values []string) { p.pipeline.HideSecrets(values) }
 
 // Wants reports whether one of the report files has a format.
 func (p *Publisher) Wants(format string) bool { return p.files.want(format) }
@@ -122,6 +137,7 @@ func (p *Publisher) Begin(r Run) {
 	p.run, p.since = r, time.Now()
 	p.pass, p.text = pass{}, nil
 	p.files.begin(r.Manifest)
+	p.printer.Sections.SetParallel(r.IsParallel)
 	p.writeEvent(runinfo.Event{
 		Type: runinfo.EventRunStarted, Run: r.Report.Run, Mode: p.Mode.String(),
 		Manifest: r.Report.Manifest, Name: r.Report.Name,
@@ -145,17 +161,19 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 		if bytes.IndexByte(line, '/') >= 0 { // whole secrets are gone, but a path may end inside one
 			line = []byte(p.run.Redact(string(line)))
 		}
+		line = p.Masks.RedactLine(line)
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
 			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: m.Resources[n].ID(), Line: &text})
 		}
-		if !p.showsOutput(m.Resources[n].ID(), line) || p.pipeline.printOutput(n, line) {
+		if !p.showsOutput(m.Resources[n].ID(), line) {
 			return
 		}
 		if prefixes[n] == "" {
 			prefixes[n] = p.Err.LinePrefix(m.Resources[n].ID())
 		}
-		p.Err.PrintOutput(prefixes[n], line)
+		p.openSection(n)
+		p.Err.PrintOutput(prefixes[n], p.logSecrets().RedactLine(line))
 	}
 }
 
@@ -168,24 +186,31 @@ func (p *Publisher) finished(n int, result *model.Result) {
 		p.progress.Repeat()
 	}
 	p.progress.Finished(n, result.Status == model.Failed)
-	p.pipeline.finished(n, r)
+	shown := p.logSecrets().RedactResource(r)
+	isInLog := p.finishInJobLog(n, shown)
 	p.published[n] = true
 	p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: r})
 	if result.IsAmended {
 		return
 	}
-	p.printProgress(r)
+	if !isInLog {
+		p.printProgress(shown)
+	}
 	if p.text != nil {
-		p.text.Add(n, r)
+		p.text.Add(n, shown)
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
 }
 
 // reportResource turns a result into its part of the report.
 func (p *Publisher) reportResource(n int, result *model.Result) *model.ResourceReport {
-	p.resources[n] = model.NewResourceReport(&p.run.Manifest.Resources[n], result, p.run.Redact)
+	p.resources[n] = model.NewResourceReport(&p.run.Manifest.Resources[n], result, p.redact)
+	p.markLogged("", &p.resources[n])
 	return &p.resources[n]
 }
+
+// redact hides the secrets of the manifest, and the values that commands have masked so far.
+func (p *Publisher) redact(text string) string { return p.Masks.Redact(p.run.Redact(text)) }
 
 // ReportResources returns the resources of the report after a walk, including
 // those that it did not come to because it was stopped.
@@ -237,13 +262,13 @@ func (p *Publisher) Interrupted(by os.Signal, grace time.Duration) func() {
 	})
 }
 
-// End publishes the report of the run, which is complete. redact hides the secrets that are known by now.
-func (p *Publisher) End(redact func(string) string) {
+// End publishes the report of the run, which is complete. redactDeclared hides the secrets that are known by now.
+func (p *Publisher) End(redactDeclared func(string) string) {
 	p.progress.End()
 	r := p.run.Report
 	resources := r.Resources // reportResource has redacted each of them
 	r.Resources = nil
-	r.Redact(redact)
+	r.Redact(redactDeclared)
 	r.Resources = resources
 	for i := range r.Resources { // a walk that was stopped did not come to all of them
 		if i >= len(p.published) || !p.published[i] {
@@ -251,17 +276,18 @@ func (p *Publisher) End(redact func(string) string) {
 		}
 	}
 	p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Report: r})
-	PrintProblems(p.Err, r, p.Quiet)
+	shown := p.logSecrets().RedactReport(*r)
+	PrintProblems(p.Err, &shown, p.Quiet)
 	p.reports = append(p.reports, r)
 	if p.Output == "text" {
-		p.printText(*r)
+		p.printText(shown)
 	}
 }
 
 func (p *Publisher) printText(r model.Report) {
 	var body []byte
 	if p.text != nil {
-		p.text.End()
+		p.text.End(&r)
 		body = p.text.Take()
 	} else if body = render.Text([]model.Report{r}, p.textOptions()); len(body) > 0 {
 		p.separateReports()
@@ -282,7 +308,7 @@ func (p *Publisher) separateReports() {
 func (p *Publisher) textOptions() render.Options {
 	return render.Options{
 		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled, JoinsConverged: p.JoinsConverged,
-		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv),
+		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv), Durations: p.Log.InCI,
 	}
 }
 
@@ -310,7 +336,7 @@ func PrintProblems(c *terminal.Console, r *model.Report, quiet bool) {
 // be written.
 func (p *Publisher) WriteFiles(families []render.Family) error {
 	all := p.allReports()
-	return errors.Join(p.files.write(all, families), p.pipeline.writeOutputs(all))
+	return errors.Join(p.files.write(all, families, p.EnvironSecrets), p.pipeline.writeOutputs(all))
 }
 
 // Close writes the output that covers all reports. Call it after WriteFiles, because the
@@ -320,13 +346,14 @@ func (p *Publisher) Close() {
 	if p.Output == "json" {
 		p.print(p.pipeline.EscapeJSON(render.JSON(all, render.Options{})))
 	}
+	all = p.EnvironSecrets.RedactReports(all)
 	p.pipeline.end(all, func() []byte { return render.Markdown(all, render.Options{}) }, p.Output == "text", p.print)
 }
 
 func (p *Publisher) allReports() []model.Report {
 	all := make([]model.Report, len(p.reports))
 	for i, r := range p.reports {
-		all[i] = *r
+		all[i] = p.Masks.RedactReport(*r) // a later manifest may have masked a value
 	}
 	return all
 }

@@ -166,7 +166,7 @@ func TestMaskCommandsAndOutputs(t *testing.T) {
 
 func TestGitLabSectionsHaveValidNames(t *testing.T) {
 	at := time.Unix(1767323045, 0)
-	got := SectionStart("exec#a\x1b]0;b c", 7, at) + SectionEnd("exec#a\x1b]0;b c", 7, at)
+	got := SectionStart("exec#a\x1b]0;b c", "exec#a\x1b]0;b c", 7, at) + SectionEnd("exec#a\x1b]0;b c", 7, at)
 	want := "\x1b[0Ksection_start:1767323045:settle_exec_a__0_b_c_7\r\x1b[0Kexec#a\\x1b]0;b c\n\x1b[0Ksection_end:1767323045:settle_exec_a__0_b_c_7\r\x1b[0K\n"
 	if got != want {
 		t.Errorf("%q, want %q", got, want)

@@ -10,8 +10,8 @@ import (
 
 // SectionStart returns the line that begins a foldable section of a GitLab job's
 // log. The number makes the name of the section unique.
-func SectionStart(id string, number int, at time.Time) string {
-	return fmt.Sprintf("\x1b[0Ksection_start:%d:%s\r\x1b[0K%s\n", at.Unix(), sectionName(id, number), escape.Text(id))
+func SectionStart(id, title string, number int, at time.Time) string {
+	return fmt.Sprintf("\x1b[0Ksection_start:%d:%s\r\x1b[0K%s\n", at.Unix(), sectionName(id, number), escape.Text(title))
 }
 
 // SectionEnd returns the line that ends the section of this id and number.

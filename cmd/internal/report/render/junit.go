@@ -193,6 +193,9 @@ func resourceCase(o *model.ResourceReport) junitCase {
 		c.Skipped = result
 	}
 	if text := escapeLines(strings.Join(append(listLosses(o), outputLines(o)...), "\n")); text != "" {
+		if o.Truncated && o.IsOutputLogged {
+			text += "\n… the middle of this output is left out" + pointToLog(o)
+		}
 		c.Output = &junitText{text}
 	}
 	return c

@@ -4,17 +4,12 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
-	"github.com/settle-cm/settle/model"
 )
-
-// colorCodes matches the escape sequences that set colours. A report is as
-// readable without them.
-var colorCodes = model.Pattern("\x1b\\[[0-9;:]*m")
 
 // escapeLines returns a text of several lines that is safe in every format: its
 // colours are removed, and line ends and tabs are the only control characters left.
 func escapeLines(text string) string {
-	all := splitLines(colorCodes().ReplaceAllString(text, ""))
+	all := splitLines(escape.StripColors(text))
 	for i, line := range all {
 		all[i] = escape.Line(strings.TrimSuffix(line, "\r"))
 	}

@@ -250,7 +250,7 @@ func failureDetailsBlock(r *model.Report, o *model.ResourceReport) string {
 	b.WriteString(fencedBlock("text", strings.Join(text, "\n")))
 	if output := escapeLines(strings.Join(outputLines(o), "\n")); !o.Quiet {
 		if cut := len(output) - markdownOutput; cut > 0 {
-			output = fmt.Sprintf("… %d bytes before these\n", cut+countDropped(o, outputLines(o))) + strings.ToValidUTF8(output[cut:], "")
+			output = fmt.Sprintf("… %d bytes before these%s\n", cut+countDropped(o, outputLines(o)), pointToLog(o)) + strings.ToValidUTF8(output[cut:], "")
 		}
 		b.WriteString(fencedBlock("text", output))
 	}

@@ -11,6 +11,8 @@ type Options struct {
 	Columns  int  // the width of the reader's terminal, to wrap long lines; 0 without one
 	ASCII    bool // the reader's terminal does not show UTF-8: use symbols of ASCII
 
+	Durations bool // each exec whose command has run has a row with its duration, also if nothing has changed
+
 	ByHost         bool // the reports are those of several hosts: metrics get a label for them
 	JoinsConverged bool // converged hosts share a line of the text
 

@@ -168,7 +168,7 @@ func lastOutputLine(o *model.ResourceReport) string {
 	}
 	all := outputLines(o)
 	for i := len(all) - 1; i >= 0; i-- {
-		if line := strings.TrimSpace(escape.Text(colorCodes().ReplaceAllString(all[i], ""))); line != "" {
+		if line := strings.TrimSpace(escape.Text(escape.StripColors(all[i]))); line != "" {
 			return line
 		}
 	}

@@ -57,8 +57,9 @@ func (t *RunningText) holdsBack(o *model.ResourceReport) bool {
 	return len(t.additions) > 0 && fold.MayFollow(o, t.additions)
 }
 
-// End writes the rest of the report, which is complete now.
-func (t *RunningText) End() {
+// End writes the rest of the report. r is the complete report.
+func (t *RunningText) End(r *model.Report) {
+	t.report = r
 	t.text.runWarnings(t.report)
 	t.text.results(t.report)
 }

@@ -65,7 +65,7 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 	case opts.Quiet:
 		return isUnresolved(o)
 	case o.Status == model.Stable:
-		return opts.Verbose
+		return opts.Verbose || showsDuration(o, opts)
 	}
 	return true
 }
@@ -112,6 +112,9 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	}
 	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o)}
 	_, line.note = trimStatus(line.status, line.note)
+	if showsDuration(o, opts) {
+		line.note = appendDuration(line.note, o)
+	}
 	line.color = symbolColors[line.symbol]
 	if o.Ignored {
 		line.color = yellow
@@ -151,7 +154,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	if path := escape.Text(pathOf(o)); isDue(o) && o.Command == "" && !line.mentions(path) {
 		line.below = append(line.below, "path: "+path)
 	}
-	if opts.Verbose && o.Attempts > 0 && !isUnresolved(o) {
+	if opts.Verbose && o.Attempts > 0 && !isUnresolved(o) && !showsDuration(o, opts) {
 		line.below = append(line.below, "took "+Duration(o.DurationMS))
 	}
 	return line

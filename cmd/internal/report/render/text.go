@@ -344,6 +344,9 @@ func howToShowAll(r *model.Report) string {
 
 // outputTail returns the last lines of an output, or all with -v.
 func (t *textReport) outputTail(r *model.Report, o *model.ResourceReport) []string {
+	if o.IsOutputLogged {
+		return []string{"(in the log above)"}
+	}
 	all := outputLines(o)
 	cut := len(all) - maxTail
 	if cut <= 0 || t.Verbose {

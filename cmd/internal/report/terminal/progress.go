@@ -25,7 +25,7 @@ type Progress struct {
 	stop    chan struct{}
 	stopped chan struct{}
 
-	hadOutput []atomic.Bool // by resource: since the last check
+	hadOutput []atomic.Bool // by resource: since the last check, and shown in the log
 
 	announcing sync.Mutex // held while AnnounceInterrupt writes, so that End comes after it
 
@@ -43,6 +43,7 @@ type runningResource struct {
 	id      string
 	since   time.Time
 	silence time.Time // when its last output, or the last log line about it, was written
+	isBusy  bool      // since then it has written output that the log does not show
 }
 
 // NewProgress returns a progress that writes to c.
@@ -144,6 +145,18 @@ func (p *Progress) HadOutput(n int) {
 	}
 }
 
+// HadHiddenOutput records that a resource wrote something that the log does not show. The log
+// then still says that the resource runs, but does not call it silent.
+func (p *Progress) HadHiddenOutput(n int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i := range p.running {
+		if p.running[i].n == n {
+			p.running[i].isBusy = true
+		}
+	}
+}
+
 // AnnounceInterrupt notes which resources run. It returns a function that writes
 // which resources the interrupted run waits for, for how long at most, and how to kill
 // them: again names the way to repeat the signal. The function has to be called, since
@@ -189,11 +202,15 @@ func (p *Progress) silentLines(now time.Time) []string {
 	for i := range awaited {
 		r := &awaited[i]
 		if r.n != noResource && p.hadOutput[r.n].Swap(false) {
-			r.silence = now
+			r.silence, r.isBusy = now, false
 		}
 		if silent := now.Sub(r.silence); silent >= silentTime {
-			lines = append(lines, fmt.Sprintf("%s still runs after %s, silent for %s", escape.Text(r.id), formatElapsed(now.Sub(r.since)), formatElapsed(silent)))
-			r.silence = now
+			line := escape.Text(r.id) + " still runs after " + formatElapsed(now.Sub(r.since))
+			if !r.isBusy {
+				line += ", silent for " + formatElapsed(silent)
+			}
+			lines = append(lines, line)
+			r.silence, r.isBusy = now, false
 		}
 	}
 	return lines

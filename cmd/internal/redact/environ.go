@@ -1,0 +1,27 @@
+package redact
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// secretSuffixes are the endings of the names of environment variables that usually hold a secret.
+var secretSuffixes = []string{"TOKEN", "SECRET", "PASSWORD", "API_KEY", "ACCESS_KEY", "SECRET_KEY", "PRIVATE_KEY"}
+
+// minEnvironLength is the number of characters from which such a value counts as a secret. A shorter value
+// is often an ordinary word, as in POSTGRES_PASSWORD=postgres, and redacting it would garble the log.
+const minEnvironLength = 12
+
+// ListEnvironSecrets returns the values of the NAME=VALUE pairs whose name, in upper or lower case, suggests a secret.
+func ListEnvironSecrets(environ []string) (values []string) {
+	for _, pair := range environ {
+		name, value, _ := strings.Cut(pair, "=")
+		name = strings.ToUpper(name)
+		isSecret := slices.ContainsFunc(secretSuffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+		if isSecret && utf8.RuneCountInString(strings.TrimSpace(value)) >= minEnvironLength {
+			values = append(values, value)
+		}
+	}
+	return values
+}

@@ -1,0 +1,120 @@
+package joblog
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/model"
+)
+
+// Printer writes the entries of commands to the console. Its methods may be called from any goroutine.
+// They take the name of the host, which is "" for this machine.
+type Printer struct {
+	Console     *terminal.Console
+	Options     runinfo.LogOptions
+	IsGitHub    bool
+	StripColors bool
+	Sections    *Sections // nil unless the log is GitLab's
+
+	mu       sync.Mutex // held while an entry is printed, so that other commands do not interrupt the output of a failure
+	commands map[commandKey]commandState
+}
+
+type commandKey struct{ host, id string }
+
+type commandState struct{ hasOutput, isFinished bool }
+
+// Print writes an entry of the kind LogStart or LogOutput.
+func (p *Printer) Print(host string, e runinfo.LogEntry) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.commands == nil {
+		p.commands = map[commandKey]commandState{}
+	}
+	p.commands[commandKey{host, e.ID}] = commandState{hasOutput: e.Kind == runinfo.LogOutput}
+	if e.Kind == runinfo.LogStart {
+		p.announce(host, e)
+	} else {
+		p.printLines(host, e)
+	}
+}
+
+// announcesCommands reports whether the log has a line for the start and the result of each command.
+func (p *Printer) announcesCommands() bool { return p.Options.InCI && !p.Options.Quiet }
+
+func (p *Printer) announce(host string, e runinfo.LogEntry) {
+	if !p.announcesCommands() {
+		return
+	}
+	line := withHost(host, e.ID) + " started"
+	if e.Attempt > 1 {
+		line += fmt.Sprintf(" again (attempt %d)", e.Attempt)
+	}
+	if !p.Sections.Open(e.ID, line) {
+		p.Console.PrintText(escape.Text(line))
+	}
+}
+
+func (p *Printer) printLines(host string, e runinfo.LogEntry) {
+	text := e.Lines
+	if p.StripColors {
+		text = escape.StripColors(text)
+	}
+	// A host must not annotate the files of the repository, so only the annotations of local commands are passed on.
+	passesAnnotations := p.IsGitHub && p.Options.Stream && host == ""
+	prefix := p.Console.LinePrefix(withHost(host, e.ID))
+	var line []byte
+	appendLine := func(buffered []byte) []byte {
+		return append(escape.AppendColoredLine(append(buffered, prefix...), line), '\n')
+	}
+	for next := range strings.Lines(text) {
+		next = strings.TrimSuffix(next, "\n")
+		if passesAnnotations {
+			if annotation, ok := render.PassAnnotation(next); ok {
+				p.Console.WriteCommand(annotation)
+				continue
+			}
+		}
+		line = append(line[:0], next...)
+		p.Console.Buffer(appendLine)
+	}
+}
+
+// Finish takes the result of any resource, and reports whether it has printed a line for it. It prints
+// the result of an announced command, unless hasRow says that the text report shows the result.
+func (p *Printer) Finish(host string, result *model.ResourceReport, hasRow bool) (isPrinted bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	key := commandKey{host, result.ID}
+	state, isCommand := p.commands[key]
+	if !isCommand || state.isFinished {
+		return false
+	}
+	state.isFinished = true
+	p.commands[key] = state
+	if hasRow || !p.announcesCommands() {
+		return false
+	}
+	p.Console.PrintText(withHost(escape.Text(host), render.CommandResult(result)))
+	return true
+}
+
+// HasOutput reports whether the log has the output of the last attempt of a finished command.
+func (p *Printer) HasOutput(host, id string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	state := p.commands[commandKey{host, id}]
+	return state.hasOutput && state.isFinished
+}
+
+func withHost(host, text string) string {
+	if host == "" {
+		return text
+	}
+	return host + " " + text
+}

@@ -1,0 +1,130 @@
+// Package joblog writes the part of a CI job's log that is about the commands of exec resources: a line when a
+// command starts, and its output, either live or at once when the command fails. --stream uses it outside CI too.
+//
+// A [Recorder] runs on the machine that runs the commands. It decides which output is shown, and turns it into
+// runinfo.LogEntry values. A [Printer] writes these entries to standard error. Package publish connects the two,
+// directly or over ssh.
+package joblog
+
+import (
+	"math"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// activityInterval is the shortest time between two LogActivity entries of a command.
+const activityInterval = time.Second
+
+// liveEntryBytes is the size at which live output starts a new entry. A host queues up to 1,024 entries for a slow connection.
+const liveEntryBytes = 4 << 10
+
+// Recorder turns the output of commands into entries of the log. Its methods may be called from any goroutine.
+type Recorder struct {
+	Options runinfo.LogOptions
+	Secrets *redact.Set // hidden in the log, in addition to what the runner has redacted
+
+	mu      sync.Mutex
+	running map[string]*attempt // the last attempt of each command, by id
+}
+
+// attempt is one run of a command.
+type attempt struct {
+	id     string
+	number int
+	emit   func(runinfo.LogEntry)
+
+	kept       *headAndTail // nil unless the output is to be printed after a failure
+	lastActive time.Time
+}
+
+// Start records the start of a command, and returns the function that receives its output.
+// All entries of the command go to emit.
+func (r *Recorder) Start(id string, mode model.OutputMode, emit func(runinfo.LogEntry)) func(chunk []byte, end bool) {
+	a := &attempt{id: id, number: 1, emit: emit}
+	if !r.Options.IsOn() {
+		return a.noteActivity
+	}
+	r.register(a)
+	emit(runinfo.LogEntry{Kind: runinfo.LogStart, ID: id, Attempt: a.number})
+	var write func(chunk []byte, end bool)
+	switch {
+	case mode == model.OutputNever:
+		return a.noteActivity
+	case !r.Options.Quiet && (r.Options.Stream || mode == model.OutputAlways):
+		write = a.newLineWriter(liveEntryBytes)
+	case r.Options.InCI:
+		a.kept = &headAndTail{}
+		write = a.kept.write
+	default:
+		return a.noteActivity
+	}
+	filter := r.Secrets.Stream() // before the output is cut anywhere, which could leave half of a secret
+	return func(chunk []byte, end bool) {
+		a.noteActivity(chunk, end)
+		write(filter(chunk, end), end)
+	}
+}
+
+// register makes an attempt the last one of its command, and numbers it.
+func (r *Recorder) register(a *attempt) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.running == nil {
+		r.running = map[string]*attempt{}
+	}
+	if previous := r.running[a.id]; previous != nil {
+		a.number = previous.number + 1
+	}
+	r.running[a.id] = a
+}
+
+// Finish takes the result of any resource. If its command has failed or was interrupted, Finish emits the
+// kept output of the last attempt. A command that succeeds in a later attempt prints nothing.
+func (r *Recorder) Finish(result *model.ResourceReport) {
+	r.mu.Lock()
+	a := r.running[result.ID]
+	delete(r.running, result.ID)
+	r.mu.Unlock()
+	if a == nil || a.kept == nil {
+		return
+	}
+	// Output is empty if the command itself has succeeded, and --strict has failed the resource for a warning.
+	if result.Output != "" && (result.Status == model.Failed || result.Status == model.Interrupted) {
+		a.newLineWriter(math.MaxInt)(a.kept.join(), true) // one entry, so that it is printed in one piece
+	}
+}
+
+// noteActivity emits that the command is not silent. The last call of a stream has no output of its own.
+func (a *attempt) noteActivity(_ []byte, end bool) {
+	if !end && time.Since(a.lastActive) >= activityInterval {
+		a.lastActive = time.Now()
+		a.emit(runinfo.LogEntry{Kind: runinfo.LogActivity, ID: a.id})
+	}
+}
+
+// newLineWriter returns a function that emits the lines that each chunk completes. An entry ends with
+// the chunk, or with the line that makes it entryBytes long.
+func (a *attempt) newLineWriter(entryBytes int) func(chunk []byte, end bool) {
+	var lines []byte
+	flush := func() {
+		if len(lines) > 0 {
+			a.emit(runinfo.LogEntry{Kind: runinfo.LogOutput, ID: a.id, Lines: string(lines)})
+			lines = lines[:0]
+		}
+	}
+	split := proc.SplitLines(func(line []byte) {
+		lines = append(append(lines, line...), '\n')
+		if len(lines) >= entryBytes {
+			flush()
+		}
+	})
+	return func(chunk []byte, end bool) {
+		split(chunk, end)
+		flush()
+	}
+}

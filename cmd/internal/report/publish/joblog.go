@@ -1,0 +1,96 @@
+package publish
+
+import (
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/cmd/internal/report/joblog"
+	"github.com/settle-cm/settle/cmd/internal/runinfo"
+	"github.com/settle-cm/settle/model"
+)
+
+// openJobLog creates the recorder and the printer for the commands of exec resources.
+func (p *Publisher) openJobLog() {
+	p.recorder = &joblog.Recorder{Options: p.Log, Secrets: p.logSecrets()}
+	p.printer = &joblog.Printer{Console: p.Err, Options: p.Log, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
+	if p.pipeline.system == "gitlab" && !p.Quiet {
+		p.printer.Sections = &joblog.Sections{Console: p.Err}
+	}
+}
+
+// logSecrets returns what the log hides in addition to the declared secrets and the masks.
+func (p *Publisher) logSecrets() *redact.Set {
+	if p.Mode != mode.Plan && p.Mode != mode.Apply {
+		return nil
+	}
+	return p.EnvironSecrets
+}
+
+func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
+
+// startCommand is engine.Watch.CommandStarts.
+func (p *Publisher) startCommand(n int, outputMode model.OutputMode) func(chunk []byte, end bool) {
+	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), outputMode, func(e runinfo.LogEntry) {
+		// The runner has redacted whole secrets. This also finds a path that ends inside a
+		// secret, and a value that a failed command has masked after it had printed the value.
+		e.Lines = p.redact(e.Lines)
+		if p.SendLog != nil {
+			p.SendLog(e)
+		} else {
+			p.printEntry(n, "", e)
+		}
+	})
+}
+
+// printEntry prints an entry of the job log. n is the number of the resource, or over ssh of the host.
+func (p *Publisher) printEntry(n int, host string, e runinfo.LogEntry) {
+	switch e.Kind {
+	case runinfo.LogActivity:
+		p.progress.HadHiddenOutput(n)
+		return
+	case runinfo.LogOutput:
+		p.progress.HadOutput(n)
+	}
+	p.printer.Print(host, e)
+}
+
+// openSection is called before each line of a resource that is no exec, such as a helper's.
+func (p *Publisher) openSection(n int) {
+	if p.printer.Sections != nil {
+		p.hasLines[n] = true
+		id := p.run.Manifest.Resources[n].ID()
+		p.printer.Sections.Open(id, id)
+	}
+}
+
+// finishInJobLog prints what the job log has left to say about a resource, and reports whether that includes
+// its result. shown is the resource as the log shows it.
+func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResult bool) {
+	p.recorder.Finish(shown)
+	if !isExec(shown.ID) {
+		p.printStoredOutput(n, shown)
+	}
+	p.printer.Sections.Close(shown.ID)
+	hasResult = p.printer.Finish("", shown, p.text != nil)
+	p.markLogged("", &p.resources[n])
+	return hasResult
+}
+
+// printStoredOutput prints the output that the report has of a resource without live output. It does
+// so only on GitLab, which has no job summary.
+func (p *Publisher) printStoredOutput(n int, shown *model.ResourceReport) {
+	if p.printer.Sections == nil || p.hasLines[n] || shown.Quiet {
+		return
+	}
+	prefix := p.Err.LinePrefix(shown.ID)
+	for line := range strings.Lines(shown.Output) {
+		p.openSection(n)
+		p.Err.PrintOutput(prefix, []byte(strings.TrimRight(line, "\r\n")))
+	}
+}
+
+// markLogged records in a resource whether the job log has its output, so that reports need not repeat it.
+func (p *Publisher) markLogged(host string, r *model.ResourceReport) {
+	r.IsOutputLogged = r.Output != "" && p.printer.HasOutput(host, r.ID)
+}

@@ -1,0 +1,29 @@
+package runinfo
+
+// LogOptions say what the job log shows of the commands of exec resources. With the zero value it shows nothing.
+type LogOptions struct {
+	InCI   bool `json:"in_ci"`  // announce each command, and print the whole output of a command that fails
+	Stream bool `json:"stream"` // --stream: print all output while it is written
+	Quiet  bool `json:"quiet"`  // -q: print only the output of a command that fails, and only in CI
+}
+
+// IsOn reports whether the job log is responsible for the output of commands.
+func (o LogOptions) IsOn() bool { return o.InCI || o.Stream }
+
+// LogEntry is one thing that a command has done, for the job log. Unlike an Event, it is not a public format.
+type LogEntry struct {
+	Kind    LogKind `json:"kind"`
+	ID      string  `json:"id"`                // of the resource
+	Attempt int     `json:"attempt,omitempty"` // with LogStart, from 1
+	Lines   string  `json:"lines,omitempty"`   // with LogOutput: whole lines, redacted but not escaped
+}
+
+// LogKind is the kind of a LogEntry.
+type LogKind int
+
+// The kinds of entries.
+const (
+	LogStart    LogKind = iota + 1 // an attempt of the command starts
+	LogOutput                      // output to print
+	LogActivity                    // the command has written something that is not printed now
+)
