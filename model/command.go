@@ -45,6 +45,12 @@ type Command struct {
 	RecordAtOnce bool // call Started also for a process that ends within milliseconds
 }
 
+// CommandStart describes the command of an exec that is about to start.
+type CommandStart struct {
+	Output  OutputMode
+	Environ []string // the property environment, as KEY=VALUE
+}
+
 // OutputMode says when people may see the output of a command. The values are those of logoutput.
 type OutputMode string
 

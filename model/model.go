@@ -453,7 +453,7 @@ type Stage struct {
 
 	// CommandStarts is called by an exec before each attempt of its command, and returns
 	// the Command.Copy for that attempt. It may be nil.
-	CommandStarts func(OutputMode) func(chunk []byte, end bool)
+	CommandStarts func(CommandStart) func(chunk []byte, end bool)
 }
 
 // Record returns run for the programs of a resource that do not carry its ProcessTag. Each

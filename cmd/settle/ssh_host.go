@@ -82,14 +82,7 @@ func (a *app) serve() error {
 	if err != nil {
 		return err
 	}
-	b := &app{
-		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never", Quiet: true}),
-		canAsk: true, host: a.host, commands: a.commands, guest: g,
-	}
-	b.err.SetOutput(link.Log())
-	b.err.SetLevel(a.err.GetLevel())  // quiet only about progress, which the operator shows
-	b.signals.StopWaiting = func() {} // the link blocks no run for long
-	b.findEnvironSecrets()
+	b := a.newGuestApp(link, g)
 	var values valueFlags
 	switch c := c.(type) {
 	case *planCommand:
@@ -115,6 +108,19 @@ func (a *app) serve() error {
 	b.out.Flush()
 	g.Finish(e.Report)
 	return nil
+}
+
+// newGuestApp returns the environment of the operator's command, whose output goes to the link.
+func (a *app) newGuestApp(link *server.Link, g *server.Guest) *app {
+	b := &app{
+		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never", Quiet: true}),
+		canAsk: true, host: a.host, commands: a.commands, guest: g,
+	}
+	b.err.SetOutput(link.Log())
+	b.err.SetLevel(a.err.GetLevel())  // quiet only about progress, which the operator shows
+	b.signals.StopWaiting = func() {} // the link blocks no run for long
+	b.findEnvironSecrets()
+	return b
 }
 
 // serveRelayed runs a command that is no plan and no apply, and sends what it prints.

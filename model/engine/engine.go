@@ -48,7 +48,7 @@ type Watch struct {
 	Passed   func(n int, o *model.Result) // in place of Started and Finished, for a resource of Plan.Done
 
 	// CommandStarts is Stage.CommandStarts for resource n. It is called from any goroutine, and may be nil.
-	CommandStarts func(n int, mode model.OutputMode) func(chunk []byte, end bool)
+	CommandStarts func(n int, start model.CommandStart) func(chunk []byte, end bool)
 }
 
 // Options are everything a walk needs beside the plan.
@@ -403,11 +403,11 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 		stage.Output = func(line []byte) { w.opts.Watch.Output(n, line) }
 	}
 	if w.opts.Watch.CommandStarts != nil {
-		stage.CommandStarts = func(mode model.OutputMode) func([]byte, bool) {
+		stage.CommandStarts = func(start model.CommandStart) func([]byte, bool) {
 			if r.Sensitive {
-				mode = model.OutputNever
+				start.Output = model.OutputNever
 			}
-			return w.opts.Watch.CommandStarts(n, mode)
+			return w.opts.Watch.CommandStarts(n, start)
 		}
 	}
 	if w.opts.RemembersState && w.nodes[n].journaled {

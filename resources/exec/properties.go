@@ -77,7 +77,7 @@ Without undo, a command that has run keeps what it requires or subscribes to, an
 
 A reference may be a pattern or an instance. pins changes no order: write require or subscribe as well.`,
 		Example: "git#/srv/app"},
-	{Name: "logoutput", Kind: model.Choice, Choices: []string{"true", "on_failure", "false"}, Default: "on_failure", Meaning: "true shows output while the command runs; on_failure shows the end of the output when the command failed; false shows none", Example: "true"},
+	{Name: "logoutput", Kind: model.Choice, Choices: []string{"true", "on_failure", "false"}, Default: "on_failure", Meaning: "true shows output while the command runs; on_failure shows it when the command has failed, or with --stream at once; false shows none", Example: "true"},
 	{Name: "user", Kind: model.Line, Default: "the user who runs settle", Meaning: "run as this user, with that user's home and groups and a clean environment; another user needs root", Example: "deploy"},
 	{Name: "group", Kind: model.Line, Default: "the user's group", Meaning: "run with this group", Example: "www-data"},
 	{Name: "umask", Kind: model.Line, Default: "settle's umask", Meaning: "umask of the command, in octal", Example: "\"0027\""},

@@ -220,7 +220,11 @@ func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
 		cmd.Output = stage.Output
 	}
 	if stage.CommandStarts != nil {
-		cmd.Copy = stage.CommandStarts(model.OutputMode(c.log))
+		start := model.CommandStart{Output: model.OutputMode(c.log)}
+		for _, p := range c.env {
+			start.Environ = append(start.Environ, p.key+"="+p.value)
+		}
+		cmd.Copy = stage.CommandStarts(start)
 	}
 }
 

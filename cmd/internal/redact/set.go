@@ -107,7 +107,13 @@ func (s *Set) RedactReport(r model.Report) model.Report {
 	if s.current() == nil {
 		return r
 	}
-	return r.Redacted(s.Redact)
+	r = r.Redacted(s.Redact)
+	for i := range r.Resources {
+		if resource := &r.Resources[i]; resource.Truncated {
+			resource.Output = s.redactAtCut(resource.Output)
+		}
+	}
+	return r
 }
 
 // Stream returns a filter for one stream, as model.Redactor describes it. The filter also

@@ -114,7 +114,7 @@ func ignoreHosts(work string) error {
 
 // concurrent matches the scripts in which settle does several things at once: they
 // run the program with the race detector.
-var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
+var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|ci_log$|ci_secrets|ssh_log$|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
 // quick matches the scripts that go test -short runs: a few short ones of the main subjects. Together they compute for

@@ -13,7 +13,7 @@ func (g *Guest) SendLog(e runinfo.LogEntry) {
 	g.link.offer("job_log", text)
 }
 
-// SendEnvironSecrets sends the secrets that this host has in its environment.
+// SendEnvironSecrets sends secrets from the environment of this host, or of one of its commands.
 func (g *Guest) SendEnvironSecrets(values []string) {
 	g.link.Send(wire.Message{Secrets: &wire.Secrets{Environ: values}})
 }

@@ -68,7 +68,7 @@ func escape(text, keep string) string {
 		r, size := utf8.DecodeRuneInString(text)
 		switch {
 		case r == utf8.RuneError && size == 1:
-			fmt.Fprintf(&b, `\x%02x`, text[0])
+			writeByte(&b, text[0])
 		case unicode.IsPrint(r) || strings.ContainsRune(keep, r):
 			b.WriteString(text[:size])
 		case r == '\n':
@@ -78,7 +78,7 @@ func escape(text, keep string) string {
 		case r == '\t':
 			b.WriteString(`\t`)
 		case r < utf8.RuneSelf:
-			fmt.Fprintf(&b, `\x%02x`, r)
+			writeByte(&b, byte(r))
 		case r <= 0xffff:
 			fmt.Fprintf(&b, `\u%04x`, r)
 		default:
@@ -87,6 +87,12 @@ func escape(text, keep string) string {
 		text = text[size:]
 	}
 	return b.String()
+}
+
+// writeByte spells out a byte. Binary output has many such bytes, and fmt would take ten times as long.
+func writeByte(b *strings.Builder, c byte) {
+	const digits = "0123456789abcdef"
+	b.Write([]byte{'\\', 'x', digits[c>>4], digits[c&15]})
 }
 
 // IsPlain reports whether a text is printable ASCII, which needs no escaping. It

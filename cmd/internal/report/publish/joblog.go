@@ -30,8 +30,9 @@ func (p *Publisher) logSecrets() *redact.Set {
 func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 
 // startCommand is engine.Watch.CommandStarts.
-func (p *Publisher) startCommand(n int, outputMode model.OutputMode) func(chunk []byte, end bool) {
-	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), outputMode, func(e runinfo.LogEntry) {
+func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
+	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
+	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
 		// The runner has redacted whole secrets. This also finds a path that ends inside a
 		// secret, and a value that a failed command has masked after it had printed the value.
 		e.Lines = p.redact(e.Lines)

@@ -84,6 +84,19 @@ func TestSilentCommandsAreLoggedEveryHalfMinute(t *testing.T) {
 	}
 }
 
+func TestHiddenOutputIsNotSilence(t *testing.T) {
+	p := NewProgress(NewConsole(&bytes.Buffer{}, Options{Color: "never"}))
+	p.Begin(1)
+	p.End() // from here on the test is the clock
+	p.Started(0, "exec#build")
+	start := time.Now()
+	p.HadHiddenOutput(0)
+	got := append(p.silentLines(start.Add(30*time.Second)), p.silentLines(start.Add(time.Minute))...)
+	if want := "exec#build still runs after 30s\nexec#build still runs after 1m00s, silent for 30s"; strings.Join(got, "\n") != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestInterruptNamesWhatTheRunWaitsFor(t *testing.T) {
 	var b bytes.Buffer
 	c := NewConsole(&b, Options{Color: "never"})

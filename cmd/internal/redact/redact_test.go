@@ -1,0 +1,132 @@
+package redact_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/redact"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+)
+
+func TestCollectMasks(t *testing.T) {
+	for _, c := range []struct {
+		name, output, want string
+		masks              []string
+	}{
+		{"a mask", "::add-mask::token\nuse token\n", "::add-mask::***\nuse ***\n", []string{"token"}},
+		{"indented, with CRLF", "  ::add-mask::a token \r\na token", "  ::add-mask::*** \r\n***", []string{"a token"}},
+		{"without a line end", "::add-mask::token", "::add-mask::***", []string{"token"}},
+		{"twice", "::add-mask::token\n::add-mask::token\n", "::add-mask::***\n::add-mask::***\n", []string{"token"}},
+		{"encoded lines", "::add-mask::first%0Asecond\nsecond\n", "::add-mask::***\n***\n", []string{"first\nsecond", "first%0Asecond"}},
+		{"after an unfinished line", "login... ::add-mask::token\n", "login... ::add-mask::***\n", []string{"token"}},
+		{"in source code", "echo \"::add-mask::$token\"\n", "echo \"::add-mask::$token\"\n", nil},
+		{"in prose", "use ::add-mask:: to hide it\n", "use ::add-mask:: to hide it\n", nil},
+		{"empty", "::add-mask::\nnext\n", "::add-mask::\nnext\n", nil},
+		{"too short to redact", "::add-mask::abc\n", "::add-mask::abc\n", []string{"abc"}},
+		{"around a declared secret", "::add-mask::user:declared@host\nuser:declared@host\n", "::add-mask::***\n***\n", []string{"user:declared@host"}},
+		{"inside a declared secret", "::add-mask::clare\ndeclared\n", "::add-mask::***\n***\n", []string{"clare"}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			declared, _ := secret.New([]string{"declared"})
+			for size := 1; size <= len(c.output); size++ {
+				var masks []string
+				set := &redact.Set{OnAdd: func(values []string) { masks = append(masks, values...) }}
+				got := filterInChunks(set.CollectMasks(declared.Stream)(), c.output, size)
+				if got != c.want || !slices.Equal(masks, c.masks) {
+					t.Fatalf("in chunks of %d: got %q and the masks %q, want %q and %q", size, got, masks, c.want, c.masks)
+				}
+			}
+		})
+	}
+}
+
+func filterInChunks(filter func([]byte, bool) []byte, text string, size int) string {
+	var out []byte
+	for chunk := range slices.Chunk([]byte(text), size) {
+		out = append(out, filter(chunk, false)...)
+	}
+	return string(append(out, filter(nil, true)...))
+}
+
+func TestALongLineIsNotHeldBackButStillRedacted(t *testing.T) {
+	set := &redact.Set{}
+	set.Add("token")
+	filter, long := set.CollectMasks(nil)(), strings.Repeat("x", 64<<10)
+	if got := string(filter([]byte(long+"tok"), false)); got != long {
+		t.Fatalf("got %d bytes of the first chunk, want %d", len(got), len(long))
+	}
+	set.Add("other") // the filter is replaced while it holds half of a value
+	if got := string(filter([]byte("en other\n"), false)); got != "*** ***\n" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestListEnvironSecrets(t *testing.T) {
+	for pair, isSecret := range map[string]bool{
+		"NPM_TOKEN=123456789012":             true,
+		"NPM_TOKEN=12345678901":              false,
+		"NPM_TOKEN=äöüäöüäöüäö":              false,
+		"TOKEN=123456=89012":                 true,
+		"CLIENT_SECRET=123456789012":         true,
+		"PGPASSWORD=123456789012":            true,
+		"SETTLE_VAR_password=123456789012":   true,
+		"X_API_KEY=123456789012":             true,
+		"AWS_SECRET_ACCESS_KEY=123456789012": true,
+		"APP_SECRET_KEY=123456789012":        true,
+		"SSH_PRIVATE_KEY=123456789012":       true,
+		"CACHE_KEY=123456789012":             false,
+		"TOKEN_FILE=/run/secrets/token":      false,
+	} {
+		if got := redact.ListEnvironSecrets([]string{pair}); (len(got) == 1) != isSecret {
+			t.Errorf("%s: got %q", pair, got)
+		}
+	}
+}
+
+func TestRedactReportLeavesTheOriginal(t *testing.T) {
+	const value = "the-token"
+	problems, causes := []model.Problem{{Advice: model.Advice{Message: value}}}, []model.Cause{{To: value}}
+	resources := []model.ResourceReport{{Output: value, Guards: []model.GuardResult{{Command: value}}, Warnings: problems, Causes: causes}}
+	report := model.Report{
+		Error: value, Causes: causes, Problems: problems, Warnings: problems, Resources: resources,
+		LeftBehind: []model.LeftBehind{{Kept: value}}, Checks: []model.CheckReport{{Reason: value}},
+		Access: model.AccessRows{{Reason: value}}, Violations: model.Openings{{Reason: value}},
+		Undo: &model.UndoReport{Resources: resources, Stayed: []model.Stayed{{Reason: value}}},
+	}
+	set := &redact.Set{}
+	set.Add(value)
+	before := encode(t, report)
+	if got := encode(t, set.RedactReport(report)); got != strings.ReplaceAll(before, value, "***") {
+		t.Errorf("the copy is %s", got)
+	}
+	if after := encode(t, report); after != before {
+		t.Errorf("the original has changed to %s", after)
+	}
+}
+
+func encode(t *testing.T, r model.Report) string {
+	t.Helper()
+	text, err := json.Marshal(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestPartsOfAValueAreRedacted(t *testing.T) {
+	const mark = "\n... 900 bytes dropped ...\n"
+	set := &redact.Set{}
+	set.Add("npm_0123456789")
+	for _, c := range []struct{ name, output, want string }{
+		{"on both sides of the dropped middle", "a npm_012" + mark + "456789 b", "a ***" + mark + "*** b"},
+		{"other words there", "a npm" + mark + "789 b", "a npm" + mark + "789 b"},
+		{"shortened by a message", "got npm_0123…", "got ***…"},
+	} {
+		if got := set.RedactResource(&model.ResourceReport{Output: c.output, Truncated: true}).Output; got != c.want {
+			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+		}
+	}
+}
