@@ -70,6 +70,19 @@ func TestAnApplyLeavesTheStoredQuestionsAsTheyAre(t *testing.T) {
 	})
 }
 
+// If a recording had one hold for both changes, it would not cover the list of holds in the state.
+func TestTwoHoldsAreRecorded(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		var stored struct{ Holds []struct{ Run string } }
+		if err := json.Unmarshal([]byte(s.run(0, "cat state/two-holds/hold")), &stored); err != nil {
+			s.Fatal(err)
+		}
+		if len(stored.Holds) != 2 || stored.Holds[0].Run == stored.Holds[1].Run {
+			s.Errorf("the holds are %+v, want two of different runs", stored.Holds)
+		}
+	})
+}
+
 func TestTwoHoldsOfAReleaseEndApart(t *testing.T) {
 	for corrected, held := range map[string]string{"web": "mail", "mail": "web"} {
 		t.Run(corrected, func(t *testing.T) {
