@@ -30,10 +30,10 @@ var targets = []target{
 	{name: "guides", what: "converged, in percent of the first run", limit: 1, value: func(rs results) float64 {
 		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
 	}},
-	against("guides", settled, released, 0.7), // after a release that reaches this and the next three, write 1
-	against("guides-ssh", settled, released, 0.5),
-	againstRelease("guides-validate", 1, "one host", 0.3),
-	againstRelease("guides-validate", 5, "five hosts", 0.3),
+	against("guides", settled, released, 1),
+	against("guides-ssh", settled, released, 0.5), // after a release that reaches it, write 1
+	againstRelease("guides-validate", 1, "one host", 1),
+	againstRelease("guides-validate", 5, "five hosts", 1),
 	most("guides-check", 0, "seconds", wall, 1),
 	against("library", settled, oneOfEach, 2.5),
 	against("ssh", settled, sshLogins, 1.3),
