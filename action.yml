@@ -34,7 +34,12 @@ inputs:
     description: >-
       keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
       the job; a machine that settle manages keeps its state itself. Without a cache, every subscriber is refreshed once,
-      unless the manifest sets on_missing_state
+      unless the manifest sets on_missing_state. The state can contain secrets, and pull requests can read the cache
+    default: ""
+  stream:
+    description: >-
+      true prints the output of commands while they run. Default: the job's SETTLE_STREAM, else false. Releases before
+      0.8 ignore it
     default: ""
 
 outputs:
@@ -125,6 +130,30 @@ runs:
           settle-${{ inputs.state-key }}-3
           settle-${{ inputs.state-key }}-2
           settle-${{ inputs.state-key }}-1
+    # A saved plan is valid only with the random .key of its state, and the plan creates that file if it is missing.
+    # A plan must not save the state, which could hide the newer state of an apply. So it saves .key alone, in a cache
+    # that is named after the plan file. The apply of that file restores .key if the state has none.
+    - id: wanted
+      if: inputs.state-key != ''
+      shell: bash
+      env:
+        COMMAND: ${{ inputs.command }}
+        PLAN: ${{ inputs.plan }}
+        STATE_KEY: ${{ inputs.state-key }}
+        OLDER: ${{ steps.older.outputs.cache-matched-key }}
+      run: |
+        if [ -n "$OLDER" ] && ! [[ ${OLDER#"settle-$STATE_KEY-"} =~ ^[0-9]+-[0-9]+$ ]]; then
+          rm -rf .settle-state # it is the state of a longer key, such as site-2
+        fi
+        if [ "$COMMAND" = apply ] && [ -f "$PLAN" ] && [ ! -e .settle-state/.key ]; then
+          (umask 077 && mkdir -p .settle-state) # settle refuses a state that the group can write
+          echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
+        fi
+    - if: steps.wanted.outputs.key != ''
+      uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      with:
+        path: .settle-state/.key
+        key: ${{ steps.wanted.outputs.key }}
     - id: settle
       shell: bash
       env: # not written into the script, where a title or a branch could become part of it
@@ -133,19 +162,35 @@ runs:
         ARGS: ${{ inputs.args }}
         PLAN: ${{ inputs.plan }}
         STATE_KEY: ${{ inputs.state-key }}
-        OLDER: ${{ steps.older.outputs.cache-matched-key }}
+        SETTLE_ACTION_STREAM: ${{ inputs.stream }} # commands inherit these variables, and a job may have its own STREAM
       run: |
         set -f
-        if [ -n "$OLDER" ] && ! [[ ${OLDER#"settle-$STATE_KEY-"} =~ ^[0-9]+-[0-9]+$ ]]; then
-          rm -rf .settle-state # it is that of a longer key, such as site-2
+        if [ -n "$SETTLE_ACTION_STREAM" ]; then # not a flag, which releases before 0.8 would refuse
+          export SETTLE_STREAM=$SETTLE_ACTION_STREAM
         fi
         if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
           export SETTLE_STATE_DIR=$PWD/.settle-state SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
         fi
         if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
-        settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST
+        # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
+        exec settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST
     - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
       uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
       with:
         path: .settle-state
         key: ${{ steps.state.outputs.key }}
+    - id: planned # also after a failure, because --detailed-exitcode makes a plan with changes exit 2
+      if: always() && steps.state.outputs.key != '' && inputs.command == 'plan'
+      shell: bash
+      env:
+        PLAN: ${{ inputs.plan }}
+        STATE_KEY: ${{ inputs.state-key }}
+      run: |
+        if [ -f "$PLAN" ] && [ -e .settle-state/.key ]; then
+          echo "key=settle.plan.$STATE_KEY.$(cksum <"$PLAN" | awk '{ print $1 "." $2 }')" >>"$GITHUB_OUTPUT"
+        fi
+    - if: always() && steps.planned.outputs.key != ''
+      uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      with:
+        path: .settle-state/.key
+        key: ${{ steps.planned.outputs.key }}
