@@ -14,4 +14,5 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with: {go-version: stable}
+      # The step pipelines installs its programs with the conda of GitHub's image.
       - run: sudo env "PATH=$PATH" CI=true .ci/nightly # only root can boot the disposable machines

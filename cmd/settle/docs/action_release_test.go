@@ -23,14 +23,6 @@ import (
 // releasedProgram stands in for the settle of a release.
 const releasedProgram = "#!/bin/sh\necho released settle: $*\n"
 
-// goStandIn stands in for Go, which would build for minutes with an empty cache.
-const goStandIn = `#!/bin/sh
-test "$1 $2 $4 $6" = "build -C -o ./cmd/settle" && test -f "$3/cmd/settle/main.go" || exit 1
-mkdir -p "${5%/*}"
-printf '#!/bin/sh\necho built settle: $*\n' >"$5"
-chmod +x "$5"
-`
-
 // serveRelease serves a release 1.2.3 for this machine on the loopback interface. It
 // returns its address and the checksum of the archive. sums changes SHA256SUMS.
 func serveRelease(t *testing.T, sums func(string) string) (address, checksum string) {
@@ -119,30 +111,36 @@ func TestActionGetsSettle(t *testing.T) {
 				tt.sums = same
 			}
 			address, checksum := serveRelease(t, tt.sums)
-			p := newPipelineRun(t)
-			p.must(os.Remove(filepath.Join(p.dir, "bin", "curl")))
-			p.job(map[string]string{"github.action_ref": tt.ref, "github.action_path": top})
-			p.put("bin/go", goStandIn, 0o700)
-			p.env = []string{"SETTLE_RELEASES=" + address}
-			if !tt.settleInPath {
-				p.system = withoutSettle(t)
-			}
-			with := map[string]string{"command": "validate", "version": tt.version}
+			values := map[string]string{"inputs.version": tt.version, "github.action_ref": tt.ref}
 			if tt.checksum != nil {
-				with["checksum"] = tt.checksum(checksum)
+				values["inputs.checksum"] = tt.checksum(checksum)
 			}
-			p.action("settle", with)
-			want := "released settle: validate settle.yaml"
+			step := actionStep(t, "get", values)
+			step.Env = append(step.Env, "SETTLE_RELEASES="+address)
+			if !tt.settleInPath {
+				step.Env = append(step.Env, "PATH="+withoutSettle(t))
+			}
+			log, err := step.CombinedOutput()
+			if (err != nil) != (tt.failure != "") || !strings.Contains(string(log), tt.failure) {
+				t.Fatalf("%v, want %q in\n%s", err, tt.failure, log)
+			}
+			if tt.failure != "" {
+				return
+			}
+			want := "from=release\n"
 			switch {
-			case tt.failure != "":
-				want = tt.failure
 			case tt.local:
-				want = "valid: 2 resources"
+				want = "from=path\n"
 			case tt.built:
-				want = "built settle: validate settle.yaml"
+				want = "from=source\n"
+			default:
+				dir := strings.TrimSpace(readFile(t, step.Dir, "github-path"))
+				if out, err := exec.Command(filepath.Join(dir, "settle"), "plan").Output(); string(out) != "released settle: plan\n" {
+					t.Errorf("the settle of later steps prints %q, %v", out, err)
+				}
 			}
-			if log := p.log.String(); p.failed != (tt.failure != "") || !strings.Contains(log, want) {
-				t.Errorf("failed %v, want %q in\n%s", p.failed, want, log)
+			if got := readFile(t, step.Dir, "github-output"); got != want {
+				t.Errorf("the output is %q, want %q", got, want)
 			}
 		})
 	}

@@ -1,0 +1,147 @@
+//go:build linux
+
+package docs
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// event is what starts a workflow, with the payload that GitHub sends.
+type event struct{ name, payload string }
+
+var push = event{"push", `{"ref": "refs/heads/main"}`}
+
+// pullRequest returns an event of pull request 7. The action closed is a merge.
+func pullRequest(action string, isFork bool) event {
+	const payload = `{"action": %q, "number": 7, "pull_request": {"number": 7, "merged": %t,
+		"base": {"ref": "main"}, "head": {"ref": "edit", "sha": "c0ffee", "repo": {"fork": %t}}}}`
+	return event{"pull_request", fmt.Sprintf(payload, action, action == "closed", isFork)}
+}
+
+// act runs a workflow for an event, directly on the machine. act gives each job a new checkout
+// path, and keeps the checkout of a failed job.
+func (p *project) act(workflow string, e event) pipeline {
+	p.t.Helper()
+	p.runs++
+	command := fmt.Sprintf(`cd /srv/repository
+		ACT_DISABLE_VERSION_CHECK=1 act %s --workflows %s --eventpath %s \
+		--platform ubuntu-latest=-self-hosted --platform self-hosted=-self-hosted --container-daemon-socket - \
+		--action-offline-mode --no-cache-server --artifact-server-addr 127.0.0.1 --cache-server-addr 127.0.0.1 \
+		--secret GITHUB_TOKEN=stand-in --env GITHUB_RUN_ID=%d`,
+		e.name, p.m.Write(p.t, "workflow.yml", workflow), p.m.Write(p.t, "event.json", e.payload), p.runs)
+	for _, used := range usedAction.FindAllStringSubmatch(workflow+readFile(p.t, top, "action.yml"), -1) {
+		if used[1] != "actions/checkout" { // act has it built in
+			command += fmt.Sprintf(" --local-repository %s@%s=/srv/runners/%[1]s", used[1], used[2])
+		}
+	}
+	return p.start(command)
+}
+
+// completeWorkflow makes a workflow of a block that shows only the keys of a job, or only its steps.
+func completeWorkflow(text string) string {
+	hasKey := func(key string) bool { return strings.Contains("\n"+text, "\n"+key+":") }
+	indent := func(lines string) string {
+		return regexp.MustCompile(`(?m)^\b|^[ -]`).ReplaceAllString(lines, "    $0")
+	}
+	if hasKey("jobs") {
+		return text
+	}
+	if !hasKey("steps") {
+		text = "steps:\n" + indent(text)
+	}
+	if !strings.Contains(text, "actions/checkout@") {
+		text = regexp.MustCompile(`(?m)^steps:\n( *)`).ReplaceAllString(text, "$0- uses: actions/checkout@v4\n$1")
+	}
+	if !hasKey("runs-on") {
+		text = "runs-on: ubuntu-latest\n" + text
+	}
+	return "on: [push, pull_request]\njobs:\n  deploy:\n" + indent(text)
+}
+
+// chooseWorkflowTest returns the test for a block of the manual.
+func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
+	switch {
+	case strings.HasPrefix(text, "# .github/workflows/settle.yml\n") && strings.Contains(text, "\n  fork:"):
+		return testSelfHostedWorkflow
+	case strings.HasPrefix(text, "# .github/workflows/hosts.yml\n"):
+		return testHostsWorkflow
+	case strings.HasPrefix(text, "# .github/workflows/approved.yml\n"):
+		return testApprovalWorkflow
+	case strings.Contains(text, "actions/cache/restore@"):
+		return testCacheWithoutAction
+	}
+	return testPushApplies
+}
+
+// testPushApplies is the test for each workflow that has no test of its own.
+func testPushApplies(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.checkReloads(p.act(workflow, push).mustPass(), 1)
+}
+
+func testSelfHostedWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	r := p.act(workflow, pullRequest("opened", true)).mustPass()
+	p.check(r, "a fork to run no command and no guard", `test "$(ls)" = banner`)
+	if !strings.Contains(r.log, "file#/srv/target/app.conf") {
+		t.Errorf("the fork has no plan:\n%s", r.log)
+	}
+
+	r = p.act(workflow, pullRequest("opened", false)).mustPass()
+	p.check(r, "a comment with the plan", "grep -q app.conf /srv/ci/comments/* && test ! -e app.conf")
+	p.commit("settle.yaml", siteManifest+extraFile)
+	r = p.act(workflow, pullRequest("synchronize", false)).mustPass()
+	p.check(r, "the new plan to replace the comment", `grep -q extra.conf /srv/ci/comments/* && test "$(ls /srv/ci/comments | wc -l)" = 1`)
+
+	failedRun := p.runs + 1
+	r = p.testDeployments(func() pipeline { return p.act(workflow, push) })
+	r.mustShowOutput()
+	p.check(r, "the failed job to upload its reports, and no manifest",
+		fmt.Sprintf(`cd /srv/ci/artifacts/%d/settle && ls && test "$(echo *)" = "settle.html settle.xml"`, failedRun))
+}
+
+func testHostsWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.m.Install(t, "openssh-server")
+	p.shell(`rm -rf /root/.ssh; mkdir -m 700 /root/.ssh; cd /root/.ssh
+		ssh-keygen -qN '' -t ed25519 -f id_ed25519
+		cp id_ed25519.pub authorized_keys
+		printf 'Host web1\nHostName 127.0.0.1\nStrictHostKeyChecking accept-new\n' >config
+		systemctl start systemd-user-sessions ssh`)
+	p.commit("hosts", "web1\n")
+	reviewed := "hosts: hosts\n" + siteManifest
+	p.commit("settle.yaml", reviewed)
+	r := p.act(workflow, pullRequest("opened", false)).mustPass()
+	p.check(r, "a plan to change nothing", "test ! -e app.conf")
+	p.shell(fmt.Sprintf("echo %d >/srv/ci/runs/c0ffee", p.runs))
+
+	p.commit("settle.yaml", reviewed+extraFile)
+	r = p.act(workflow, pullRequest("closed", false))
+	r.mustFail("exit status 69")
+	p.check(r, "a refused plan to change nothing", "test ! -e app.conf")
+
+	p.commit("settle.yaml", reviewed)
+	r = p.act(workflow, pullRequest("closed", false)).mustPass()
+	p.checkReloads(r, 1)
+	r.mustShowOutput()
+}
+
+// The first pipeline, and the first after the loss, plan and apply with an empty cache.
+func testApprovalWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	deploy := func() pipeline { return p.act(workflow, push) }
+	p.testDeployments(deploy).mustShowOutput()
+	p.testLostCache(deploy)
+}
+
+func testCacheWithoutAction(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	deploy := func() pipeline { return p.act(workflow, push) }
+	p.checkReloads(deploy().mustPass(), 1)
+	p.oweRefresh(deploy)
+	p.checkReloads(deploy().mustPass(), 1)
+	p.testLostCache(deploy)
+}

@@ -1,0 +1,29 @@
+name: restore a cache
+description: >-
+  Stands in for actions/cache/restore. As on GitHub, it tries all keys as prefixes in the job's branch before it tries
+  main, and takes the newest match that was saved with the same path
+inputs:
+  path: {description: one file or directory}
+  key: {description: the first prefix}
+  restore-keys: {description: "further prefixes, one on each line", default: ""}
+outputs:
+  cache-matched-key:
+    description: the name of the restored cache
+    value: ${{ steps.search.outputs.key }}
+runs:
+  using: composite
+  steps:
+    - id: search
+      shell: bash
+      env:
+        CACHE_PATH: ${{ inputs.path }}
+        CACHE_KEYS: ${{ inputs.key }} ${{ inputs.restore-keys }}
+      run: |
+        for ref in "$GITHUB_REF" refs/heads/main; do
+          for prefix in $CACHE_KEYS; do
+            entry=$(grep -lsF "$ref $CACHE_PATH $prefix" /srv/ci/caches/*.entry | tail -n 1) || continue
+            tar -xf "${entry%.entry}.tar"
+            echo "key=$(cut -d' ' -f3 "$entry")" >>"$GITHUB_OUTPUT"
+            exit 0
+          done
+        done

@@ -1,0 +1,11 @@
+name: download an artifact
+description: Stands in for actions/download-artifact
+inputs:
+  name: {description: the name of an artifact of this run}
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      env:
+        ARTIFACT: /srv/ci/artifacts/${{ github.run_id }}/${{ inputs.name }}
+      run: cp "$ARTIFACT"/* .
