@@ -2,6 +2,7 @@ package project
 
 import (
 	"context"
+	"os"
 
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/model"
@@ -24,6 +25,14 @@ func (l *Loaded) FindCheckout(ctx context.Context) (found model.Checkout) {
 		found = l.ReadCheckout(ctx).Checkout
 	}
 	return found
+}
+
+// FindJob returns the CI job that runs a named manifest file. Over ssh, that is the operator's job.
+func (l *Loaded) FindJob() checkout.Job {
+	if l.Guest != nil {
+		return l.Guest.OperatorJob()
+	}
+	return checkout.FindJob(os.Getenv, l.AbsolutePath())
 }
 
 // noteSubmodules returns the notes on outdated submodules. Over ssh the operator gives them.

@@ -87,6 +87,8 @@ type Guest interface {
 	Origin() string
 	// Visitor returns the name by which the operator knows this host, and the operator's checkout.
 	Visitor() (name string, checkout model.Checkout)
+	// OperatorJob returns the CI job in which the operator runs, or the zero Job.
+	OperatorJob() checkout.Job
 	// HasCommit asks the operator whether that checkout has a commit, or the same changes.
 	HasCommit(commit string) model.Certainty
 	// FindEdit asks the operator for a file of that checkout that differs from its commit. It returns "" if there is none.

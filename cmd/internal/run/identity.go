@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -36,6 +37,7 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 		r.tell(&f)
 	}
 	r.visit, r.isSameProject, r.otherName = admission.Visit, admission.IsSameProject, admission.OtherName
+	r.jobs = prune.Jobs{Dir: described.Job.Dir, Checkouts: admission.Pipeline.Checkouts, Origins: admission.Pipeline.Origins}
 	if err := r.saveVisit(); err != nil {
 		return state.Refuse(err)
 	}
@@ -72,6 +74,7 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 		ID: r.l.Report.Run, Started: r.l.Report.Started, Now: r.began,
 		Manifest: identity.Manifest{Name: m.Name, FormerName: m.FormerName, Path: r.l.AbsolutePath(), Edition: m.Edition},
 		State:    r.describeState(), Host: r.describeHost(), Visit: identity.DecodeVisit(r.l.Store.ReadVisit()),
+		Job: r.l.FindJob(), Exists: files.Exists,
 	}
 	described.Commit = r.describeCommit(ctx, described)
 	described.CountPruned = func() int { return r.countPrunedByAdopt(described.State.IsTwofold) }
@@ -126,6 +129,7 @@ func (r *run) describeHost() identity.Host {
 	if guest := r.l.Guest; guest != nil {
 		h.Name, _ = guest.Visitor()
 		h.IsOverSSH = true
+		h.Origin = guest.Origin()
 		h.FindMachine = guest.NewMachineFinder(r.StateDir, r.l.Whole.Identity)
 	} else if inv.FactsFile != "" { // with --as
 		h.Name = inv.Name
@@ -215,7 +219,11 @@ func DescribeNameConflict(ctx context.Context, l *project.Loaded, store journal.
 	if rival == "" || store.Identity != l.Manifest.Identity {
 		return ""
 	}
-	if v := identity.DecodeVisit(store.ReadVisit()); model.JoinsCheckouts.In(v.Edition) {
+	v := identity.DecodeVisit(store.ReadVisit())
+	if v.FindPipeline(l.FindJob()).HasManifest(rival) {
+		return ""
+	}
+	if model.JoinsCheckouts.In(v.Edition) {
 		if own := l.FindCheckout(ctx); own.Commit != "" && v.IsOfFile(identity.NameFile(own, l.AbsolutePath()), m.Manifest) {
 			return ""
 		}

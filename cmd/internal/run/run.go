@@ -23,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/identity"
 	"github.com/settle-cm/settle/cmd/internal/run/lockout/tested"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -62,6 +63,7 @@ type run struct {
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
 	visit      identity.Visit
+	jobs       prune.Jobs
 	last       *walk.Walk
 	results    []model.Result // of the last walk, with those of done
 	err        error          // that has stopped the run

@@ -21,7 +21,7 @@ func (r *run) describe() schedule.Input {
 		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
 		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: l.AbsolutePath(), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
-		Twin: r.visit.Twin,
+		Twin: r.visit.Twin, Jobs: r.jobs,
 	}
 	if r.isSameProject {
 		opts.SameName = ""

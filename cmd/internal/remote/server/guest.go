@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -232,6 +233,9 @@ func (g *Guest) Finish(report *model.Report) {
 		g.awaitRelease(report)
 	}
 }
+
+// OperatorJob returns the CI job in which the operator runs, or the zero Job.
+func (g *Guest) OperatorJob() checkout.Job { return g.Job }
 
 // Origin returns a digest of the directory from which the operator has sent the files.
 func (g *Guest) Origin() string { return g.Site.Origin }

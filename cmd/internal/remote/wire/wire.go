@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -63,6 +64,7 @@ type Request struct {
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
+	Job      checkout.Job   `json:"job,omitzero"`
 	Rollout  time.Time      `json:"rollout"` // see run.Request
 
 	AllowRelative bool `json:"allow_relative"`

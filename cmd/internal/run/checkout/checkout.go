@@ -1,4 +1,4 @@
-// Package checkout asks git which commits a project has.
+// Package checkout asks git which commits a project has, and finds the checkout of a CI job.
 package checkout
 
 import (

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -20,9 +21,12 @@ type Run struct {
 	Manifest Manifest
 	State    State
 	Host     Host
-	Commit   *Commit // nil if the run has no commit to compare
+	Commit   *Commit      // nil if the run has no commit to compare
+	Job      checkout.Job // zero outside CI; over ssh it is the operator's
 	Visit    Visit
 
+	// Exists reports whether this machine has a path.
+	Exists func(path string) bool
 	// CountPruned returns how many objects the apply would prune with --adopt, at most.
 	CountPruned func() int
 }
@@ -58,7 +62,8 @@ type State struct {
 type Host struct {
 	Name      string // "" for a local run without --as
 	IsOverSSH bool
-	IsListed  bool // the run has a file of hosts
+	Origin    string // over ssh: a digest of the operator's directory
+	IsListed  bool   // the run has a file of hosts
 	HasGroups bool
 	Values    []string // the names of its variables
 
@@ -83,7 +88,8 @@ type Admission struct {
 
 	// IsSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
 	IsSameProject bool
-	OtherName     string // under which the host has been applied too. Nothing is pruned then
+	OtherName     string   // under which the host has been applied too. Nothing is pruned then
+	Pipeline      Pipeline // the checkouts of the run's CI project, including its own; empty outside CI
 }
 
 // judgement is a run while the rules are asked.
@@ -112,6 +118,7 @@ func (r *Run) Admit() Admission {
 	}
 	a.rememberCommit(r)
 	a.rememberHost(r)
+	a.rememberJob(r)
 	a.Visit.WasTold = a.Visit.WasTold || j.lacksGroups()
 	a.Visit.IsRenamed = j.takesOver()
 	switch a.Visit.Twin = j.twin; {
@@ -159,7 +166,7 @@ func NameFile(project model.Checkout, path string) string {
 }
 
 func (j *judgement) isSameProject() bool {
-	if j.takesOver() {
+	if j.takesOver() || j.Visit.FindPipeline(j.Job).HasManifest(j.State.LastPath) {
 		return true
 	}
 	if j.Commit == nil || j.Commit.Commit == "" || j.hasLast != model.Yes {

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Visit is what a host remembers since its first apply over ssh or with --as. Only new keys may be added.
+// Visit is what a host remembers since its first apply over ssh, with --as or in a CI job. Only new keys may be added.
 type Visit struct {
 	Names  []string `json:"names"`            // in the inventory; the first is its own
 	File   string   `json:"file,omitempty"`   // the manifest in the repository
@@ -30,6 +30,8 @@ type Visit struct {
 	TwinSince time.Time `json:"twin_since,omitzero"`
 	// IsRenamed says that the apply which has taken this state over from a former name has not ended.
 	IsRenamed bool `json:"renamed,omitempty"`
+	// Pipeline is the CI project whose job has applied the manifest last, or nil.
+	Pipeline *Pipeline `json:"pipeline,omitempty"`
 }
 
 // Applied is a commit that a host has got.

@@ -30,6 +30,7 @@
 //	  because something else needs it                needs.go
 //	  because its type cannot remove it              types.go
 //	What does a review take and return?              records.go
+//	What about the checkouts of other CI jobs?       jobs.go
 //	Has an object left, and what happens to records? review.go; adopted.go for what a program has found
 //	Which claim owns or uses an object?              owners.go; claims.go has those of other manifests
 //	What does a purge spare?                         purge.go; keep.go has the records of keep: true

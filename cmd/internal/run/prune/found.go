@@ -25,6 +25,9 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 		if p.isDeclared(c) || p.isOffWithKeep(c.ID) || p.isReported(c) {
 			continue
 		}
+		if p.findOtherCheckout(c) != "" {
+			continue
+		}
 		l := &Leftover{Creation: new(*c)}
 		l.Stay = cmp.Or(p.findNeed(l), Stay{Why: NotCreated})
 		l.Spec = p.makeRemoval(l)

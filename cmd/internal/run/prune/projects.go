@@ -27,7 +27,7 @@ func (p *Records) findRival(l *Leftover) Stay {
 // chooseRival returns the other manifest file that owns the object of a record without an owner, or "".
 func (p *Records) chooseRival(c *model.Creation) string {
 	rival := cmp.Or(c.Rival, p.Options.SameName)
-	if p.Options.Adopt || rival == p.Options.Path {
+	if p.Options.Adopt || rival == p.Options.Path || p.Options.Jobs.Checkouts[rival] != "" {
 		return ""
 	}
 	return rival
@@ -47,11 +47,14 @@ func (p *Records) withoutOwnOrigin(c *model.Creation) []string {
 	if origin == "" || origin == p.stamps()[originSetting] {
 		return c.Settings
 	}
-	if !p.Options.Adopt && !p.checkouts()[origin] {
+	if !p.Options.Adopt && !p.isOriginOfJob(origin) && !p.checkouts()[origin] {
 		return c.Settings
 	}
 	return slices.DeleteFunc(slices.Clone(c.Settings), func(stamp string) bool { return stamp == origin })
 }
+
+// stampOrigin returns the stamp of a value of Options.Origin.
+func stampOrigin(origin string) string { return originSetting + "=" + shorten(origin) }
 
 // findOrigin returns the stamp of the origin of a record, or "".
 func findOrigin(c *model.Creation) string {

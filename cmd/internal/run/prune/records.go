@@ -38,6 +38,7 @@ type Options struct {
 	// in hex, or "".
 	Origin string
 	Adopt  bool // the objects of other manifests of the same name belong to this one from now on
+	Jobs   Jobs
 }
 
 // Records are the creation records, compared with the manifest.
@@ -72,6 +73,8 @@ type Records struct {
 	spared     func() map[string]string          // see listSpared
 	prunable   func() map[model.CreationKey]bool // see listPrunable
 	aboveKept  func() map[string]bool            // see listAboveKept
+
+	manifestsByDir func() map[string]string // see listManifestsByDir
 }
 
 // Leftover is the record of an object that has left the manifest.
@@ -131,6 +134,7 @@ func newRecords(opts Options) *Records {
 	p.prunable = sync.OnceValue(p.listPrunable)
 	p.spared = sync.OnceValue(p.listSpared)
 	p.aboveKept = sync.OnceValue(func() map[string]bool { return listAboveKept(m) })
+	p.manifestsByDir = sync.OnceValue(p.listManifestsByDir)
 	return p
 }
 

@@ -22,7 +22,11 @@ func (p *Records) review(c *model.Creation) *model.Creation {
 		return p.reviewOwned(c, owner)
 	case c.IsBaseline(), p.isOffWithKeep(c.ID):
 		return Dropped(c)
-	case isAdopted(c):
+	}
+	if manifest := p.findOtherCheckout(c); manifest != "" {
+		return assignToCheckout(c, manifest)
+	}
+	if isAdopted(c) {
 		return p.reviewAdopted(c)
 	}
 	return p.reviewUnowned(c)

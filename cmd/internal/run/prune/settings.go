@@ -33,7 +33,7 @@ func (p *Records) listStamps() map[string]string {
 		all[name] = name + "=" + shorten(sum)
 	}
 	if p.Options.Origin != "" {
-		all[originSetting] = originSetting + "=" + shorten(p.Options.Origin)
+		all[originSetting] = stampOrigin(p.Options.Origin)
 	}
 	return all
 }

@@ -1,0 +1,54 @@
+package checkout
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/providers/files"
+)
+
+// Job locates a manifest in a job of GitHub Actions or GitLab. The zero value means that there is no such job.
+type Job struct {
+	Project string `json:"project"` // the URL of the CI project, such as https://github.com/acme/site
+	File    string `json:"file"`    // the path of the manifest inside the checkout
+	Dir     string `json:"dir"`     // the checkout, without symlinks
+}
+
+// ciSystems lists the environment variables that each CI system sets in a job.
+var ciSystems = []struct{ marker, server, project, dir string }{
+	{"GITHUB_ACTIONS", "GITHUB_SERVER_URL", "GITHUB_REPOSITORY", "GITHUB_WORKSPACE"},
+	{"GITLAB_CI", "CI_SERVER_URL", "CI_PROJECT_PATH", "CI_PROJECT_DIR"},
+}
+
+// FindJob reads the CI job from the environment. It returns the zero Job if a variable is
+// missing, or if the manifest file is outside the job's checkout.
+func FindJob(getenv func(string) string, manifest string) Job {
+	for _, system := range ciSystems {
+		if getenv(system.marker) != "true" {
+			continue
+		}
+		server := strings.TrimSuffix(getenv(system.server), "/")
+		project := getenv(system.project)
+		if server == "" || project == "" {
+			return Job{}
+		}
+		return locateManifest(server+"/"+project, getenv(system.dir), manifest)
+	}
+	return Job{}
+}
+
+func locateManifest(project, dir, manifest string) Job {
+	if manifest == "" || !filepath.IsAbs(dir) {
+		return Job{}
+	}
+	manifest, err := filepath.Abs(manifest)
+	if err != nil {
+		return Job{}
+	}
+	dir = files.Real(dir)
+	inside, err := filepath.Rel(dir, files.Real(filepath.Dir(manifest)))
+	if err != nil || !filepath.IsLocal(inside) {
+		return Job{}
+	}
+	return Job{Project: project, File: filepath.Join(inside, filepath.Base(manifest)), Dir: dir}
+}

@@ -1,0 +1,73 @@
+package identity
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+)
+
+// maxOrigins limits Pipeline.Origins, because a host cannot see which directories of a runner still exist.
+const maxOrigins = 32
+
+// Pipeline records where the jobs of one CI project have checked a manifest out. A runner chooses
+// that path, so two paths in this record are one manifest.
+type Pipeline struct {
+	Project string `json:"project"` // as in checkout.Job
+	File    string `json:"file"`    // as in checkout.Job
+
+	// Checkouts maps each manifest file that a job has applied on this machine to the directory of its checkout.
+	Checkouts map[string]string `json:"checkouts,omitempty"`
+	// Origins are the digests of the directories from which jobs have applied over ssh, oldest first.
+	Origins []string `json:"origins,omitempty"`
+}
+
+// FindPipeline returns the record of the earlier jobs that had the same project and file as job.
+// The record is empty outside CI, and if the last job had another project or file.
+func (v *Visit) FindPipeline(job checkout.Job) Pipeline {
+	if v.Pipeline == nil || job.Project == "" {
+		return Pipeline{}
+	}
+	if v.Pipeline.Project != job.Project || v.Pipeline.File != job.File {
+		return Pipeline{}
+	}
+	return *v.Pipeline
+}
+
+// HasManifest reports whether a job has applied the manifest file at an absolute path.
+func (p Pipeline) HasManifest(path string) bool { return p.Checkouts[path] != "" }
+
+// rememberJob adds the checkout of a CI job to the visit, and to the admission. A run outside CI changes neither.
+func (a *Admission) rememberJob(r *Run) {
+	if r.Job.Project == "" || r.Manifest.Path == "" {
+		return
+	}
+	earlier := r.Visit.FindPipeline(r.Job)
+	next := Pipeline{Project: r.Job.Project, File: r.Job.File, Checkouts: earlier.Checkouts, Origins: earlier.Origins}
+	if r.Host.IsOverSSH {
+		next.Origins = addOrigin(earlier.Origins, r.Host.Origin)
+	} else {
+		next.Checkouts = r.listCheckouts(earlier)
+	}
+	a.Pipeline = next
+	a.Visit.Pipeline = &next
+}
+
+// listCheckouts returns Pipeline.Checkouts with the checkout of this run, and without those that were deleted.
+func (r *Run) listCheckouts(earlier Pipeline) map[string]string {
+	checkouts := map[string]string{}
+	for manifest, dir := range earlier.Checkouts {
+		if r.Exists(dir) {
+			checkouts[manifest] = dir
+		}
+	}
+	checkouts[r.Manifest.Path] = r.Job.Dir
+	return checkouts
+}
+
+func addOrigin(origins []string, origin string) []string {
+	if slices.Contains(origins, origin) {
+		return origins
+	}
+	newest := origins[max(0, len(origins)+1-maxOrigins):]
+	return append(slices.Clone(newest), origin)
+}
