@@ -56,6 +56,7 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 				"to set its value, write it under vars of the include or in a file under vars_from; else give one of them another name")
 		case given != nil:
 			e.declare(f, key, under, given)
+			given.isInOffFile = s.IsOff
 		default:
 			v := &room[0]
 			room = room[1:]
@@ -141,13 +142,13 @@ func readDeclaration(r shape.Reader, d declaration, n *yaml.Node) (declaration, 
 			read, _ := r.ReadBool(under)
 			d.secret = read.Bool || under.Value != "false" // a wrong value must not reveal it
 		case "required":
-			read, _ := r.ReadBool(under)
-			d.required = read.Bool
+			d.required, d.refusesEmpty = readRequired(r, under)
 		}
 	}
 	if d.required && d.fallback != nil && !parse.IsNull(d.fallback) {
 		r.Refuse(d.pos, fmt.Sprintf("the variable %s is required and has a default", d.name), "drop one of them")
 		d.required = false
+		d.refusesEmpty = false
 	}
 	return d, all
 }

@@ -119,6 +119,9 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	result, ok := e.readVariable(v, &found)
 	v.isBusy, e.jinja.Chain = false, e.jinja.Chain[:len(e.jinja.Chain)-1]
 	v.missing, v.after = slices.Clip(found.Missing), found.After // the caller may append to its own
+	if ok && isEmpty(result) {
+		ok = e.admitEmpty(v)
+	}
 	if v.wrong = !ok; v.wrong {
 		return nil, found, false
 	}
@@ -133,7 +136,7 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	if v.secret {
 		e.hide(result)
 	}
-	if v.secret && result == "" && v.given.value == nil && v.hasExpression() {
+	if v.secret && !v.required && result == "" && v.given.value == nil && v.hasExpression() {
 		e.sink.Note(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the secret %s is empty", v.name), "drop :- from its default, so that a run without the value fails"))
 	}
 	return result, found, true
@@ -229,7 +232,11 @@ func (v *variable) typeOfValues() value.Type {
 func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText bool, uses []model.ValueUse) (result any, ok bool) {
 	if raw == (value.Null{}) {
 		if v.required {
-			e.sink.Refuse(f.Problem(pos, fmt.Sprintf("the variable %s is required, and this value is null", v.name), `write its value, or "" for an empty string`))
+			suggestion := `write its value, or "" for an empty string`
+			if v.refusesEmpty {
+				suggestion = "write its value"
+			}
+			e.sink.Refuse(f.Problem(pos, fmt.Sprintf("the variable %s is required, and this value is null", v.name), suggestion))
 		}
 		return raw, !v.required
 	}

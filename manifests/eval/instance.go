@@ -29,6 +29,7 @@ type Variable struct {
 	Default, Enum    *yaml.Node // nil for none
 	Secret, Required bool
 	IsOfRole         bool // a role's defaults have it
+	RefusesEmpty     bool // it has required: nonempty
 }
 
 // Declare declares the variables of a type: those of the node vars, with the values of the
@@ -81,6 +82,7 @@ func (d *Declared) Variables() []Variable {
 	for i, name := range d.scope.names {
 		v := d.scope.vars[name]
 		list[i] = Variable{Name: name, IsOfRole: v.isOfRole, Type: v.typ, Default: v.fallback, Enum: v.enum, Secret: v.secret, Required: v.required && v.given.value == nil}
+		list[i].RefusesEmpty = v.refusesEmpty
 	}
 	return list
 }

@@ -50,7 +50,7 @@ Includes can be nested %d deep, and all files together can have %d MiB. A file t
 	{Name: "types_from", Kind: model.Lines, Meaning: "further directories with types of your own, each a folder with a type.yaml",
 		More: `settle looks for a type in the directory types beside the manifest, then in these directories in order, and then among the types that it ships. It reads a folder only when the manifest uses its name.`, Example: "[../shared-types]"},
 	{Name: "vars", Kind: model.Vars, Meaning: "variables; ${var.NAME} inserts a value",
-		More: `Write the default value, or a map with type (string, int, bool, list or map), default, description, enum, secret and required. ${var.NAME:-TEXT} is TEXT if there is no value.
+		More: `Write the default value, or a map with type (string, int, bool, list or map), default, description, enum, secret and required. required: true demands a value, and required: nonempty also refuses an empty string, list or map: use it for secrets. ${var.NAME:-TEXT} is TEXT if there is no value.
 
 SETTLE_VAR_NAME in the environment replaces the default, --var-file replaces both, and --var NAME=VALUE replaces all of them. ${env.NAME} is a variable of the environment, ${host.os} and others are facts of the machine, ${self.name} is the resource's name. $${var.NAME} is that text itself.
 

@@ -15,7 +15,7 @@ vars:
       aliases: [docs.example.net]
       backends: [127.0.0.1:9003]
   listen: {http: "80", https: "443"}
-  backend_password: {secret: true, required: true}
+  backend_password: {secret: true, required: nonempty}
 vars_from: secrets.yaml.age
 resources:
   - package:

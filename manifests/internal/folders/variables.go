@@ -257,6 +257,9 @@ func describeVariable(v Variable) model.Property {
 		p.Meaning = "whether it must exist"
 	}
 	p.Meaning, p.Example = cmp.Or(p.Meaning, p.Kind.String()), cmp.Or(p.Default, "…")
+	if v.RefusesEmpty {
+		p.More = strings.TrimSpace(p.More + "\n\nThe value must not be empty.")
+	}
 	if v.Pattern != nil {
 		p.More = strings.TrimSpace(p.More + "\n\nThe value must match " + v.Pattern.String())
 	}

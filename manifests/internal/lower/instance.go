@@ -155,6 +155,9 @@ func (l *lowering) check(in *instance) {
 				l.refuse(in.Pos, in.id, "", "the property "+v.Name+" is required", "add "+v.Name+": "+in.Vocabulary.ByName[v.Name].Meaning)
 			}
 		}
+		if v.RefusesEmpty && in.Off == "" {
+			l.checkNonempty(in, v)
+		}
 		if v.Pattern != nil && in.Off == "" {
 			l.checkPattern(in, v)
 		}
@@ -208,6 +211,19 @@ func (l *lowering) checkPattern(in *instance, v folders.Variable) {
 		in.scope.Spoil(v.Name)
 		return
 	}
+}
+
+// checkNonempty refuses an empty value of a property with required: nonempty.
+func (l *lowering) checkNonempty(in *instance, v folders.Variable) {
+	if !l.env.HasEmptyValue(in.scope, v.Name) {
+		return
+	}
+	pos := in.Pos
+	if g, ok := in.given[v.Name]; ok {
+		pos = g.pos()
+	}
+	l.refuse(pos, in.id, v.Name, "the property is required and empty", "give it a value")
+	in.scope.Spoil(v.Name)
 }
 
 func firstParagraph(text string) string {

@@ -68,11 +68,16 @@ func readWords(file string, limit int) []byte {
 
 // variable is the declaration of a variable, as far as packing needs it.
 type variable struct {
-	Type             string
-	Enum             []string
-	Secret, Required bool
+	Type     string
+	Enum     []string
+	Secret   bool
+	Required string // true, false or nonempty
 
 	given []string // the files that have a value for it
+}
+
+func (v *variable) isRequired() bool {
+	return v.Required == "nonempty" || strings.EqualFold(v.Required, "true")
 }
 
 // mapOf returns the keys of a YAML map, and none for anything else. settle reports mistakes.
@@ -101,7 +106,7 @@ func (c *checker) checkSecrets(manifest string) {
 		}
 		for key, declaration := range mapOf(top["vars"]) {
 			var v variable
-			if _ = declaration.Decode(&v); v.Secret || v.Required { // a plain value declares neither
+			if _ = declaration.Decode(&v); v.Secret || v.isRequired() { // a plain value declares neither
 				c.variables[key] = v
 			}
 		}
@@ -145,11 +150,14 @@ func (c *checker) withStandIns(needs func(variable) bool) (_ *runner.Settle, nam
 	settle := *c.Settle
 	for _, name := range slices.Sorted(maps.Keys(c.variables)) {
 		v := c.variables[name]
-		if _, set := os.LookupEnv("SETTLE_VAR_" + name); set || !v.Required || !needs(v) {
+		if _, set := os.LookupEnv("SETTLE_VAR_" + name); set || !v.isRequired() || !needs(v) {
 			continue
 		}
 		// The string is an absolute path, because a path may begin with it.
 		value := cmp.Or(map[string]string{"int": "1024", "bool": "false", "list": "[]", "map": "{}"}[v.Type], "/stand-in")
+		if v.Required == "nonempty" {
+			value = cmp.Or(map[string]string{"list": `["/stand-in"]`, "map": `{"stand-in": "/stand-in"}`}[v.Type], value)
+		}
 		if len(v.Enum) > 0 {
 			value = v.Enum[0]
 		}
