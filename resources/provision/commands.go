@@ -13,9 +13,18 @@ import (
 // stateShutdown is the last state of a server that the helper had shut down.
 const stateShutdown = "shutdown"
 
+// stateShutdownPending replaces stateShutdown while the resource has no on_shutdown, so that the
+// command runs once it is added.
+const stateShutdownPending = "shutdown pending"
+
 // shutdown runs on_shutdown, unless the previous answer of the helper was shutdown too.
 func (s *server) shutdown(ctx context.Context, stage model.Stage, a *answer, effect *model.Effect) error {
-	if len(s.onShutdown) > 0 && stage.LastState != stateShutdown {
+	if len(s.onShutdown) == 0 {
+		effect.Ended, effect.LastState, effect.Reason = model.Shutdown, stateShutdownPending, a.mask.Redact(a.verdict.Reason)
+		effect.Notes = append(effect.Notes, noteWithoutShutdown)
+		return nil
+	}
+	if stage.LastState != stateShutdown {
 		if err := s.command(ctx, stage, "on_shutdown", s.onShutdown, nil, effect); err != nil {
 			return err
 		}

@@ -51,6 +51,9 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 		return d, nil
 	case contract.Shutdown:
 		d.Reason = "would be shut down: " + reason
+		if len(s.onShutdown) == 0 {
+			d.Notes = append(d.Notes, noteWithoutShutdown)
+		}
 		return d, nil
 	case contract.Upgrade:
 		d.Reason = "would be upgraded to " + a.reply.Upgrade
@@ -60,6 +63,7 @@ func (s *server) foresee(ctx context.Context, d model.Decision) (model.Decision,
 	if err != nil {
 		return d, err
 	}
+	d.Notes = append(d.Notes, s.noteOmittedPolicies(a.reply)...)
 	var said []string
 	for i := range changes {
 		said = append(said, s.describeChange(&changes[i])...)
@@ -129,6 +133,7 @@ func (s *server) follow(ctx context.Context, stage model.Stage, a *answer, effec
 	if err != nil {
 		return err
 	}
+	effect.Notes = append(effect.Notes, s.noteOmittedPolicies(a.reply)...)
 	if len(changes) == 0 {
 		effect.Unchanged, effect.Reason = true, "as the helper says"
 		s.confirm()

@@ -274,7 +274,7 @@ func (s *server) policyFiles(dir string, policies map[string]string) []target {
 		list = append(list, target{path: dir, mode: 0o700, dir: true})
 	}
 	for _, name := range slices.Sorted(maps.Keys(policies)) {
-		list = append(list, target{path: filepath.Join(dir, name), mode: 0o400, text: policies[name]})
+		list = append(list, target{path: filepath.Join(dir, name), mode: policyMode, text: policies[name]})
 	}
 	return list
 }

@@ -23,7 +23,8 @@ def decide(request):
         "plugin.choria.middleware_hosts": BROKER,
         "plugin.choria.server.provision": "false",
     }
-    answer = {"configuration": configuration}
+    # The empty map removes the policies of a former role. Without the key, they would stay.
+    answer = {"configuration": configuration, "action_policies": {}}
     if facts.get("role") == "web":
         answer["action_policies"] = {"rpcutil.policy": "policy default deny\nallow\t*\tping\t*\t*\n"}
     if request["ed25519_pubkey"]:

@@ -17,7 +17,9 @@ def decide(request)
       "loglevel" => "warn",
       "plugin.choria.middleware_hosts" => BROKER,
       "plugin.choria.server.provision" => "false"
-    }
+    },
+    # The empty map removes the policies of a former role. Without the key, they would stay.
+    "action_policies" => {}
   }
   if facts["role"] == "web"
     reply["action_policies"] = {"rpcutil.policy" => "policy default deny\nallow\t*\tping\t*\t*\n"}

@@ -1,0 +1,57 @@
+package provision
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/resources/provision/contract"
+)
+
+// policyMode is the mode of each policy file that a reply writes.
+const policyMode = 0o400
+
+// noteWithoutShutdown is the note for a reply with shutdown to a resource that cannot carry it out.
+const noteWithoutShutdown = "the helper has asked for a shutdown, but nothing stops the server; " +
+	"set on_shutdown to a command such as systemctl disable --now choria-server"
+
+// noteOmittedPolicies returns a note for each kind of policy that stays in force because the reply omits its key.
+func (s *server) noteOmittedPolicies(r *contract.Reply) (notes []string) {
+	for _, kind := range []struct {
+		key, dir, suffix string
+		policies         map[string]string
+	}{
+		{"action_policies", s.actionPolicies(), ".policy", r.ActionPolicies},
+		{"opa_policies", s.opaPolicies(), ".rego", r.OPAPolicies},
+	} {
+		if kind.policies != nil {
+			continue
+		}
+		if names := s.listFormerPolicies(kind.dir, kind.suffix); len(names) > 0 {
+			notes = append(notes, fmt.Sprintf(`the reply has no %s, so these policies stay in force: %s; to remove them, let the helper return "%s": {}`,
+				kind.key, strings.Join(names, ", "), kind.key))
+		}
+	}
+	return notes
+}
+
+// listFormerPolicies returns the files that an empty map of policies would remove. It returns nil
+// if none of them has policyMode, because then something other than a helper manages the directory.
+func (s *server) listFormerPolicies(dir, suffix string) (names []string) {
+	entries, _ := os.ReadDir(dir) // the reply does not touch the directory, so an error must not fail the resource
+	hasWritten := false
+	for _, entry := range entries {
+		if entry.IsDir() || !strings.HasSuffix(entry.Name(), suffix) {
+			continue
+		}
+		names = append(names, s.name(filepath.Join(dir, entry.Name())))
+		if info, err := entry.Info(); err == nil && info.Mode().Perm() == policyMode {
+			hasWritten = true
+		}
+	}
+	if !hasWritten {
+		return nil
+	}
+	return names
+}
