@@ -50,7 +50,9 @@ const firstSteps = `
     settle plan                               show what it would change
     settle apply                              change this machine
     settle apply --ssh web1 --sudo web.yaml   change another machine
-    settle type add                           list the roles, such as backup`
+    settle type add                           list the roles, such as backup
+    settle help exec                          read how to run commands
+    settle help provision                     read how to configure a Choria server`
 
 // helpRow is a command, a flag or an example with its meaning.
 type helpRow struct{ name, meaning string }

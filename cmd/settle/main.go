@@ -1,4 +1,4 @@
-// Settle sets up the servers of a site as a YAML manifest declares them.
+// Settle runs commands and sets up servers as a YAML manifest declares.
 //
 // This package is the command line: it parses flags, reads manifests, connects the
 // packages below it, and reports results to people and programs.
