@@ -235,7 +235,7 @@ func (g *Guest) Finish(report *model.Report) {
 }
 
 // OperatorJob returns the CI job in which the operator runs, or the zero Job.
-func (g *Guest) OperatorJob() checkout.Job { return g.Job }
+func (g *Guest) OperatorJob() checkout.Job { return checkout.Job(g.Job) }
 
 // Origin returns a digest of the directory from which the operator has sent the files.
 func (g *Guest) Origin() string { return g.Site.Origin }

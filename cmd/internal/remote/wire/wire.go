@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -22,6 +21,13 @@ const Command = "__ssh"
 
 // Mark begins every line that a host addresses to the operator's settle.
 const Mark = "@settle "
+
+// Job is the checkout.Job of the operator. The protocol must not import that package.
+type Job struct {
+	Project string `json:"project"`
+	File    string `json:"file"`
+	Dir     string `json:"dir"`
+}
 
 // Order is one line from the operator. One of its fields is set.
 type Order struct {
@@ -64,7 +70,7 @@ type Request struct {
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
-	Job      checkout.Job   `json:"job,omitzero"`
+	Job      Job            `json:"job,omitzero"`
 	Rollout  time.Time      `json:"rollout"` // see run.Request
 
 	AllowRelative bool `json:"allow_relative"`

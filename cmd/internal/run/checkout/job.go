@@ -9,9 +9,9 @@ import (
 
 // Job locates a manifest in a job of GitHub Actions or GitLab. The zero value means that there is no such job.
 type Job struct {
-	Project string `json:"project"` // the URL of the CI project, such as https://github.com/acme/site
-	File    string `json:"file"`    // the path of the manifest inside the checkout
-	Dir     string `json:"dir"`     // the checkout, without symlinks
+	Project string // the URL of the CI project, such as https://github.com/acme/site
+	File    string // the path of the manifest inside the checkout
+	Dir     string // the checkout, without symlinks
 }
 
 // ciSystems lists the environment variables that each CI system sets in a job.
