@@ -13,8 +13,7 @@ import (
 const purpose = "run commands and set up servers as a YAML manifest declares"
 
 // description is the head of the help of settle.
-const description = `settle runs commands and sets up servers as a YAML manifest declares.
-It works on this machine, in a CI job, or on many hosts over ssh.`
+const description = `settle runs commands and sets up servers from YAML: locally, in CI or over ssh.`
 
 // beginning follows the description in settle --help.
 const beginning = "To begin, run settle init. settle help lists the pages of the manual."

@@ -51,8 +51,7 @@ const firstSteps = `
     settle apply                              change this machine
     settle apply --ssh web1 --sudo web.yaml   change another machine
     settle type add                           list the roles, such as backup
-    settle help exec                          read how to run commands
-    settle help provision                     read how to configure a Choria server`
+    settle help exec                          run commands (Choria: help provision)`
 
 // helpRow is a command, a flag or an example with its meaning.
 type helpRow struct{ name, meaning string }
