@@ -173,7 +173,8 @@ runs:
         fi
         if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
         # A runner that cancels the job sends its signals only to the step's process, so settle replaces the shell.
-        exec settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST
+        # The runner reads stdout and stderr separately. As one stream, the lines of the log keep their order.
+        exec settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST 2>&1
     - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
       uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
       with:
