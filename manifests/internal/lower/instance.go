@@ -155,9 +155,7 @@ func (l *lowering) check(in *instance) {
 				l.refuse(in.Pos, in.id, "", "the property "+v.Name+" is required", "add "+v.Name+": "+in.Vocabulary.ByName[v.Name].Meaning)
 			}
 		}
-		if v.RefusesEmpty && in.Off == "" {
-			l.checkNonempty(in, v)
-		}
+		l.checkNonempty(in, v)
 		if v.Pattern != nil && in.Off == "" {
 			l.checkPattern(in, v)
 		}
@@ -215,7 +213,7 @@ func (l *lowering) checkPattern(in *instance, v folders.Variable) {
 
 // checkNonempty refuses an empty value of a property with required: nonempty.
 func (l *lowering) checkNonempty(in *instance, v folders.Variable) {
-	if !l.env.HasEmptyValue(in.scope, v.Name) {
+	if !v.RefusesEmpty || in.Off != "" || !l.env.HasEmptyValue(in.scope, v.Name) {
 		return
 	}
 	pos := in.Pos

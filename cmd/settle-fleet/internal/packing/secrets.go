@@ -155,8 +155,8 @@ func (c *checker) withStandIns(needs func(variable) bool) (_ *runner.Settle, nam
 		}
 		// The string is an absolute path, because a path may begin with it.
 		value := cmp.Or(map[string]string{"int": "1024", "bool": "false", "list": "[]", "map": "{}"}[v.Type], "/stand-in")
-		if v.Required == "nonempty" {
-			value = cmp.Or(map[string]string{"list": `["/stand-in"]`, "map": `{"stand-in": "/stand-in"}`}[v.Type], value)
+		if v.Required == "nonempty" && v.Type == "list" {
+			value = `["/stand-in"]`
 		}
 		if len(v.Enum) > 0 {
 			value = v.Enum[0]
