@@ -36,7 +36,8 @@ func (v *Visit) FindPipeline(job checkout.Job) Pipeline {
 // HasManifest reports whether a job has applied the manifest file at an absolute path.
 func (p Pipeline) HasManifest(path string) bool { return p.Checkouts[path] != "" }
 
-// rememberJob adds the checkout of a CI job to the visit, and to the admission. A run outside CI changes neither.
+// rememberJob records the checkout of a CI job: in Visit, which the state stores, and in Pipeline, which pruning reads.
+// A run outside CI changes neither.
 func (a *Admission) rememberJob(r *Run) {
 	if r.Job.Project == "" || r.Manifest.Path == "" {
 		return

@@ -1,7 +1,10 @@
 package prune
 
 import (
+	"cmp"
+	"maps"
 	"path"
+	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -11,21 +14,40 @@ import (
 type Jobs struct {
 	Dir       string            // the checkout of this job, without symlinks
 	Checkouts map[string]string // the directory of each checkout, by the path of its manifest file
-	Origins   []string          // the values of Options.Origin in jobs that have applied over ssh
+	Origins   []string          // digests of the runner directories from which jobs have applied over ssh
 }
 
-// findOtherCheckout returns the manifest file of another job's checkout if that checkout contains
-// the object of a record, and otherwise "". If checkouts are nested, the innermost one counts.
-//
-// A relative path names another file in each checkout. So the file in the other checkout has no
-// owner in this run, although the manifest may still declare it.
+// findOtherCheckout returns the manifest file of another job's checkout if the object of a record belongs
+// to that checkout, and otherwise "". A relative path names another file in each checkout, so the file
+// of the other checkout has no owner in this run, although the manifest may still declare it.
 func (p *Records) findOtherCheckout(c *model.Creation) string {
 	// The kind is not compared, because types such as git and certificate name their objects by a path too.
 	if len(p.Options.Jobs.Checkouts) < 2 || !path.IsAbs(c.Name) {
 		return ""
 	}
+	return cmp.Or(p.findCheckoutAround(c), p.findCheckoutBeside(c))
+}
+
+// findCheckoutAround finds another checkout that contains the object. If checkouts are nested, the innermost one counts.
+func (p *Records) findCheckoutAround(c *model.Creation) string {
 	for dir := p.Resolve(c.Name); len(dir) > 1 && dir != p.Options.Jobs.Dir; dir = path.Dir(dir) {
 		if manifest := p.manifestsByDir()[dir]; manifest != "" {
+			return manifest
+		}
+	}
+	return ""
+}
+
+// findCheckoutBeside finds another checkout in which the object's resource, with a path such as ../cache, names the object.
+func (p *Records) findCheckoutBeside(c *model.Creation) string {
+	for _, manifest := range slices.Sorted(maps.Keys(p.Options.Jobs.Checkouts)) {
+		relative, err := filepath.Rel(path.Dir(manifest), c.Name)
+		if err != nil {
+			continue
+		}
+		here := *c
+		here.Name = path.Join(path.Dir(p.Options.Path), relative)
+		if owner, ok := p.own().find(&here); ok && owner.String() == c.ID {
 			return manifest
 		}
 	}
@@ -41,8 +63,8 @@ func (p *Records) listManifestsByDir() map[string]string {
 	return manifests
 }
 
-// assignToCheckout keeps a record for the next job in the checkout of a manifest file. It sets
-// Rival, so that a run outside CI, or of an earlier release, does not prune the object either.
+// assignToCheckout marks a record as belonging to another checkout's manifest file, so that only a job in that
+// checkout prunes the object. It uses Rival, which runs outside CI and earlier releases respect too.
 func assignToCheckout(c *model.Creation, manifest string) *model.Creation {
 	next := *c
 	next.Rival = manifest

@@ -43,6 +43,24 @@ func TestObjectsInTheCheckoutOfAnotherJob(t *testing.T) {
 	}
 }
 
+func TestObjectsBesideTheCheckoutOfAnotherJob(t *testing.T) {
+	for _, c := range []struct {
+		name     string
+		declared declared
+		isPruned bool
+	}{
+		{"the resource still declares ../data", declared{file("data", "/runner1/data")}, false},
+		{"the resource has another path now", declared{file("data", "/runner1/other")}, true},
+		{"another resource declares ../data", declared{file("other", "/runner1/data")}, true},
+		{"the resource is deleted", nil, true},
+	} {
+		records := prune.Review(options(c.declared, recorded{madeFile("data", "/runner0/data")}, inJob("/runner1/site", "/runner0/site")))
+		if isPruned := len(records.Leftovers) == 1; isPruned != c.isPruned {
+			t.Errorf("%s: pruned is %t", c.name, isPruned)
+		}
+	}
+}
+
 func TestJobsOfOneProjectShareTheirObjects(t *testing.T) {
 	job := inJob("/builds/1", "/builds/0")
 	owned := func(manifest string) recorded {
