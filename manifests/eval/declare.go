@@ -56,7 +56,7 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 				"to set its value, write it under vars of the include or in a file under vars_from; else give one of them another name")
 		case given != nil:
 			e.declare(f, key, under, given)
-			given.isInOffFile = s.IsOff
+			given.isFromDisabledInclude = s.IsOff
 		default:
 			v := &room[0]
 			room = room[1:]

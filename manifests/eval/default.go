@@ -120,7 +120,7 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	v.isBusy, e.jinja.Chain = false, e.jinja.Chain[:len(e.jinja.Chain)-1]
 	v.missing, v.after = slices.Clip(found.Missing), found.After // the caller may append to its own
 	if ok && isEmpty(result) {
-		ok = e.admitEmpty(v)
+		ok = e.checkEmpty(v)
 	}
 	if v.wrong = !ok; v.wrong {
 		return nil, found, false

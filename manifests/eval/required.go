@@ -15,7 +15,7 @@ func readRequired(r shape.Reader, n *yaml.Node) (isRequired, refusesEmpty bool) 
 	if n.Kind == yaml.ScalarNode && n.Value == "nonempty" {
 		return true, true
 	}
-	if strings.Contains(strings.ToLower(n.Value), "empty") {
+	if strings.HasPrefix(strings.ToLower(n.Value), "no") && len(n.Value) > len("none") { // such as non-empty or not_empty
 		_, _ = r.RefuseForm(n, "true, false or nonempty", "write nonempty")
 		return false, false
 	}
@@ -36,12 +36,12 @@ func isEmpty(result any) bool {
 	return false
 }
 
-// admitEmpty reports whether a variable may have an empty value, and adds the problem or the note
-// about that value. CI systems pass a misspelled secret as an empty string.
+// checkEmpty adds the problem or the note about the empty value of a variable, and returns false
+// if it was a problem. CI systems pass a misspelled secret as an empty string.
 //
-// The properties of a type are left to the lowering, which skips instances whose when is false.
-func (e *Env) admitEmpty(v *variable) bool {
-	if !v.required || v.isInOffFile || v.scope.IsClosed() {
+// Package lower checks the properties of a type, because it knows which instances have when: false.
+func (e *Env) checkEmpty(v *variable) (ok bool) {
+	if !v.required || v.isFromDisabledInclude || v.scope.IsClosed() {
 		return true
 	}
 	f := newFrame(v.file, "vars")
@@ -70,7 +70,8 @@ func (v *variable) locateValue() model.Pos {
 }
 
 func (v *variable) suggestForEmpty() string {
-	if v.given.value != nil && v.node == nil { // from the environment or the command line
+	isFromOutside := v.given.value != nil && v.node == nil // the environment or the command line
+	if v.secret || isFromOutside {
 		return "give it a value; a CI system passes a misspelled or unavailable secret as an empty string"
 	}
 	return "give it a value, or write required: true to allow an empty one"

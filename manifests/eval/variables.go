@@ -73,8 +73,8 @@ type declaration struct {
 	isTyped  bool // the declaration has a type
 	isAny    bool // type: any, so its default gives it no type
 
-	refusesEmpty bool // required: nonempty
-	isInOffFile  bool // an include whose when is false gives its value
+	refusesEmpty          bool // required: nonempty
+	isFromDisabledInclude bool // an include whose when is false gives its value
 
 	isVerbatim bool // see Declared.KeepVerbatim
 }

@@ -155,7 +155,7 @@ func (l *lowering) check(in *instance) {
 				l.refuse(in.Pos, in.id, "", "the property "+v.Name+" is required", "add "+v.Name+": "+in.Vocabulary.ByName[v.Name].Meaning)
 			}
 		}
-		l.checkNonempty(in, v)
+		l.checkEmpty(in, v)
 		if v.Pattern != nil && in.Off == "" {
 			l.checkPattern(in, v)
 		}
@@ -211,14 +211,21 @@ func (l *lowering) checkPattern(in *instance, v folders.Variable) {
 	}
 }
 
-// checkNonempty refuses an empty value of a property with required: nonempty.
-func (l *lowering) checkNonempty(in *instance, v folders.Variable) {
-	if !v.RefusesEmpty || in.Off != "" || !l.env.HasEmptyValue(in.scope, v.Name) {
+// checkEmpty refuses an empty value of a property with required: nonempty, and notes an empty secret with required: true.
+func (l *lowering) checkEmpty(in *instance, v folders.Variable) {
+	needsValue := v.RefusesEmpty || v.Required && v.Secret
+	if !needsValue || in.Off != "" || !l.env.HasEmptyValue(in.scope, v.Name) {
 		return
 	}
 	pos := in.Pos
 	if g, ok := in.given[v.Name]; ok {
 		pos = g.pos()
+	}
+	if !v.RefusesEmpty {
+		note := entry.Subject{ID: in.id}.Problem(pos, "the secret "+v.Name+" is empty", "a CI system passes a misspelled or unavailable secret as an empty string")
+		note.IsAlert = true
+		l.sink.Note(note)
+		return
 	}
 	l.refuse(pos, in.id, v.Name, "the property is required and empty", "give it a value")
 	in.scope.Spoil(v.Name)
