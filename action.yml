@@ -133,7 +133,7 @@ runs:
     # A saved plan is valid only with the random .key of its state, and the plan creates that file if it is missing.
     # A plan must not save the state, which could hide the newer state of an apply. So it saves .key alone, in a cache
     # that is named after the plan file. The apply of that file restores .key if the state has none.
-    - id: wanted
+    - id: wanted # it first discards a cache of version 0.1 that belongs to another state-key
       if: inputs.state-key != ''
       shell: bash
       env:

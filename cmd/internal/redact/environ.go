@@ -19,7 +19,8 @@ func ListEnvironSecrets(environ []string) (values []string) {
 		name, value, _ := strings.Cut(pair, "=")
 		name = strings.ToUpper(name)
 		isSecret := slices.ContainsFunc(secretSuffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
-		if isSecret && utf8.RuneCountInString(strings.TrimSpace(value)) >= minEnvironLength {
+		isMistake := strings.HasPrefix(value, "${{") // GitHub's syntax in a manifest; the warning about it has to stay readable
+		if isSecret && !isMistake && utf8.RuneCountInString(strings.TrimSpace(value)) >= minEnvironLength {
 			values = append(values, value)
 		}
 	}

@@ -77,6 +77,7 @@ func TestListEnvironSecrets(t *testing.T) {
 		"AWS_SECRET_ACCESS_KEY=123456789012": true,
 		"APP_SECRET_KEY=123456789012":        true,
 		"SSH_PRIVATE_KEY=123456789012":       true,
+		"NPM_TOKEN=${{ secrets.TOKEN }}":     false,
 		"CACHE_KEY=123456789012":             false,
 		"TOKEN_FILE=/run/secrets/token":      false,
 	} {

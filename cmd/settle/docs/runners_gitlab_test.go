@@ -74,7 +74,8 @@ func testGitLab(t *testing.T, p *project, config string) {
 	}
 
 	deploy := func() pipeline { return p.gitlab("--shell-isolation") }
-	p.checkReloads(deploy().mustPass(), 1)
+	r = deploy().mustPass()
+	p.checkReloads(r, 1)
 	p.check(r, "the reports as artifacts", fmt.Sprintf("test -s /srv/builds/%d/.gitlab-ci-local/artifacts/apply/settle.html", p.runs))
 	p.testDeployments(deploy).mustShowOutput()
 	p.testLostCache(deploy)

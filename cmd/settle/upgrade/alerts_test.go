@@ -70,7 +70,7 @@ func TestAnApplyLeavesTheStoredQuestionsAsTheyAre(t *testing.T) {
 	})
 }
 
-// If a recording had one hold for both changes, it would not cover the list of holds in the state.
+// The next test needs two separate holds. This test fails if a newly recorded release has only one.
 func TestTwoHoldsAreRecorded(t *testing.T) {
 	eachReleaseWithAlerts(t, func(s site) {
 		var stored struct{ Holds []struct{ Run string } }

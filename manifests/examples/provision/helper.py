@@ -23,7 +23,7 @@ def decide(request):
         "plugin.choria.middleware_hosts": BROKER,
         "plugin.choria.server.provision": "false",
     }
-    # The empty map removes the policies of a former role. Without the key, they would stay.
+    # settle removes each *.policy that is not in this map, also one written by hand. Without the key, all would stay.
     answer = {"configuration": configuration, "action_policies": {}}
     if facts.get("role") == "web":
         answer["action_policies"] = {"rpcutil.policy": "policy default deny\nallow\t*\tping\t*\t*\n"}
