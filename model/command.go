@@ -24,10 +24,10 @@ type Command struct {
 	// before the run returns. The line is valid during the call only. nil: the
 	// lines are dropped.
 	Output func(line []byte)
-	// Copy receives the same output as Output, redacted but neither split into lines nor
+	// RawOutput receives the same output as Output, redacted but neither split into lines nor
 	// escaped. It is called for each read, so a chunk may be empty, and the last call has
 	// end set. The chunk is valid during the call only. It may be nil.
-	Copy func(chunk []byte, end bool)
+	RawOutput func(chunk []byte, end bool)
 	// Reply is the limit in bytes of a standard output that is returned unchanged
 	// in Exit.Reply. Output and Exit.Output then hold standard error alone. A
 	// larger reply ends the process. 0: Output holds both streams.

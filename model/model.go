@@ -452,7 +452,7 @@ type Stage struct {
 	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
 
 	// CommandStarts is called by an exec before each attempt of its command, and returns
-	// the Command.Copy for that attempt. It may be nil.
+	// the Command.RawOutput for that attempt. It may be nil.
 	CommandStarts func(CommandStart) func(chunk []byte, end bool)
 }
 

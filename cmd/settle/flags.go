@@ -87,7 +87,7 @@ func (f *runFlags) Validate() error {
 	case f.NoState && f.OnMissingState != "":
 		return errors.New("--no-state and --on-missing-state exclude each other: without state there is no state that can be missing")
 	}
-	_, err := f.streams()
+	_, err := f.isStreaming()
 	return err
 }
 

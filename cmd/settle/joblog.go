@@ -13,9 +13,9 @@ import (
 // streamVariable is the default of --stream.
 const streamVariable = "SETTLE_STREAM"
 
-// streams reports whether the output of commands is to be printed live. An unknown value of the
+// isStreaming reports whether the output of commands is to be printed live. An unknown value of the
 // variable is an error, because reading a misspelled "false" as true could print a secret.
-func (f *runFlags) streams() (bool, error) {
+func (f *runFlags) isStreaming() (bool, error) {
 	if f.Stream != nil {
 		return *f.Stream, nil
 	}
@@ -34,9 +34,9 @@ func (a *app) publishOptionsOf(j *job) publish.Options {
 	o := a.publishOptions(j.Mode, j.report)
 	o.Masks = j.Masks
 	o.StripColors = a.Color == "never"
-	o.Log = runinfo.LogOptions{InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet}
+	o.JobLog = runinfo.LogOptions{InCI: publish.IsCI(j.report.CI), Stream: j.streams, Quiet: a.Quiet}
 	if a.guest != nil {
-		o.Log = a.guest.JobLog
+		o.JobLog = a.guest.JobLog
 		o.SendLog = a.guest.SendLog
 	}
 	return o

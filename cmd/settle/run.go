@@ -26,7 +26,7 @@ type job struct {
 }
 
 func (a *app) newJob(m mode.Mode, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {
-	streams, _ := f.streams() // Validate has checked it
+	streams, _ := f.isStreaming() // Validate has checked it
 	return &job{report: report, values: values, timeout: time.Duration(f.RunTimeout), streams: streams, Request: run.Request{
 		Mode: m, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,

@@ -25,7 +25,7 @@ type splitter struct {
 	out  []byte // the line as it is told
 }
 
-// SplitLines returns a function for Command.Copy that passes each line to emit. The lines are
+// SplitLines returns a function for Command.RawOutput that passes each line to emit. The lines are
 // those of Command.Output, except that they are not escaped.
 func SplitLines(emit func(line []byte)) func(chunk []byte, end bool) {
 	s := &splitter{emit: emit, isRaw: true}

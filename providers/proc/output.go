@@ -13,11 +13,11 @@ type sink struct {
 	redact func(chunk []byte, end bool) []byte // nil: nothing to hide
 	kept   capture
 	lines  *splitter                    // nil without Command.Output
-	copy   func(chunk []byte, end bool) // Command.Copy
+	raw    func(chunk []byte, end bool) // Command.RawOutput
 }
 
 // hasListener reports whether the output goes to a function of the caller, which may block.
-func (s *sink) hasListener() bool { return s.lines != nil || s.copy != nil }
+func (s *sink) hasListener() bool { return s.lines != nil || s.raw != nil }
 
 // write takes a chunk; the last call has end set.
 func (s *sink) write(p []byte, end bool) {
@@ -25,8 +25,8 @@ func (s *sink) write(p []byte, end bool) {
 		p = s.redact(p, end)
 	}
 	s.kept.write(p)
-	if s.copy != nil {
-		s.copy(p, end)
+	if s.raw != nil {
+		s.raw(p, end)
 	}
 	if s.lines != nil {
 		s.lines.write(p)

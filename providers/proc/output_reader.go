@@ -40,7 +40,7 @@ func (o *output) open(c *model.Command, wake *waker) {
 	if c.Output != nil {
 		o.sink.lines = &splitter{emit: c.Output}
 	}
-	o.sink.copy = c.Copy
+	o.sink.raw = c.RawOutput
 }
 
 // startListener starts the listener's goroutine. Most commands write nothing, and

@@ -224,7 +224,7 @@ func (c *command) connectOutput(cmd *model.Command, stage model.Stage) {
 		for _, p := range c.env {
 			start.Environ = append(start.Environ, p.key+"="+p.value)
 		}
-		cmd.Copy = stage.CommandStarts(start)
+		cmd.RawOutput = stage.CommandStarts(start)
 	}
 }
 

@@ -29,7 +29,7 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 		return func(chunk []byte, end bool) []byte {
 			text := lines.take(chunk, end)
 			for _, value := range findMasks(text) {
-				// A declared secret inside the value is replaced first, so the rest of the value has to be found too.
+				// Declared secrets are replaced first. So if the value is user:SECRET@host, the set also needs user:***@host.
 				if rest := declared.Redact(value); rest != value {
 					s.insert([]string{rest})
 				}

@@ -230,7 +230,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 // attachLog connects the log of a host to the publisher, and shares masked values between the hosts.
 func (r *Run) attachLog(n int, partner *client.Partner) {
 	partner.Log = func(line string) { r.Show.Log(n, line) }
-	partner.JobLog = func(e runinfo.LogEntry) { r.Show.LogEntry(n, e) }
+	partner.JobLog = func(e runinfo.LogEntry) { r.Show.PrintJobLog(n, e) }
 	partner.Secrets = func(found wire.Secrets) { r.Show.AddSecrets(found.Masks, found.Environ) }
 	redactDeclared := partner.Redact
 	partner.Redact = func(m *wire.Message) {

@@ -85,23 +85,25 @@ func (p *Printer) printLines(host string, e runinfo.LogEntry) {
 	}
 }
 
-// Finish takes the result of any resource, and reports whether it has printed a line for it. It prints
-// the result of an announced command, unless hasRow says that the text report shows the result.
-func (p *Printer) Finish(host string, result *model.ResourceReport, hasRow bool) (isPrinted bool) {
+// Finish records that a resource has ended, and reports whether the log has announced its command.
+func (p *Printer) Finish(host, id string) (wasAnnounced bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	key := commandKey{host, result.ID}
+	key := commandKey{host, id}
 	state, isCommand := p.commands[key]
 	if !isCommand || state.isFinished {
 		return false
 	}
 	state.isFinished = true
 	p.commands[key] = state
-	if hasRow || !p.announcesCommands() {
-		return false
-	}
+	return p.announcesCommands()
+}
+
+// PrintResult writes the line that says how a command has ended.
+func (p *Printer) PrintResult(host string, result *model.ResourceReport) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.Console.PrintText(withHost(escape.Text(host), render.CommandResult(result)))
-	return true
 }
 
 // HasOutput reports whether the log has the output of the last attempt of a finished command.

@@ -83,7 +83,7 @@ func (r *Recorder) register(a *attempt) {
 	r.running[a.id] = a
 }
 
-// Finish takes the result of any resource. If its command has failed or was interrupted, Finish emits the
+// Finish is called when a resource has ended. If its command has failed or was interrupted, Finish emits the
 // kept output of the last attempt. A command that succeeds in a later attempt prints nothing.
 func (r *Recorder) Finish(result *model.ResourceReport) {
 	r.mu.Lock()

@@ -57,12 +57,14 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
-			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.logSecrets().RedactLine(line))
+			h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), h.p.secretsForLog().RedactLine(line))
 		}
 	case e.Type != runinfo.EventResourceFinished || e.Resource == nil:
 		return
 	default:
-		h.p.printer.Finish(host, h.p.logSecrets().RedactResource(e.Resource), false)
+		if h.p.printer.Finish(host, e.Resource.ID) {
+			h.p.printer.PrintResult(host, h.p.secretsForLog().RedactResource(e.Resource))
+		}
 	}
 	e.Host, e.Report = host, nil
 	h.p.writeEvent(e)
@@ -70,12 +72,12 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 
 // Log shows a line that a host has logged.
 func (h *Hosts) Log(n int, line string) {
-	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(h.p.logSecrets().Redact(line)))
+	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(h.p.secretsForLog().Redact(line)))
 }
 
-// LogEntry prints an entry of a host's job log.
-func (h *Hosts) LogEntry(n int, e runinfo.LogEntry) {
-	e.Lines = h.p.logSecrets().Redact(e.Lines)
+// PrintJobLog prints an entry of a host's job log.
+func (h *Hosts) PrintJobLog(n int, e runinfo.LogEntry) {
+	e.Lines = h.p.secretsForLog().Redact(e.Lines)
 	h.p.printEntry(n, h.names[n], e)
 }
 
@@ -88,17 +90,26 @@ func (h *Hosts) AddSecrets(masks, environSecrets []string) {
 // RedactMasks hides the values that the commands of any host have masked so far.
 func (h *Hosts) RedactMasks(text string) string { return h.p.Masks.Redact(text) }
 
-// redactRuns returns copies of the runs without some secrets. The copies also say which output the job log has.
-func (h *Hosts) redactRuns(runs []runinfo.HostRun, secrets *redact.Set) []runinfo.HostRun {
-	runs = slices.Clone(runs)
+// completeRuns returns copies of the runs as all reports show them: without the values that any host
+// has masked, and with a mark on each resource whose output is in the job log.
+func (h *Hosts) completeRuns(runs []runinfo.HostRun) []runinfo.HostRun {
+	runs = redactRuns(runs, h.p.Masks)
 	for i := range runs {
 		run := &runs[i]
-		run.Report = secrets.RedactReport(run.Report)
-		run.Said = secrets.Redact(run.Said)
 		run.Resources = slices.Clone(run.Resources)
 		for n := range run.Resources {
 			h.p.markLogged(run.Host, &run.Resources[n])
 		}
+	}
+	return runs
+}
+
+// redactRuns returns copies of the runs in which the values of a set are redacted.
+func redactRuns(runs []runinfo.HostRun, secrets *redact.Set) []runinfo.HostRun {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		runs[i].Report = secrets.RedactReport(runs[i].Report)
+		runs[i].Said = secrets.Redact(runs[i].Said)
 	}
 	return runs
 }
@@ -118,7 +129,7 @@ func (h *Hosts) Report(n int, run runinfo.HostRun) {
 // PrintText writes the reports for people, if standard output is for them.
 func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	if p := h.p; p.Output == "text" {
-		runs = h.redactRuns(h.redactRuns(runs, p.Masks), p.logSecrets())
+		runs = redactRuns(h.completeRuns(runs), p.secretsForLog())
 		p.print(p.pipeline.EscapeText(render.HostsText(runs, p.textOptions())))
 	}
 }
@@ -127,8 +138,8 @@ func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 // not be written.
 func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	p := h.p
-	runs = h.redactRuns(runs, p.Masks)
-	forPeople := h.redactRuns(runs, p.EnvironSecrets)
+	runs = h.completeRuns(runs)
+	forPeople := redactRuns(runs, p.EnvironSecrets)
 	titled := render.HostReports(forPeople, "")
 	all := []error{p.pipeline.writeOutputs(titled)}
 	events := p.files.events

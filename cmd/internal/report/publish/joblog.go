@@ -12,15 +12,15 @@ import (
 
 // openJobLog creates the recorder and the printer for the commands of exec resources.
 func (p *Publisher) openJobLog() {
-	p.recorder = &joblog.Recorder{Options: p.Log, Secrets: p.logSecrets()}
-	p.printer = &joblog.Printer{Console: p.Err, Options: p.Log, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
+	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.secretsForLog()}
+	p.printer = &joblog.Printer{Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
 	if p.pipeline.system == "gitlab" && !p.Quiet {
 		p.printer.Sections = &joblog.Sections{Console: p.Err}
 	}
 }
 
-// logSecrets returns what the log hides in addition to the declared secrets and the masks.
-func (p *Publisher) logSecrets() *redact.Set {
+// secretsForLog returns what the log hides in addition to the declared secrets and the masks.
+func (p *Publisher) secretsForLog() *redact.Set {
 	if p.Mode != mode.Plan && p.Mode != mode.Apply {
 		return nil
 	}
@@ -29,7 +29,7 @@ func (p *Publisher) logSecrets() *redact.Set {
 
 func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 
-// startCommand is engine.Watch.CommandStarts.
+// startCommand is called before each attempt of the command of resource n. It logs the start, and returns the receiver of the output.
 func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
 	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
@@ -65,17 +65,22 @@ func (p *Publisher) openSection(n int) {
 	}
 }
 
-// finishInJobLog prints what the job log has left to say about a resource, and reports whether that includes
-// its result. shown is the resource as the log shows it.
+// finishInJobLog prints the output of a failed command, and closes the section of a resource. Unless the text
+// report is about to show the row of a command, it also prints the result, and then returns true.
+// shown is the redacted report of the resource.
 func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResult bool) {
 	p.recorder.Finish(shown)
 	if !isExec(shown.ID) {
 		p.printStoredOutput(n, shown)
 	}
 	p.printer.Sections.Close(shown.ID)
-	hasResult = p.printer.Finish("", shown, p.text != nil)
+	wasAnnounced := p.printer.Finish("", shown.ID)
 	p.markLogged("", &p.resources[n])
-	return hasResult
+	if !wasAnnounced || p.text != nil {
+		return false
+	}
+	p.printer.PrintResult("", shown)
+	return true
 }
 
 // printStoredOutput prints the output that the report has of a resource without live output. It does

@@ -39,7 +39,7 @@ type Options struct {
 
 	JoinsConverged bool // as in render.Options
 
-	Log         runinfo.LogOptions
+	JobLog      runinfo.LogOptions
 	SendLog     func(runinfo.LogEntry) // on a host of a run over ssh, it gets the job log in place of Err; else nil
 	StripColors bool                   // remove the colours from the output of commands
 
@@ -173,7 +173,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 			prefixes[n] = p.Err.LinePrefix(m.Resources[n].ID())
 		}
 		p.openSection(n)
-		p.Err.PrintOutput(prefixes[n], p.logSecrets().RedactLine(line))
+		p.Err.PrintOutput(prefixes[n], p.secretsForLog().RedactLine(line))
 	}
 }
 
@@ -186,7 +186,7 @@ func (p *Publisher) finished(n int, result *model.Result) {
 		p.progress.Repeat()
 	}
 	p.progress.Finished(n, result.Status == model.Failed)
-	shown := p.logSecrets().RedactResource(r)
+	shown := p.secretsForLog().RedactResource(r)
 	isInLog := p.finishInJobLog(n, shown)
 	p.published[n] = true
 	p.writeEvent(runinfo.Event{Type: runinfo.EventResourceFinished, Resource: r})
@@ -254,7 +254,7 @@ func (p *Publisher) printProgress(r *model.ResourceReport) {
 // to be called. grace is the time that commands get to end.
 func (p *Publisher) Interrupted(by os.Signal, grace time.Duration) func() {
 	again := "send the signal again"
-	if by == os.Interrupt {
+	if by == os.Interrupt && !p.JobLog.InCI {
 		again = "press Ctrl-C again"
 	}
 	return p.progress.AnnounceInterrupt(again, func(n int) time.Duration {
@@ -276,7 +276,7 @@ func (p *Publisher) End(redactDeclared func(string) string) {
 		}
 	}
 	p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Report: r})
-	shown := p.logSecrets().RedactReport(*r)
+	shown := p.secretsForLog().RedactReport(*r)
 	PrintProblems(p.Err, &shown, p.Quiet)
 	p.reports = append(p.reports, r)
 	if p.Output == "text" {
@@ -308,7 +308,7 @@ func (p *Publisher) separateReports() {
 func (p *Publisher) textOptions() render.Options {
 	return render.Options{
 		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled, JoinsConverged: p.JoinsConverged,
-		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv), Durations: p.Log.InCI,
+		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv), Durations: p.JobLog.InCI,
 	}
 }
 

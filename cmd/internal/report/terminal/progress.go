@@ -39,11 +39,11 @@ type Progress struct {
 
 // runningResource is a resource that was started and has not finished.
 type runningResource struct {
-	n       int
-	id      string
-	since   time.Time
-	silence time.Time // when its last output, or the last log line about it, was written
-	isBusy  bool      // since then it has written output that the log does not show
+	n               int
+	id              string
+	since           time.Time
+	silence         time.Time // when its last output, or the last log line about it, was written
+	hasHiddenOutput bool      // since then it has written output that the log does not show
 }
 
 // NewProgress returns a progress that writes to c.
@@ -152,7 +152,7 @@ func (p *Progress) HadHiddenOutput(n int) {
 	defer p.mu.Unlock()
 	for i := range p.running {
 		if p.running[i].n == n {
-			p.running[i].isBusy = true
+			p.running[i].hasHiddenOutput = true
 		}
 	}
 }
@@ -202,15 +202,15 @@ func (p *Progress) silentLines(now time.Time) []string {
 	for i := range awaited {
 		r := &awaited[i]
 		if r.n != noResource && p.hadOutput[r.n].Swap(false) {
-			r.silence, r.isBusy = now, false
+			r.silence, r.hasHiddenOutput = now, false
 		}
 		if silent := now.Sub(r.silence); silent >= silentTime {
 			line := escape.Text(r.id) + " still runs after " + formatElapsed(now.Sub(r.since))
-			if !r.isBusy {
+			if !r.hasHiddenOutput {
 				line += ", silent for " + formatElapsed(silent)
 			}
 			lines = append(lines, line)
-			r.silence, r.isBusy = now, false
+			r.silence, r.hasHiddenOutput = now, false
 		}
 	}
 	return lines
