@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // Jobs says where the jobs of this run's CI project have checked the manifest out. It is empty outside CI.
@@ -38,16 +39,20 @@ func (p *Records) findCheckoutAround(c *model.Creation) string {
 	return ""
 }
 
-// findCheckoutBeside finds another checkout in which the object's resource, with a path such as ../cache, names the object.
+// findCheckoutBeside finds another checkout in which the record's resource, with a path such as
+// ../cache/token, still declares the object or a path below it.
 func (p *Records) findCheckoutBeside(c *model.Creation) string {
+	resource := p.declared()[c.ID]
+	if resource == nil {
+		return ""
+	}
 	for _, manifest := range slices.Sorted(maps.Keys(p.Options.Jobs.Checkouts)) {
 		relative, err := filepath.Rel(path.Dir(manifest), c.Name)
-		if err != nil {
+		here := path.Join(path.Dir(p.Options.Path), relative) // the same relative path in this job's checkout
+		if err != nil || here == c.Name {
 			continue
 		}
-		here := *c
-		here.Name = path.Join(path.Dir(p.Options.Path), relative)
-		if owner, ok := p.own().find(&here); ok && owner.String() == c.ID {
+		if slices.ContainsFunc(resource.Objects, func(claim model.Claim) bool { return disk.IsWithin(claim.Name, here) }) {
 			return manifest
 		}
 	}

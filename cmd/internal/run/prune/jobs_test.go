@@ -50,6 +50,7 @@ func TestObjectsBesideTheCheckoutOfAnotherJob(t *testing.T) {
 		isPruned bool
 	}{
 		{"the resource still declares ../data", declared{file("data", "/runner1/data")}, false},
+		{"the resource declares ../data/token, and has created its parent", declared{file("data", "/runner1/data/token")}, false},
 		{"the resource has another path now", declared{file("data", "/runner1/other")}, true},
 		{"another resource declares ../data", declared{file("other", "/runner1/data")}, true},
 		{"the resource is deleted", nil, true},
