@@ -117,6 +117,20 @@ func encode(t *testing.T, r model.Report) string {
 	return string(text)
 }
 
+func TestADiffWithAValueHidesItsRemovedLines(t *testing.T) {
+	const head = "--- rc\n+++ rc\n@@ -1,3 +1,2 @@\n kept\n"
+	set := &redact.Set{}
+	set.Add("the-new-token")
+	for diff, want := range map[string]string{
+		"-auth=the-old-token\n--- a comment\n+auth=the-new-token\n": "-***\n-***\n+auth=***\n",
+		"-port=1\n+port=2\n": "-port=1\n+port=2\n",
+	} {
+		if got := set.RedactResource(&model.ResourceReport{Diff: head + diff}).Diff; got != head+want {
+			t.Errorf("got %q, want %q", got, head+want)
+		}
+	}
+}
+
 func TestPartsOfAValueAreRedacted(t *testing.T) {
 	const mark = "\n... 900 bytes dropped ...\n"
 	set := &redact.Set{}

@@ -12,6 +12,7 @@ package redact
 import (
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
@@ -107,13 +108,31 @@ func (s *Set) RedactReport(r model.Report) model.Report {
 	if s.current() == nil {
 		return r
 	}
-	r = r.Redacted(s.Redact)
-	for i := range r.Resources {
-		if resource := &r.Resources[i]; resource.Truncated {
+	redacted := r.Redacted(s.Redact)
+	for i := range redacted.Resources {
+		resource := &redacted.Resources[i]
+		if resource.Truncated {
 			resource.Output = s.redactAtCut(resource.Output)
 		}
+		if resource.Diff != r.Resources[i].Diff {
+			resource.Diff = hideRemovedLines(resource.Diff)
+			resource.Brief.Diff = hideRemovedLines(resource.Brief.Diff)
+		}
 	}
-	return r
+	return redacted
+}
+
+// hideRemovedLines hides the text of each line that a diff removes. It is for a diff that has a
+// secret, because a removed line may have the previous value of that secret.
+func hideRemovedLines(diff string) string {
+	lines := strings.Split(diff, "\n")
+	for i, line := range lines {
+		isHeader := i+1 < len(lines) && strings.HasPrefix(line, "--- ") && strings.HasPrefix(lines[i+1], "+++ ")
+		if strings.HasPrefix(line, "-") && !isHeader {
+			lines[i] = "-***"
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // Stream returns a filter for one stream, as model.Redactor describes it. The filter also
