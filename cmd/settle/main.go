@@ -22,7 +22,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
@@ -54,7 +53,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	var help strings.Builder
 	general, c, err := parseCommand(args, &help)
 	a := &app{
-		generalFlags: general, in: stdin, out: terminal.NewStream(stdout), err: terminal.NewConsole(stderr, terminal.Options{Color: general.Color, Quiet: general.Quiet, Verbose: general.Verbose, InCI: publish.IsCI("auto")}),
+		generalFlags: general, in: stdin, out: terminal.NewStream(stdout), err: terminal.NewConsole(stderr, terminal.Options{Color: general.Color, Quiet: general.Quiet, Verbose: general.Verbose}),
 		color: terminal.UseColor(general.Color, stdout, os.Getenv), columns: terminal.Columns(stdout), canAsk: canAsk(stdin, stderr),
 		signals: signals.Handler{StopWaiting: sync.OnceFunc(func() { close(endNow) })}, host: sync.OnceValues(func() (map[string]any, error) { return facts.Host(context.Background()) }), commands: commandModel, args: args,
 	}

@@ -12,6 +12,11 @@ import (
 
 // openJobLog creates the recorder and the printer for the commands of exec resources.
 func (p *Publisher) openJobLog() {
+	if p.JobLog.InCI {
+		// Some runners give a job a terminal. The codes that erase the status area would
+		// keep them from recognizing a workflow command such as ::add-mask::.
+		p.Err.StatusArea = nil
+	}
 	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.secretsForLog()}
 	p.printer = &joblog.Printer{Console: p.Err, Options: p.JobLog, IsGitHub: p.pipeline.system == "github", StripColors: p.StripColors}
 	if p.pipeline.system == "gitlab" && !p.Quiet {

@@ -235,7 +235,7 @@ func (p *Publisher) showsTableLater() bool {
 // printProgress writes a log line for a resource that has finished, unless the reader of
 // the log gets the text report too.
 func (p *Publisher) printProgress(r *model.ResourceReport) {
-	if !p.Err.Progress || p.Mode != mode.Apply || p.Output == "text" && p.Err.Terminal == (p.Columns > 0) {
+	if !p.Err.Progress || p.Mode != mode.Apply || p.Output == "text" && (p.JobLog.InCI || p.Err.Terminal == (p.Columns > 0)) {
 		return
 	}
 	line := render.ResultLine(r)

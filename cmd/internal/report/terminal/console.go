@@ -63,10 +63,6 @@ type Options struct {
 	Color   string // auto, always or never
 	Quiet   bool   // errors only
 	Verbose bool   // debug messages too
-
-	// InCI turns the status area off. Some runners give a job a terminal, and the codes that
-	// erase the area would keep them from recognizing a workflow command such as ::add-mask::.
-	InCI bool
 }
 
 // Console is standard error: log messages, errors, and the output of commands
@@ -86,7 +82,7 @@ type Console struct {
 // and a writer that is not a file, so that it never asks the terminal anything.
 func NewConsole(w io.Writer, o Options) *Console {
 	c := &Console{Stream: NewStream(w), Color: UseColor(o.Color, w, os.Getenv), Terminal: IsTerminal(w), Columns: Columns(w), quiet: o.Quiet}
-	if c.Color && !o.InCI { // without colours a user expects no other control sequences either
+	if c.Color { // without colours a user expects no other control sequences either
 		c.StatusArea = newStatusArea(w)
 	}
 	if c.StatusArea != nil && !o.Quiet {
