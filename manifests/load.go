@@ -328,6 +328,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	}
 	l.findShared()
 	l.takeOutFacts()
+	l.addDigests()
 	return l
 }
 

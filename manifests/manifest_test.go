@@ -34,11 +34,13 @@ func TestManifestFields(t *testing.T) {
 	}
 	got := *m
 	got.Resources = nil
+	got.Digests = model.ManifestDigests{}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	first, third := m.Resources[0], m.Resources[2]
 	first.Spec, first.Objects, third.Spec, third.Objects = nil, nil, nil, nil
+	first.Digests, third.Digests = model.ResourceDigests{}, model.ResourceDigests{}
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "first"}, Pos: model.Pos{File: "every-key.yaml", Line: 13, Column: 9},
 		Alias: "one", Description: "several\nlines\n", Tags: []string{"a", "b"},

@@ -26,6 +26,7 @@ func essenceOf(m *model.Manifest) essence {
 	e := essence{Manifest: *m}
 	e.Manifest.Resources, e.Manifest.Hash, e.Manifest.Identity, e.Manifest.Path = nil, "", "", ""
 	e.Manifest.SecretValues, e.Manifest.Secrets, e.Manifest.Settings = nil, nil, nil
+	e.Manifest.Digests = model.ManifestDigests{}
 	if len(m.Order) == 0 {
 		e.Manifest.Order = nil
 	}
@@ -37,6 +38,7 @@ func essenceOf(m *model.Manifest) essence {
 		about.Inputs = nil // a validator that is written as ./check starts elsewhere, and a warning says so
 		e.About = append(e.About, about)
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
+		r.Digests = model.ResourceDigests{}
 		// The directory of an included file is rendered as a cwd, which counts as used.
 		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
 		r.Footprint.Review = nil // functions are never equal

@@ -91,6 +91,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 	l.manifest.Library = c.SumLibrary()
 	declared := map[string][]string{}
 	for _, folder := range c.Used {
+		l.manifest.Digests.TypeDirs = append(l.manifest.Digests.TypeDirs, folder.Dir)
 		l.folders, declared[folder.Name] = append(l.folders, *folder.Vocabulary.Type), nil
 		for _, out := range folder.Outputs {
 			declared[folder.Name] = append(declared[folder.Name], out.Name)

@@ -30,6 +30,8 @@ type Check struct {
 	HasPatience bool // Patience is written out, so it also applies to a check that has not passed before the run
 	// Sum is a digest of the check as it is written, and of its patience, tries and passes. It is "" while it waits for a fact.
 	Sum string
+
+	Digests CheckDigests
 }
 
 // ListUndone returns the ids of the resources that go back when the check has become worse, or nil for all.

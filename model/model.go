@@ -81,6 +81,8 @@ type Manifest struct {
 	Again  int      // the key again; a higher number ends the hold of a change that a check has undone
 	Access *Access  // nil without the key
 	Alerts []Alert  // as Checks
+
+	Digests ManifestDigests
 }
 
 // Edge is a dependency of a resource on another one that goes first.
@@ -153,6 +155,7 @@ type Resource struct {
 	IsKnown                bool          // an earlier apply has created or started it on this machine; only set with Role
 	Sharing                *Sharing      // nil unless instances with different requirements share it
 	Verbs                  Verbs         // of its type
+	Digests                ResourceDigests
 	Spec                   Spec
 }
 
@@ -329,6 +332,9 @@ type Ask struct {
 	IsRepeated bool
 	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.
 	IsSecondLook bool
+	// IsHeld is set when a hold skips the resource, and settle is about to start a service that depends on it.
+	// Decision.Reversal.Remainder then describes work that the present object still needs. Nothing acts on the decision.
+	IsHeld bool
 	// IsAside is set when a resource is asked out of its turn. Acted is not known then: see Moment.
 	IsAside bool
 	// IsAfterWalks is set when a resource is asked after everything that acts in the walks of a run.

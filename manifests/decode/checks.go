@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -94,11 +95,12 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 		return
 	}
 	c := newCheck(frame.ID, body)
+	c.Text = digests.Spell(item.Properties)
 	if awaited := slices.Concat(r.deciding, r.found.ListUnreadFacts()); len(awaited) > 0 {
 		d.env.WantFacts(awaited)
 	} else {
 		c.Spec, _ = spec.(model.FactReader)
-		c.Sum = sumCheck(item.Properties, &c.Check)
+		c.Sum = sumCheck(c.Text, &c.Check)
 	}
 	if d.KeepBodies {
 		c.Body = new(keepBody(body))

@@ -82,6 +82,7 @@ func (d *decoder) decide(frame eval.Frame, body *model.Body, r *resource, unread
 func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yaml.Node, r *resource) {
 	body := &d.body
 	r.isUnnamed = r.isUnnamed || len(r.deciding) > 0 && value.MayHaveExpression(body.Name) // in an instance whose name waits
+	r.digest = d.digestProperties(body.Ref, r.off, body.Values)                            // without the defaults that runType adds
 	spec := d.runType(frame, v, body, r)
 	for i := range body.Objects { // the settings that decide what its objects are
 		if c := &body.Objects[i]; c.Role != model.RoleNeeds {
@@ -222,7 +223,12 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Stays: body.Stays || body.Has("undo") && v.ByName["undo"] == schema.UndoProperty && !body.Bool("undo"),
 	})
 	d.addSecrets(v, body)
-	if _, waits := spec.(*model.Waiting); d.KeepBodies && !waits && v.Name != model.FactType {
+	_, waits := spec.(*model.Waiting)
+	if !waits {
+		d.out.Resources[n].Digests = model.ResourceDigests{Values: r.digest, Inputs: r.digest}
+	}
+	d.out.Inputs = append(d.out.Inputs, r.digest)
+	if d.KeepBodies && !waits && v.Name != model.FactType {
 		d.out.Bodies = append(d.out.Bodies, keepBody(body))
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/digests"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -34,6 +35,8 @@ type decoder struct {
 	// body serves one resource after the other. A new one for each, with its map,
 	// would take a third of the time of loading.
 	body model.Body
+
+	digests digests.Builder
 
 	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
 
@@ -72,8 +75,9 @@ type resource struct {
 	off   string          // why the include of its file is off, and once its conditions are evaluated why it is
 	with  *yaml.Node      // the values for its Jinja template; nil for none
 
-	variables []Variable // of an instance
-	settings  []string   // as in model.Resource
+	variables []Variable   // of an instance
+	settings  []string     // as in model.Resource
+	digest    model.Digest // of its properties
 	task      task
 	waiting
 }

@@ -47,6 +47,8 @@ type Entries struct {
 	Checks []Check // and the alerts
 	Pins   []Pinning
 
+	Inputs []model.Digest // of each resource and instance that the manifest itself declares
+
 	Refreshed map[string][]string // as in model.Manifest
 	IsLowered bool                // instances or merged declarations have changed the references
 	Wishes    []Wish
@@ -61,6 +63,7 @@ type Check struct {
 	IsUndecided bool          // an unread fact decides whether it exists
 	Body        *model.Body   // kept for rendering only
 	For         time.Duration // of an alert
+	Text        string        // its properties before variables are evaluated
 }
 
 // IsAlert reports whether it stands under the key alerts.

@@ -20,6 +20,9 @@ func (l *lowering) readChecks(in *instance, section decode.Section) {
 	checks := l.stages.ReadChecks(section, in.id)
 	for i := range checks {
 		c := &checks[i]
+		if !c.IsAlert() {
+			c.Digests = l.digestCheck(in, c.Text)
+		}
 		if in.folder.IsShipped {
 			c.Pos = in.Pos
 		}

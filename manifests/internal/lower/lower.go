@@ -51,6 +51,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	l.arrangeTasks()
 	l.merge()
 	l.add()
+	l.addInputDigests()
 	l.describeRoles()
 	l.link()
 	return *l.stages.Entries()
@@ -64,6 +65,9 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 	}
 	if folder == nil {
 		r := &resource{Declaration: c, in: in, index: -1}
+		if in.isPartOfManifest() {
+			l.own = append(l.own, ownDeclaration{r, l.stages.Digest(c)})
+		}
 		if in != nil {
 			l.noteRelative(c)
 			r.isPrivate = l.name(in, c, nameObject(c))
@@ -79,6 +83,9 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 		l.name(in, c, public)
 	}
 	u := &use{Declaration: c, id: c.Ref.String(), folder: folder, in: in}
+	if in.isPartOfManifest() {
+		u.declared = l.stages.Digest(c)
+	}
 	l.uses[c.Type] = append(l.uses[c.Type], u)
 	return part{use: u}
 }

@@ -32,6 +32,8 @@ type use struct {
 	given    map[string]given
 	guard    *guard // nil without onlyif and unless
 
+	declared model.Digest // of the properties that each type has, if the manifest declares the instance
+
 	notices []model.Value // the names of handlers that its notify had
 }
 
@@ -52,6 +54,8 @@ type instance struct {
 	members []*resource          // also those of the instances within it
 	program *resource            // nil without one
 	role    *model.RoleInstance  // nil unless it is the role of a resource
+
+	digest model.Digest // see digestInstance; zero until it is needed
 
 	exact map[string]list       // as in resource
 	added map[string][]addition // as in resource
@@ -116,6 +120,9 @@ type lowering struct {
 	renamed   map[string]string        // the ids of merged declarations, with that of their resource
 	taskIDs   map[model.Ref]bool       // that tasks have got so far
 	constant  map[*yaml.Node]*resource // the resources that are the same in all instances of their type, by their names
+
+	own       []ownDeclaration
+	variables model.Digest // of the manifest's variables; zero until it is needed
 }
 
 func (p part) declaration() *decode.Declaration {

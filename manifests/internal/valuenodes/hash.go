@@ -25,6 +25,14 @@ func (t *Hash) NameDir(path, name string) {
 	}
 }
 
+// ReplaceDirs returns a string with the names from NameDir in place of their paths.
+func (t *Hash) ReplaceDirs(text string) string {
+	for _, dir := range t.dirs {
+		text = strings.ReplaceAll(text, dir.path, dir.name)
+	}
+	return text
+}
+
 // Add adds texts to the hash.
 func (t *Hash) Add(texts ...string) {
 	if t.sum == nil {
@@ -32,9 +40,7 @@ func (t *Hash) Add(texts ...string) {
 	}
 	t.buffer = t.buffer[:0]
 	for _, text := range texts {
-		for _, dir := range t.dirs {
-			text = strings.ReplaceAll(text, dir.path, dir.name)
-		}
+		text = t.ReplaceDirs(text)
 		t.buffer = append(binary.BigEndian.AppendUint64(t.buffer, uint64(len(text))), text...)
 	}
 	_, _ = t.sum.Write(t.buffer) // a hash accepts every write

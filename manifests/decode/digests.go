@@ -1,0 +1,26 @@
+package decode
+
+import "github.com/settle-cm/settle/model"
+
+// digestProperties returns the digest of the evaluated properties of a resource or an instance.
+func (d *decoder) digestProperties(ref model.Ref, off string, values map[string]model.Value) model.Digest {
+	if d.digests.Normalize == nil {
+		d.digests.Normalize = d.env.ReplaceProjectDirs
+	}
+	d.digests.Add(ref.Type, ref.Name)
+	if off != "" {
+		d.digests.Add("off")
+	} else {
+		d.digests.AddProperties(values)
+	}
+	return d.digests.Finish()
+}
+
+// Digest returns the digest of a declaration's properties. It leaves out the variables of an instance.
+func (s Stages) Digest(c *Declaration) model.Digest {
+	values := make(map[string]model.Value, len(c.Values))
+	for i := range c.Values {
+		values[c.Values[i].Name] = c.Values[i].Value
+	}
+	return s.d.digestProperties(c.Ref, c.Off, values)
+}

@@ -1,0 +1,27 @@
+package manifests
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/internal/digests"
+	"github.com/settle-cm/settle/model"
+)
+
+// addDigests sets the digests of the whole manifest.
+func (l *loaded) addDigests() {
+	m := l.manifest
+	m.Digests.Text = digests.Of(l.sources.hash)
+	waitsForFact := func(r model.Resource) bool { return r.Digests == model.ResourceDigests{} }
+	if slices.ContainsFunc(m.Resources, waitsForFact) {
+		return
+	}
+	inputs := l.entries.Inputs
+	if a := m.Access; a != nil {
+		if a.IsUnknown {
+			return
+		}
+		inputs = append(inputs, digests.Of(fmt.Sprint(a.Admins, a.From, a.Login, a.Others, a.OnlyFrom)))
+	}
+	m.Digests.Inputs = digests.Combine(inputs)
+}

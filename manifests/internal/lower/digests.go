@@ -1,0 +1,148 @@
+package lower
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/internal/digests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// ownDeclaration is a resource that the manifest declares itself, with its digest from before any merge.
+type ownDeclaration struct {
+	resource *resource
+	digest   model.Digest
+}
+
+// isPartOfManifest reports whether the entries of an instance count as the manifest's own, as the
+// entries of an imported play do. A nil instance stands for the manifest.
+func (in *instance) isPartOfManifest() bool {
+	return in == nil || in.folder.IsPlay && in.in.isPartOfManifest()
+}
+
+// addInputDigests sets the digests that cover only what the manifest provides.
+func (l *lowering) addInputDigests() {
+	out := l.stages.Entries()
+	out.Inputs = nil
+	merged := map[*resource][]model.Digest{}
+	for _, own := range l.own {
+		r := own.resource
+		for r.into != nil {
+			r = r.into
+		}
+		merged[r] = append(merged[r], own.digest)
+		out.Inputs = append(out.Inputs, own.digest)
+	}
+	for _, in := range l.all {
+		if in.in.isPartOfManifest() {
+			out.Inputs = append(out.Inputs, l.digestInstance(in))
+		}
+	}
+	for _, r := range l.resources {
+		if r.index < 0 || out.Resources[r.index].Digests == (model.ResourceDigests{}) {
+			continue
+		}
+		d := &out.Resources[r.index].Digests
+		inputs := merged[r]
+		for _, in := range r.instances {
+			if !in.isPartOfManifest() && in.in.isPartOfManifest() {
+				inputs = append(inputs, l.digestInstance(in))
+			}
+		}
+		if r.rendersGivenTemplate() {
+			inputs = append(inputs, d.Values)
+		}
+		d.Inputs = digests.Combine(inputs)
+	}
+}
+
+// digestInstance returns the digest of the evaluated properties that an instance was given.
+func (l *lowering) digestInstance(in *instance) model.Digest {
+	if in.digest != (model.Digest{}) {
+		return in.digest
+	}
+	var all []model.Digest
+	b := digests.Builder{Normalize: l.env.ReplaceProjectDirs}
+	for _, u := range in.uses {
+		b.Add(u.id)
+		for _, name := range slices.Sorted(maps.Keys(u.given)) {
+			v, _ := u.scope.Peek(name)
+			b.Add(name, value.JSON(v))
+		}
+		all = append(all, b.Finish(), u.declared)
+	}
+	if in.scope.ReadsManifestVariables() {
+		if l.variables == (model.Digest{}) {
+			l.variables = l.env.DigestVariables()
+		}
+		all = append(all, l.variables)
+	}
+	in.digest = digests.Combine(all)
+	return in.digest
+}
+
+// rendersGivenTemplate reports whether a resource of a role renders a template that the manifest has passed
+// to the role. That template is not a part of the role's text.
+func (r *resource) rendersGivenTemplate() bool {
+	if r.in == nil || !r.in.in.isPartOfManifest() {
+		return false
+	}
+	for name := range r.in.given {
+		path, _ := r.in.scope.Peek(name)
+		for _, property := range []string{"template", "jinja"} {
+			if v := r.Get(property); v != nil && v.Text == show(path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// digestCheck returns the digests of a check of an instance. text is the check as the type has written it.
+func (l *lowering) digestCheck(in *instance, text string) model.CheckDigests {
+	if in.isPartOfManifest() {
+		return model.CheckDigests{}
+	}
+	for !in.in.isPartOfManifest() {
+		text = strings.Join(slices.Collect(maps.Values(in.spellUsedProperties(text))), " ")
+		in = in.in
+	}
+	d := model.CheckDigests{Inputs: l.digestInstance(in), Properties: map[string]model.Digest{}}
+	for name, written := range in.spellUsedProperties(text) {
+		d.Properties[name] = digests.Of(written)
+	}
+	return d
+}
+
+// propertyInExpression and propertyInJinja match the name of a property in the text of a type.
+var (
+	propertyInExpression = model.Pattern(`\bvar\.(\w+)`)
+	propertyInJinja      = model.Pattern(`(\w+)`)
+)
+
+// spellUsedProperties returns the properties that a text of the type uses, directly or through a default, by name.
+// Each has the text that the instance's declaration gives it, or "".
+func (in *instance) spellUsedProperties(text string) map[string]string {
+	pattern := propertyInExpression()
+	if in.folder.File.IsJinja {
+		pattern = propertyInJinja()
+	}
+	used := map[string]string{}
+	for open := []string{text}; len(open) > 0; open = open[1:] {
+		for _, match := range pattern.FindAllStringSubmatch(open[0], -1) {
+			name := match[1]
+			if _, isListed := used[name]; isListed || in.Vocabulary.ByName[name] == nil {
+				continue
+			}
+			used[name] = ""
+			if g, isGiven := in.given[name]; isGiven {
+				used[name] = digests.Spell(g.Node)
+			} else if fallback := in.scope.FindDefault(name); fallback != nil {
+				open = append(open, digests.Spell(fallback))
+			}
+		}
+	}
+	return used
+}
