@@ -31,7 +31,8 @@ var clearFields = map[string][]string{
 		"Declaration.ID", "Declaration.Type", "Declaration.Name", "Declaration.Alias", "Declaration.Tags",
 		"Declaration.Instances", "RoleInstance.ID", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
-		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted", "UndoReport.Outside", "SingleHold.Resources", "SingleHold.Worse",
+		"Report.Withheld", "UndoReport.Broken", "Held.Worse", "UndoReport.Readmitted", "UndoReport.Outside", "UndoReport.Held",
+		"SingleHold.Resources", "SingleHold.Worse",
 	},
 	"it says where the manifest, the host or the state is": {
 		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir",

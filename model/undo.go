@@ -148,6 +148,8 @@ type UndoReport struct {
 	// Readmitted are the ids of the resources whose account, keys or rules of sudo are back after a lock-out.
 	Readmitted []string  `json:"readmitted,omitempty"`
 	Rollout    time.Time `json:"rollout,omitzero"` // when the apply over ssh began that the run was part of
+	// Held are the ids of the resources that are on hold because of this undo.
+	Held []string `json:"held,omitempty"`
 }
 
 // IsUndone reports whether the run has taken itself back.

@@ -274,6 +274,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"systemd's limit of starts does not stop a declared start", (*host).testStartLimit},
 		{"a refresh waits for the start that a killed run began", (*host).testKilledStart},
 		{"an undo puts units back", (*host).testUndo},
+		{"an apply starts a stopped service during a hold", (*host).testStartDuringHold},
 		{"a socket that would start a service is named", (*host).testSockets},
 		{"a socket does not start a service by the alias that disable has removed", (*host).testAliasBehindSocket},
 		{"a oneshot stands for its parts", (*host).testParts},

@@ -45,8 +45,8 @@ restored with the secrets from before the run: file#/etc/shop.conf]]></system-ou
       <skipped message="skipped: held"><![CDATA[skipped: held]]></skipped>
     </testcase>
     <testcase classname="web (2)" name="undo" time="0.000" file="held.yaml">
-      <failure type="undo" message="held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change"><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change]]></failure>
-      <system-out><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; apply --again would repeat the same change]]></system-out>
+      <failure type="undo" message="held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change"><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change]]></failure>
+      <system-out><![CDATA[held: file#/etc/shop.conf would repeat the undone run 20260101T030405Z-aaaaaa; correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change]]></system-out>
     </testcase>
   </testsuite>
   <testsuite name="web (3)" tests="2" failures="0" errors="0" skipped="1" time="1.900" timestamp="2026-01-02T03:04:05Z" hostname="db1">

@@ -10,7 +10,7 @@ import (
 // These phrases are here because a fault has a text, which the host words. The reports use them too.
 
 // HoldAdvice says how a hold ends. The correction comes first, because --again brings the bad change back.
-const HoldAdvice = "correct the manifest and apply; apply --again would repeat the same change"
+const HoldAdvice = "correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change"
 
 // DescribeHold says what an undo has taken back, or returns "".
 func (h *Status) DescribeHold() string {

@@ -71,6 +71,9 @@ func (r *resource) tellMoment(ask model.Ask) (env []string) {
 	if ask.IsSecondLook {
 		env = append(env, "SETTLE_SECOND_LOOK=1")
 	}
+	if ask.IsHeld {
+		env = append(env, "SETTLE_HELD=1")
+	}
 	if watches.find(r.object).excusesRestarts {
 		env = append(env, "SETTLE_WATCHED=1")
 	}

@@ -149,6 +149,11 @@ func undoLines(r *model.Report) (lines []string) {
 			verb := map[bool]string{false: "restored", true: "would restore"}[mode.Parse(r.Mode) == mode.Plan]
 			lines = append(lines, verb+" with the secrets from before the run: "+strings.Join(u.Secrets, ", "))
 		}
+		if len(u.Held) > 0 && r.IsUndone() {
+			lines = append(lines, "now held: "+model.ListPaths(u.Held)+"; "+health.HoldAdvice)
+		} else if len(u.Held) > 0 {
+			lines = append(lines, "now held: "+model.ListPaths(u.Held)+"; correct the manifest and apply, or bring the change back with apply --again")
+		}
 		lines = append(lines, listWaysOn(r)...)
 	}
 	if r.Held != nil {

@@ -182,6 +182,7 @@ func (s *server) openRecord() {
 	}
 	s.run.Recorder = &undo.Recorder{
 		Store: records, Run: s.run.Report().Run, ReadHold: s.state.ReadHold,
+		Digester:      func() undo.Digester { return undo.NewDigester(nil) },
 		Reversers:     func() map[string]model.Reverser { return map[string]model.Reverser{"": {Describe: describe}} },
 		Start:         func() map[string]bool { return s.judge.Before() },
 		Current:       func() (*model.Manifest, []string) { return &model.Manifest{}, nil },

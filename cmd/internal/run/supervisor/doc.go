@@ -15,6 +15,7 @@
 //	Which answers cause an undo, and of which resources?     verdict.go
 //	What follows an undo that has made something worse?      followups.go
 //	What does a hold skip, and when is it deleted?           hold.go, and holds.go for all together; ../undo/lift.go says when it is lifted
+//	Which services does an apply start during a hold?        stopped.go
 //	When does a removal or a reboot wait for the checks?     objection.go
 //	How does a lock-out go back, layer by layer?             lockout.go
 //

@@ -22,6 +22,8 @@ type holdState struct {
 	found     *undo.Hold      // as the state has it
 	stored    *undo.Hold      // as this run has brought it up to date
 	isInForce bool            // else it is lifted for this run
+	ending    string          // why it is lifted, as a clause for a message
+	isUnsure  bool            // see undo.Edits.IsUnknown
 	unseen    *guessed.Unseen // nil unless this run might not notice its lock-out; it also holds when that is lifted
 
 	mu       sync.Mutex
@@ -41,6 +43,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
 	unseen := s.logins.FindUnseen(stored)
 	if unseen == nil && !stored.HoldsFor(s.run.Selection) {
+		h.ending = "this run selects other resources than the undone run"
 		return h
 	}
 	if s.run.Again {
@@ -49,14 +52,16 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	} else {
 		h.unseen = unseen
 	}
+	undo.Locate(s.run.State()).CompleteRunning(stored)
 	outlook := s.planHeld(ctx, h)
+	h.isUnsure = outlook.Edits.IsUnknown && h.unseen == nil
 	outlook.Holds = all
 	if changes := h.listUnseenChanges(ctx, outlook.Planned); changes != nil {
 		stored.Changes = changes
 		h.isInForce = true
 	} else {
-		isLifted := stored.Review(outlook)
-		h.isInForce = !isLifted
+		h.ending = stored.Review(outlook)
+		h.isInForce = h.ending == ""
 	}
 	if len(outlook.Planned) > 0 {
 		_ = s.run.LoadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
@@ -78,8 +83,10 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 	if h.unseen != nil {
 		owners = h.unseen.ListOwners(project.Whole)
 	}
+	edits := stored.FindEdits(project.Whole, s.digester())
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		if !stored.IsWorthPlanning(project.Whole, t.Resource) {
+		mayCloseLogin := h.unseen != nil && len(t.Resource.Objects) > 0 // also after an update of a role
+		if !mayCloseLogin && !stored.IsWorthPlanning(edits, t.Resource) {
 			return model.Result{ID: t.ID, Status: model.Stable}, nil
 		}
 		if schedule.Purges(t.Resource) { // a purge is held as a removal
@@ -88,10 +95,12 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 		t.Ask.NeedsReversal = true
 		return engine.Preview(ctx, t)
 	}
-	part := stored.Select(project.Whole, owners)
+	part := stored.Select(project.Whole, owners...)
 	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.run.Memory}
 	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.run.SkipGuards})
-	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: len(project.Facts.Unread) == 0, Sight: s.logins.Sight()}
+	return undo.Outlook{
+		Whole: project.Whole, Part: part, Planned: planned, Edits: edits, IsComplete: len(project.Facts.Unread) == 0, Sight: s.logins.Sight(),
+	}
 }
 
 // noteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.

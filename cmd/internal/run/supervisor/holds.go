@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -55,13 +56,20 @@ func (s *Supervisor) AwaitsSight(id string) bool {
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.unseen != nil && h.isInForce && h.stored.HasChange(id) })
 }
 
-// reportHolds reports the skipped resources, and what ends a hold that this run cannot end.
+// reportHolds reports the holds that end, the skipped resources, and what ends a hold that this run cannot end.
 func (s *Supervisor) reportHolds() {
 	var held []model.SingleHold
 	isExplained := false
 	for _, h := range s.holds {
+		if s.keep(h) == nil {
+			s.run.Note("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.ending, "none of its changes is due"), "")
+		}
 		if len(h.skipped) == 0 {
 			continue
+		}
+		if h.isUnsure {
+			s.run.Note("the hold of run "+h.found.Run+" stays: an older settle has stored it, so settle cannot tell whether the manifest was edited since",
+				"if you have corrected the cause, apply --again")
 		}
 		held = append(held, h.stored.Describe(h.skipped))
 		if h.unseen != nil && !isExplained {
@@ -90,7 +98,10 @@ func (s *Supervisor) saveHolds(added undo.Holds) error {
 func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 	for n := range s.run.Project.Manifest.Resources {
 		if o := &s.run.Walked.Decisions[n]; o.Holds && s.run.Journal != nil {
-			added = append(added, undo.NewFailureHold(s.run.Report().Run, s.run.FindWhole(), &s.run.Walked.Manifest.Resources[n], o))
+			hold := undo.NewFailureHold(s.run.Report().Run, s.run.FindWhole(), s.digester(), &s.run.Walked.Manifest.Resources[n], o)
+			hold.Running = undo.ListRunning(s.judge.Before())
+			hold.IsFurther = len(s.holds) > 0
+			added = append(added, hold)
 			s.run.Note(o.ID+" is now held, so that no later apply repeats this failure", health.HoldAdvice)
 		}
 	}

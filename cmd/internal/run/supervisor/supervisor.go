@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // Supervisor is the supervisor of one run. It is a walk.Supervisor.
@@ -20,6 +21,7 @@ type Supervisor struct {
 	logins *lockout.Policy
 	judge  *verdict.Judge
 
+	digester  func() undo.Digester
 	holds     holdStates
 	refreshes refreshLog
 	objection objectionCache
@@ -27,7 +29,11 @@ type Supervisor struct {
 
 // New returns the supervisor of a run whose state is open. Start has to be called next.
 func New(run *scope.Run, logins *lockout.Policy) *Supervisor {
-	return &Supervisor{run: run, logins: logins}
+	digester := sync.OnceValue(func() undo.Digester {
+		mayCreate := run.Journal != nil
+		return undo.NewDigester(journal.Key(run.State().Dir)(mayCreate))
+	})
+	return &Supervisor{run: run, logins: logins, digester: digester}
 }
 
 // Start finishes what earlier undos have left open, and prepares the record, the hold and the checks of this run.
@@ -81,6 +87,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 		Start:      func() map[string]bool { return s.judge.Before() },
 		WasRunning: func(id string) bool { return s.judge.WasRunning(id) },
 		Redact:     s.run.Redact,
+		Digester:   s.digester,
 		Current:    func() (*model.Manifest, []string) { return s.run.Project.Whole, s.run.Project.Secrets },
 	}
 	return s.run.Recorder.Inherit(open)

@@ -95,6 +95,7 @@ func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order un
 	result, err := undo.Run(ctx, record, order, undo.Options{
 		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
+		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 	})
 	s.logins.NoteUndo(ctx, order, result.Report.Stayed)
 	for n := range result.Results {

@@ -18,6 +18,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) erro
 	s.run.Walked = walked
 	failures, unheld := s.holdFailures() // the checks can take minutes, in which the run may be killed
 	s.logins.GiveOwedRefresh(ctx)
+	s.startStoppedServices(ctx)
 	answers := s.askAtEnd(ctx)
 	s.logins.NoteLogin()
 	s.reportAnswers(answers)

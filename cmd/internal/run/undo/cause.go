@@ -13,7 +13,7 @@ type Cause struct {
 	Worse  []string          `json:"worse"`
 	Checks map[string]string `json:"checks,omitempty"` // the sums of the checks among them, by id
 	Again  int               `json:"again,omitempty"`  // of the manifest
-	// Connected are the ids of the resources that edges connect with the held ones.
+	// Connected are the ids of the resources that edges connect with the held ones. settle 0.7 has no digests, and reads these ids.
 	Connected []string `json:"connected,omitempty"`
 }
 
@@ -41,21 +41,4 @@ func (c *Cause) join(further *Cause) *Cause {
 	maps.Copy(joined.Checks, c.Checks)
 	maps.Copy(joined.Checks, further.Checks)
 	return joined
-}
-
-// listConnected returns the ids of the held resources, of all that is downstream of them, and of all that is
-// upstream of both. It leaves out those that are off or wait for a fact.
-func (h *Hold) listConnected(whole *model.Manifest) (ids []string) {
-	downstream := h.listDownstream(whole)
-	if len(downstream) == 0 {
-		return nil
-	}
-	part := model.Selection{Only: downstream}.Select(whole)
-	for i := range part.Resources {
-		r := &part.Resources[i]
-		if _, waits := r.Spec.(*model.Waiting); !waits && r.Off == "" {
-			ids = append(ids, r.ID())
-		}
-	}
-	return ids
 }

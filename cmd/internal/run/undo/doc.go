@@ -21,6 +21,8 @@
 //	In which order do objects return, and what is refreshed?   sequence.go
 //	What does a hold have?                                     hold.go
 //	When does a hold end?                                      lift.go
+//	What does a hold store about the manifest?                 digests.go
+//	What counts as an edit?                                    edits.go
 //	Which run does settle undo take next?                      next.go
 //	What does an undo hide, without the secrets of its run?    secrets.go
 //	Which records go when the disk is nearly full?             space.go

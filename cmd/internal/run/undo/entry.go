@@ -35,6 +35,7 @@ type start struct {
 	Hash   string          `json:"hash"`
 	Before map[string]bool `json:"before"`
 
+	Digest  Digest    `json:"digest,omitzero"` // of the whole manifest
 	Rollout time.Time `json:"rollout,omitzero"`
 	// Questions are those of settle check, as the state has them.
 	Questions string `json:"questions,omitempty"`
@@ -60,6 +61,8 @@ type seal struct {
 	Verdict Verdict        `json:"verdict,omitempty"`
 	// AsksAgain says that nothing was worse, so Before says nothing that a new answer would not.
 	AsksAgain bool `json:"asks_again,omitempty"`
+	// Digests cover the changed resources and those that are connected to them.
+	Digests Digests `json:"digests,omitzero"`
 }
 
 // undone is written after an undo.
@@ -108,7 +111,9 @@ func (r *Record) replay(e *entry) {
 func (r *Record) replayStart(s *start) {
 	if len(r.Runs) == 0 {
 		r.questions = s.Questions
+		r.running = ListRunning(s.Before)
 	}
+	r.digests = Digests{Manifest: s.Digest}
 	r.Runs = append(r.Runs, s.Run)
 	r.Before = s.Before
 	r.hash = s.Hash
@@ -169,6 +174,9 @@ func (r *Record) replaySeal(s *seal) {
 	}
 	if s.AsksAgain {
 		r.Before = nil
+	}
+	if s.Digests.ByID != nil {
+		r.digests = s.Digests
 	}
 	r.Verdict = s.Verdict
 }

@@ -13,7 +13,11 @@ import (
 type Hold struct {
 	Run    string `json:"run"`
 	Record string `json:"record"` // its name, by which records are ordered
-	Hash   string `json:"hash"`   // of the manifest of that run
+	Hash   string `json:"hash"`   // of the manifest of that run, with the text of its types. Only a hold without Digests needs it
+	// Digests are those of the last apply during the hold, and at first those of the undone run. settle 0.7 has stored none.
+	Digests Digests `json:"digests,omitzero"`
+	// Running are the ids of the services that ran before the undone run.
+	Running []string `json:"running,omitempty"`
 	// Changes has the sums of the changes of declared resources, by id. With "" the machine is no longer as that
 	// run found it. The next run then takes the sum, if it has the same manifest.
 	Changes  map[string]string `json:"changes,omitempty"`
@@ -36,6 +40,8 @@ type Hold struct {
 	IsOlder bool `json:"is_older,omitempty"`
 	// IsOfFailure says that nothing was undone: the change has failed, and must not be tried again. Record is then "".
 	IsOfFailure bool `json:"is_of_failure,omitempty"`
+	// IsFurther says that the state had another hold when this one began. Its fault then has an id of its own.
+	IsFurther bool `json:"is_further,omitempty"`
 }
 
 // Sight says how much of a lock-out a run can notice.
@@ -56,6 +62,7 @@ func (a *attempt) newHold() *Hold {
 		Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{},
 		IsOfLockOut: order.endsLockOut(), Sight: order.Sight, Gates: a.listGates(), Selection: order.Selection,
 		Cause: newCause(order, a.opts.Whole), IsOfAccess: order.Layer > 0,
+		Digests: a.record.digests, Running: a.record.running, IsFurther: a.opts.FollowsHold,
 	}
 	inexact := a.listInexact()
 	for _, s := range a.record.listSteps() {
@@ -80,13 +87,14 @@ func (a *attempt) newHold() *Hold {
 }
 
 // NewFailureHold returns the hold of a change that has failed in a run of a manifest.
-func NewFailureHold(run string, whole *model.Manifest, r *model.Resource, failed *model.Result) *Hold {
+func NewFailureHold(run string, whole *model.Manifest, digester Digester, r *model.Resource, failed *model.Result) *Hold {
 	id, sum := r.ID(), sumChange(r, failed)
 	h := &Hold{
 		Run: run, Hash: whole.Hash, Changes: map[string]string{id: sum}, Undone: map[string]string{id: sum}, IsOfFailure: true,
 		Cause: &Cause{Worse: []string{id}, Again: whole.Again},
 	}
-	h.Cause.Connected = h.listConnected(whole)
+	h.Digests = digester.digest(whole, h.Select(whole).ListIDs(), false)
+	h.noteConnected(whole)
 	return h
 }
 
@@ -143,7 +151,13 @@ func (h *Hold) join(further *Hold) *Hold {
 	}
 	if isNewer {
 		further.Run, further.Record, further.Hash = h.Run, h.Record, h.Hash
+		further.Digests = overlay(further.Digests, h.Digests)
+	} else {
+		further.Digests = overlay(h.Digests, further.Digests)
+		further.Running = h.Running
 	}
+	further.Apart = slices.Compact(slices.Sorted(slices.Values(slices.Concat(h.Apart, further.Apart))))
+	further.IsFurther = further.IsFurther || h.IsFurther
 	for _, id := range slices.Concat(h.ListChanged(), further.ListChanged()) {
 		further.Changes[id] = ""
 	}
@@ -163,6 +177,8 @@ func (h *Hold) join(further *Hold) *Hold {
 }
 
 func (h *Hold) isEmpty() bool { return len(h.Changes)+len(h.Removals) == 0 }
+
+func (h *Hold) followsLockOut() bool { return h.IsOfLockOut || h.IsOfAccess }
 
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }

@@ -21,7 +21,9 @@ var endings = []struct {
 	statuses map[string]model.Status // of its plan, where that is not WouldRun
 	waits    bool                    // one of its resources waits for a fact
 	sight    undo.Sight
-	want     bool
+	// isUpgraded says that the text of a type or role differs. isOld says that settle 0.7 has stored the hold.
+	isUpgraded, isOld bool
+	want              bool
 }{
 	{name: "a timer would repeat the change", undone: []change{conf, motd}},
 	{name: "an edit has corrected the file", undone: []change{conf}, next: []change{corrected}, isEdited: true, want: true},
@@ -50,17 +52,83 @@ var endings = []struct {
 		next: []change{conf, {id: "exec#backup", requires: "path#conf"}},
 	},
 	{
-		name: "a plan that cannot tell keeps the hold", undone: []change{conf}, next: []change{corrected},
+		name: "a plan that cannot tell keeps the hold", undone: []change{conf}, next: []change{{id: conf.id, from: "unsure", to: conf.to}},
 		statuses: map[string]model.Status{"path#conf": model.MayRun},
 	},
 	{
 		name: "after an edit, a likely correction is enough", undone: []change{conf}, next: []change{corrected}, isEdited: true,
 		statuses: map[string]model.Status{"path#conf": model.MayRun}, want: true,
 	},
+	{
+		name: "an outage of a connected service is no correction, also after an edit elsewhere", isEdited: true,
+		undone: []change{idle(database), release}, next: []change{database, release, motd},
+	},
+	{
+		name: "an edit of a connected resource is one", isEdited: true, want: true,
+		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
+	},
+	{
+		name: "unless it changes nothing", isEdited: true, statuses: map[string]model.Status{"path#tuning": model.Stable},
+		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
+	},
+	{
+		name: "an update of a role changes a connected resource", isUpgraded: true,
+		undone: []change{idle(inRole(tuning, "a")), tunedRelease}, next: []change{inRole(with(tuning, "16MB"), "a"), tunedRelease},
+	},
+	{
+		name: "an update of a role adds one, beside an edit elsewhere", isUpgraded: true, isEdited: true,
+		undone: []change{inRole(conf, "a")}, next: []change{inRole(conf, "a"), inRole(confCopy, "a"), motd},
+	},
+	{
+		name: "an update of a role deletes one of the held resources", isUpgraded: true,
+		undone: []change{inRole(motd, "a"), conf}, next: []change{conf},
+	},
+	{
+		name: "an edit of the instance changes a connected resource", isEdited: true, want: true,
+		undone: []change{idle(inRole(tuning, "a")), tunedRelease}, next: []change{inRole(with(tuning, "16MB"), "b"), tunedRelease},
+	},
+	{
+		name: "an edit of the instance leaves its stopped service as it is declared", isEdited: true,
+		undone: []change{idle(inRole(database, "a")), release}, next: []change{inRole(database, "b"), release},
+	},
+	{
+		name: "a role's text corrects a held resource", isUpgraded: true, want: true,
+		undone: []change{inRole(conf, "a")}, next: []change{inRole(corrected, "a")},
+	},
+	{
+		name: "a git server that does not answer is no correction, also after an edit elsewhere", isEdited: true,
+		undone: []change{conf}, next: []change{{id: "path#conf", from: "only a start", to: conf.to}, motd},
+		statuses: map[string]model.Status{"path#conf": model.MayRun},
+	},
+	{
+		name: "nor is a failed check of an object that is not back exactly", isEdited: true,
+		undone: []change{newUser}, statuses: map[string]model.Status{"user#app": model.Failed},
+	},
+	{
+		name: "a held service that is down has another diff", undone: []change{{id: "unit#web", part: "enabled", to: "on"}},
+		next: []change{{id: "unit#web", part: "enabled", from: "stopped", to: "on"}},
+	},
+	{
+		name: "a held service is edited", undone: []change{{id: "unit#web", part: "enabled", to: "on"}}, isEdited: true, want: true,
+		next: []change{{id: "unit#web", part: "enabled", to: "masked"}},
+	},
+
+	{
+		name: "a hold of 0.7 survives the upgrade and an outage", isOld: true, isUpgraded: true,
+		undone: []change{idle(database), release}, next: []change{database, release},
+	},
+	{
+		name: "a hold of 0.7 stays if a connected resource may have been edited", isOld: true, isEdited: true,
+		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
+	},
+	{name: "a lock-out of 0.7 survives the upgrade", isOld: true, isUpgraded: true, undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
+	{name: "a correction ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf}, next: []change{corrected}, want: true},
+	{name: "so does a deletion", isOld: true, isEdited: true, undone: []change{conf, motd}, next: []change{motd}, want: true},
 
 	// A new user leaves a home, so the next plan differs although the manifest does not.
 	{name: "another diff of an object that is not back exactly says nothing", undone: []change{newUser}, next: []change{userWithHome}},
-	{name: "after an edit it does", undone: []change{newUser}, next: []change{userWithHome}, isEdited: true, want: true},
+	{name: "nor does it after an edit elsewhere", undone: []change{newUser}, next: []change{userWithHome}, isEdited: true},
+	{name: "after an edit of the resource it does", undone: []change{newUser}, next: []change{with(userWithHome, "edited")}, isEdited: true, want: true},
 	{name: "unless the plan shows the very change that was undone", undone: []change{newUser}, isEdited: true},
 	{
 		name: "such an object that needs nothing leaves the others held", undone: []change{conf, newUser},
@@ -68,6 +136,7 @@ var endings = []struct {
 	},
 	{
 		name: "the commit that has added such an object was reverted", undone: []change{newUser}, isEdited: true,
+		next:     []change{with(newUser, "absent")},
 		statuses: map[string]model.Status{"user#app": model.Stable}, want: true,
 	},
 	{
@@ -83,6 +152,7 @@ var endings = []struct {
 		name: "after a lock-out, any edit may add the missing key", undone: []change{conf}, order: lockOut,
 		next: []change{conf, motd}, isEdited: true, sight: undo.SeesLogin, want: true,
 	},
+	{name: "an upgrade is no edit", undone: []change{conf}, order: lockOut, isUpgraded: true, sight: undo.SeesLogin},
 	{name: "without an edit, a lock-out stays held", undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
 	{
 		name: "a timer would not notice the lock-out again", undone: []change{conf}, order: lockOut,
@@ -98,7 +168,36 @@ var (
 	cluster      = change{id: "unit#cluster", part: model.PartStarted, to: "on"} // it ran before the run
 	worker       = change{id: "unit#worker", part: model.PartStarted, to: "on"}
 	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
+
+	confCopy     = change{id: "path#copy", from: "old", to: "new", requires: "path#conf"}
+	database     = change{id: "unit#db", part: model.PartStarted, to: "on"}
+	release      = change{id: "path#release", from: "v1", to: "v2", requires: "unit#db"}
+	tuning       = change{id: "path#tuning", from: "8MB", to: "8MB"}
+	tunedRelease = change{id: "path#release", from: "v1", to: "v2", requires: "path#tuning"}
 )
+
+func idle(c change) change {
+	c.isIdle = true
+	return c
+}
+
+func with(c change, value string) change {
+	c.to = value
+	return c
+}
+
+func inRole(c change, properties string) change {
+	c.instance = properties
+	return c
+}
+
+// review returns why a manifest ends a hold, or "". It completes the outlook.
+func review(hold *undo.Hold, o undo.Outlook, changes []change, statuses map[string]model.Status) string {
+	o.Edits = hold.FindEdits(o.Whole, digester)
+	o.Part = hold.Select(o.Whole)
+	o.Planned = plan(o.Part, changes, statuses)
+	return hold.Review(o)
+}
 
 // plan returns the result of each resource of a part of the manifest of some changes.
 func plan(part *model.Manifest, changes []change, statuses map[string]model.Status) (results []model.Result) {
@@ -127,9 +226,14 @@ func TestWhenAHoldEnds(t *testing.T) {
 				hash = "second"
 			}
 			whole := declare(hash, changes)
-			part := hold.Select(whole, nil)
-			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, c.statuses), IsComplete: !c.waits, Sight: c.sight}
-			expect(t, "the hold ends", hold.Review(outlook), c.want)
+			if c.isUpgraded {
+				whole.Hash = "upgraded"
+			}
+			if c.isOld {
+				hold.Digests = undo.Digests{}
+			}
+			reason := review(hold, undo.Outlook{Whole: whole, IsComplete: !c.waits, Sight: c.sight}, changes, c.statuses)
+			expect(t, "the hold ends", reason != "", c.want)
 		})
 	}
 }
@@ -158,100 +262,13 @@ func TestWhenAHoldHasToLearnTheChangeAnew(t *testing.T) {
 			hold := m.readHold()
 			expect(t, "the sum of the change is unknown", hold.Changes["path#conf"] == "", c.want)
 
-			changes := slices.DeleteFunc(slices.Concat(c.stopped, c.last), func(c change) bool { return c.id != "path#conf" })[:1]
+			changes := slices.DeleteFunc(slices.Concat(c.stopped, c.last), func(c change) bool { return c.id != "path#conf" })
+			changes = changes[len(changes)-1:]
 			changes[0].from = "another diff"
 			whole := declare("first", changes)
-			isLifted := hold.Review(undo.Outlook{Whole: whole, Part: whole, Planned: plan(whole, changes, nil)})
+			isLifted := review(hold, undo.Outlook{Whole: whole}, changes, nil) != ""
 			expect(t, "another diff of the same manifest ends the hold", isLifted, !c.want)
 			expect(t, "the sum is known afterwards", hold.Changes["path#conf"] != "", true)
-		})
-	}
-}
-
-// causes each have check:site undo file#conf, edit the manifest, and ask whether that ends the hold.
-var causes = []struct {
-	name  string
-	order undo.Order // bySite, unless it is given
-	added []change
-	edit  func(*model.Manifest)
-	waits bool // a fact is unread
-	want  bool
-}{
-	{name: "an edit elsewhere does not", added: []change{motd}},
-	{name: "a longer patience of the check does", edit: func(m *model.Manifest) { m.Checks[0].Sum = "patient" }, want: true},
-	{name: "so does a when that turns the check off", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, want: true},
-	{name: "an edit of another check does not", edit: func(m *model.Manifest) { m.Checks[1].Sum = "patient" }},
-	{name: "nor does a check that waits for a fact", edit: func(m *model.Manifest) { m.Checks[0].Sum = "" }},
-	{name: "or whose name waits for one", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, waits: true},
-	{name: "a new command with an edge to the file does", added: []change{{id: "exec#mkdir", requires: "path#conf"}}, want: true},
-	{name: "a higher again does", edit: func(m *model.Manifest) { m.Again++ }, want: true},
-	{name: "a lower one does not", edit: func(m *model.Manifest) { m.Again-- }},
-	{name: "a person has chosen settle undo, which no commit overrules", order: undo.Order{Force: true}, edit: func(m *model.Manifest) { m.Again++ }},
-	{
-		name: "a timer does not try a lock-out again", edit: func(m *model.Manifest) { m.Again++ },
-		order: undo.Order{IsAutomatic: true, Worse: []string{"check:site"}, Login: "ann", Sight: undo.SeesLogin},
-	},
-}
-
-var bySite = undo.Order{IsAutomatic: true, Worse: []string{"check:site"}}
-
-func declareChecked(hash string, changes []change) *model.Manifest {
-	m := declare(hash, changes)
-	m.Again, m.Checks = 3, []model.Check{{ID: "check:site", Sum: "site"}, {ID: "check:mail", Sum: "mail"}}
-	return m
-}
-
-// undoWithin takes the newest run back, within an apply of a manifest.
-func (m *machine) undoWithin(whole *model.Manifest, order undo.Order) {
-	m.t.Helper()
-	opts := m.newOptions()
-	opts.Whole = whole
-	_, err := undo.Run(m.t.Context(), m.findNext(false), order, opts)
-	m.must(err)
-}
-
-func TestAHoldEndsWhenItsCauseMayBeGone(t *testing.T) {
-	undone := []change{conf, {id: "exec#reload", requires: "path#conf", isIdle: true}}
-	for _, c := range causes {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			m, order := newMachine(t), bySite
-			if c.order.Force || c.order.IsAutomatic {
-				order = c.order
-			}
-			m.apply(undone...)
-			m.undoWithin(declareChecked("first", undone), order)
-			changes := slices.Concat(undone, c.added)
-			hold, whole := m.readHold(), declareChecked("second", changes)
-			if c.edit != nil {
-				c.edit(whole)
-			}
-			part := hold.Select(whole, nil)
-			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, nil), IsComplete: !c.waits}
-			expect(t, "the hold ends", hold.Review(outlook), c.want)
-		})
-	}
-}
-
-func TestTheCauseOfAHoldOfTwoUndos(t *testing.T) {
-	byMail := undo.Order{IsAutomatic: true, Worse: []string{"check:mail"}}
-	for _, c := range []struct {
-		name   string
-		second change
-		order  undo.Order
-		want   string
-	}{
-		{"each of two checks can end it", motd, byMail, "check:mail check:site"},
-		{"an undo that has left all adds nothing", migrate, byMail, "check:site"},
-		{"after settle undo, no check can", motd, undo.Order{}, ""},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			m, whole := newMachine(t), declareChecked("first", []change{conf, c.second})
-			m.apply(conf)
-			m.undoWithin(whole, bySite)
-			m.apply(c.second)
-			m.undoWithin(whole, c.order)
-			expect(t, "the cause", strings.Join(cmp.Or(m.readHold().Cause, &undo.Cause{}).Worse, " "), c.want)
 		})
 	}
 }
@@ -283,8 +300,9 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 
 			planned := (&change{id: name, from: "another", to: "diff"}).check()
 			planned.Reversal.Goal = c.goal
-			outlook := undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}}
-			expect(t, "the hold ends", m.readHold().Review(outlook), c.want)
+			hold := m.readHold()
+			outlook := undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}, Edits: hold.FindEdits(whole, digester)}
+			expect(t, "the hold ends", hold.Review(outlook) != "", c.want)
 		})
 	}
 }

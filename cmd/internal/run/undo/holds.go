@@ -27,7 +27,11 @@ func DecodeHolds(text []byte) Holds {
 	if len(stored.Holds) == 0 {
 		return Holds{stored.Hold}
 	}
-	return slices.DeleteFunc(stored.Holds, func(h *Hold) bool { return h == nil })
+	holds := slices.DeleteFunc(stored.Holds, func(h *Hold) bool { return h == nil })
+	for n, h := range holds {
+		h.IsFurther = h.IsFurther || n > 0 // a new hold is appended
+	}
+	return holds
 }
 
 // Encode returns nil when nothing is held.
@@ -75,6 +79,7 @@ func (hs Holds) add(further *Hold) (all Holds) {
 	}
 	if newest.Record > further.Record { // settle undo goes back in time, and the manifest is still that of the later run
 		further.Hash, further.IsOlder = newest.Hash, true
+		further.Digests = overlay(further.Digests, newest.Digests)
 	}
 	return append(all, further)
 }

@@ -2,6 +2,7 @@ package undo
 
 import (
 	"crypto/sha256"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,94 +17,110 @@ type Outlook struct {
 	IsComplete bool            // no resource waits for a fact
 	Sight      Sight
 	Holds      Holds // all of the state
+	Edits      *Edits
 }
 
-// Review brings Changes up to date with a later manifest, and reports whether that lifts the hold: the manifest asks
-// for something else than what was undone. apply --again lifts it too, or with a selection the selected changes.
-// After the run, saveHolds in ../supervisor/holds.go deletes a lifted hold, unless that of a lock-out is still needed.
-func (h *Hold) Review(o Outlook) (isLifted bool) {
-	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
-		return true
-	}
-	if h.Cause != nil && h.mayHaveLostCause(o) {
-		return true
-	}
-	h.dropOlder(o)
+// Review compares the hold with a later manifest and its plan. It returns why the hold ends, as a clause for a
+// message. If the hold stays, it returns "", and updates the hold. apply --again ends a hold too.
+// After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need the hold of a lock-out.
+func (h *Hold) Review(o Outlook) (reason string) {
 	h.noteApart(o.Holds)
-	if h.lacksResource(o) {
-		return true
-	}
-	for n := range o.Planned {
-		r, planned := &o.Part.Resources[n], &o.Planned[n]
-		if h.isOtherHalf(o, r, planned) {
-			return true
-		}
-		isCorrected := h.followChange(o, r, planned)
-		if isCorrected {
-			return true
+	for _, rule := range endRules {
+		if reason = rule(h, o); reason != "" {
+			return reason
 		}
 	}
-	return false
+	h.acceptEdits(o)
+	return ""
 }
 
-// isEdited reports whether the files or values of a manifest differ from those of the undone run.
-func (h *Hold) isEdited(whole *model.Manifest) bool { return whole.Hash != h.Hash }
+// Each of these rules returns why a hold ends, or "". The rules that name the edit most exactly come first.
+var endRules = []func(*Hold, Outlook) string{
+	(*Hold).endByDeletion,
+	(*Hold).endByRedeclaration,
+	(*Hold).endByHeldChange,
+	(*Hold).endByCause,
+	(*Hold).endByConnectedEdit,
+	(*Hold).endLockOutByAnyEdit,
+}
 
-// mayMendLockOut lets any edit end the hold of a lock-out: a missing account, rule or notify has no edge to
+// endLockOutByAnyEdit lets any edit end the hold of a lock-out: a missing account, rule or notify has no edge to
 // what was undone. The run has to be able to notice the same lock-out again.
-func (h *Hold) mayMendLockOut(o Outlook) bool {
-	isOfLockOut := h.IsOfLockOut || h.IsOfAccess
-	return isOfLockOut && !h.Escapes(o.Sight) && h.isEdited(o.Whole)
-}
-
-// declaresRemovedAgain reports whether an edit has brought back a resource whose removal was undone.
-func (h *Hold) declaresRemovedAgain(o Outlook) bool {
-	isBack := func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] }
-	return h.isEdited(o.Whole) && slices.ContainsFunc(o.Whole.Resources, isBack)
-}
-
-// mayHaveLostCause reports whether the reason for which a check or a service has undone a run may be gone.
-func (h *Hold) mayHaveLostCause(o Outlook) bool {
-	return o.Whole.Again > h.Cause.Again || h.hasEditedCheck(o) || h.hasNewNeighbour(o.Whole)
-}
-
-// hasEditedCheck reports whether a check that has caused the undo has been edited, turned off or deleted.
-func (h *Hold) hasEditedCheck(o Outlook) bool {
-	sums := map[string]string{}
-	for _, c := range o.Whole.Checks {
-		sums[c.ID] = c.Sum
+func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
+	if h.followsLockOut() && !h.Escapes(o.Sight) && o.Edits.isManifestEdited() {
+		return "the manifest was edited, which may correct the lock-out"
 	}
-	for id, sum := range h.Cause.Checks {
-		switch now, isDeclared := sums[id]; {
-		case !isDeclared && o.IsComplete: // else a fact may yet give a check this name
-			return true
-		case now != "" && sum != "" && now != sum: // a check that waits for a fact has no sum
-			return true
+	return ""
+}
+
+// endByRedeclaration ends the hold if an edit has brought back a resource whose removal was undone.
+func (h *Hold) endByRedeclaration(o Outlook) string {
+	at := slices.IndexFunc(o.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] })
+	if at >= 0 && o.Edits.mayManifestBeEdited() {
+		return o.Whole.Resources[at].ID() + " is declared again"
+	}
+	return ""
+}
+
+// endByCause ends the hold if the reason for which a check or a service has undone the run may be gone.
+// A new connected resource can be that reason, such as a directory that a release has lacked.
+func (h *Hold) endByCause(o Outlook) string {
+	if h.Cause == nil {
+		return ""
+	}
+	if o.Whole.Again > h.Cause.Again {
+		return "the key again was increased"
+	}
+	for _, id := range slices.Sorted(maps.Keys(h.Cause.Checks)) {
+		if edit := h.describeCheckEdit(o, id); edit != "" {
+			return id + edit
 		}
 	}
-	return false
+	for i := range o.Whole.Resources {
+		if id := o.Whole.Resources[i].ID(); o.Edits.isAdded(id) {
+			return id + wasAdded
+		}
+	}
+	return ""
 }
 
-// hasNewNeighbour reports whether an edit has connected another resource with the held ones, such as a
-// directory that a release has lacked.
-func (h *Hold) hasNewNeighbour(whole *model.Manifest) bool {
-	if !h.isEdited(whole) {
-		return false
+const (
+	wasAdded   = " is now connected to a held resource"
+	wasEdited  = " was edited"
+	wasDeleted = " was deleted or turned off"
+)
+
+// describeCheckEdit returns how the manifest has changed a check that caused the undo, or "".
+func (h *Hold) describeCheckEdit(o Outlook, id string) string {
+	at := slices.IndexFunc(o.Whole.Checks, func(c model.Check) bool { return c.ID == id })
+	if at < 0 {
+		mayBeRoleUpdate := strings.Contains(id, "#") && !o.Edits.isManifestEdited() // the id of an instance has a #
+		if mayBeRoleUpdate || !o.IsComplete {                                       // a fact may yet give a check this name
+			return ""
+		}
+		return wasDeleted
 	}
-	known := map[string]bool{}
-	for _, id := range h.Cause.Connected {
-		known[id] = true
+	check, before := &o.Whole.Checks[at], h.Cause.Checks[id]
+	isEdited := check.Sum != "" && before != "" && check.Sum != before // a check that waits for a fact has no sum
+	if isOfType(check) {
+		isEdited = o.Edits.isCheckEdited(id)
 	}
-	return slices.ContainsFunc(h.listConnected(whole), func(id string) bool { return !known[id] })
+	if isEdited {
+		return wasEdited
+	}
+	return ""
 }
 
-// dropOlder forgets the resources that only an older one of several undone runs had.
-func (h *Hold) dropOlder(o Outlook) {
+// endByDeletion ends the hold if an edit has deleted a held resource. It only drops a resource that an update
+// of a role has deleted, or that only the earlier of two undone runs had.
+func (h *Hold) endByDeletion(o Outlook) string {
 	for _, id := range h.listUndeclared(o) {
-		if h.IsOlder || h.Changes[id] == "" && !h.isEdited(o.Whole) {
-			delete(h.Changes, id)
+		if !h.IsOlder && o.Edits.mayManifestBeEdited() {
+			return id + wasDeleted
 		}
+		delete(h.Changes, id)
 	}
+	return ""
 }
 
 // noteApart remembers the resources of the other holds, whose correction can take several edits.
@@ -115,9 +132,6 @@ func (h *Hold) noteApart(all Holds) {
 	}
 	h.Apart = slices.Compact(slices.Sorted(slices.Values(h.Apart)))
 }
-
-// lacksResource reports whether a held resource has left the manifest, or is off.
-func (h *Hold) lacksResource(o Outlook) bool { return len(h.listUndeclared(o)) > 0 }
 
 func (h *Hold) listUndeclared(o Outlook) []string {
 	if !o.IsComplete { // a resource that waits for a fact may get the id
@@ -131,40 +145,69 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return declared[id] })
 }
 
-// isOtherHalf reports whether an edit changes an object that is connected with a held one. That may complete
-// the undone change, as the application's copy of a password does. A resource of Apart completes nothing.
-func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) bool {
-	if h.HasChange(planned.ID) || slices.Contains(h.Apart, planned.ID) || !h.isEdited(o.Whole) {
+// endByConnectedEdit ends the hold if an edit changes an object that is connected with a held one. The edit
+// may complete the undone change, as the application's copy of a password does.
+func (h *Hold) endByConnectedEdit(o Outlook) string {
+	for n := range o.Planned {
+		r := &o.Part.Resources[n]
+		switch id := r.ID(); {
+		case o.Planned[n].Status != model.WouldRun || !h.isConnectedEdit(o.Edits, r):
+		case o.Edits.isAdded(id):
+			return id + wasAdded
+		default:
+			return id + wasEdited + ", and is connected to a held resource"
+		}
+	}
+	return ""
+}
+
+// isConnectedEdit reports whether a connected resource with an object was edited or added. A resource of Apart does not count.
+func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
+	id := r.ID()
+	if h.HasChange(id) || slices.Contains(h.Apart, id) || len(r.Objects) == 0 {
 		return false
 	}
-	return len(r.Objects) > 0 && planned.Status == model.WouldRun
+	return e.isEdited(id) || e.isAdded(id)
+}
+
+// endByHeldChange ends the hold if a held resource would make a different change, or none.
+func (h *Hold) endByHeldChange(o Outlook) string {
+	for n := range o.Planned {
+		r, planned := &o.Part.Resources[n], &o.Planned[n]
+		switch id := r.ID(); {
+		case !h.HasChange(id) || !h.followChange(o.Edits, r, planned):
+		case o.Edits.isEdited(id):
+			return id + wasEdited
+		case planned.Status == model.Stable:
+			return id + " needs no change now"
+		default:
+			return id + " would now make a different change"
+		}
+	}
+	return ""
 }
 
 // followChange reports whether a held resource would make another change, or none. Otherwise it notes what
 // the plan tells of the held change.
-func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result) (isCorrected bool) {
-	id, isEdited := planned.ID, h.isEdited(o.Whole)
-	switch {
-	case !h.HasChange(id):
-		return false
+func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
+	switch id := r.ID(); {
 	case planned.Status == model.Stable:
-		return h.followStable(r, isEdited)
+		return h.followStable(r, e.isRedeclared(id))
 	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
-		return h.followDue(r, planned, isEdited)
-	case !isEdited:
+		return h.followDue(r, planned, e.isRedeclared(id))
+	case !e.isEdited(id): // the plan is uncertain or has failed, as when a git server does not answer
 		return false
-	case h.Changes[id] == "": // without a sum, each edit may be the correction
+	case h.Changes[id] == "": // without a sum, each edit of the resource may be the correction
 		return true
 	}
-	// A doubt that is wrong repeats the change only once for each edit of the manifest.
 	isLikely := planned.Status == model.MayRun && planned.Change.DiffSum != ""
-	return isLikely && !isSameChange(sumChange(r, planned), h.Changes[id])
+	return isLikely && !isSameChange(sumChange(r, planned), h.Changes[r.ID()])
 }
 
 // followStable is followChange for a resource that has nothing to do.
-func (h *Hold) followStable(r *model.Resource, isEdited bool) (isCorrected bool) {
+func (h *Hold) followStable(r *model.Resource, isRedeclared bool) (isCorrected bool) {
 	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // its object is not back exactly, or it is a command
-	if tellsNothing && !isEdited {
+	if tellsNothing && !isRedeclared {
 		delete(h.Changes, r.ID())
 		return false
 	}
@@ -172,23 +215,25 @@ func (h *Hold) followStable(r *model.Resource, isEdited bool) (isCorrected bool)
 }
 
 // followDue is followChange for a resource that is certain to act.
-func (h *Hold) followDue(r *model.Resource, planned *model.Result, isEdited bool) (isCorrected bool) {
+func (h *Hold) followDue(r *model.Resource, planned *model.Result, isRedeclared bool) (isCorrected bool) {
 	id, now := planned.ID, sumChange(r, planned)
 	switch held, undone := h.Changes[id], h.Undone[id]; {
 	case undone != "" && isSameChange(now, undone):
 		h.Changes[id] = undone
 		return false
+	case r.Footprint.Switches != nil && !isRedeclared: // the change of a service also differs when the service is down
+		return false
 	case held != "":
 		return !isSameChange(now, held)
-	case isEdited || h.hasEditedSource(r, planned): // without a sum, each edit may be the correction
+	case isRedeclared || h.hasOtherGoal(r, planned): // without a sum, each edit of the resource may be the correction
 		return true
 	}
-	h.Changes[id] = now // the manifest is that of the undone run, so this is its change
+	h.Changes[id] = now // the resource is declared as in the undone run, so this is its change
 	return false
 }
 
-// hasEditedSource reports whether a resource has another goal than in the undone run, although the manifest is the same.
-func (h *Hold) hasEditedSource(r *model.Resource, planned *model.Result) bool {
+// hasOtherGoal reports whether a resource with the same declaration has another goal, such as a new commit on a branch.
+func (h *Hold) hasOtherGoal(r *model.Resource, planned *model.Result) bool {
 	now, undone := findGoal(sumChange(r, planned)), findGoal(h.Undone[planned.ID])
 	areKnown := now != "" && undone != ""
 	isJudgedAgain := h.Cause != nil || h.IsOfAccess
@@ -207,36 +252,8 @@ func isSameChange(a, b string) bool {
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
-// Select returns the part of a manifest whose plan tells whether the hold ends: the held resources and some
-// others, with all that is upstream of them. After an edit it adds what is downstream, and upstream of that.
-func (h *Hold) Select(whole *model.Manifest, others []string) *model.Manifest {
-	ids := append(h.ListChanged(), others...)
-	if len(ids) == 0 {
-		return &model.Manifest{}
-	}
-	if h.isEdited(whole) {
-		ids = append(ids, h.listDownstream(whole)...)
-	}
-	return model.Selection{Only: ids}.Select(whole)
-}
-
-func (h *Hold) listDownstream(whole *model.Manifest) (ids []string) {
-	follows := make([]bool, len(whole.Resources))
-	for _, n := range whole.Order {
-		r := &whole.Resources[n]
-		follows[n] = h.HasChange(r.ID()) || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
-		if follows[n] {
-			ids = append(ids, r.ID())
-		}
-	}
-	return ids
-}
-
 // IsWorthPlanning reports whether the plan of a resource of Select can end the hold: it is held, it refreshes a held
-// one, or it may be the other half. A command that always runs would leave each answer open, and keep the hold for good.
-func (h *Hold) IsWorthPlanning(whole *model.Manifest, r *model.Resource) bool {
-	if h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange) {
-		return true
-	}
-	return h.isEdited(whole) && len(r.Objects) > 0
+// one, or it was edited. Any other due resource, such as a stopped database, would only make these plans uncertain.
+func (h *Hold) IsWorthPlanning(e *Edits, r *model.Resource) bool {
+	return h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange) || h.isConnectedEdit(e, r)
 }

@@ -3,6 +3,7 @@ package undo_test
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ type change struct {
 	from, to string // the values of its object; with "" that is absent. Without both, the resource has no object
 	object   string // the id of another resource, whose object it changes
 	part     string
+	instance string // the properties of the role's instance that declares it; "" if the manifest declares it
 
 	requires, subscribes, pins string // ids, separated by spaces
 
@@ -60,6 +62,7 @@ type machine struct {
 	journal *journal.Journal
 	runs    int
 	secrets []string
+	checks  []model.Check // of its manifests
 
 	readFree func() int64 // the free space of the disk; nil if that is not known
 	told     []string     // the notes of the resources that have acted
@@ -160,12 +163,31 @@ type declared struct{ model.Spec }
 
 func (declared) About() model.About { return model.About{} }
 
+func digestOf(text string) model.Digest {
+	sum := sha256.Sum256([]byte(text))
+	return model.Digest(sum[:len(model.Digest{})])
+}
+
+var digester = undo.NewDigester([]byte("the key of the state"))
+
 // declare returns the manifest of some changes. A resource comes after those that it names.
 func declare(hash string, changes []change) *model.Manifest {
-	m := &model.Manifest{Hash: hash}
+	m := &model.Manifest{Hash: hash, Digests: model.ManifestDigests{Text: digestOf(hash)}}
 	for n, c := range changes {
 		ref, _ := model.ParseRef(c.id)
 		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval, Pins: strings.Fields(c.pins)}
+		values := digestOf(c.id + c.to + c.part)
+		if ref.Type == model.ObjectCommand { // its values stand for its effect
+			values = digestOf(c.id)
+		}
+		r.Digests = model.ResourceDigests{Values: values, Inputs: values}
+		if c.instance != "" {
+			r.Instances = []string{"role#main"}
+			r.Digests.Inputs = digestOf(c.instance)
+		}
+		if c.subject().Kind == model.ObjectUnit {
+			r.Footprint.Switches = []model.Subject{c.subject()}
+		}
 		if c.isRemoval {
 			r.Off = "it is not declared"
 		}
@@ -231,6 +253,7 @@ func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Record
 		Current:    func() (*model.Manifest, []string) { return manifest, m.secrets },
 
 		ReadHold: m.state.ReadHold,
+		Digester: func() undo.Digester { return digester },
 		ReadFreeSpace: func(string) (int64, bool) {
 			if m.readFree == nil {
 				return 0, false
@@ -254,6 +277,7 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 		}
 	}
 	ctx, manifest := m.t.Context(), declare("first", changes)
+	manifest.Checks = m.checks
 	recorder := m.newRecorder(run, manifest)
 	for n, c := range changes {
 		if c.isIdle {

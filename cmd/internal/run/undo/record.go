@@ -18,6 +18,8 @@ type Record struct {
 	hash      string    // of the manifest of the last run
 	rollout   time.Time // of the last run
 	questions string    // from before the first run
+	digests   Digests   // of the last run
+	running   []string  // the ids of the services that ran before the first run
 	steps     []*step
 	items     []*item
 	edges     map[string][]string // what each resource of steps waits for, and so on upstream

@@ -29,6 +29,7 @@ type Recorder struct {
 	Current       func() (whole *model.Manifest, secrets []string)
 	Redact        func(string) string // hides these secrets
 	ReadHold      func() []byte
+	Digester      func() Digester
 	Questions     func() []byte // of settle check; it may be nil
 	ReadFreeSpace func(dir string) (bytes int64, isKnown bool)
 
@@ -158,7 +159,7 @@ func (c *Recorder) begin() error {
 	}
 	c.index()
 	whole, _ := c.Current()
-	s := &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}
+	s := &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout, Digest: c.Digester().digestManifest(whole)}
 	if c.Questions != nil {
 		s.Questions = string(c.Questions())
 	}
@@ -376,6 +377,7 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
 		return nil
 	}
+	s.Digests = c.digestRun(verdict)
 	err := c.record.add(e, true)
 	if err != nil { // an undo on a full disk must not take these objects for foreign ones, and back them up
 		c.record.replay(e)

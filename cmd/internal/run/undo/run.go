@@ -28,6 +28,8 @@ type Options struct {
 	Watch func(steps []model.Resource) engine.Watch
 	// WaitingRemovals are the ids of the removals that the undone run has skipped.
 	WaitingRemovals []string
+	// FollowsHold says that the apply has begun during a hold.
+	FollowsHold bool
 }
 
 // Result is what an undo has done, or would do.
@@ -69,7 +71,7 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	if isPlan || err != nil || exit.StoppedShort(a.results) {
 		return result, errors.Join(unrecorded, err)
 	}
-	err = a.finish()
+	err = a.finish(result.Report)
 	return result, cmp.Or(unrecorded, err)
 }
 
@@ -122,13 +124,17 @@ func (a *attempt) newWatch() engine.Watch {
 }
 
 // finish puts the records of creation back, saves what must not be repeated, and ends the undo.
-func (a *attempt) finish() error {
+func (a *attempt) finish(report *model.UndoReport) error {
 	unrestored := a.opts.Journal.Append(a.restoreCreations(), true)
 	holds := DecodeHolds(a.opts.State.ReadHold()).add(a.newHold())
-	if hold := holds[len(holds)-1]; hold.Cause != nil && a.opts.Whole != nil {
-		hold.Cause.Connected = hold.listConnected(a.opts.Whole)
+	hold := holds[len(holds)-1]
+	if hold.Cause != nil && a.opts.Whole != nil {
+		hold.noteConnected(a.opts.Whole)
 	}
 	unsaved := a.opts.Journal.SaveHold(holds.Encode())
+	if unsaved == nil && !a.choice.order.OnlyRefreshes {
+		report.Held = hold.ListHeld()
+	}
 	if err := errors.Join(unrestored, unsaved, a.restoreQuestions()); err != nil {
 		return err
 	}

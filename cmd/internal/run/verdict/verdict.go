@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/scope"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -70,8 +71,13 @@ func (j *Judge) askBefore(ctx context.Context) {
 	all := slices.Concat(j.answers, j.ForeseeAdmins(ctx))
 	for _, a := range all {
 		j.before[a.ID] = j.countsAsPassed(a)
+	}
+	if j.run.Recorder != nil && !j.run.Undoes() { // the hold of settle undo needs to know which services ran
+		all = append(all, j.readSignsOf(ctx, func(t model.Type) bool { return t.Name == "service" })...)
+	}
+	for _, a := range all {
 		if a.Err == nil && !a.Started.IsZero() {
-			j.before[wasRunningPrefix+a.ID] = true
+			j.before[undo.RunningPrefix+a.ID] = true
 		}
 	}
 	if j.run.Undoes() {
@@ -90,11 +96,9 @@ func (j *Judge) countsAsPassed(a Answer) bool {
 // Before returns what passed before the first change. It is nil until then.
 func (j *Judge) Before() Before { return j.before }
 
-// wasRunningPrefix and the id of a service are a key of Before. To have passed says less: an idle sshd passes behind its socket.
-const wasRunningPrefix = "running:"
-
-// WasRunning reports whether the process of a service ran before the first change. Only a run that undoes knows that.
-func (j *Judge) WasRunning(id string) bool { return j.before[wasRunningPrefix+id] }
+// WasRunning reports whether the process of a service ran before the first change.
+// A service can pass without running, as an idle sshd does behind its socket. Only a run that records its changes reads this.
+func (j *Judge) WasRunning(id string) bool { return j.before[undo.RunningPrefix+id] }
 
 // IsWorse reports whether something passed before the run's first change, and fails now.
 func (j *Judge) IsWorse(a Answer) bool {

@@ -1,0 +1,130 @@
+package supervisor
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// startStoppedServices starts the services that a hold has skipped, if they ran before the undone run and are down now.
+// It runs after the walk, which has started their databases. A start is not recorded, and delivers no owed refresh.
+func (s *Supervisor) startStoppedServices(ctx context.Context) {
+	if !s.holds.isInForce() || s.run.SkipGuards {
+		return
+	}
+	walked := &s.run.Walked
+	for _, n := range walked.Manifest.Order {
+		r := &walked.Manifest.Resources[n]
+		if ctx.Err() != nil || walked.Decisions[n].Status != model.Skipped || !s.mayStart(r) {
+			continue
+		}
+		if skipped, isByHold := s.listSkippedDependencies(n); isByHold {
+			s.startIfStopped(ctx, r, skipped)
+		}
+	}
+}
+
+// mayStart reports whether a resource is a service that should run, and ran before an undone run.
+// A guard could forbid the start, and a hold does not evaluate guards.
+func (s *Supervisor) mayStart(r *model.Resource) bool {
+	shouldRun := r.Footprint.Switches != nil && r.Footprint.Refresh != nil
+	if !shouldRun || r.Spec.About().Guarded {
+		return false
+	}
+	wasRunning := false
+	for _, h := range s.holds {
+		isListed := slices.Contains(h.stored.Running, r.ID())
+		if h.isHeld(r) && !isListed { // its start may be the held change
+			return false
+		}
+		wasRunning = wasRunning || h.isInForce && isListed
+	}
+	return wasRunning
+}
+
+// listSkippedDependencies returns the dependencies of resource n that the walk has skipped.
+// isByHold is false if anything but a hold has kept the resource from running, such as a failure.
+func (s *Supervisor) listSkippedDependencies(n int) (skipped []*model.Resource, isByHold bool) {
+	m, results := s.run.Walked.Manifest, s.run.Walked.Decisions
+	seen := map[int]bool{}
+	for open := []int{n}; len(open) > 0; open = open[1:] {
+		at := open[0]
+		if seen[at] {
+			continue
+		}
+		seen[at] = true
+		r := &m.Resources[at]
+		blocking := m.ListNeeded(at, func(on int) bool { return results[on].Blocks() }, nil)
+		isHeld := slices.ContainsFunc(s.holds, func(h *holdState) bool { return slices.Contains(h.skipped, r.ID()) })
+		if results[at].Status != model.Skipped || len(blocking) == 0 && !isHeld {
+			return nil, false
+		}
+		if at != n && !r.Removal {
+			skipped = append(skipped, r)
+		}
+		open = append(open, blocking...)
+	}
+	return skipped, true
+}
+
+// startIfStopped starts a service with the files that the host has. It uses the step by which an undo starts a unit.
+func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource, skipped []*model.Resource) {
+	id, started := service.ID(), service.Footprint.Switches[0]
+	reverser := s.run.NewReversers()[started.Reverser]
+	if now, err := reverser.Describe(ctx, started, ""); err != nil || !now.IsAbsent {
+		return
+	}
+	switch work := s.findPendingWork(ctx, skipped); {
+	case work != "":
+		s.run.Alert(id+" is down, and is not started during the hold, because "+work, "end the hold, so that the apply does that work")
+		return
+	case s.run.IsPlan:
+		s.run.Note(id+" is down; an apply without a saved plan starts it with the version that the host has", "")
+		return
+	case s.run.HasSavedPlan:
+		s.run.Alert(id+" is down, and a saved plan does not start it during a hold", "apply without the plan")
+		return
+	case s.run.PassGate(ctx) != nil:
+		return
+	}
+	step := model.Resource{Ref: service.Ref, Tries: 1, Spec: reverser.Return(model.Return{ID: id, Subject: started})}
+	result := runAlone(ctx, step, engine.Apply)
+	s.judge.Expire()
+	if result.Blocks() {
+		s.run.Warn(id+" is down, and its start has failed: "+result.Reason, "")
+		return
+	}
+	s.run.Alert(id+" was down, and was started with the version that the host has", "")
+}
+
+// findPendingWork describes the irreversible work that a skipped resource has to do before a service
+// may run, such as the migration of a restored database. It returns "" if there is none.
+func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resource) string {
+	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		t.Ask.IsHeld = true
+		t.Ask.NeedsReversal = true
+		return engine.Preview(ctx, t)
+	}
+	for _, r := range skipped {
+		if !schedule.RunsProgram(r) {
+			continue
+		}
+		result := runAlone(ctx, model.Resource{Ref: r.Ref, Tries: 1, Spec: r.Spec}, preview)
+		if result.Reversal != nil && result.Reversal.Remainder != "" {
+			return r.ID() + " has work left: " + result.Reversal.Remainder
+		}
+	}
+	return ""
+}
+
+// runAlone checks or applies one resource without a journal.
+func runAlone(ctx context.Context, r model.Resource, act engine.Act) model.Result {
+	m := &model.Manifest{Resources: []model.Resource{r}, Order: []int{0}}
+	opts := engine.Options{Act: act, Journal: engine.NoJournal{}, Now: time.Now}
+	results, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: m}, opts) // only a journal or a saved plan causes an error
+	return results[0]
+}
