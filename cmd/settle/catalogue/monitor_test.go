@@ -179,6 +179,15 @@ round; round`, 0, "!POST")
 	p.expect(t, round+"mv /usr/bin/settle /srv; round; round; mv /srv/settle /usr/bin", 0, "settle check gives no answer", "!gone", "!GET /beat")
 	p.expect(t, round+"mv /var/lib/settle/shop/questions /srv; round; mv /srv/questions /var/lib/settle/shop", 0, "!GET /beat")
 
+	t.Log("each hold gets a message, and ignoring run:held hides them all")
+	hold := func(name string) string {
+		return "echo '- file: [/srv/" + name + ": {content: new}]' >>settle.yaml; settle apply || true; settle undo --yes; "
+	}
+	declare(hook, "")
+	p.expect(t, round+"rm /srv/long; settle apply; "+hold("first")+"round; round", 0, "[run:held]")
+	p.expect(t, round+hold("second")+"round; round", 0, "file#/srv/second was undone", "[run:held:")
+	p.expect(t, round+`sed -i 's/heartbeat:/ignore: ["run:held"], &/' settle.yaml; `+"settle apply || true; "+hold("third")+"round; round", 0, "!POST")
+
 	t.Log("a unit for which systemctl enable makes no link is no fault")
 	p.declare(t, `file: [/etc/systemd/system/self.service: {content: "[Service]\nExecStart=/bin/true\n[Install]\nAlias=self.service\n"}]`,
 		"service: [self: {ensure: any, enable: true}]")

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/health"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -53,7 +54,7 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 		r.add(idManifest, h.Last.Ended(), "the last apply has not started: "+runinfo.DescribeRefusal(h.Error, h.Problem))
 	}
 	if h.State == health.HostHeld {
-		r.add(idHeld, now.Add(-model.AgeOfRun(h.Held.Run, now)), h.DescribeHold()+"; "+health.HoldAdvice)
+		r.addHolds(p.holds, h.Held.ListHolds(), now)
 		r.held = h.Held.Resources
 	}
 	if report := p.readReport(h.Last); report != nil {
@@ -69,6 +70,23 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 		r.add(idPaused, h.Pause.Since, h.Pause.Error())
 	}
 	return r
+}
+
+// addHolds adds a fault for each run with a hold. described has an entry for each of holds. The id of a fault
+// does not change when another hold ends, because a monitor reports each id once.
+func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time.Time) {
+	for n, hold := range holds {
+		if slices.ContainsFunc(holds[:n], func(earlier *undo.Hold) bool { return earlier.Run == hold.Run }) {
+			continue
+		}
+		id := idHeld
+		if hold.IsFurther {
+			id += ":" + hold.Run
+		}
+		ofRun := slices.DeleteFunc(slices.Clone(described), func(h model.SingleHold) bool { return h.Run != hold.Run })
+		status := health.Status{Held: model.JoinHolds(ofRun)}
+		r.add(id, now.Add(-model.AgeOfRun(hold.Run, now)), status.DescribeHold()+"; "+health.HoldAdvice)
+	}
 }
 
 // findLastChange returns the end of the last run that has changed something, or zero.

@@ -124,9 +124,11 @@ func (p paused) writeTo(s *state) {
 // held is a hold of file#app, from a run that began an hour ago.
 type held undo.Hold
 
+var heldRun = noon.Add(-time.Hour).Format("20060102T150405Z") + "-undone"
+
 func (h held) writeTo(s *state) {
 	hold := undo.Hold(h)
-	hold.Run = noon.Add(-time.Hour).Format("20060102T150405Z") + "-undone"
+	hold.Run = heldRun
 	hold.Changes = map[string]string{"file#app": "sum"}
 	s.save(func(j *journal.Journal) error { return j.SaveHold(undo.Holds{&hold}.Encode()) })
 }

@@ -29,6 +29,7 @@ type past struct {
 	snap    *journal.Snapshot
 	runs    []model.RunRecord  // oldest first
 	refused []model.RefusedRun // oldest first
+	holds   undo.Holds
 }
 
 // ReadStatus returns the status of this machine for one manifest, without the name of the host.
@@ -66,7 +67,8 @@ func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 	p := &past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
 	p.addLastApply(&h)
 	p.addLaterRun(&h)
-	addHolds(&h, undo.DecodeHolds(store.ReadHold()))
+	p.holds = undo.DecodeHolds(store.ReadHold())
+	addHolds(&h, p.holds)
 	return h, p
 }
 

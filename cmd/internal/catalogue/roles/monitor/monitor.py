@@ -138,6 +138,8 @@ class Monitor:
 
     def is_ignored(self, fault: str) -> bool:
         patterns = [str(pattern).replace("[", "[[]") for pattern in self.settings["ignore"]]
+        if fault.startswith("run:held:") and self.is_ignored("run:held"):
+            return True
         return any(fnmatch.fnmatchcase(fault, pattern) for pattern in patterns)
 
     def send(self, title: str, lines: list[str], kind: str, last_line: str = "") -> bool:

@@ -39,7 +39,7 @@ vars:
   ignore:
     type: list
     default: []
-    description: the ids of faults to leave out, as settle check prints them. "*" stands for any text
+    description: the ids of faults to leave out, as settle check prints them. "*" stands for any text, and run:held for each hold
   program:
     type: string
     pattern: '^/.+$'

@@ -1,0 +1,39 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"strings"
+	"testing"
+)
+
+// changeHash stands in for a release whose library types differ, which changes the hash of a manifest that uses one.
+const changeHash = `sed -i 's/"hash":"/&0/g' `
+
+func TestALockOutStaysHeldWhenTheLibraryChanges(t *testing.T) {
+	eachReleaseWithAccess(t, func(s site) {
+		const apply = "settle apply access/settle.yaml --var key=none"
+		out := s.run(1, changeHash+"state/access/hold && "+apply)
+		if !strings.Contains(out, "held: file#keys") || !strings.Contains(out, "if you have corrected the cause, apply --again") {
+			s.Errorf("the lock-out is not held, or the note is missing:\n%s", out)
+		}
+		if out := s.run(1, apply); strings.Contains(out, "cannot tell whether the manifest") {
+			s.Errorf("the hold has not got its digests:\n%s", out)
+		}
+		out = s.run(0, "echo '# edited' >>access/settle.yaml && settle plan access/settle.yaml --var key=none")
+		if !strings.Contains(out, "ends, because the manifest was edited") {
+			s.Errorf("a later edit does not end the hold:\n%s", out)
+		}
+	})
+}
+
+func TestTwoHoldsStayWhenTheLibraryChanges(t *testing.T) {
+	eachReleaseWithAlerts(t, func(s site) {
+		s.run(1, changeHash+"state/two-holds/hold && settle apply two-holds/settle.yaml --var web=bad --var mail=bad")
+		s.wantOutput("cd two-holds; cat web.conf mail.conf", "good\ngood\n")
+		const listFaults = "settle check two-holds/settle.yaml | grep -o 'run:held:*'"
+		s.wantOutput(listFaults, "run:held\nrun:held:\n")
+		s.run(1, "settle apply two-holds/settle.yaml --var mail=bad")
+		s.wantOutput(listFaults, "run:held:\n")
+	})
+}
