@@ -73,10 +73,15 @@ commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored i
 	if after := w.Shell(t, show); after != before {
 		t.Errorf("after the failures:\n%s\nbefore:\n%s", after, before)
 	}
-	// The hold outlasts an apply that finds the program stopped, and git away.
-	w.expect(t, `systemctl stop app-wiki; mv /srv/git/wiki /srv/git/gone
+	// During the hold, a stopped program is started, unless it awaits the migration of a restored database.
+	w.expect(t, `systemctl stop app-wiki; mkdir -p /var/lib/settle-restore; touch /var/lib/settle-restore/loaded
+settle apply || rm /var/lib/settle-restore/loaded; systemctl is-active app-wiki`, 3, "is not started during the hold", "restored database")
+	w.expect(t, "settle plan || systemctl is-active app-wiki", 3, "service#app-wiki is down; an apply")
+	// The hold outlasts an edit elsewhere while git is away.
+	w.expect(t, `mv /srv/git/wiki /srv/git/gone; echo '# edited' >>settle.yaml
 settle apply || mv /srv/git/gone /srv/git/wiki
-systemctl start app-wiki; settle apply || wc -l </var/lib/app-wiki/runs`, 0, "!migrate has failed", "\n2\n")
+systemctl is-active app-wiki; cat /opt/settle-app/wiki/version/environment`, 0, "was started with the version that the host has", "\nactive\n", `TEXT="first"`)
+	w.expect(t, "settle apply || wc -l </var/lib/app-wiki/runs", 0, "!migrate has failed", "!was started", "\n2\n")
 	w.expect(t, commit+"commit ': 2' true; settle plan --out plan.json; commit ': 3' true; settle apply --plan plan.json", 69)
 
 	// A push during the build is work for the next apply.

@@ -21,7 +21,7 @@ from account import is_of_user
 from common import BASE, DATA, IS_UNDOING, Failure, read_property
 from deploy import prepare, remove_versions, switch
 from remote import NoAnswer
-from version import Settings, Version, choose, read_running
+from version import RESTORED, Settings, Version, choose, read_running
 
 UNIT = f"app-{read_property('name')}.service"
 ONLY_START = "only start: "  # get chooses this, with git's message, in place of a commit
@@ -57,6 +57,8 @@ def list_former(running: Version) -> list[str]:
 
 
 def compare(running: Version | None) -> dict[str, object]:
+    if "SETTLE_HELD" in os.environ:
+        return describe_held(running)
     if not shutil.which("git"):
         return {"@refuse": "git is not installed", "@waits": "program git"}
     try:
@@ -78,6 +80,18 @@ def compare(running: Version | None) -> dict[str, object]:
     return answer
 
 
+def describe_held(running: Version | None) -> dict[str, object]:
+    """Returns the answer of get when settle is about to start the running version during a hold."""
+    if running and awaits_migration(running):
+        return {"@drift": "with a migration", "@stays": "the migration of a restored database"}
+    return {}
+
+
+def awaits_migration(running: Version) -> bool:
+    """Reports whether a database was restored after the migration of the running version."""
+    return RESTORED.exists() and running.needs_migration()
+
+
 def list_notes(running: Version | None, wanted: Version) -> list[str]:
     notes = []
     if may_keep_former_values(running, wanted):
@@ -93,7 +107,7 @@ def describe_failure(running: Version | None, failure: Failure) -> dict[str, obj
     # settle skips the service after a failure of this resource, so set has to start it.
     if isinstance(failure, NoAnswer) and running and can_start(running):
         drift = f"start commit {running.commit[:7]}, and then fail: {failure}"
-        # With @unknown, a plan does not take this start for a correction, which would end a hold.
+        # With @unknown, a plan does not take this start for a different change, which would end a hold.
         return {"@drift": drift, "@unknown": drift, "@chosen": ONLY_START + str(failure)}
     sources = (read_property("url").removeprefix("file://"), read_property("key_file"))
     paths = ["path " + source for source in sources if source.startswith("/")]

@@ -6,7 +6,7 @@ description: |
   running one. The last five builds are kept, with the running one. Pruning removes only the link.
 
   While the git server does not answer, the resource fails. If app-NAME.service is down, it is first started with the
-  version that the host has, unless the resource is held.
+  version that the host has.
 example: |
   - app_version:
       - shop: {url: "https://git.example.org/shop.git", ref: v1, user: shop, command: python3 shop.py}
