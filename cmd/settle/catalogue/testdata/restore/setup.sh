@@ -24,6 +24,8 @@ runuser -u postgres -- psql -v ON_ERROR_STOP=1 <<'END'
 CREATE ROLE shop;
 CREATE DATABASE "my-shop" OWNER shop TEMPLATE template0 ENCODING LATIN1 LOCALE 'C';
 ALTER DATABASE "my-shop" SET work_mem = '7MB';
+COMMENT ON DATABASE "my-shop" IS 'ana''s
+\DATABASE "my-shop" here';
 REVOKE CONNECT ON DATABASE "my-shop" FROM PUBLIC;
 \connect my-shop
 CREATE TABLE notes AS SELECT 'first' AS body;

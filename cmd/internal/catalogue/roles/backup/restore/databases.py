@@ -54,8 +54,13 @@ class Postgres(Files):
         entries = run("pg_restore", "--create", "--list", str(dump)).splitlines()
         own = [entry for entry in entries if re.match(r"\d+; \d+ \d+ (\w+ - )?DATABASE ", entry)]
         sql = run("pg_restore", "--create", "--use-list=/dev/stdin", "--file=-", str(dump), text="\n".join(own))
-        sql = re.sub(r"(?m)^\\.*", "", sql)  # such as \connect
-        return re.sub(rf'\bDATABASE ("?){re.escape(swap.live)}\1(?=[ ;])', f'DATABASE "{swap.incoming}"', sql)
+        name = rf'\bDATABASE (?P<quote>"?){re.escape(swap.live)}(?P=quote)(?=[ ;])'
+
+        def rewrite(match: re.Match[str]) -> str:
+            return f'DATABASE "{swap.incoming}"' if match["name"] else match["kept"] or ""
+
+        # Comments and quoted text are kept. The commands of psql, such as \connect, are removed.
+        return re.sub(rf"""(?m)(?P<name>{name})|(?P<kept>--.*|'[^']*'|"[^"]*")|^\\.*""", rewrite, sql)
 
 
 class MariaDB(Files):
