@@ -67,7 +67,7 @@ vars:
     description: |
       like build, for a database. It gets environment, and runs once for each new commit and after you edit it
 
-      It also runs again after the role backup has restored a database on this host.
+      It also runs again after the role backup has restored a database on this host. Until then, "settle check" finds a fault.
       The former version runs meanwhile, and after an undo, so it has to work with the new schema.
       Write into the code only in build.
       A failed migration is held: no later apply repeats it until you correct the commit or the application.
@@ -211,6 +211,20 @@ alerts:
     when: var.command != nil
     command: [/usr/local/lib/settle-check-program, crashes, "app-${var.name}.service"]
     for: 35m
+  # A reboot can start the program before the apply that migrates, and PHP runs without a start.
+  # The role backup touches the file loaded, and app_version touches a stamp after each migration.
+  migrated:
+    when: var.migrate != nil
+    command:
+      - bash
+      - -c
+      - |
+        for stamp in /opt/settle-app/${var.name}/migrated/*; do
+          [[ -e $stamp && /var/lib/settle-restore/loaded -nt $stamp ]] || exit 0
+        done
+        echo "${var.name} has not been migrated since a database was restored; run settle apply"
+        exit 1
+    cwd: /
 resources:
   - package:
       - defaults: {when: var.code != nil, recommends: false, keep: true, before: "app_version#${var.name}"}
