@@ -45,6 +45,10 @@ func (v victim) runSteps(t *testing.T) {
 		{"a wrong snapshot", v.goBack},
 		{"kills, a reboot and a pull", v.kill},
 		{"corrupt databases", v.corrupt},
+		{"open files", v.nameProcesses},
+		{"unknown owners", v.giveToRoot},
+		{"a renamed path", v.renamePath},
+		{"migrations and holds", v.migrateAgain},
 	} {
 		if !t.Run(step.name, step.run) {
 			return
@@ -137,13 +141,17 @@ func (v victim) goBack(t *testing.T) {
 	out := v.expect(t, `usermod -l other ana; usermod -l ana ben; usermod -l ben other; chmod 700 /srv/site/volume
 echo second | tee /srv/site/docs/app.log /srv/site/cache/page /srv/site/docs/later /etc/motd
 mkdir /srv/site/other; echo '{"repository": "/srv/site/other"}' >/etc/default/restore-other.json
-`+v.restore("--yes; test -d /srv/site/other"), 0, "goes on after Ctrl-C", "rm -r --one-file-system", "If a release is held")
+`+v.restore("--yes; test -d /srv/site/other"), 0, "goes on after Ctrl-C", "rm -r --one-file-system", "A restore ends no hold")
 	v.expectData(t, "first")
 	v.expect(t, "cd /srv/site; stat -c '%n %U:%G %a' volume volume/twin app.db; cat docs/app.log cache/page /etc/motd; ls docs; systemctl is-active reader", 0,
 		"volume ana:ben 755\nvolume/twin ana:ben 2750\napp.db ana:root 644\nsecond\nsecond\nsecond\n", "!later")
-	v.expect(t, `cd /; runuser -u postgres -- psql -At my-shop -c 'SHOW work_mem' -c '\l my-shop'`, 0, "7MB", "my-shop|shop|LATIN1", "=T/shop")
+	v.expect(t, `cd /; runuser -u postgres -- psql -At my-shop -c 'SHOW work_mem' -c '\l+ my-shop'`, 0,
+		"7MB", "my-shop|shop|LATIN1", "=T/shop", "ana's\n\\DATABASE \"my-shop\" here")
 
 	back := "/usr/local/sbin/" + regexp.MustCompile(`restore-main --back .*`).FindString(out)
+	id := findRestore(out)
+	v.expect(t, "/usr/local/sbin/restore-main", 0, "saved: /srv/site/volume/.settle-restore-"+id, "saved: the mysql database blog_old_"+id, "dropdb my-shop_old_"+id, "--back "+id)
+	v.expect(t, "systemctl stop mariadb; /usr/local/sbin/restore-main; systemctl start mariadb", 0, "blog_old_"+id+", whose server does not answer")
 	v.expect(t, "mount -t tmpfs none /srv/site/pages; "+back+" || umount /srv/site/pages", 0, "/srv/site/pages is a mount point")
 	v.expect(t, "mkdir /srv/site/pages/other; sed -i s,site,site/pages, /etc/default/restore-other.json; "+back, 1, "/srv/site/pages/other is a mount point or a repository")
 	v.expect(t, "rm /etc/default/restore-other.json; mv /var/linked /var/away; ln -s git /var/linked\n"+
@@ -179,6 +187,7 @@ func (v victim) kill(t *testing.T) {
 	}
 	v.expect(t, "/usr/local/sbin/job-backup-main", 1, "a restore has not ended")
 	v.expect(t, "settle check", 1, "app-idle")
+	v.expect(t, "/usr/local/sbin/restore-main", 0, "A restore has not ended", "Earlier restores", "!rm -r")
 	v.expect(t, v.restore("blog --yes"), 1, "another restore has not ended")
 	v.expect(t, v.restore("--yes"), 0, "settle apply")
 	v.expectData(t, "first")

@@ -77,6 +77,14 @@ func TestARestoreOfAReleaseIsTakenBack(t *testing.T) {
 		m.Shell(s, `cd /share/backed-up; bash data.sh start; bash data.sh load "$PWD"; /share/settle type add backup; /share/settle apply`)
 		wantData("755\napp.db\ndeleted\nupload\n" + strings.Repeat("first\n", 5))
 
+		// The recording has no repository, so the list of snapshots fails.
+		list, _ := m.Run(s, "/usr/local/sbin/restore-main")
+		for _, want := range []string{"saved: /.settle-restore-", "saved: the postgres database shop_old_", "saved: the mysql database blog_old_", "--back "} {
+			if !strings.Contains(list, want+id) {
+				s.Errorf("the list of restores lacks %q:\n%s", want+id, list)
+			}
+		}
+
 		m.Shell(s, "/usr/local/sbin/restore-main --back "+id+" --yes")
 		wantData("750\nadded\napp.db\nupload\n" + strings.Repeat("second\n", 5))
 	})

@@ -7,22 +7,33 @@ description: |
   "settle help backups" is the guide.
 
   A backup fails if a dump fails or is empty, if a path has lost all its files, or if restic cannot read a sample of the
-  repository back. Only a complete backup removes old snapshots.
+  repository back. Only a complete backup removes old snapshots, and only those with its instance name, host name and
+  machine id. A path that was always empty is no failure, nor is a file that is deleted during the backup.
+  If another server has locked the repository, a backup waits for up to three hours.
   The dumps need room under /var/lib/backup-NAME while it runs, uncompressed.
 
-  restore-NAME lists the snapshots. "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts
-  with --yes. It needs room for the restored data beside the present data, which it keeps: files in .settle-restore-TIME
-  at the top of their file system, and a database as DATABASE_old_TIME. Owners go by name, but ACLs keep their numbers.
+  restore-NAME lists the snapshots, and the earlier restores with the data that they have saved.
+  "restore-NAME ID [PATH|DATABASE...]" shows what it would replace and stop, and acts with --yes.
+  It needs room for the restored data beside the present data, which it keeps: files in .settle-restore-TIME
+  at the top of their file system, and a database as DATABASE_old_TIME.
+  Each path goes back to the place that it had in the snapshot. The restore names a declared path that the snapshot lacks.
   What exclude covers, mount points, repositories and the files of a database server stay where they are. Of /etc, /home
   and /root, it restores only the parts that the command names. It loads neither dumps nor the accounts of a database server.
   If a database server has its files outside /var/lib/postgresql and /var/lib/mysql, list them under exclude.
   One thing is not kept: a damaged table of MariaDB that lies in ibdata1, and has no file of its own, is dropped.
 
-  A restore stops the units app-* and job-*, which "settle apply" starts again, unless their release is held.
-  Until it has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps them from starting,
+  Owners go by name, but ACLs keep their numbers. root replaces a user or group that this machine lacks, and the file
+  loses its setuid and setgid bits. The restore refuses if such an owner has an entry of paths or sqlite itself.
+
+  A restore stops the units app-* and job-*, which "settle apply" starts again. It ends no hold: if a release is held,
+  set its ref back, or run "settle apply --again" if the data was at fault.
+  Any other process keeps using the former files that it has open. The restore names each such process, and prints
+  no command that deletes these files while one exists. It reloads no program after it has replaced files below /etc.
+  Until a restore has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps them from starting,
   and "settle check" finds them down. Ctrl-C does not end it, and its output is in /run/settle-restore.log.
   After a kill, the same command finishes the work.
   A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
+  Until then, "settle check" reports each application that has migrate.
 
   Pruning and undo leave the repository alone. The role runs on Debian 12 and 13, and does not support the RHEL family.
 example: |
@@ -128,7 +139,9 @@ vars:
   for: {default: 0s, description: "as for job: how long the backup may fail or be overdue before that is a fault"}
   keep_daily:
     default: 7
-    description: the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too
+    description: >-
+      the number of days whose last snapshot is kept. All snapshots of the last 24 hours are kept too.
+      After that, a backup by hand displaces the earlier snapshot of its day
   keep_weekly: {default: 4, description: the number of weeks whose last snapshot is kept}
   keep_monthly: {default: 12, description: the number of months whose last snapshot is kept}
   append_only:
@@ -219,7 +232,10 @@ resources:
       - /usr/local/lib/settle-restore/databases.py: {source: restore/databases.py}
       - /usr/local/lib/settle-restore/files.py: {source: restore/files.py}
       - /usr/local/lib/settle-restore/main.py: {source: restore/main.py}
+      - /usr/local/lib/settle-restore/owners.py: {source: restore/owners.py}
       - /usr/local/lib/settle-restore/plan.py: {source: restore/plan.py}
+      - /usr/local/lib/settle-restore/processes.py: {source: restore/processes.py}
+      - /usr/local/lib/settle-restore/report.py: {source: restore/report.py}
       - /usr/local/lib/settle-restore/snapshot.py: {source: restore/snapshot.py}
       - /usr/local/lib/settle-restore/steps.py: {source: restore/steps.py}
       - /usr/local/lib/settle-restore/units.py: {source: restore/units.py}

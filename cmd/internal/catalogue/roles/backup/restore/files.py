@@ -43,8 +43,15 @@ def is_directory(path: str) -> bool:
 def walk(path: str) -> Iterator[str]:
     yield path
     if is_directory(path):
-        for name in os.listdir(path):
+        for name in list_names(path):
             yield from walk(f"{path}/{name}")
+
+
+def list_names(directory: str) -> list[str]:
+    try:
+        return os.listdir(directory)
+    except FileNotFoundError:  # a running program has removed it
+        return []
 
 
 def locate_aside(live: str, run_id: str) -> str:
@@ -66,17 +73,7 @@ def unpack(plan: Plan, target: Target, run_id: str) -> None:
             if status.st_ino in seen:
                 continue
             seen.add(status.st_ino)
-        set_owner(path, status, plan)
-
-
-def set_owner(path: str, status: os.stat_result, plan: Plan) -> None:
-    uid = plan.uids.get(status.st_uid, status.st_uid)
-    gid = plan.gids.get(status.st_gid, status.st_gid)
-    if (uid, gid) == (status.st_uid, status.st_gid):
-        return
-    os.lchown(path, uid, gid)
-    if not stat.S_ISLNK(status.st_mode):
-        os.chmod(path, stat.S_IMODE(status.st_mode))  # chown clears setuid and setgid
+        plan.owners.apply(path, status)
 
 
 class Exchange:
@@ -119,7 +116,7 @@ class Exchange:
 
     def enter(self, directory: str) -> None:
         incoming = self.locate_incoming(directory)
-        names = set(os.listdir(directory))
+        names = set(list_names(directory))
         if is_directory(incoming):
             names.update(os.listdir(incoming))
             self.accesses.append(Access(directory, read_access(directory), read_access(incoming)))

@@ -1,4 +1,4 @@
-"""restore-NAME: lists the snapshots, shows what one would replace, and restores it.
+"""restore-NAME: lists the snapshots and the earlier restores, shows what a snapshot would replace, and restores it.
 
 A restore deletes nothing, and guesses nothing. It writes:
 
@@ -18,9 +18,10 @@ import sys
 import time
 from pathlib import Path
 
+import report
 import steps
 import units
-from common import STATE, Failure, Settings, format_size, run
+from common import STATE, Failure, Settings, run
 from files import refuse_obstacles
 from plan import Plan, check_room, make_plan
 from snapshot import find_snapshot, list_snapshots
@@ -32,7 +33,7 @@ LOG = Path("/run/settle-restore.log")
 def parse_arguments(name: str) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog=f"restore-{name}", description="See: settle help backups", allow_abbrev=False)
     choice = parser.add_mutually_exclusive_group()
-    choice.add_argument("id", nargs="?", metavar="ID", help="the snapshot; without it, the snapshots are listed")
+    choice.add_argument("id", nargs="?", metavar="ID", help="the snapshot; without it, the snapshots and the earlier restores are listed")
     choice.add_argument("--back", metavar="RESTORE", help="bring back the data that a restore has put aside")
     parser.add_argument("names", nargs="*", default=[], metavar="PATH|DATABASE", help="restore only these")
     parser.add_argument("--yes", action="store_true", help="act; without it, nothing is changed")
@@ -67,21 +68,9 @@ def plan_restore(settings: Settings, arguments: argparse.Namespace) -> Plan:
 
 def preview(settings: Settings, arguments: argparse.Namespace) -> None:
     if arguments.back:
-        for swap in steps.read_former(arguments.back).swaps:
-            if swap.was_present:
-                print(f"would replace: {swap.live}")
-            elif steps.STORES[swap.kind].exists(swap.live):
-                print(f"would put aside: {swap.live}")
+        report.print_way_back(steps.read_former(arguments.back), settings)
     else:
-        plan = plan_restore(settings, arguments)
-        for target in plan.targets:
-            what = target.live if target.kind == "file" else f"the {target.kind} database {target.live}"
-            print(f"would replace: {what} ({format_size(target.size)})")
-        for line in plan.left:
-            print(f"would leave: {line}")
-    print("would stop: " + (" ".join(units.list_running(settings.stop)) or "no unit"))
-    for unit in units.list_unknown(settings.stop):
-        print(f"warning: stop lists {unit}, but this machine has no such unit")
+        report.print_plan(plan_restore(settings, arguments), settings)
     print(f"Nothing was changed. To put the present data aside and restore, run: {format_command(settings, arguments)}")
 
 
@@ -103,7 +92,7 @@ def start_unit(settings: Settings) -> int:
 
 def begin(settings: Settings, arguments: argparse.Namespace) -> steps.Record:
     """Does all that comes before the first rename."""
-    record = steps.Record(time.strftime("%Y%m%d_%H%M%S", time.gmtime()), format_command(settings, arguments))
+    record = steps.Record(time.strftime(steps.ID_FORMAT, time.gmtime()), format_command(settings, arguments))
     try:
         if arguments.back:
             steps.prepare_way_back(record, settings, steps.read_former(arguments.back))
@@ -134,6 +123,7 @@ def restore(settings: Settings, arguments: argparse.Namespace) -> None:
     else:
         raise Failure(f"another restore has not ended; finish it first: {record.command}")
     steps.finish(record, settings)
+    report.print_result(record, settings)
 
 
 def main() -> int:
@@ -153,8 +143,11 @@ def main() -> int:
         print(f"A restore has not ended. To finish it, run: {unfinished.command}")
     if arguments.id or arguments.back:
         preview(settings, arguments)
-    else:
+        return 0
+    try:
         print_snapshots(settings)
+    finally:  # the saved data does not depend on the repository
+        report.print_restores(settings)
     return 0
 
 

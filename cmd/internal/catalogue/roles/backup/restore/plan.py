@@ -1,16 +1,14 @@
 """Works out what a snapshot would replace, and whether it can. It changes nothing."""
 from __future__ import annotations
 
-import grp
 import os
-import pwd
 import shutil
 from collections import Counter
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from common import STATE, Failure, Settings, format_size, is_within
+from owners import Owners, list_unknown
 from snapshot import Node, Snapshot, escape
 from volumes import find_volume, list_mounts, list_repositories
 
@@ -39,8 +37,10 @@ class Plan:
     snapshot: Snapshot
     targets: list[Target] = field(default_factory=list)
     left: list[str] = field(default_factory=list)
-    uids: dict[int, int] = field(default_factory=dict)  # from those of the snapshot to those of this machine
-    gids: dict[int, int] = field(default_factory=dict)
+    missing: list[str] = field(default_factory=list)  # the declared paths and databases that the snapshot lacks
+    undeclared: list[str] = field(default_factory=list)  # the paths and dumps of the snapshot that the manifest lacks
+    owners: Owners = field(default_factory=Owners)
+    orphans: dict[str, list[str]] = field(default_factory=dict)  # the files that go to root, each with its unknown owners
 
 
 def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
@@ -48,8 +48,13 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
     dumps = snapshot.find_dumps()
     names = [os.path.normpath(name) for name in names]
     asked = [*snapshot.paths, *settings.paths, *names, *list_mounts(), *list_mounts("--fstab")]
-    types = read_types(snapshot, {*asked, *map(os.path.realpath, asked)})
+    nodes = read_nodes(snapshot, {*asked, *map(os.path.realpath, asked)})
+    types = {path: node["type"] for path, node in nodes.items()}
     databases = list_databases(settings, dumps)
+    declared = {source: path for path in settings.paths for source in (path, os.path.realpath(path))}
+    declared.update({database.source: database.live for database in databases})
+    saved = [*snapshot.paths, *[path for path in types if is_within(path, dumps)]]
+    plan.undeclared = [path for path in saved if path not in (*declared, dumps, f"{dumps}/postgres-globals.sql")]
     if names:
         for name in names:
             choose_named(plan, name, databases, types)
@@ -60,14 +65,15 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
     if not plan.targets:
         raise Failure("\n  ".join(["there is nothing to restore, because these are left:", *plan.left]))
     refuse_missing_parents(plan)
-    map_owners(plan, measure(plan))
+    inspect_files(plan)
+    refuse_unknown_owners(plan, {path: nodes[source] for source, path in declared.items() if source in nodes})
     return plan
 
 
-def read_types(snapshot: Snapshot, paths: set[str]) -> dict[str, str]:
-    """Returns the type of each dump, and of those paths that the snapshot has."""
+def read_nodes(snapshot: Snapshot, paths: set[str]) -> dict[str, Node]:
+    """Returns each dump, and those of the paths that the snapshot has."""
     dumps = snapshot.find_dumps()
-    return {node["path"]: node["type"] for node in snapshot.list_nodes(["*"]) if node["path"] in paths or is_within(node["path"], dumps)}
+    return {node["path"]: node for node in snapshot.list_nodes(["*"]) if node["path"] in paths or is_within(node["path"], dumps)}
 
 
 def list_databases(settings: Settings, dumps: str) -> list[Target]:
@@ -127,7 +133,8 @@ def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: d
             plan.targets.append(Target("file", path, live))
     for path in settings.paths:
         if path not in types and os.path.realpath(path) not in types:
-            plan.left.append(f"{path}: the snapshot lacks it")
+            plan.missing.append(path)
+            plan.left.append(f"{path}: the snapshot lacks it{suggest_paths(plan)}")
     for database in databases:
         choose_database(plan, database, types)
     loaded = [dumps] + [database.source for database in databases]
@@ -137,9 +144,27 @@ def choose_all(plan: Plan, settings: Settings, databases: list[Target], types: d
             plan.left.append(f"{what}: restic-{settings.name} dump {plan.snapshot.id[:8]} {path}")
 
 
+def suggest_paths(plan: Plan) -> str:
+    """Returns the end of a message on a path that the snapshot lacks. The path may have had another name then."""
+    dumps = plan.snapshot.find_dumps()
+    others = [other for other in plan.undeclared if not is_within(other, dumps)]
+    if not others:
+        return ""
+    return f"; if it was {' or '.join(others)} then, copy the restored files from there, and give them to the present owner"
+
+
+def suggest_dumps(plan: Plan, database: Target) -> str:
+    """As suggest_paths, for a database."""
+    others = [other for other in plan.undeclared if other.startswith(f"{plan.snapshot.find_dumps()}/{database.kind}-")]
+    if not others:
+        return ""
+    return f"; if it was saved as {' or '.join(others)} then, load that dump yourself"
+
+
 def choose_database(plan: Plan, database: Target, types: dict[str, str]) -> None:
     if database.source not in types:
-        plan.left.append(f"the database {database.live}: the snapshot lacks it")
+        plan.missing.append(f"the database {database.live}")
+        plan.left.append(f"the database {database.live}: the snapshot lacks it{suggest_dumps(plan, database)}")
     elif database.kind == "mysql" and database.live in MARIADB_SYSTEM:
         plan.left.append(f"the database {database.live}: MariaDB runs on it; its dump is {database.source}")
     else:
@@ -159,10 +184,11 @@ def choose_named(plan: Plan, name: str, databases: list[Target], types: dict[str
     if any(database.live == live and database.source in types for database in covered):
         return
     if any(database.live == live for database in covered):  # a plain copy of SQLite would meet the present journal
-        raise Failure(f"the snapshot {plan.snapshot.id[:8]} has no dump of the database {name}")
+        raise Failure(f"the snapshot {plan.snapshot.id[:8]} has no dump of the database {name}{suggest_dumps(plan, covered[0])}")
     source = live if live in types else name
     if source not in types or not is_saved(plan, source):
-        raise Failure(f"{name} is neither a saved path nor a saved database of the snapshot {plan.snapshot.id[:8]}")
+        paths = ", ".join(path for path in plan.snapshot.paths if path != plan.snapshot.find_dumps()) or "no path"
+        raise Failure(f"{name} is neither a saved path nor a saved database of the snapshot {plan.snapshot.id[:8]}, which has {paths}")
     if types[source] == "symlink":  # it replaces the link, and not what the link leads to
         live = os.path.join(os.path.realpath(os.path.dirname(source)), os.path.basename(source))
     plan.targets.append(Target("file", source, live))
@@ -208,36 +234,25 @@ def refuse_missing_parents(plan: Plan) -> None:
             raise Failure(f"{path} needs the directory {missing[-1]}, which is missing; {advice}")
 
 
-def measure(plan: Plan) -> list[Node]:
-    """Sets the size of each target, and returns a file for each pair of owner and group."""
+def inspect_files(plan: Plan) -> None:
+    """Sets the size of each target, and maps the owners of its files."""
     innermost_first = sorted(plan.targets, key=lambda target: -len(target.source))
-    samples: dict[tuple[int, int], Node] = {}
     for node in plan.snapshot.list_nodes([escape(target.source) for target in plan.targets]):
         target = next(target for target in innermost_first if is_within(node["path"], target.source))
         target.size += (node.get("size", 0) // BLOCK + 1) * BLOCK
-        samples[node["uid"], node["gid"]] = node
-    return list(samples.values())
+        plan.owners.add(node)
+        unknown = list_unknown(node)
+        if unknown:
+            plan.orphans[target.live + node["path"].removeprefix(target.source)] = unknown
 
 
-def map_owners(plan: Plan, nodes: list[Node]) -> None:
-    missing: set[str] = set()
-    plan.uids = map_ids(nodes, "uid", "user", lambda name: pwd.getpwnam(name).pw_uid, missing)
-    plan.gids = map_ids(nodes, "gid", "group", lambda name: grp.getgrnam(name).gr_gid, missing)
-    if missing:
-        raise Failure(f"this machine lacks owners of the snapshot's files: {', '.join(sorted(missing))}; "
+def refuse_unknown_owners(plan: Plan, declared: dict[str, Node]) -> None:
+    """The owner of a declared path is probably the account of an application, which could not use the files of root."""
+    unknown = {owner for owners in plan.orphans.values() for owner in owners}
+    needed = [f"{owner} (of {path})" for path, node in declared.items() for owner in list_unknown(node) if owner in unknown]
+    if needed:
+        raise Failure(f"this machine lacks owners of the snapshot's files: {', '.join(needed)}; "
                       "apply the manifest, or create them with useradd and groupadd")
-
-
-def map_ids(nodes: list[Node], number: str, name: str, look_up: Callable[[str], int], missing: set[str]) -> dict[int, int]:
-    """An owner that had no name, as in a container's volume, keeps its number."""
-    ids = {}
-    for node in nodes:
-        if node.get(name):
-            try:
-                ids[node[number]] = look_up(node[name])
-            except KeyError:
-                missing.add(f"the {name} {node[name]}")
-    return ids
 
 
 def check_room(plan: Plan) -> None:

@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
 import shutil
 import time
 from dataclasses import asdict, dataclass, field
@@ -17,6 +16,7 @@ from plan import Plan
 from volumes import locate_work
 
 CURRENT = STATE / "current.json"
+ID_FORMAT = "%Y%m%d_%H%M%S"  # the id of a restore is the time of its start, in UTC
 STAMP = STATE / "loaded"  # the role app migrates again if its own stamp is older
 SERVERS: dict[str, Postgres | MariaDB] = {"postgres": Postgres(), "mysql": MariaDB()}
 STORES: dict[str, Files] = {"file": Files(), "sqlite": SQLite(), **SERVERS}
@@ -33,6 +33,9 @@ class Record:
     left: list[str] = field(default_factory=list)
     swaps: list[Swap] = field(default_factory=list)
     accesses: list[Access] = field(default_factory=list)
+    # These are as in Plan. A record of settle 0.7 lacks them.
+    missing: list[str] = field(default_factory=list)
+    orphans: dict[str, list[str]] = field(default_factory=dict)
 
     def save(self) -> None:
         write_durably(CURRENT, json.dumps(asdict(self)))
@@ -54,10 +57,17 @@ class Record:
         directory.mkdir(0o700)
 
 
+def locate_record(run_id: str) -> Path:
+    """Returns the record of a restore that has ended."""
+    return STATE / f"{run_id}.json"
+
+
 def read_record(path: Path) -> Record | None:
-    if not path.exists():
-        return None
-    stored = json.loads(path.read_text())
+    return parse_record(path.read_text()) if path.exists() else None
+
+
+def parse_record(text: str) -> Record:
+    stored = json.loads(text)
     record = Record(**stored)
     record.swaps = [Swap(**swap) for swap in stored["swaps"]]
     record.accesses = [Access(**access) for access in stored["accesses"]]
@@ -66,6 +76,8 @@ def read_record(path: Path) -> Record | None:
 
 def prepare(record: Record, settings: Settings, plan: Plan) -> None:
     record.left = plan.left
+    record.missing = plan.missing
+    record.orphans = plan.orphans
     for target in plan.targets:
         print(f"unpacking {target.live}")
         if target.is_file():
@@ -106,14 +118,18 @@ def load(record: Record, settings: Settings, plan: Plan, source: str, swap: Swap
 
 def read_former(run_id: str) -> Record:
     """Returns a restore that can be taken back."""
-    former = read_record(STATE / f"{run_id}.json")
+    former = read_record(locate_record(run_id))
     if not former:
         raise Failure(f"there is no restore {run_id}; {STATE} has a file for each one that has ended")
-    for swap in former.swaps:
-        if swap.was_present and not STORES[swap.kind].exists(swap.aside):
-            raise Failure(f"{swap.aside} is gone, so the restore {run_id} cannot be taken back")
+    refuse_lost_data(former)
     refuse_obstacles(former.swaps)
     return former
+
+
+def refuse_lost_data(former: Record) -> None:
+    for swap in former.swaps:
+        if swap.was_present and not STORES[swap.kind].exists(swap.aside):
+            raise Failure(f"{swap.aside} is gone, so the restore {former.id} cannot be taken back")
 
 
 def prepare_way_back(record: Record, settings: Settings, former: Record) -> None:
@@ -175,20 +191,4 @@ def finish(record: Record, settings: Settings) -> None:
     units.release()
     # The manifest need not declare these units, and a migration may need them.
     units.start([unit for unit in record.stopped if unit in units.complete_names(settings.stop)])
-    CURRENT.rename(STATE / f"{record.id}.json")
-    report(record, settings)
-
-
-def report(record: Record, settings: Settings) -> None:
-    print("The data is in place.")
-    for line in record.left:
-        print(f"left: {line}")
-    print(f"To go back: restore-{settings.name} --back {record.id} --yes")
-    print("The former data is kept. Once you need nothing of it, free its room:")
-    if record.directories:
-        print("  " + shlex.join(["rm", "-r", "--one-file-system", *record.directories]))
-    for swap in record.swaps:
-        if swap.kind in SERVERS and swap.was_present:
-            print("  " + SERVERS[swap.kind].format_drop(swap.aside))
-    print("The applications and jobs are stopped. If a release is held, first set its ref back, or it stays down.")
-    print("To migrate and start them, run: settle apply")
+    CURRENT.rename(locate_record(record.id))
