@@ -32,6 +32,7 @@ func TestWebServer(t *testing.T) {
 		{"what a build sees", w.isolateBuild},
 		{"shared paths", w.sharePaths},
 		{"repositories", w.reachRepositories},
+		{"settings of PostgreSQL", w.tunePostgres},
 		{"patience", w.passPatience},
 		{"swapped ports", w.swapPorts},
 		{"DNS", w.awaitDNS},

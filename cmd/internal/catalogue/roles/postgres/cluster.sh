@@ -20,19 +20,54 @@ skip_wrapper() {
   done
 }
 
-# Reads queries that select a message for each fault, and fails with the first message.
-fail_on_row() {
+# Runs the queries of its input, which select a message for each fault, and sets message to the first one.
+# It returns 1 if the server is down.
+read_message() {
   if ! rows=$(psql -XAtq -v ON_ERROR_STOP=1 -v name="$name" "$name"); then
-    pg_isready -q || return 0 # the service is the fault then
+    pg_isready -q || return 1
     exit 1
   fi
-  if [ -n "$rows" ]; then
-    fail "${rows%%$'\n'*}"
+  message=${rows%%$'\n'*}
+}
+
+# Fails with the first message of the queries.
+fail_on_row() {
+  read_message || return 0 # the service is the fault then
+  if [ -n "$message" ]; then
+    fail "$message"
   fi
 }
 
+# Prints the errors with which the cluster on port 5432 would refuse to start. postgres -C only reads the settings.
+# The port of an invalid cluster is unknown, so its errors count unless a valid cluster has port 5432.
+print_start_errors() {
+  local errors=
+  for config in /etc/postgresql/*/*/postgresql.conf; do
+    IFS=/ read -r _ _ _ version _ <<<"$config"
+    server=/usr/lib/postgresql/$version/bin/postgres
+    [ -x "$server" ] || continue
+    if ! output=$("$server" -C port -D "${config%/*}" -c log_line_prefix= -c lc_messages=C 2>&1); then
+      errors+=$output$'\n'
+    elif [ "${output##*$'\n'}" = 5432 ]; then
+      return 0
+    fi
+  done
+  printf %s "$errors"
+}
+
+fail_on_invalid_setting() {
+  errors=$(print_start_errors | sed -E 's/^(.* )?(LOG|HINT|DETAIL|FATAL):  //')
+  [ -n "$errors" ] || return 0
+  # A syntax error names only the line.
+  if [[ $errors =~ ^syntax\ error\ in\ file\ \"([^\"]+)\"\ line\ ([0-9]+) ]]; then
+    setting=$(sed -nE "${BASH_REMATCH[2]}s/^\s*([[:alnum:]_.]+).*/\1/p" "${BASH_REMATCH[1]}")
+    errors=${setting:+$setting: }$errors
+  fi
+  fail "PostgreSQL would not start with its settings: ${errors//$'\n'/; }"
+}
+
 test_admits() {
-  fail_on_row <<'SQL'
+  read_message <<'SQL' || message=unapplied # an invalid setting may be why the server is down
 SELECT format('the password has expired; run ALTER ROLE %I VALID UNTIL ''infinity''', rolname)
 FROM pg_roles
 WHERE rolname = :'name' AND rolvaliduntil < now();
@@ -42,16 +77,36 @@ SELECT format('PostgreSQL ignores its new pg_hba.conf, and would not start with 
   line_number, error)
 FROM pg_hba_file_rules
 WHERE error IS NOT NULL AND type IS NULL;
+
+-- postgres -C loads no extensions, so only the running server can test their settings.
+SELECT format('the setting %s = %L is invalid; correct %s:%s', f.name, f.setting, f.sourcefile, f.sourceline)
+FROM pg_file_settings f JOIN pg_settings s ON lower(s.name) = lower(f.name)
+WHERE error IS NOT NULL AND f.name LIKE '%.%' AND context <> 'postmaster';
+
+-- This view has the same error for an invalid value as for a value that needs a restart.
+SELECT 'unapplied' FROM pg_file_settings WHERE error IS NOT NULL;
 SQL
+  if [ "$message" = unapplied ]; then
+    fail_on_invalid_setting
+  elif [ -n "$message" ]; then
+    fail "$message"
+  fi
 }
 
 test_settings() {
-  fail_on_row <<'SQL'
-SELECT format('PostgreSQL has not taken %s (%s); correct that, or restart PostgreSQL if the setting needs it',
-  coalesce(sourcefile || ':' || sourceline, 'the removal of a setting'), error)
-FROM pg_file_settings
+  read_message <<'SQL' || return 0
+SELECT CASE
+  WHEN f.sourcefile IS NULL THEN format('PostgreSQL has not taken the removal of a setting (%s); restart PostgreSQL', error)
+  ELSE format('PostgreSQL has not taken %s in %s:%s; %s', f.name, f.sourcefile, f.sourceline,
+    CASE context WHEN 'postmaster' THEN 'restart PostgreSQL' ELSE 'correct that line' END)
+  END
+FROM pg_file_settings f LEFT JOIN pg_settings s ON lower(s.name) = lower(f.name)
 WHERE error IS NOT NULL;
 SQL
+  # The check admits reports an invalid setting. A restart would then leave the server down.
+  if [[ -n $message && -z $(print_start_errors) ]]; then
+    fail "$message"
+  fi
 }
 
 # ALTER SYSTEM wins over the file of the role.

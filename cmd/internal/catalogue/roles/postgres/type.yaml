@@ -8,8 +8,9 @@ description: |
   The role makes no backup: list the database under postgres of the role backup.
 
   A run is undone if an application with code on the same host can no longer log in with url, as after a new password
-  beside a build that fails. "settle check" finds a fault when the server has not taken a setting, the account
-  cannot log in or use its tables, or an upgrade of Debian has changed the order of text.
+  beside a build that fails. It is also undone if it makes a setting of the server or a line of pg_hba.conf invalid.
+  "settle check" finds a fault when a setting waits for a restart, the account cannot log in or use its tables,
+  or an upgrade of Debian has changed the order of text.
 
   Pruning and undo keep the database and its account. "settle help databases" shows how to drop them, and how to add accounts.
   After you have pruned the last instance, run "systemctl restart postgresql". Until then, only ufw keeps other hosts out.
@@ -91,7 +92,8 @@ checks:
     environment: {PATH: *path}
     patience: 0
     covers: all
-  admits: {when: *here, command: [*script, admits, "${var.name}"], user: postgres, cwd: /, patience: 0}
+  # It also tests the server's settings, which any resource of the manifest may write.
+  admits: {when: *here, command: [*script, admits, "${var.name}"], user: postgres, cwd: /, patience: 0, covers: all}
   port: {when: *here, command: [*script, port, "${var.name}"], environment: *login, cwd: /}
 alerts:
   settings: {when: *here, command: [*script, settings, "${var.name}"], user: postgres, cwd: /, covers: []}
