@@ -75,7 +75,7 @@ commit true true; settle apply || rm /srv/git/wiki/large`, 0, "large is stored i
 	}
 	// During the hold, a stopped program is started, unless it awaits the migration of a restored database.
 	w.expect(t, `systemctl stop app-wiki; mkdir -p /var/lib/settle-restore; touch /var/lib/settle-restore/loaded
-settle apply || rm /var/lib/settle-restore/loaded; systemctl is-active app-wiki`, 3, "is not started during the hold", "restored database")
+settle apply || rm /var/lib/settle-restore/loaded; systemctl is-active app-wiki`, 3, "is not started during the hold", "restored database", "revert the held change")
 	w.expect(t, "settle plan || systemctl is-active app-wiki", 3, "service#app-wiki is down; an apply")
 	// The hold outlasts an edit elsewhere while git is away.
 	w.expect(t, `mv /srv/git/wiki /srv/git/gone; echo '# edited' >>settle.yaml

@@ -32,7 +32,7 @@ type use struct {
 	given    map[string]given
 	guard    *guard // nil without onlyif and unless
 
-	declared model.Digest // of the properties that each type has, if the manifest declares the instance
+	declared model.Digest // of the common properties, such as require; zero unless the manifest declares the instance
 
 	notices []model.Value // the names of handlers that its notify had
 }

@@ -49,6 +49,8 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	switch {
 	case !ask.NeedsReversal:
 		return nil
+	case ask.IsHeld && c.Action != model.NoAction: // nothing acts or is undone, so only @stays matters
+		return &model.Reversal{Remainder: r.join(have[saysStays])}
 	case !r.Undo:
 		return &model.Reversal{Lasting: "its type has no undo"}
 	case c.Action == model.NoAction:

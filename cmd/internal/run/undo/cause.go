@@ -3,6 +3,7 @@ package undo
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -30,6 +31,25 @@ func newCause(order *Order, whole *model.Manifest) *Cause {
 	}
 	return c
 }
+
+// dropMissingChecks returns a copy of the cause without the checks that a manifest lacks, as after an update of a role.
+func (c *Cause) dropMissingChecks(whole *model.Manifest) *Cause {
+	kept := *c
+	kept.Checks = maps.Clone(c.Checks)
+	maps.DeleteFunc(kept.Checks, func(id, _ string) bool { return findCheck(whole, id) == nil })
+	return &kept
+}
+
+// findCheck returns the check with an id, or nil.
+func findCheck(whole *model.Manifest, id string) *model.Check {
+	if at := slices.IndexFunc(whole.Checks, func(c model.Check) bool { return c.ID == id }); at >= 0 {
+		return &whole.Checks[at]
+	}
+	return nil
+}
+
+// isCheckOfRole reports whether the id of a check includes the id of an instance, as check:app#shop/answers does.
+func isCheckOfRole(id string) bool { return strings.Contains(id, "#") }
 
 // join returns the cause of the hold of two undos. It is nil unless both have one: the stricter rules win.
 func (c *Cause) join(further *Cause) *Cause {

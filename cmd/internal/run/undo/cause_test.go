@@ -19,15 +19,15 @@ var causes = []struct {
 	waits bool // a fact is unread
 	want  bool
 }{
-	{name: "an edit elsewhere does not", added: []change{motd}},
-	{name: "a longer patience of the check does", edit: func(m *model.Manifest) { m.Checks[0].Sum = "patient" }, want: true},
-	{name: "so does a when that turns the check off", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, want: true},
-	{name: "an edit of another check does not", edit: func(m *model.Manifest) { m.Checks[1].Sum = "patient" }},
-	{name: "nor does a check that waits for a fact", edit: func(m *model.Manifest) { m.Checks[0].Sum = "" }},
-	{name: "or whose name waits for one", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, waits: true},
-	{name: "a new command with an edge to the file does", added: []change{{id: "exec#mkdir", requires: "path#conf"}}, want: true},
-	{name: "a higher again does", edit: func(m *model.Manifest) { m.Again++ }, want: true},
-	{name: "a lower one does not", edit: func(m *model.Manifest) { m.Again-- }},
+	{name: "an edit elsewhere keeps the hold", added: []change{motd}},
+	{name: "a longer patience of the check ends the hold", edit: func(m *model.Manifest) { m.Checks[0].Sum = "patient" }, want: true},
+	{name: "turning the check off ends the hold", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, want: true},
+	{name: "an edit of another check keeps the hold", edit: func(m *model.Manifest) { m.Checks[1].Sum = "patient" }},
+	{name: "a check that waits for a fact keeps the hold", edit: func(m *model.Manifest) { m.Checks[0].Sum = "" }},
+	{name: "a check whose name waits for a fact keeps the hold", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, waits: true},
+	{name: "a new connected command ends the hold", added: []change{{id: "exec#mkdir", requires: "path#conf"}}, want: true},
+	{name: "a higher again ends the hold", edit: func(m *model.Manifest) { m.Again++ }, want: true},
+	{name: "a lower again keeps the hold", edit: func(m *model.Manifest) { m.Again-- }},
 	{name: "a person has chosen settle undo, which no commit overrules", order: undo.Order{Force: true}, edit: func(m *model.Manifest) { m.Again++ }},
 	{
 		name: "a timer does not try a lock-out again", edit: func(m *model.Manifest) { m.Again++ },

@@ -25,7 +25,7 @@ type Digest struct {
 	// Values covers the evaluated properties of a resource, the timing of a check, or the text of the manifest.
 	Values     string            `json:"values,omitempty"`
 	Inputs     string            `json:"inputs,omitempty"`     // see model.ResourceDigests
-	Sources    string            `json:"sources,omitempty"`    // covers the copied files, except those of a type
+	Sources    string            `json:"sources,omitempty"`    // covers the files of listSources
 	Properties map[string]string `json:"properties,omitempty"` // see model.CheckDigests
 }
 
@@ -118,7 +118,7 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 		}
 	}
 	if whole.Digests.Inputs != (model.Digest{}) { // else a resource waits for a fact, and its source may be missing
-		all.Manifest.Sources = d.hashSources(slices.DeleteFunc(local, func(c argfiles.Copied) bool { return filepath.IsAbs(c.Name) }))
+		all.Manifest.Sources = d.hashSources(local)
 	}
 	for i := range whole.Checks {
 		if c := &whole.Checks[i]; isOfType(c) {
@@ -157,7 +157,8 @@ func (d Digester) hashSources(sources []argfiles.Copied) string {
 	return d.hash(strings.Join(slices.Sorted(maps.Values(sums)), " "))
 }
 
-// listSources returns the files that resource n copies. It omits the files of a type, and a source that another resource writes.
+// listSources returns the files in the manifest's directory that resource n copies. Any program may rewrite a file elsewhere.
+// It omits the files of a type, and a source that another resource writes.
 func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	r := &whole.Resources[n]
 	if slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.By == model.BySource }) {
@@ -165,17 +166,14 @@ func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	}
 	alone := &model.Manifest{Dir: whole.Dir, Resources: whole.Resources[n : n+1]}
 	return slices.DeleteFunc(argfiles.ListCopied(alone, func(name string) string { return name }), func(c argfiles.Copied) bool {
-		path := c.Name
-		if !filepath.IsAbs(path) {
-			path = filepath.Join(whole.Dir, path)
-		}
-		return slices.ContainsFunc(whole.Digests.TypeDirs, func(dir string) bool { return strings.HasPrefix(path+"/", dir+"/") })
+		isInDir := func(dir string) bool { return strings.HasPrefix(filepath.Join(whole.Dir, c.Name)+"/", dir+"/") }
+		return filepath.IsAbs(c.Name) || slices.ContainsFunc(whole.Digests.TypeDirs, isInDir)
 	})
 }
 
 // digestRun returns the digests that a hold of the recorded run needs.
 func (c *Recorder) digestRun(verdict Verdict) Digests {
 	whole, _ := c.Current()
-	mayLockOut := verdict == VerdictNone // an automatic undo follows only a seal without a verdict
+	mayLockOut := verdict == VerdictNone // settle does not undo a run as a lock-out once it has a verdict
 	return c.Digester().digest(whole, c.record.findConnectable(whole), mayLockOut)
 }

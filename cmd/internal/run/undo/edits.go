@@ -49,30 +49,44 @@ func (e *Edits) isManifestEdited() bool {
 	return differ(before.Values, now.Values) || differ(before.Inputs, now.Inputs) || differ(before.Sources, now.Sources)
 }
 
-func (e *Edits) mayManifestBeEdited() bool { return e.IsUnknown || e.isManifestEdited() }
+// isManifestEditedOrUnknown is isManifestEdited, but is also true if a hold from settle 0.7 cannot tell.
+func (e *Edits) isManifestEditedOrUnknown() bool { return e.IsUnknown || e.isManifestEdited() }
 
-// isRedeclared reports whether a resource has other values or sources, which an update of its role can cause too.
-func (e *Edits) isRedeclared(id string) bool {
+// hasOtherValues reports whether a resource has other values or sources, which an update of its role can cause too.
+func (e *Edits) hasOtherValues(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
 	return differ(before.Values, now.Values) || differ(before.Sources, now.Sources)
 }
 
-// isEdited reports whether the manifest has changed what a resource declares. In a role, both
+// isChangedByManifest reports whether the manifest has changed what a resource declares. In a role, both
 // the resource's values and the properties of the instance have to differ.
-func (e *Edits) isEdited(id string) bool {
+func (e *Edits) isChangedByManifest(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
-	hasOtherValues := differ(before.Values, now.Values) && differ(before.Inputs, now.Inputs)
-	return hasOtherValues || differ(before.Sources, now.Sources)
+	hasOtherProperties := differ(before.Values, now.Values) && differ(before.Inputs, now.Inputs)
+	return hasOtherProperties || differ(before.Sources, now.Sources)
 }
 
-// isAdded reports whether the manifest has connected a resource with the held ones. A resource
+// describeChange returns how a resource, a check or the manifest has changed, as a predicate for a message.
+// With the same text and sources, the cause may be a flag, the environment or a fact, so it is not called an edit.
+func (e *Edits) describeChange(before, now Digest) string {
+	if e.IsUnknown || differ(e.before.Manifest.Values, e.now.Manifest.Values) || differ(before.Sources, now.Sources) {
+		return " was edited"
+	}
+	return " has other values"
+}
+
+func (e *Edits) describeChangeOf(id string) string {
+	return e.describeChange(e.before.ByID[id], e.now.ByID[id])
+}
+
+// isNewlyConnected reports whether the manifest has connected a resource with the held ones. A resource
 // that an update of a role has added has the same inputs as the rest of its instance.
-func (e *Edits) isAdded(id string) bool {
+func (e *Edits) isNewlyConnected(id string) bool {
 	if _, wasConnected := e.before.ByID[id]; wasConnected {
 		return false
 	}
 	inputs := e.now.ByID[id].Inputs
-	return inputs != "" && !e.knownInputs[inputs] && e.mayManifestBeEdited()
+	return inputs != "" && !e.knownInputs[inputs] && e.isManifestEditedOrUnknown()
 }
 
 // isCheckEdited reports whether the manifest has changed a check of a type: the text of a property
@@ -84,7 +98,19 @@ func (e *Edits) isCheckEdited(id string) bool {
 			return true
 		}
 	}
-	return e.isEdited(id)
+	return e.isChangedByManifest(id)
+}
+
+// isCheckDeletedByManifest reports whether an edit of the manifest has deleted a missing check of a role.
+// If the check's instance has the same properties as before, an update of the role has deleted or renamed the check.
+func (e *Edits) isCheckDeletedByManifest(id string) bool {
+	inputs := e.before.ByID[id].Inputs
+	for _, now := range e.now.ByID {
+		if inputs != "" && now.Inputs == inputs {
+			return false
+		}
+	}
+	return e.isManifestEdited()
 }
 
 // acceptEdits stores the present digests in a hold that stays. Otherwise an edit that has changed nothing
@@ -109,4 +135,7 @@ func (h *Hold) acceptEdits(o Outlook) {
 		manifest = e.now.Manifest.fill(e.before.Manifest)
 	}
 	h.Digests = Digests{Manifest: manifest, ByID: byID}
+	if h.Cause != nil && o.IsComplete {
+		h.Cause = h.Cause.dropMissingChecks(o.Whole)
+	}
 }

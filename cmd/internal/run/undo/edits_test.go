@@ -15,7 +15,7 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 		properties := map[string]model.Digest{"health": digestOf("/health")}
 		return model.Check{ID: id, Sum: "first", Digests: model.CheckDigests{Inputs: digestOf("a"), Properties: properties}}
 	}
-	const edited = id + " was edited"
+	const edited, revalued = id + " was edited", id + " has other values"
 	for _, c := range []struct {
 		name string
 		text string // of the manifest
@@ -24,11 +24,13 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 	}{
 		{"the text of health is edited", "second", func(c *model.Check) { c.Digests.Properties["health"] = digestOf("/up") }, edited},
 		{"a variable in health has a new value", "first", func(c *model.Check) { c.Digests.Inputs = digestOf("b") }, ""},
-		{"a variable changes the patience", "first", func(c *model.Check) { c.Digests.Inputs, c.Patience = digestOf("b"), time.Hour }, edited},
+		{"a variable changes the patience", "first", func(c *model.Check) { c.Digests.Inputs, c.Patience = digestOf("b"), time.Hour }, revalued},
 		{"an update changes the default patience", "first", func(c *model.Check) { c.Sum, c.Patience = "second", time.Hour }, ""},
 		{"an update uses another property", "first", func(c *model.Check) { c.Digests.Properties["port"] = digestOf("80") }, ""},
 		{"an update renames the check", "first", func(c *model.Check) { c.ID += "-now" }, ""},
-		{"an edit turns the check off", "second", func(c *model.Check) { c.ID = "check:other" }, id + " was deleted or turned off"},
+		{"an update renames the check, beside an edit elsewhere", "second", func(c *model.Check) { c.ID += "-now" }, ""},
+		{"an update deletes the check", "first", func(c *model.Check) { *c = model.Check{ID: "check:other"} }, ""},
+		{"an edit turns the check off", "second", func(c *model.Check) { *c = model.Check{ID: "check:other"} }, id + " was deleted or turned off"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, changes := newMachine(t), []change{conf}
@@ -41,7 +43,12 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 			next := declare(c.text, changes)
 			next.Checks = []model.Check{declareCheck()}
 			c.edit(&next.Checks[0])
-			expect(t, "the reason", review(m.readHold(), undo.Outlook{Whole: next, IsComplete: true}, changes, nil), c.want)
+			hold, o := m.readHold(), undo.Outlook{Whole: next, IsComplete: true}
+			expect(t, "the reason", review(hold, o, changes, nil), c.want)
+			if c.want == "" {
+				next.Digests.Text = digestOf("with a comment")
+				expect(t, "the reason after a later comment", review(hold, o, changes, nil), "")
+			}
 		})
 	}
 }

@@ -14,7 +14,7 @@ type Hold struct {
 	Run    string `json:"run"`
 	Record string `json:"record"` // its name, by which records are ordered
 	Hash   string `json:"hash"`   // of the manifest of that run, with the text of its types. Only a hold without Digests needs it
-	// Digests are those of the last apply during the hold, and at first those of the undone run. settle 0.7 has stored none.
+	// Digests identify the manifest of the undone run. Each apply that keeps the hold updates them. A hold from settle 0.7 has none.
 	Digests Digests `json:"digests,omitzero"`
 	// Running are the ids of the services that ran before the undone run.
 	Running []string `json:"running,omitempty"`

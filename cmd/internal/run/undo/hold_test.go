@@ -64,19 +64,25 @@ var endings = []struct {
 		undone: []change{idle(database), release}, next: []change{database, release, motd},
 	},
 	{
-		name: "an edit of a connected resource is one", isEdited: true, want: true,
+		name: "an edit of a connected resource ends the hold", isEdited: true, want: true,
 		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
 	},
 	{
-		name: "unless it changes nothing", isEdited: true, statuses: map[string]model.Status{"path#tuning": model.Stable},
+		name: "an edit of a connected resource that changes nothing keeps the hold", isEdited: true, statuses: map[string]model.Status{"path#tuning": model.Stable},
 		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
+	},
+	{
+		name: "an edit of a service that a held resource refreshes keeps the hold", isEdited: true,
+		undone:   []change{conf},
+		next:     []change{conf, {id: "unit#web", part: "enabled", to: "on", subscribes: "path#conf"}},
+		statuses: map[string]model.Status{"unit#web": model.WouldRefresh},
 	},
 	{
 		name: "an update of a role changes a connected resource", isUpgraded: true,
 		undone: []change{idle(inRole(tuning, "a")), tunedRelease}, next: []change{inRole(with(tuning, "16MB"), "a"), tunedRelease},
 	},
 	{
-		name: "an update of a role adds one, beside an edit elsewhere", isUpgraded: true, isEdited: true,
+		name: "an update of a role adds a connected resource, beside an edit elsewhere", isUpgraded: true, isEdited: true,
 		undone: []change{inRole(conf, "a")}, next: []change{inRole(conf, "a"), inRole(confCopy, "a"), motd},
 	},
 	{
@@ -101,7 +107,7 @@ var endings = []struct {
 		statuses: map[string]model.Status{"path#conf": model.MayRun},
 	},
 	{
-		name: "nor is a failed check of an object that is not back exactly", isEdited: true,
+		name: "a failed check of an object that is not back exactly keeps the hold", isEdited: true,
 		undone: []change{newUser}, statuses: map[string]model.Status{"user#app": model.Failed},
 	},
 	{
@@ -123,13 +129,16 @@ var endings = []struct {
 	},
 	{name: "a lock-out of 0.7 survives the upgrade", isOld: true, isUpgraded: true, undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
 	{name: "a correction ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf}, next: []change{corrected}, want: true},
-	{name: "so does a deletion", isOld: true, isEdited: true, undone: []change{conf, motd}, next: []change{motd}, want: true},
+	{name: "a deletion ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf, motd}, next: []change{motd}, want: true},
 
 	// A new user leaves a home, so the next plan differs although the manifest does not.
 	{name: "another diff of an object that is not back exactly says nothing", undone: []change{newUser}, next: []change{userWithHome}},
-	{name: "nor does it after an edit elsewhere", undone: []change{newUser}, next: []change{userWithHome}, isEdited: true},
-	{name: "after an edit of the resource it does", undone: []change{newUser}, next: []change{with(userWithHome, "edited")}, isEdited: true, want: true},
-	{name: "unless the plan shows the very change that was undone", undone: []change{newUser}, isEdited: true},
+	{name: "another diff after an edit elsewhere keeps the hold", undone: []change{newUser}, next: []change{userWithHome}, isEdited: true},
+	{
+		name: "another diff after an edit of the resource ends the hold", isEdited: true, want: true,
+		undone: []change{newUser}, next: []change{with(userWithHome, "edited")},
+	},
+	{name: "the same diff as in the undone run keeps the hold", undone: []change{newUser}, isEdited: true},
 	{
 		name: "such an object that needs nothing leaves the others held", undone: []change{conf, newUser},
 		statuses: map[string]model.Status{"user#app": model.Stable},
@@ -143,10 +152,10 @@ var endings = []struct {
 		name: "a command that has nothing to do leaves the others held too", next: []change{conf, {id: "command#link"}},
 		undone: []change{conf, {id: "command#link", from: "a", to: "b"}}, statuses: map[string]model.Status{"command#link": model.Stable},
 	},
-	{name: "so does one that only an older run has declared", undone: []change{conf, newUser}, next: []change{conf}},
+	{name: "a resource that only an older run has declared leaves the others held", undone: []change{conf, newUser}, next: []change{conf}},
 
 	{name: "an undone removal stays held after an edit", undone: []change{removal}, next: []change{motd}, isEdited: true},
-	{name: "until its resource is declared again", undone: []change{removal}, next: []change{conf}, isEdited: true, want: true},
+	{name: "declaring a removed resource again ends the hold", undone: []change{removal}, next: []change{conf}, isEdited: true, want: true},
 
 	{
 		name: "after a lock-out, any edit may add the missing key", undone: []change{conf}, order: lockOut,

@@ -48,7 +48,7 @@ var endRules = []func(*Hold, Outlook) string{
 // what was undone. The run has to be able to notice the same lock-out again.
 func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
 	if h.followsLockOut() && !h.Escapes(o.Sight) && o.Edits.isManifestEdited() {
-		return "the manifest was edited, which may correct the lock-out"
+		return "the manifest" + o.Edits.describeChange(o.Edits.before.Manifest, o.Edits.now.Manifest) + ", which may correct the lock-out"
 	}
 	return ""
 }
@@ -56,7 +56,7 @@ func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
 // endByRedeclaration ends the hold if an edit has brought back a resource whose removal was undone.
 func (h *Hold) endByRedeclaration(o Outlook) string {
 	at := slices.IndexFunc(o.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] })
-	if at >= 0 && o.Edits.mayManifestBeEdited() {
+	if at >= 0 && o.Edits.isManifestEditedOrUnknown() {
 		return o.Whole.Resources[at].ID() + " is declared again"
 	}
 	return ""
@@ -77,7 +77,7 @@ func (h *Hold) endByCause(o Outlook) string {
 		}
 	}
 	for i := range o.Whole.Resources {
-		if id := o.Whole.Resources[i].ID(); o.Edits.isAdded(id) {
+		if id := o.Whole.Resources[i].ID(); o.Edits.isNewlyConnected(id) {
 			return id + wasAdded
 		}
 	}
@@ -86,27 +86,25 @@ func (h *Hold) endByCause(o Outlook) string {
 
 const (
 	wasAdded   = " is now connected to a held resource"
-	wasEdited  = " was edited"
 	wasDeleted = " was deleted or turned off"
 )
 
 // describeCheckEdit returns how the manifest has changed a check that caused the undo, or "".
 func (h *Hold) describeCheckEdit(o Outlook, id string) string {
-	at := slices.IndexFunc(o.Whole.Checks, func(c model.Check) bool { return c.ID == id })
-	if at < 0 {
-		mayBeRoleUpdate := strings.Contains(id, "#") && !o.Edits.isManifestEdited() // the id of an instance has a #
-		if mayBeRoleUpdate || !o.IsComplete {                                       // a fact may yet give a check this name
+	check, before := findCheck(o.Whole, id), h.Cause.Checks[id]
+	if check == nil {
+		isRoleUpdate := isCheckOfRole(id) && !o.Edits.isCheckDeletedByManifest(id)
+		if isRoleUpdate || !o.IsComplete { // a fact may yet give a check this name
 			return ""
 		}
 		return wasDeleted
 	}
-	check, before := &o.Whole.Checks[at], h.Cause.Checks[id]
-	isEdited := check.Sum != "" && before != "" && check.Sum != before // a check that waits for a fact has no sum
+	isChanged := check.Sum != "" && before != "" && check.Sum != before // a check that waits for a fact has no sum
 	if isOfType(check) {
-		isEdited = o.Edits.isCheckEdited(id)
+		isChanged = o.Edits.isCheckEdited(id)
 	}
-	if isEdited {
-		return wasEdited
+	if isChanged {
+		return o.Edits.describeChangeOf(id)
 	}
 	return ""
 }
@@ -115,7 +113,7 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 // of a role has deleted, or that only the earlier of two undone runs had.
 func (h *Hold) endByDeletion(o Outlook) string {
 	for _, id := range h.listUndeclared(o) {
-		if !h.IsOlder && o.Edits.mayManifestBeEdited() {
+		if !h.IsOlder && o.Edits.isManifestEditedOrUnknown() {
 			return id + wasDeleted
 		}
 		delete(h.Changes, id)
@@ -146,16 +144,17 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 }
 
 // endByConnectedEdit ends the hold if an edit changes an object that is connected with a held one. The edit
-// may complete the undone change, as the application's copy of a password does.
+// may complete the undone change, as the application's copy of a password does. A service that a held
+// resource refreshes does not count: it is due with or without the edit, and its status is not WouldRun.
 func (h *Hold) endByConnectedEdit(o Outlook) string {
 	for n := range o.Planned {
 		r := &o.Part.Resources[n]
 		switch id := r.ID(); {
 		case o.Planned[n].Status != model.WouldRun || !h.isConnectedEdit(o.Edits, r):
-		case o.Edits.isAdded(id):
+		case o.Edits.isNewlyConnected(id):
 			return id + wasAdded
 		default:
-			return id + wasEdited + ", and is connected to a held resource"
+			return id + o.Edits.describeChangeOf(id) + ", and is connected to a held resource"
 		}
 	}
 	return ""
@@ -167,7 +166,7 @@ func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
 	if h.HasChange(id) || slices.Contains(h.Apart, id) || len(r.Objects) == 0 {
 		return false
 	}
-	return e.isEdited(id) || e.isAdded(id)
+	return e.isChangedByManifest(id) || e.isNewlyConnected(id)
 }
 
 // endByHeldChange ends the hold if a held resource would make a different change, or none.
@@ -176,8 +175,8 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 		r, planned := &o.Part.Resources[n], &o.Planned[n]
 		switch id := r.ID(); {
 		case !h.HasChange(id) || !h.followChange(o.Edits, r, planned):
-		case o.Edits.isEdited(id):
-			return id + wasEdited
+		case o.Edits.isChangedByManifest(id):
+			return id + o.Edits.describeChangeOf(id)
 		case planned.Status == model.Stable:
 			return id + " needs no change now"
 		default:
@@ -192,10 +191,10 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
 	switch id := r.ID(); {
 	case planned.Status == model.Stable:
-		return h.followStable(r, e.isRedeclared(id))
+		return h.followStable(r, e.hasOtherValues(id))
 	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
-		return h.followDue(r, planned, e.isRedeclared(id))
-	case !e.isEdited(id): // the plan is uncertain or has failed, as when a git server does not answer
+		return h.followDue(r, planned, e.hasOtherValues(id))
+	case !e.isChangedByManifest(id): // the plan is uncertain or has failed, as when a git server does not answer
 		return false
 	case h.Changes[id] == "": // without a sum, each edit of the resource may be the correction
 		return true
@@ -205,9 +204,9 @@ func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) 
 }
 
 // followStable is followChange for a resource that has nothing to do.
-func (h *Hold) followStable(r *model.Resource, isRedeclared bool) (isCorrected bool) {
+func (h *Hold) followStable(r *model.Resource, hasOtherValues bool) (isCorrected bool) {
 	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // its object is not back exactly, or it is a command
-	if tellsNothing && !isRedeclared {
+	if tellsNothing && !hasOtherValues {
 		delete(h.Changes, r.ID())
 		return false
 	}
@@ -215,17 +214,17 @@ func (h *Hold) followStable(r *model.Resource, isRedeclared bool) (isCorrected b
 }
 
 // followDue is followChange for a resource that is certain to act.
-func (h *Hold) followDue(r *model.Resource, planned *model.Result, isRedeclared bool) (isCorrected bool) {
+func (h *Hold) followDue(r *model.Resource, planned *model.Result, hasOtherValues bool) (isCorrected bool) {
 	id, now := planned.ID, sumChange(r, planned)
 	switch held, undone := h.Changes[id], h.Undone[id]; {
 	case undone != "" && isSameChange(now, undone):
 		h.Changes[id] = undone
 		return false
-	case r.Footprint.Switches != nil && !isRedeclared: // the change of a service also differs when the service is down
+	case r.Footprint.Switches != nil && !hasOtherValues: // the change of a service also differs when the service is down
 		return false
 	case held != "":
 		return !isSameChange(now, held)
-	case isRedeclared || h.hasOtherGoal(r, planned): // without a sum, each edit of the resource may be the correction
+	case hasOtherValues || h.hasOtherGoal(r, planned): // without a sum, each edit of the resource may be the correction
 		return true
 	}
 	h.Changes[id] = now // the resource is declared as in the undone run, so this is its change
