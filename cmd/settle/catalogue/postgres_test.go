@@ -29,19 +29,27 @@ func (w web) tunePostgres(t *testing.T) {
 		{"shared_buffers = 64mb", `invalid value for parameter "shared_buffers"`},
 	} {
 		declare(valid, c.setting)
-		w.expect(t, "settle apply || cat "+file, 0, c.want, "admits passes again", "\n"+valid+"\n")
+		w.expect(t, "settle apply || cat "+file, 0, c.want, "config passes again", "\n"+valid+"\n")
 	}
+
+	t.Log("an update of the role is not undone for a setting that was invalid before")
+	declare(valid, "work_mem = 16mb")
+	w.expect(t, `cp -a types/postgres /root/present; sed -i '/^  config:/d' types/postgres/type.yaml; sed -i s/^test_config/unused/ types/postgres/cluster.sh
+declared=$(cat settle.yaml); sed -i s/16mb/8MB/ settle.yaml; settle apply; echo "$declared" >settle.yaml; settle apply`, 0)
+	w.expect(t, "cp -a /root/present/. types/postgres; settle apply", 1, "failed before this run too", `"work_mem": "16mb"`, "!undone")
+	declare()
+	w.expect(t, "grep ^test_config /usr/local/lib/settle-alert-postgres; settle apply --strict; settle check", 0, "!held")
 
 	t.Log("a valid setting that needs a restart is an alert, until it becomes invalid")
 	declare(valid, "shared_preload_libraries = auto_explain")
 	w.expect(t, "settle apply --strict", 0)
 	w.expect(t, "settle check", 1, "1 fault", "alert:postgres#tuned/settings", "shared_preload_libraries in "+file+":1; restart PostgreSQL")
-	w.expect(t, "echo 'max_connections = many' >>"+file+"; settle check", 1, "1 fault", "check:postgres#tuned/admits", "max_connections", "!restart")
+	w.expect(t, "echo 'max_connections = many' >>"+file+"; settle check", 1, "1 fault", "check:postgres#tuned/config", "max_connections", "!restart")
 	w.expect(t, "settle apply; "+restart+"settle check", 0)
 
 	t.Log("the setting of an extension")
 	declare(valid, `shared_preload_libraries = auto_explain\nauto_explain.log_analyze = maybe`)
-	w.expect(t, "settle apply", 1, "auto_explain.log_analyze = 'maybe' is invalid", "admits passes again")
+	w.expect(t, "settle apply", 1, "auto_explain.log_analyze = 'maybe' is invalid", "config passes again")
 
 	declare()
 	w.expect(t, "settle apply; settle check", 1, "removal of a setting", "shared_preload_libraries")
@@ -50,7 +58,7 @@ func (w web) tunePostgres(t *testing.T) {
 	t.Log("the run restarts the server, which then stays down")
 	declare(valid, "work_mem = 32mb", "notify: service#postgresql@"+version+"-main", "notify: exec#restart")
 	w.expect(t, "echo '  - exec: [restart: {command: "+strings.TrimSuffix(restart, "; ")+", refreshonly: true, undo: again}]' >>settle.yaml; settle apply", 1,
-		`"work_mem": "32mb"`, "admits passes again")
+		`"work_mem": "32mb"`, "config passes again")
 	declare()
 	w.expect(t, "settle apply --strict", 0)
 }

@@ -39,7 +39,8 @@ fail_on_row() {
 }
 
 # Prints the errors with which the cluster on port 5432 would refuse to start. postgres -C only reads the settings.
-# The port of an invalid cluster is unknown, so its errors count unless a valid cluster has port 5432.
+# An invalid cluster does not tell its port. So this prints nothing if a valid cluster has port 5432,
+# and otherwise the errors of all invalid clusters.
 print_start_errors() {
   local errors=
   for config in /etc/postgresql/*/*/postgresql.conf; do
@@ -67,7 +68,7 @@ fail_on_invalid_setting() {
 }
 
 test_admits() {
-  read_message <<'SQL' || message=unapplied # an invalid setting may be why the server is down
+  fail_on_row <<'SQL'
 SELECT format('the password has expired; run ALTER ROLE %I VALID UNTIL ''infinity''', rolname)
 FROM pg_roles
 WHERE rolname = :'name' AND rolvaliduntil < now();
@@ -77,20 +78,21 @@ SELECT format('PostgreSQL ignores its new pg_hba.conf, and would not start with 
   line_number, error)
 FROM pg_hba_file_rules
 WHERE error IS NOT NULL AND type IS NULL;
+SQL
+}
 
+# The view has the same error for an invalid value as for a value that needs a restart, so postgres -C decides.
+test_config() {
+  if read_message <<<"SELECT error FROM pg_file_settings WHERE error IS NOT NULL" && [ -z "$message" ]; then
+    return 0
+  fi
+  fail_on_invalid_setting # also if the server is down, since a setting may be the reason
+  fail_on_row <<'SQL'
 -- postgres -C loads no extensions, so only the running server can test their settings.
 SELECT format('the setting %s = %L is invalid; correct %s:%s', f.name, f.setting, f.sourcefile, f.sourceline)
 FROM pg_file_settings f JOIN pg_settings s ON lower(s.name) = lower(f.name)
 WHERE error IS NOT NULL AND f.name LIKE '%.%' AND context <> 'postmaster';
-
--- This view has the same error for an invalid value as for a value that needs a restart.
-SELECT 'unapplied' FROM pg_file_settings WHERE error IS NOT NULL;
 SQL
-  if [ "$message" = unapplied ]; then
-    fail_on_invalid_setting
-  elif [ -n "$message" ]; then
-    fail "$message"
-  fi
 }
 
 test_settings() {
@@ -103,7 +105,7 @@ SELECT CASE
 FROM pg_file_settings f LEFT JOIN pg_settings s ON lower(s.name) = lower(f.name)
 WHERE error IS NOT NULL;
 SQL
-  # The check admits reports an invalid setting. A restart would then leave the server down.
+  # The check config reports an invalid setting. A restart would then leave the server down.
   if [[ -n $message && -z $(print_start_errors) ]]; then
     fail "$message"
   fi

@@ -92,8 +92,9 @@ checks:
     environment: {PATH: *path}
     patience: 0
     covers: all
-  # It also tests the server's settings, which any resource of the manifest may write.
+  # Any resource of the manifest may write pg_hba.conf, which admits tests, or the settings, which config tests.
   admits: {when: *here, command: [*script, admits, "${var.name}"], user: postgres, cwd: /, patience: 0, covers: all}
+  config: {when: *here, command: [*script, config, "${var.name}"], user: postgres, cwd: /, patience: 0, covers: all}
   port: {when: *here, command: [*script, port, "${var.name}"], environment: *login, cwd: /}
 alerts:
   settings: {when: *here, command: [*script, settings, "${var.name}"], user: postgres, cwd: /, covers: []}
