@@ -8,6 +8,9 @@ import (
 	"testing"
 )
 
+// nextSecond goes before a restore, because two restores in one second would have the same id.
+const nextSecond = `now=$(date +%s); timeout 60 sh -c "while [ \$(date +%s) = $now ]; do sleep 0.1; done"; `
+
 // addBackup applies a further project with a backup of that name, so that a step has snapshots of its own.
 func (v victim) addBackup(t *testing.T, name, properties string, resources ...string) project {
 	t.Helper()
@@ -34,7 +37,8 @@ func findRestore(out string) string {
 func (v victim) nameProcesses(t *testing.T) {
 	t.Helper()
 	p := v.addBackup(t, "open", "paths: /srv/open, exclude: '*.log', stop: listed")
-	p.expect(t, `mkdir -p /srv/open/entered /srv/open/bound; cp /bin/sleep /srv/open/program
+	p.expect(t, `mkdir -p /srv/open/entered /srv/open/bound /srv/open/uploads '/var/a jail'; cp /bin/sleep /srv/open/program
+mount --bind /srv/open/uploads '/var/a jail'
 start() {
   printf '[Service]\nType=exec\nExecStart=%s infinity\n%s\n' "${3-sleep}" "$2" >/etc/systemd/system/$1.service
   systemctl start $1
@@ -47,11 +51,11 @@ start bound BindPaths=/srv/open/bound:/mnt
 start mapped '' /srv/open/program`, 0)
 	restore := p.backUpNow(t)
 	named := func(prefix string, more ...string) []string {
-		return append(more, "unit ledger.service) has "+prefix+"/srv/open/orders open", "unit entered.service) has "+prefix+"/srv/open/entered open",
+		return append(more, "unit ledger.service) has "+prefix+"/srv/open/orders open", "unit entered.service) has "+prefix+"/srv/open/entered as its working directory",
 			"unit bound.service) has "+prefix+"/srv/open/bound open", "unit mapped.service) has "+prefix+"/srv/open/program open",
-			"!unit listed.service", "!logger")
+			"the bind mount /var/a jail leads to "+prefix+"/srv/open/uploads\n", "run: cd /\n", "mount it again", "!unit listed.service", "!logger")
 	}
-	p.expect(t, restore, 0, named("", "Stop it first")...)
+	p.expect(t, restore, 0, named("", "Stop it first", "list its unit under stop")...)
 	out := p.expect(t, restore+" --yes", 0, "The data is in place", "!rm -r", "Stop or restart it", "!below /etc")
 	id := findRestore(out)
 	aside := "/.settle-restore-" + id
@@ -63,10 +67,16 @@ start mapped '' /srv/open/program`, 0)
 	const list = "/usr/local/sbin/restore-open"
 	remove := "rm -r --one-file-system " + aside
 	p.expect(t, list, 0, named(aside+"/old", "saved: "+aside, "--back "+id, "!"+remove)...)
-	p.expect(t, "systemctl restart ledger entered bound mapped; "+list, 0, remove, "!warning")
+	p.expect(t, "systemctl stop ledger entered bound mapped; "+list, 0, "the bind mount /var/a jail", "!(pid ", "!"+remove)
+	p.expect(t, "umount '/var/a jail'; mount --bind /srv/open/uploads '/var/a jail'; systemctl start ledger entered bound mapped; "+list, 0,
+		remove, "!(pid ", "!the bind mount",
+		"only copy of what was written after the restore by bound.service, entered.service, ledger.service, mapped.service, the mount /var/a jail\n")
 	p.expect(t, list+" --back "+id, 0, named("")...)
 	p.expect(t, "mv /var/backups/open /var/backups/away; "+list+" || mv /var/backups/away /var/backups/open", 0, "repository", remove)
-	p.expect(t, remove+"; systemctl stop ledger listed logger entered bound mapped; "+list, 0, restore[len("/usr/local/sbin/"):]+" --yes\n  its saved data is gone\n")
+	p.expect(t, "umount '/var/a jail'; systemctl stop ledger listed logger entered bound mapped", 0)
+	p.expect(t, "systemd-run -q --scope -u shell sh -c 'cd /srv/open/entered; "+restore+"'", 0, "unit shell.scope", "run: cd /\n", "!under stop")
+	p.expect(t, nextSecond+list+" --back "+id+" --yes; "+list, 0, "empty: "+aside, "!saved: "+aside, "!only copy", remove)
+	p.expect(t, remove+"; "+list, 0, restore[len("/usr/local/sbin/"):]+" --yes\n  its saved data is gone\n")
 }
 
 func (v victim) giveToRoot(t *testing.T) {
@@ -84,8 +94,6 @@ install -o ana -g ana -m 6755 /dev/null a-known; install -d -o leaver -g leaver 
 		"given to root: /srv/owners/a-group: this machine lacks the group leaver\n", "given to root: 3 more, which /var/lib/settle-restore/",
 		"a-group ana:root 755\na-known ana:ana 6755\na-user root:ana 755\nmany root:root 775\n")
 
-	// Two restores in one second would have the same id.
-	const nextSecond = `now=$(date +%s); timeout 60 sh -c "while [ \$(date +%s) = $now ]; do sleep 0.1; done"; `
 	out := p.expect(t, nextSecond+restore+" /etc/owners --yes", 0, "Reload or restart the programs")
 	p.expect(t, nextSecond+"/usr/local/sbin/restore-owners --back "+findRestore(out)+" --yes", 0, "Reload or restart the programs")
 }
@@ -120,7 +128,7 @@ func (v victim) migrateAgain(t *testing.T) {
 	p.expect(t, damaged+" --yes; systemctl start app-orders job-backup-orders.timer; settle check", 1, alert, "orders has not been migrated since")
 	t.Log("the data was at fault")
 	p.expect(t, "settle apply", 1, "migrate has failed")
-	p.expect(t, sound+" --yes", 0, "set its ref back", "settle apply --again")
+	p.expect(t, sound+" --yes", 0, "set its ref back", "correct any other held change first", "settle apply --again")
 	p.expect(t, "settle apply", 1, "held", "!migrate has failed")
 	p.expect(t, "settle apply --again; settle check", 0, "with a migration")
 

@@ -222,7 +222,7 @@ alerts:
         for stamp in /opt/settle-app/${var.name}/migrated/*; do
           [[ -e $stamp && /var/lib/settle-restore/loaded -nt $stamp ]] || exit 0
         done
-        echo "${var.name} has not been migrated since a database was restored; run settle apply"
+        echo "${var.name} has not been migrated since a database was restored; run settle apply, or see settle help backups if it is held"
         exit 1
     cwd: /
 resources:

@@ -25,12 +25,14 @@ description: |
   Owners go by name, but ACLs keep their numbers. root replaces a user or group that this machine lacks, and the file
   loses its setuid and setgid bits. The restore refuses if such an owner has an entry of paths or sqlite itself.
 
-  A restore stops the units app-* and job-*, which "settle apply" starts again. It ends no hold: if a release is held,
-  set its ref back, or run "settle apply --again" if the data was at fault.
-  Any other process keeps using the former files that it has open. The restore names each such process, and prints
-  no command that deletes these files while one exists. It reloads no program after it has replaced files below /etc.
-  Until a restore has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps them from starting,
-  and "settle check" finds them down. Ctrl-C does not end it, and its output is in /run/settle-restore.log.
+  A restore stops the units app-* and job-*, which "settle apply" starts again. It ends no hold. If a migration is held,
+  set ref back if the release was at fault. If the data was, correct any other held change, and run "settle apply --again".
+  Any other process keeps using the former files that it has open, and a bind mount keeps leading to them.
+  The restore names each such process and mount, and prints no command that deletes these files while one exists.
+  It reloads no program after it has replaced files below /etc.
+  Until a restore has ended, also after a reboot, the file /var/lib/settle-restore/unfinished keeps app-*, job-* and the
+  units under stop from starting, and "settle check" finds them down.
+  Ctrl-C does not end a restore, and its output is in /run/settle-restore.log.
   After a kill, the same command finishes the work.
   A restore that loads a database touches /var/lib/settle-restore/loaded, and the role app then migrates again.
   Until then, "settle check" reports each application that has migrate.

@@ -51,10 +51,10 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
     nodes = read_nodes(snapshot, {*asked, *map(os.path.realpath, asked)})
     types = {path: node["type"] for path, node in nodes.items()}
     databases = list_databases(settings, dumps)
-    declared = {source: path for path in settings.paths for source in (path, os.path.realpath(path))}
-    declared.update({database.source: database.live for database in databases})
+    live_by_source = {source: path for path in settings.paths for source in (path, os.path.realpath(path))}
+    live_by_source.update({database.source: database.live for database in databases})
     saved = [*snapshot.paths, *[path for path in types if is_within(path, dumps)]]
-    plan.undeclared = [path for path in saved if path not in (*declared, dumps, f"{dumps}/postgres-globals.sql")]
+    plan.undeclared = [path for path in saved if path not in (*live_by_source, dumps, f"{dumps}/postgres-globals.sql")]
     if names:
         for name in names:
             choose_named(plan, name, databases, types)
@@ -66,7 +66,7 @@ def make_plan(settings: Settings, snapshot: Snapshot, names: list[str]) -> Plan:
         raise Failure("\n  ".join(["there is nothing to restore, because these are left:", *plan.left]))
     refuse_missing_parents(plan)
     inspect_files(plan)
-    refuse_unknown_owners(plan, {path: nodes[source] for source, path in declared.items() if source in nodes})
+    refuse_unknown_owners(plan, {path: nodes[source] for source, path in live_by_source.items() if source in nodes})
     return plan
 
 
@@ -154,7 +154,7 @@ def suggest_paths(plan: Plan) -> str:
 
 
 def suggest_dumps(plan: Plan, database: Target) -> str:
-    """As suggest_paths, for a database."""
+    """Returns the end of a message on a database that the snapshot lacks. Its dump may have had another name then."""
     others = [other for other in plan.undeclared if other.startswith(f"{plan.snapshot.find_dumps()}/{database.kind}-")]
     if not others:
         return ""
@@ -246,10 +246,10 @@ def inspect_files(plan: Plan) -> None:
             plan.orphans[target.live + node["path"].removeprefix(target.source)] = unknown
 
 
-def refuse_unknown_owners(plan: Plan, declared: dict[str, Node]) -> None:
+def refuse_unknown_owners(plan: Plan, declared_nodes: dict[str, Node]) -> None:
     """The owner of a declared path is probably the account of an application, which could not use the files of root."""
     unknown = {owner for owners in plan.orphans.values() for owner in owners}
-    needed = [f"{owner} (of {path})" for path, node in declared.items() for owner in list_unknown(node) if owner in unknown]
+    needed = [f"{owner} (of {path})" for path, node in declared_nodes.items() for owner in list_unknown(node) if owner in unknown]
     if needed:
         raise Failure(f"this machine lacks owners of the snapshot's files: {', '.join(needed)}; "
                       "apply the manifest, or create them with useradd and groupadd")

@@ -10,12 +10,13 @@ import time
 import steps
 import units
 from common import STATE, Failure, Settings, Swap, format_size, is_within
-from files import Exchange, walk
+from files import Exchange, is_directory, walk
 from plan import Plan
-from processes import find_processes
+from processes import Users, find_users
 from steps import SERVERS, Record
 
 SHOWN_ORPHANS = 20
+SHELL_ADVICE = "In a shell that only has its working directory there, run: cd /"
 
 
 def print_plan(plan: Plan, settings: Settings) -> None:
@@ -43,24 +44,31 @@ def print_way_back(former: Record, settings: Settings) -> None:
 
 
 def print_stops(swaps: list[Swap], settings: Settings) -> None:
-    """Prints the units that a restore would stop, and the other processes that use the files to be put aside."""
+    """Prints the units that a restore would stop, and the other processes and the mounts that use the files to be put aside."""
     running = units.list_running(settings.stop)
     print("would stop: " + (" ".join(running) or "no unit"))
     for unit in units.list_unknown(settings.stop):
         print(f"warning: stop lists {unit}, but this machine has no such unit")
-    others = [process for process in find_processes(swap.live for swap in swaps if swap.kind not in SERVERS) if process.unit not in running]
-    for process in others:
-        print(f"warning: {process.describe()}")
+    users = find_users(swap.live for swap in swaps if swap.kind not in SERVERS)
+    others = [process for process in users.processes if process.unit not in running]
+    for line in Users(others, users.mounts).list_warnings():
+        print(line)
     if others:
-        print("Each of these processes would keep using the data that is put aside. Stop it first, or list its unit under stop.\n"
-              "Otherwise restart it after the restore.")
+        print("Each of these processes would keep using the data that is put aside. Stop it first, or restart it after the restore.")
+    if any(process.is_service() for process in others):
+        print("The restore stops and starts a service itself if you list its unit under stop.")
+    if any(process.has_only_cwd for process in others):
+        print(SHELL_ADVICE)
+    if users.mounts:
+        print("Each of these mounts would lead into the data that is put aside. Unmount it first, and mount it again after the restore.")
 
 
-def print_orphans(label: str, orphans: dict[str, list[str]], where: str) -> None:
+def print_orphans(label: str, orphans: dict[str, list[str]], suffix: str) -> None:
+    """Prints the first files. suffix ends the line that counts the others."""
     for path in sorted(orphans)[:SHOWN_ORPHANS]:
         print(f"{label}: {path}: this machine lacks {' and '.join(orphans[path])}")
     if len(orphans) > SHOWN_ORPHANS:
-        print(f"{label}: {len(orphans) - SHOWN_ORPHANS} more{where}")
+        print(f"{label}: {len(orphans) - SHOWN_ORPHANS} more{suffix}")
 
 
 def print_result(record: Record, settings: Settings) -> None:
@@ -82,17 +90,24 @@ def print_result(record: Record, settings: Settings) -> None:
         print("Files below /etc were replaced. Reload or restart the programs that read them; settle apply does not.")
     print("The applications and jobs are stopped. To migrate and start them, run: settle apply")
     print("A restore ends no hold, so an application stays down if settle status shows it as held.")
-    print("If the release was at fault, first set its ref back. If the data was, run: settle apply --again")
+    print("If its migration is held and the release was at fault, set its ref back before you apply.")
+    print("If the data was at fault, correct any other held change first, because this repeats them all: settle apply --again")
 
 
 def describe_removal(directories: list[str], databases: list[Swap], settings: Settings) -> list[str]:
-    """Returns the commands that delete saved data. There is no rm while a process uses the files, because it would lose its writes."""
-    processes = find_processes(directories)
-    lines = [f"warning: {process.describe()}" for process in processes]
+    """Returns the commands that delete saved data. There is no rm while the files are in use, because it would lose new writes."""
+    users = find_users(directories)
+    lines = users.list_warnings()
     commands = [SERVERS[swap.kind].format_drop(swap.aside) for swap in databases]
-    if processes:
+    if users.processes:
         lines.append("Each of these processes still uses the former data, and no backup saves what it writes there. Stop or restart it.")
-        lines.append(f"Then copy what it has written since the restore. restore-{settings.name} shows how to delete the former files.")
+    if any(process.has_only_cwd for process in users.processes):
+        lines.append(SHELL_ADVICE)
+    if users.mounts:
+        lines.append("Each of these mounts leads into the former data, and no backup saves what is written there. Unmount it, and mount it again.")
+    if users.processes or users.mounts:
+        lines.append("Then copy what was written there since the restore. "
+                     f"Once none is left, restore-{settings.name} shows how to delete the former files.")
     elif directories:
         commands.insert(0, shlex.join(["rm", "-r", "--one-file-system", *directories]))
     if commands:
@@ -120,7 +135,9 @@ def print_restores(settings: Settings) -> None:
 def describe_saved(record: Record, settings: Settings) -> list[str]:
     """Returns what remains of the data that a restore has put aside, and how to bring it back or delete it."""
     directories = [directory for directory in record.directories if os.path.isdir(directory)]
-    lines = [f"saved: {directory} ({format_size(measure_files(directory))})" for directory in directories]
+    filled = [directory for directory in directories if has_data(directory, record)]
+    lines = [f"saved: {directory} ({format_size(measure_files(directory))})" for directory in filled]
+    lines += [f"empty: {directory}" for directory in directories if directory not in filled]
     databases = []
     for swap in [swap for swap in record.swaps if swap.kind in SERVERS and swap.was_present]:
         what = f"the {swap.kind} database {swap.aside}"
@@ -139,7 +156,16 @@ def describe_saved(record: Record, settings: Settings) -> list[str]:
     with contextlib.suppress(Failure, OSError):  # a part is gone, or was brought back
         steps.refuse_lost_data(record)
         lines.append(f"To see what going back would replace: {record.command.split()[0]} --back {record.id}")
+    if filled and record.users:
+        lines.append(f"warning: the saved files may have the only copy of what was written after the restore by {', '.join(record.users)}")
     return lines + describe_removal(directories, databases, settings)
+
+
+def has_data(directory: str, record: Record) -> bool:
+    """Going back leaves only the directories above the saved paths."""
+    if any(is_within(swap.aside, directory) and os.path.lexists(swap.aside) for swap in record.swaps):
+        return True
+    return not all(is_directory(path) for path in walk(directory))
 
 
 def measure_files(directory: str) -> int:

@@ -13,6 +13,7 @@ from common import STATE, Failure, Settings, Swap, run, write_durably
 from databases import MariaDB, Postgres, derive_name
 from files import Access, Exchange, Files, SQLite, locate_aside, refuse_obstacles, unpack
 from plan import Plan
+from processes import find_users
 from volumes import locate_work
 
 CURRENT = STATE / "current.json"
@@ -33,9 +34,10 @@ class Record:
     left: list[str] = field(default_factory=list)
     swaps: list[Swap] = field(default_factory=list)
     accesses: list[Access] = field(default_factory=list)
-    # These are as in Plan. A record of settle 0.7 lacks them.
-    missing: list[str] = field(default_factory=list)
-    orphans: dict[str, list[str]] = field(default_factory=dict)
+    # A record of settle 0.7 lacks the rest.
+    missing: list[str] = field(default_factory=list)  # as in Plan
+    orphans: dict[str, list[str]] = field(default_factory=dict)  # as in Plan
+    users: list[str] = field(default_factory=list)  # the processes and mounts that still used the former files at the end
 
     def save(self) -> None:
         write_durably(CURRENT, json.dumps(asdict(self)))
@@ -192,3 +194,6 @@ def finish(record: Record, settings: Settings) -> None:
     # The manifest need not declare these units, and a migration may need them.
     units.start([unit for unit in record.stopped if unit in units.complete_names(settings.stop)])
     CURRENT.rename(locate_record(record.id))
+    record.users = find_users(record.directories).list_names()
+    if record.users:
+        write_durably(locate_record(record.id), json.dumps(asdict(record)))
