@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
@@ -23,6 +24,8 @@ import (
 type Set struct {
 	// OnAdd is called with the new values of each Add. It may be nil.
 	OnAdd func(values []string)
+
+	hasValues atomic.Bool // lets each line of output skip the lock while the set is empty
 
 	mu       sync.Mutex
 	values   map[string]bool
@@ -53,6 +56,7 @@ func (s *Set) insert(values []string) (added []string) {
 		}
 		s.values[value] = true
 		s.isStale = true
+		s.hasValues.Store(true)
 		added = append(added, value)
 	}
 	return added
@@ -60,7 +64,7 @@ func (s *Set) insert(values []string) (added []string) {
 
 // current returns the redactor of all values so far, or nil if there is nothing to redact.
 func (s *Set) current() *secret.Redactor {
-	if s == nil {
+	if s == nil || !s.hasValues.Load() {
 		return nil
 	}
 	s.mu.Lock()
