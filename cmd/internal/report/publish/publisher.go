@@ -155,8 +155,13 @@ func (p *Publisher) started(n int) {
 
 // outputWriter returns a function that publishes one line of a resource's output.
 func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
-	prefixes := make([]string, len(m.Resources)) // each is made by one goroutine at a time
+	ids := make([]string, len(m.Resources)) // each is made by one goroutine at a time, like its prefix
+	prefixes := make([]string, len(m.Resources))
 	return func(n int, line []byte) {
+		if ids[n] == "" {
+			ids[n] = m.Resources[n].ID()
+			prefixes[n] = p.Err.LinePrefix(ids[n])
+		}
 		p.progress.HadOutput(n)
 		if bytes.IndexByte(line, '/') >= 0 { // whole secrets are gone, but a path may end inside one
 			line = []byte(p.run.Redact(string(line)))
@@ -164,13 +169,10 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 		line = p.Masks.RedactLine(line)
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
-			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: m.Resources[n].ID(), Line: &text})
+			p.writeEvent(runinfo.Event{Type: runinfo.EventOutput, ID: ids[n], Line: &text})
 		}
-		if !p.showsOutput(m.Resources[n].ID(), line) {
+		if !p.showsOutput(ids[n], line) {
 			return
-		}
-		if prefixes[n] == "" {
-			prefixes[n] = p.Err.LinePrefix(m.Resources[n].ID())
 		}
 		p.openSection(n)
 		p.Err.PrintOutput(prefixes[n], p.secretsForLog().RedactLine(line))
