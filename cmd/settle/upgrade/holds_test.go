@@ -21,7 +21,7 @@ func TestALockOutStaysHeldWhenTheLibraryChanges(t *testing.T) {
 			s.Errorf("the hold has not got its digests:\n%s", out)
 		}
 		out = s.run(0, "echo '# edited' >>access/settle.yaml && settle plan access/settle.yaml --var key=none")
-		if !strings.Contains(out, "ends, because the manifest was edited") {
+		if !strings.Contains(out, "ends, because the manifest or one of its values has changed") {
 			s.Errorf("a later edit does not end the hold:\n%s", out)
 		}
 	})

@@ -49,7 +49,7 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	switch {
 	case !ask.NeedsReversal:
 		return nil
-	case ask.IsHeld && c.Action != model.NoAction: // nothing acts or is undone, so only @stays matters
+	case ask.IsHeld && c.Action != model.NoAction: // the caller only needs to know whether @stays names a pending step
 		return &model.Reversal{Remainder: r.join(have[saysStays])}
 	case !r.Undo:
 		return &model.Reversal{Lasting: "its type has no undo"}

@@ -66,19 +66,6 @@ func (e *Edits) isChangedByManifest(id string) bool {
 	return hasOtherProperties || differ(before.Sources, now.Sources)
 }
 
-// describeChange returns how a resource, a check or the manifest has changed, as a predicate for a message.
-// With the same text and sources, the cause may be a flag, the environment or a fact, so it is not called an edit.
-func (e *Edits) describeChange(before, now Digest) string {
-	if e.IsUnknown || differ(e.before.Manifest.Values, e.now.Manifest.Values) || differ(before.Sources, now.Sources) {
-		return " was edited"
-	}
-	return " has other values"
-}
-
-func (e *Edits) describeChangeOf(id string) string {
-	return e.describeChange(e.before.ByID[id], e.now.ByID[id])
-}
-
 // isNewlyConnected reports whether the manifest has connected a resource with the held ones. A resource
 // that an update of a role has added has the same inputs as the rest of its instance.
 func (e *Edits) isNewlyConnected(id string) bool {

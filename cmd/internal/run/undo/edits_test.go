@@ -15,7 +15,7 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 		properties := map[string]model.Digest{"health": digestOf("/health")}
 		return model.Check{ID: id, Sum: "first", Digests: model.CheckDigests{Inputs: digestOf("a"), Properties: properties}}
 	}
-	const edited, revalued = id + " was edited", id + " has other values"
+	const edited = id + " is now declared differently"
 	for _, c := range []struct {
 		name string
 		text string // of the manifest
@@ -24,7 +24,7 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 	}{
 		{"the text of health is edited", "second", func(c *model.Check) { c.Digests.Properties["health"] = digestOf("/up") }, edited},
 		{"a variable in health has a new value", "first", func(c *model.Check) { c.Digests.Inputs = digestOf("b") }, ""},
-		{"a variable changes the patience", "first", func(c *model.Check) { c.Digests.Inputs, c.Patience = digestOf("b"), time.Hour }, revalued},
+		{"a variable changes the patience", "first", func(c *model.Check) { c.Digests.Inputs, c.Patience = digestOf("b"), time.Hour }, edited},
 		{"an update changes the default patience", "first", func(c *model.Check) { c.Sum, c.Patience = "second", time.Hour }, ""},
 		{"an update uses another property", "first", func(c *model.Check) { c.Digests.Properties["port"] = digestOf("80") }, ""},
 		{"an update renames the check", "first", func(c *model.Check) { c.ID += "-now" }, ""},

@@ -48,7 +48,7 @@ var endRules = []func(*Hold, Outlook) string{
 // what was undone. The run has to be able to notice the same lock-out again.
 func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
 	if h.followsLockOut() && !h.Escapes(o.Sight) && o.Edits.isManifestEdited() {
-		return "the manifest" + o.Edits.describeChange(o.Edits.before.Manifest, o.Edits.now.Manifest) + ", which may correct the lock-out"
+		return "the manifest or one of its values has changed, which may correct the lock-out"
 	}
 	return ""
 }
@@ -86,6 +86,7 @@ func (h *Hold) endByCause(o Outlook) string {
 
 const (
 	wasAdded   = " is now connected to a held resource"
+	wasChanged = " is now declared differently" // by an edit, or by a value from a flag, the environment or a fact
 	wasDeleted = " was deleted or turned off"
 )
 
@@ -104,7 +105,7 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 		isChanged = o.Edits.isCheckEdited(id)
 	}
 	if isChanged {
-		return o.Edits.describeChangeOf(id)
+		return wasChanged
 	}
 	return ""
 }
@@ -154,7 +155,7 @@ func (h *Hold) endByConnectedEdit(o Outlook) string {
 		case o.Edits.isNewlyConnected(id):
 			return id + wasAdded
 		default:
-			return id + o.Edits.describeChangeOf(id) + ", and is connected to a held resource"
+			return id + wasChanged + ", and is connected to a held resource"
 		}
 	}
 	return ""
@@ -176,7 +177,7 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 		switch id := r.ID(); {
 		case !h.HasChange(id) || !h.followChange(o.Edits, r, planned):
 		case o.Edits.isChangedByManifest(id):
-			return id + o.Edits.describeChangeOf(id)
+			return id + wasChanged
 		case planned.Status == model.Stable:
 			return id + " needs no change now"
 		default:
