@@ -39,7 +39,7 @@ fail_on_row() {
 }
 
 # Prints the errors with which the cluster on port 5432 would refuse to start. postgres -C only reads the settings.
-# An invalid cluster does not tell its port. So this prints nothing if a valid cluster has port 5432,
+# The port of an invalid cluster cannot be read. So this prints nothing if a valid cluster has port 5432,
 # and otherwise the errors of all invalid clusters.
 print_start_errors() {
   local errors=

@@ -91,7 +91,7 @@ def print_result(record: Record, settings: Settings) -> None:
     print("The applications and jobs are stopped. To migrate and start them, run: settle apply")
     print("A restore ends no hold, so an application stays down if settle status shows it as held.")
     print("If its migration is held and the release was at fault, set its ref back before you apply.")
-    print("If the data was at fault, correct any other held change first, because this repeats them all: settle apply --again")
+    print("If the data was at fault, correct any other held change first. Then repeat all held changes with: settle apply --again")
 
 
 def describe_removal(directories: list[str], databases: list[Swap], settings: Settings) -> list[str]:
@@ -107,7 +107,7 @@ def describe_removal(directories: list[str], databases: list[Swap], settings: Se
         lines.append("Each of these mounts leads into the former data, and no backup saves what is written there. Unmount it, and mount it again.")
     if users.processes or users.mounts:
         lines.append("Then copy what was written there since the restore. "
-                     f"Once none is left, restore-{settings.name} shows how to delete the former files.")
+                     f"When no such process or mount remains, restore-{settings.name} shows how to delete the former files.")
     elif directories:
         commands.insert(0, shlex.join(["rm", "-r", "--one-file-system", *directories]))
     if commands:
