@@ -106,7 +106,9 @@ echo "127.0.0.1 $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts`, 0)
 
 	t.Log("the hold of an undone release outlasts an apply while git is away")
 	w.expect(t, `sed -i 's/sleep infinity/sleep 9999/' settle.yaml; settle apply --strict; settle undo --yes
-systemctl stop app-private; mv /home/forge/code.git /home/forge/away; settle apply || mv /home/forge/away /home/forge/code.git`, 0, "!was started")
+systemctl stop app-private; mv /home/forge/code.git /home/forge/away; settle apply || mv /home/forge/away /home/forge/code.git`, 0,
+		"app_version#private would repeat", "service#app-private was down, and was started with the version that the host has")
+	w.expect(t, "systemctl status app-private", 0, "sleep infinity", "!sleep 9999")
 	w.expect(t, "settle apply", 1, "app_version#private would repeat")
 
 	w.expect(t, "sed -i 's/, command: sleep 9999//' settle.yaml; settle apply", 0, "app-private.service cannot run without command")
