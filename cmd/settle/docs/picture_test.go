@@ -4,6 +4,7 @@ package docs
 
 import (
 	"bytes"
+	"encoding/xml"
 	"fmt"
 	"html"
 	"os"
@@ -37,6 +38,9 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 			}
 			drawn++
 			want := drawPicture(t, runOnWebServer(t, blocks[i-1].text, blocks[i].text))
+			if err := xml.Unmarshal(want, new(struct{})); err != nil {
+				t.Fatalf("a browser cannot show the picture of %s: %v", name, err)
+			}
 			got, err := os.ReadFile(file)
 			if *settletest.Update && normalise(string(got)) != normalise(string(want)) {
 				got, err = want, os.WriteFile(file, want, 0o644)
@@ -111,11 +115,23 @@ func listTerminal(text string) (lines []string) {
 			if end < 0 {
 				break
 			}
-			line, lines = line[end+1:], append(lines, line[:end])
+			row, rest := splitRow(line, end)
+			line, lines = rest, append(lines, row)
 		}
 		lines = append(lines, line)
 	}
 	return lines[slices.IndexFunc(lines, func(line string) bool { return line != "" }):]
+}
+
+// splitRow splits a line at a space. A colour that is open there is closed, and opened again in
+// the rest, because a tspan cannot continue in the next row.
+func splitRow(line string, space int) (row, rest string) {
+	const reset = "\x1b[0m"
+	row, rest = line[:space], line[space+1:]
+	if codes := colourCode.FindAllString(row, -1); len(codes) > 0 && codes[len(codes)-1] != reset {
+		return row + reset, codes[len(codes)-1] + rest
+	}
+	return row, rest
 }
 
 // drawPicture returns an SVG of a terminal that shows a transcript.
