@@ -106,6 +106,10 @@ func (p *process) supervise() error {
 			p.terminate(syscall.SIGTERM)
 			return err
 		}
+		isCancelled := p.cause() != nil || p.wake.killed.Load()
+		if isCancelled && !p.exited { // the command may have exited between the last poll and the cancel
+			p.exited = hasExited(p.pid)
+		}
 		switch {
 		case p.exited: // by itself, even when the deadline has passed since
 			p.drainOutput(time.Now().Add(backgroundGrace))
@@ -115,7 +119,7 @@ func (p *process) supervise() error {
 			p.kill()
 			p.drainOutput(p.limit)
 			return p.reply.limitError()
-		case p.cause() != nil || p.wake.killed.Load():
+		case isCancelled:
 			return p.interrupt()
 		case !deadline.IsZero() && !time.Now().Before(deadline):
 			p.terminate(syscall.SIGTERM)
