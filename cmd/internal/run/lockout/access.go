@@ -14,16 +14,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The key access is tested before the first change, before a reboot, at the end, and after each undo. It is not
-// tested between two changes, where a right edit may be half done.
+// The access test checks that the admins listed under `access` can log in. It runs before the first change, before a
+// reboot, at the end, and after each automatic rollback. It never runs between two changes, when a correct edit may be half
+// applied.
 
-// accessState is what a run knows of the key access. Without the key, tests.List is nil.
+// accessState tracks a run's admin login tests. tests.List is nil if the manifest has no `access` section.
 type accessState struct {
 	tests      tested.Comparison
 	begin      sync.Once
-	isFresh    atomic.Bool // nothing has changed since tests.Now
+	isFresh    atomic.Bool // tests.Now is up to date
 	hasVerdict bool
-	mayOweUndo bool // an error has kept the run from continuing a killed undo
+	mayOweUndo bool // an error prevented resuming a killed rollback
 	unsaved    error
 	duration   time.Duration
 }
@@ -32,11 +33,13 @@ func (p *Policy) readAccess() {
 	list := p.run.Project.Whole.Access
 	p.access.tests = tested.Comparison{Former: p.machine.Access, List: list, IsPartial: !p.run.Selection.SelectsAll()}
 	p.outsiders.Outsiders = tested.Outsiders{Former: p.machine.Access, List: list, IsPartial: p.access.tests.IsPartial, Before: p.machine.Access.Exposure}
-	// An admin has to get in at the last test of an earlier run, and again before the first change.
+	// The access test replaces the lockout heuristics only if an admin passed it in the previous run, and passes again in
+	// beginAccess.
 	p.run.TestsAccess.Store(list != nil && p.machine.Access.GetsIn && p.run.Undo == model.UndoAuto)
 }
 
-// ConfirmAccess is scope.Run.TestsAccess for a change that must not rely on an earlier run. It brings the first test of an apply forward.
+// ConfirmAccess reports whether the access test protects this run against a lockout. Unlike scope.Run.TestsAccess, it does
+// not trust an earlier run's result: an apply runs its initial test now if necessary.
 func (p *Policy) ConfirmAccess(ctx context.Context) bool {
 	if p.run.TestsAccess.Load() {
 		p.beginAccess(ctx)
@@ -54,7 +57,8 @@ func (p *Policy) runAccessTest(ctx context.Context) model.AccessRows {
 	return rows
 }
 
-// beginAccess makes the test before the first change, once. A run that has inherited changes has that test already.
+// beginAccess runs the baseline access test before the first change, once. A run that continues an unfinished run reuses
+// that run's baseline.
 func (p *Policy) beginAccess(ctx context.Context) {
 	if !p.hasAccess() {
 		return
@@ -74,7 +78,7 @@ func (p *Policy) beginAccess(ctx context.Context) {
 	})
 }
 
-// testAccess brings tests.Now up to date, and reports whether there is such a test.
+// testAccess reruns the access test if tests.Now is stale, and reports whether a current result exists.
 func (p *Policy) testAccess(ctx context.Context) bool {
 	tests := &p.access.tests
 	if !p.hasAccess() || tests.Before == nil && !tests.Former.IsEdited(tests.List) {
@@ -83,7 +87,7 @@ func (p *Policy) testAccess(ctx context.Context) bool {
 	if ctx.Err() == nil && !p.access.isFresh.Load() {
 		tests.Now = p.runAccessTest(ctx)
 		if tests.IsLockOut() { // sshd, a firewall or a route may be in the middle of a reload
-			_ = verdict.Pause(ctx, time.Second) // after a signal, the test does not count
+			_ = verdict.Pause(ctx, time.Second) // a canceled test is discarded below
 			tests.Now = p.runAccessTest(ctx)
 		}
 		p.access.isFresh.Store(ctx.Err() == nil)
@@ -91,7 +95,7 @@ func (p *Policy) testAccess(ctx context.Context) bool {
 	return p.access.isFresh.Load()
 }
 
-// failsAccess reports whether the test would fail the run.
+// failsAccess reports whether the access test would fail the run.
 func (p *Policy) failsAccess(ctx context.Context) bool {
 	isTested := p.testAccess(ctx)
 	return isTested && len(p.listAccessFailures()) > 0
@@ -105,7 +109,8 @@ func (p *Policy) listAccessFailures() model.AccessRows {
 	return tests.ListRelied()
 }
 
-// GiveOwedRefresh has sshd read its files if the run has left out its refresh. The test sees only these files.
+// GiveOwedRefresh reloads sshd if the run skipped its pending refresh and the new configuration lets an admin log in. The
+// access test reads only the configuration files, so the running sshd has to match them.
 func (p *Policy) GiveOwedRefresh(ctx context.Context) {
 	if !p.hasAccess() || !p.run.Undoes() || !p.run.NeedsVerdict() {
 		return
@@ -115,7 +120,7 @@ func (p *Policy) GiveOwedRefresh(ctx context.Context) {
 	if len(owed) == 0 {
 		return
 	}
-	if isTested := p.testAccess(ctx); !isTested || !p.access.tests.GetsIn() { // these files must not come into force
+	if isTested := p.testAccess(ctx); !isTested || !p.access.tests.GetsIn() { // the new configuration may lock admins out
 		return
 	}
 	if err := sshd.Reload(); err != nil {
@@ -127,7 +132,7 @@ func (p *Policy) GiveOwedRefresh(ctx context.Context) {
 	p.judge.Expire()
 }
 
-// judgeAccess adds the test after the last change to the checks of the report.
+// judgeAccess runs the access test after the last change, and reports it as a health check.
 func (p *Policy) judgeAccess(ctx context.Context) {
 	p.access.hasVerdict = p.testAccess(ctx)
 	if !p.access.hasVerdict {
@@ -165,7 +170,7 @@ func (p *Policy) noteRows(result model.AccessResult, opening string, reported mo
 	}
 }
 
-// reportAccess adds the last rows to the report, after any undo.
+// reportAccess adds the final results of the access test to the report, after any rollback.
 func (p *Policy) reportAccess(ctx context.Context) {
 	if p.access.hasVerdict {
 		p.access.hasVerdict = p.testAccess(ctx)
@@ -189,7 +194,7 @@ func (p *Policy) reportAccess(ctx context.Context) {
 	}
 }
 
-// notePAM says that the test does not see the changes of PAM that an apply has made, or that a plan has pending.
+// notePAM warns that the access test does not cover changed or planned PAM configuration, unless `login: true` is set.
 func (p *Policy) notePAM(changed, pending []model.Resource) {
 	const advice = "write login: true under access"
 	if list := p.access.tests.List; list == nil || list.Login {
@@ -215,10 +220,11 @@ func listOfPAM(resources []model.Resource) (ids []string) {
 
 var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
 
-// FindUndoing returns the run whose undo an earlier run has begun and not ended, or "".
+// FindUndoing returns the id of the run whose rollback was started but not finished, or "".
 func (p *Policy) FindUndoing() string { return p.access.tests.Former.Undoing }
 
-// SaveOpen saves what the next run needs if this one is killed. undoing is the run that is being undone, or "".
+// SaveOpen stores the baseline test results, so that the next run can continue if this one is killed. undoing is the id of
+// the run being rolled back, or "".
 func (p *Policy) SaveOpen(undoing string) {
 	if p.run.Journal == nil || !p.hasAccess() {
 		return
@@ -228,13 +234,13 @@ func (p *Policy) SaveOpen(undoing string) {
 	p.access.unsaved = p.run.Journal.SaveAccess(open.Encode())
 }
 
-// Save saves the last tests. A manifest without the key has none.
+// Save stores the access test results for the next run, or deletes them if the manifest has no `access` section.
 func (p *Policy) Save() error {
 	tests := &p.access.tests
 	if tests.List == nil {
 		return p.run.Journal.SaveAccess(nil)
 	}
-	if !p.outsiders.isJudged || p.run.NeedsVerdict() || p.access.mayOweUndo { // the next run judges the changes
+	if !p.outsiders.isJudged || p.run.NeedsVerdict() || p.access.mayOweUndo { // the next run verifies the changes
 		return p.access.unsaved
 	}
 	next := tests.Former

@@ -1,24 +1,27 @@
-// Package lockout decides whether a run has closed a login, and what follows. The supervisor holds one [Policy], and an undo asks [RuleOnUndo].
+// Package lockout detects whether a run has locked the admins out of the host, and decides what to roll back. Package run
+// creates one [Policy] per run, package supervisor drives it, and package undo calls [RuleOnUndo]. Start in policy.go.
 //
-// The policy has three sources. The key access gives a test (package tested). A run over ssh has a real login. Until
-// an admin has passed that test, and without that login, it falls back on guesses (package guessed).
+// The policy has three sources:
+//   - The access test checks that the admins in the manifest's `access` section can log in and become root (package
+//     tested).
+//   - A run over ssh tries a real new login.
+//   - Heuristics are the fallback until an admin has passed the access test (package guessed).
 //
-// Take the admin ana, and a timer whose run mistypes her name in AllowUsers:
+// For example, an unattended run mistypes the admin ana in AllowUsers:
+//  1. [Policy.Begin] runs the access test before the first change. It passes.
+//  2. [Policy.Judge] repeats it after the last change. Nobody can log in, so [Policy.IsLockOut] is true.
+//  3. [Policy.ListLayers] splits the rollback into stages, called layers. The sshd layer restores the file.
+//  4. [Policy.EndLayer] reloads sshd. ana can log in, so the rollback stops.
+//  5. [Policy.Finish] reports the results, and [Policy.Save] stores them for the next run.
 //
-//  1. [Policy.Begin] tests access before the first change. ana gets in, so the guesses stay off.
-//  2. After the last change, [Policy.Judge] tests again. Nobody gets in, so [Policy.IsLockOut] holds.
-//  3. [Policy.ListLayers] gives an order for each layer. In that of sshd, [RuleOnUndo] keeps all but the file.
-//  4. [Policy.EndLayer] has sshd read the former file. Its test lets ana in, so no further layer goes back.
-//  5. [Policy.Finish] reports the last rows, and [Policy.Save] stores what the next run has to know.
+// The other files:
 //
-// The answers to these questions are in one file each:
-//
-//	When is the key access tested?                          access.go
-//	When is it tested who must stay out?                    outsiders.go
-//	When is the login of a run over ssh tried?              login.go
-//	What counts while sshd has not read its files?          unread.go
-//	When does a wrong file of sudoers get a note?           sudoers.go
-//	What does an order for an undo say of logins?           orders.go
-//	Which objects does an undo leave for the logins?        keep.go
-//	What does settle undo say of access that returns?       reentries.go
+//	access.go      when the access test runs
+//	outsiders.go   the test for access that the manifest forbids
+//	login.go       the real login of a run over ssh
+//	unread.go      configuration that sshd has not loaded yet
+//	sudoers.go     notes on sudoers errors
+//	orders.go      login-related options of a rollback
+//	keep.go        objects that a rollback must not restore
+//	reentries.go   access that `settle undo` restores
 package lockout

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An automatic undo must not give a leaver access again, nor close the way in that works. The first of
-// these rules that applies gives the reason why an object stays.
+// keepRules exclude objects from an automatic rollback, which must neither restore a removed user's access nor break a
+// working login. The first matching rule gives the reason.
 var keepRules = []func(u *undoing, n int) string{
 	(*undoing).keepAccessOfOthers,
 	(*undoing).keepLaterLayers,
@@ -19,14 +19,15 @@ var keepRules = []func(u *undoing, n int) string{
 	(*undoing).keepLeaversOut,
 }
 
-// undoing is one undo, with what the test or the guesses say of it. Numbers are indexes of its changes.
+// undoing is the input of keepRules for one rollback. Each n is an index into Changes.
 type undoing struct {
 	undo.Situation
-	layers  []undo.Layer   // of each change, if the order has a layer
-	leavers map[int]string // see guessed.Leavers
+	layers  []undo.Layer   // rollback stage of each change; nil unless Order.Layer is set
+	leavers map[int]string // see guessed.Leavers.Kept
 }
 
-// RuleOnUndo is the undo.LoginPolicy. The order has all that it needs, so a later run can continue a killed undo.
+// RuleOnUndo implements undo.LoginPolicy: it decides which login-related changes are rolled back. It depends only on its
+// argument, so a later run can resume a killed rollback.
 func RuleOnUndo(s undo.Situation) undo.Rulings {
 	u := &undoing{Situation: s}
 	if s.Order.Layer > 0 {
@@ -56,7 +57,7 @@ func (u *undoing) explainStay(n int) string {
 
 const leavesAccessOf = "an automatic undo does not change the access of "
 
-// keepAccessOfOthers keeps the account and the keys of each person but those who were locked out.
+// keepAccessOfOthers excludes people's accounts and ssh keys from the rollback, except for the users who were locked out.
 func (u *undoing) keepAccessOfOthers(n int) string {
 	account := u.Changes[n].Subject.Account
 	if account == "" || account == u.Order.Login || slices.Contains(u.Order.Admins, account) {
@@ -65,7 +66,7 @@ func (u *undoing) keepAccessOfOthers(n int) string {
 	return leavesAccessOf + account
 }
 
-// keepLaterLayers keeps what has to go back only if this layer lets nobody in.
+// keepLaterLayers excludes changes that belong to a later stage of the lockout rollback.
 func (u *undoing) keepLaterLayers(n int) string {
 	if u.Order.Layer == 0 || u.layers[n] <= u.Order.Layer {
 		return ""
@@ -73,7 +74,8 @@ func (u *undoing) keepLaterLayers(n int) string {
 	return "the undo of a lock-out ends as soon as an admin gets in"
 }
 
-// keepWorkingLogin keeps sshd, PAM and sudo while an admin gets in, so that no leaver returns with them.
+// keepWorkingLogin excludes sshd, PAM and sudo from the rollback while an admin can log in, because their old configuration
+// may admit a removed user.
 func (u *undoing) keepWorkingLogin(n int) string {
 	isFaulty := func(id string) bool { return slices.Contains(u.Order.Faulty, id) }
 	switch c := u.Changes[n]; {
@@ -85,20 +87,22 @@ func (u *undoing) keepWorkingLogin(n int) string {
 	return "while an admin gets in, an automatic undo leaves sshd, PAM and sudo alone"
 }
 
-// keepMovedLogin keeps the new way in, because the former one may be closed for good.
+// keepMovedLogin excludes login-related changes from the rollback if the run switched to a new ssh login, because the old
+// login may no longer work.
 func (u *undoing) keepMovedLogin(n int) string {
 	s := u.Changes[n].Subject
 	if !u.Order.HasMoved || !s.IsGate {
 		return ""
 	}
-	// Each command counts as a gate. Its undo is a risk only when a lasting command may have closed the former way.
+	// Every command is marked IsGate, but rolling one back is risky only if an irreversible change may have disabled the
+	// old login.
 	if s.Kind == model.ObjectCommand && !u.HasPins {
 		return ""
 	}
 	return "the login has moved with this run"
 }
 
-// keepLeaversOut keeps a shared file of sudo or sshd whose return would change who has access.
+// keepLeaversOut excludes a shared sudo or sshd file from the rollback if restoring it would change who has access.
 func (u *undoing) keepLeaversOut(n int) string {
 	if users := u.leavers[n]; users != "" {
 		return leavesAccessOf + users
@@ -106,7 +110,7 @@ func (u *undoing) keepLeaversOut(n int) string {
 	return ""
 }
 
-// mayEndLockOut reports whether the return of an object may let in the admin who is locked out.
+// mayEndLockOut reports whether rolling back change n may let a locked-out admin log in again.
 func (u *undoing) mayEndLockOut(n int) bool {
 	if u.Order.Layer > 0 {
 		return true
@@ -115,7 +119,7 @@ func (u *undoing) mayEndLockOut(n int) bool {
 	return isLockedOut && s.IsGate && s.Kind != model.ObjectCommand
 }
 
-// readmits reports whether the undo of a layer may give somebody access again with an object.
+// readmits reports whether rolling back change n after a lockout may restore someone's revoked access.
 func (u *undoing) readmits(n int) bool {
 	c := u.Changes[n]
 	if u.Order.Layer == 0 || c.WasAbsent {

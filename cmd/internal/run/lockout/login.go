@@ -9,47 +9,47 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Login is the way by which the operator has reached this machine. Only an apply with undo: auto asks it.
+// Login checks that the controller can still reach this host over ssh. Only an apply with `undo: auto` uses it.
 type Login interface {
 	// User returns the account that has logged in.
 	User() string
-	// Prove is called before the first change. After an error the run does not ask for the login again.
+	// Prove tries a new login before the first change. If it fails, the run makes no further login checks.
 	Prove(ctx context.Context, q LoginQuery) error
-	// Guard is called before each change that can close a login, from any goroutine. It sees to it
-	// that the run is undone if it is killed and nobody can log in. An error is only worth a note.
+	// Guard arranges a rollback in case the run is killed and nobody can log in. It is called, from any goroutine, before
+	// each change that can break a login. An error only produces a note.
 	Guard(ctx context.Context) error
-	// Confirm is called after a run that has changed something, and once more after an undo. An error
-	// says that the login is lost, unless the context has ended. It has its own patience.
+	// Confirm tries a new login after a run that made changes, and again after a rollback. It retries on its own. An error
+	// means that the login is lost, unless ctx is done.
 	Confirm(ctx context.Context, q LoginQuery) error
-	// TryNext tries the next login in the middle of the run. It returns its account, or "" if it fails.
+	// TryNext tries the login given by --next-login during the run. It returns the account name, or "" on failure.
 	TryNext(ctx context.Context) string
-	// HasMoved reports whether another login than that of the run has confirmed it.
+	// HasMoved reports whether the run was confirmed through a different login than it started with.
 	HasMoved() bool
-	// NextUser returns the account of that other login, or "".
+	// NextUser returns the account of the new login if HasMoved is true, or "".
 	NextUser() string
 }
 
-// LoginQuery names the run that a new login has to confirm.
+// LoginQuery identifies the run that a new ssh login must confirm.
 type LoginQuery struct {
 	Run, StateDir, Identity string
-	MayClose                bool // the run has changed something that can close a login
+	MayClose                bool // the run made a change that can break a login
 	IsUndone                bool
 }
 
-// loginState is what a run knows of its login.
+// loginState caches the results of a run's ssh login checks.
 type loginState struct {
-	Login // nil unless an apply has come over ssh
+	Login // nil unless this is an apply over ssh
 	proof sync.Once
 
-	mu           sync.Mutex // for Guard, which workers call
-	isConfirmed  bool       // nothing has changed since the last question
-	lost         error      // its answer
-	isNextTried  bool       // nothing has changed since HandOver has asked
-	hasSuccessor bool       // its answer
+	mu           sync.Mutex // Guard is called from worker goroutines
+	isConfirmed  bool       // no change since the last Login.Confirm
+	lost         error      // result of the last Login.Confirm
+	isNextTried  bool       // no change since the last Login.TryNext
+	hasSuccessor bool       // Login.TryNext logged in as another user
 	notes        []string
 }
 
-// ProveLogin tries a new login before the first change, once.
+// ProveLogin checks, once and before the first change, that a new ssh login works.
 func (p *Policy) ProveLogin(ctx context.Context) {
 	p.login.proof.Do(func() {
 		if p.login.Login == nil || !p.run.Undoes() {
@@ -63,7 +63,7 @@ func (p *Policy) ProveLogin(ctx context.Context) {
 	})
 }
 
-// NoteLogin reports why the login is not checked, or not guarded.
+// NoteLogin reports why the ssh login could not be checked or protected by Guard.
 func (p *Policy) NoteLogin() {
 	for _, note := range p.login.notes {
 		p.run.Note(note, "")
@@ -74,7 +74,8 @@ func (p *Policy) newLoginQuery() LoginQuery {
 	return LoginQuery{Run: p.run.Report().Run, StateDir: p.run.State().Dir, Identity: p.run.State().Identity}
 }
 
-// Guard is called before each change, after Begin. It has the host guard a change that can close the login.
+// Guard is called before each change, after Begin. If the change can break the ssh login, Guard has the host roll back
+// should the run be killed and nobody can log in.
 func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
@@ -89,14 +90,15 @@ func (p *Policy) Guard(ctx context.Context, checked *model.Result) {
 }
 
 func mayCloseLogin(how *model.Reversal) bool {
-	if how == nil || how.Lasting != "" { // nothing tells what it does
+	if how == nil || how.Lasting != "" { // its effects are unknown
 		return true
 	}
 	return slices.ContainsFunc(how.Subjects, func(s model.Subject) bool { return s.IsGate })
 }
 
-// HandOver tells a change whether it may end the logins of the operator's account. isMeant says that the run
-// names a next login. hasWorked says that this is another account's, and has just worked; a plan assumes that.
+// HandOver reports whether a change may disable the account that the controller logged in with. isMeant is true if
+// --next-login was given. hasWorked is true if that login belongs to another account and has just succeeded; a plan assumes
+// so.
 func (p *Policy) HandOver(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) {
 	if !p.run.HasNextLogin || p.run.Undo != model.UndoAuto {
 		return false, false
@@ -114,7 +116,7 @@ func (p *Policy) HandOver(ctx context.Context, isPreview bool) (isMeant, hasWork
 	return true, p.login.hasSuccessor
 }
 
-// confirmLogin returns why the operator can no longer log in, or nil.
+// confirmLogin returns an error if the controller can no longer log in over ssh.
 func (p *Policy) confirmLogin(ctx context.Context) error {
 	if p.run.HasLogin && !p.login.isConfirmed && p.run.NeedsVerdict() {
 		q := p.newLoginQuery()
@@ -125,7 +127,7 @@ func (p *Policy) confirmLogin(ctx context.Context) error {
 	return p.login.lost
 }
 
-// confirmLoginAfterUndo returns the answer of a new login.
+// confirmLoginAfterUndo tries a new ssh login after a rollback.
 func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
 	q := p.newLoginQuery()
 	q.IsUndone = true
@@ -134,7 +136,8 @@ func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
 	return p.answerLogin(ctx, lost)
 }
 
-// answerLogin returns the answer of the login, which has passed before the run.
+// answerLogin converts the outcome of a login attempt to a health check result, and marks that check as having passed
+// before the run.
 func (p *Policy) answerLogin(ctx context.Context, lost error) verdict.Answer {
 	p.judge.Before()[model.CheckLogin] = true
 	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.login.User()})

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// NewMachine returns the tests of the key access on this machine.
+// NewMachine returns a Machine that runs the access tests on the local host.
 func NewMachine(w resources.World) Machine {
 	return Machine{
 		TestAccess: func(ctx context.Context, list *model.Access) model.AccessRows {

@@ -11,30 +11,31 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IsLockOut reports whether the last test of the key access has found a lock-out.
+// IsLockOut reports whether the latest access test found all admins locked out.
 func (p *Policy) IsLockOut() bool { return p.access.tests.IsLockOut() }
 
-// TestLockOut is IsLockOut for the machine as it is now.
+// TestLockOut is like IsLockOut, but first reruns the access test if its result is stale.
 func (p *Policy) TestLockOut(ctx context.Context) bool {
 	isTested := p.testAccess(ctx)
 	return isTested && p.IsLockOut()
 }
 
-// EndLayer is called after the undo of a layer. It reports whether that has let no admin in.
+// EndLayer is called after each stage of a lockout rollback. It reports whether the admins are still locked out.
 func (p *Policy) EndLayer(ctx context.Context, record *undo.Record, layer undo.Layer) (needsMore bool) {
 	if layer == tested.LayerLogin && slices.ContainsFunc(record.ListChanges(), tested.IsOfSSHD) {
-		_ = sshd.Reload() // a command may have had sshd read the wrong files; the test tells whether it listens
+		_ = sshd.Reload() // a command may have loaded the bad configuration; the test detects a failure
 	}
 	isTested := p.testAccess(ctx)
 	return isTested && !p.access.tests.IsOpen()
 }
 
-// ListLayers returns an order for each layer that has a change, and one for the rest.
+// ListLayers splits a lockout rollback into stages: one undo.Order for each layer that has changes, and one for everything
+// else.
 func (p *Policy) ListLayers(record *undo.Record) (orders []undo.Order) {
 	tests, changes := &p.access.tests, record.ListChanges()
 	order := undo.Order{
 		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: p.run.Selection, Admins: tested.ListAdmins(tests.ListRelied()),
-		Sight: undo.SeesFiles, // each run makes this test
+		Sight: undo.SeesFiles, // any run can repeat the access test
 	}
 	for order.Layer < tested.LayerRest {
 		order.Layer++
@@ -42,21 +43,22 @@ func (p *Policy) ListLayers(record *undo.Record) (orders []undo.Order) {
 			orders = append(orders, order)
 		}
 	}
-	if all := tested.ListAdmins(tests.Before.Filter(tests.MayGetIn)); len(all) > len(order.Admins) { // a leaver is better than nobody
+	if all := tested.ListAdmins(tests.Before.Filter(tests.MayGetIn)); len(all) > len(order.Admins) { // last resort: restore removed admins too
 		order.Admins = all
 		orders = append(orders, order)
 	}
 	return orders
 }
 
-// FindUnfinished returns the record of a run whose killed undo has left a lock-out, or nil.
+// FindUnfinished returns the undo record of a run whose rollback was killed, if the admins are still locked out. Otherwise
+// it returns nil.
 func (p *Policy) FindUnfinished(ctx context.Context) *undo.Record {
 	tests := &p.access.tests
 	if !p.hasAccess() || tests.Former.Undoing == "" {
 		return nil
 	}
 	tests.Before = tests.Former.Before
-	record, _ := undo.Locate(p.run.State()).FindNext(true) // without it, the test at the end tells of the lock-out
+	record, _ := undo.Locate(p.run.State()).FindNext(true) // on error, the final access test reports the lockout
 	if record == nil || record.Run() != tests.Former.Undoing {
 		return nil
 	}
@@ -66,14 +68,14 @@ func (p *Policy) FindUnfinished(ctx context.Context) *undo.Record {
 	return record
 }
 
-// CompleteOrder tells the first order of an undo who has lost access, and which way in has to stay.
+// CompleteOrder adds to a run's first rollback request who lost access, and which working login must be preserved.
 func (p *Policy) CompleteOrder(order *undo.Order, answers []verdict.Answer) {
 	p.NameLostAdmins(order, answers)
 	order.HasMoved = order.Login == "" && p.run.HasLogin && p.login.HasMoved()
 	p.spareLogin(order, answers)
 }
 
-// NameLostAdmins tells an order whose access may return.
+// NameLostAdmins records in order the admins whose access the rollback may restore.
 func (p *Policy) NameLostAdmins(order *undo.Order, answers []verdict.Answer) {
 	isLastResort := p.NameLost(order, answers, p.run.Record().HasChangedAccount)
 	if isLastResort {
@@ -82,7 +84,8 @@ func (p *Policy) NameLostAdmins(order *undo.Order, answers []verdict.Answer) {
 	}
 }
 
-// spareLogin has an order leave sshd, PAM and sudo alone while an admin gets in, apart from what has failed itself.
+// spareLogin excludes sshd, PAM and sudo from the rollback while an admin can log in. A failed sshd or an invalid sudoers
+// file is still rolled back.
 func (p *Policy) spareLogin(order *undo.Order, answers []verdict.Answer) {
 	if !p.access.hasVerdict || !p.access.tests.GetsIn() || order.IsLockOut() {
 		return
@@ -97,10 +100,10 @@ func (p *Policy) spareLogin(order *undo.Order, answers []verdict.Answer) {
 	}
 }
 
-// NoteUndo is called after each undo. It has sshd read its files where the run may have had it read the wrong ones.
+// NoteUndo is called after each rollback. It reloads sshd if sshd may still be using the rolled-back configuration.
 func (p *Policy) NoteUndo(ctx context.Context, order undo.Order, stayed []model.Stayed) {
 	if p.mayHaveReadWrongFiles(ctx, order, stayed) {
-		_ = sshd.Reload() // the machine may have another server
+		_ = sshd.Reload() // the host may use another ssh server
 	}
 	p.access.isFresh.Store(false)
 }

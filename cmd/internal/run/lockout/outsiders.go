@@ -10,17 +10,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Who must stay out is tested before the first change, and once at the very end. So a violation delays
-// nothing, and causes no undo. While one stands, a run without a change tests too.
+// Access that the manifest forbids (`others`, `only_from`) is tested before the first change and at the very end, so a
+// violation never delays a change or causes a rollback. While a violation exists, runs without changes test too.
 
-// outsidersState is what a run knows of those who must stay out.
+// outsidersState tracks a run's tests for forbidden access.
 type outsidersState struct {
 	tested.Outsiders
 	violations model.Openings
 	isJudged   bool
 }
 
-// TestOutsiders tests the machine as it is now, and returns all openings that it has looked for.
+// TestOutsiders probes the host for the accounts, keys and addresses in o.Query, and returns those that get in or may.
 func (m *Machine) TestOutsiders(ctx context.Context, o *tested.Outsiders) model.Openings {
 	o.Survey = m.Survey(ctx, o.ListSurveyed())
 	if q := o.Query(); !q.IsEmpty() {
@@ -29,7 +29,7 @@ func (m *Machine) TestOutsiders(ctx context.Context, o *tested.Outsiders) model.
 	return nil
 }
 
-// FindViolations tests the keys others and only_from outside of a run. Without them, it tests nothing.
+// FindViolations tests `others` and `only_from` outside of a run. It returns nil if neither is set.
 func (m *Machine) FindViolations(ctx context.Context, list *model.Access, former tested.Memory) model.Openings {
 	if list.Others == nil && !list.OnlyFrom {
 		return nil
@@ -38,14 +38,14 @@ func (m *Machine) FindViolations(ctx context.Context, list *model.Access, former
 	return outsiders.ListViolations(m.TestOutsiders(ctx, outsiders))
 }
 
-// readExposure is the test before the first change. That of a run which was stopped still counts.
+// readExposure records who has access before the first change. A baseline left by an interrupted run is reused.
 func (p *Policy) readExposure(ctx context.Context) {
 	o := &p.outsiders.Outsiders
 	if o.Before != nil {
 		return
 	}
 	violations := o.ListViolations(p.machine.TestOutsiders(ctx, o))
-	if ctx.Err() == nil { // a test that was stopped has found nothing
+	if ctx.Err() == nil { // a canceled test is incomplete
 		o.Before = &tested.Exposure{Survey: o.Survey, Violations: violations}
 	}
 }
@@ -56,7 +56,8 @@ func (p *Policy) isOutsidersTestDue() bool {
 	return p.access.hasVerdict || o.Before != nil || mayBeViolated
 }
 
-// judgeOutsiders adds the violations to the report, and what the run has failed to close without the keys for them.
+// judgeOutsiders reports violations of `others` and `only_from`. Even without these settings, it warns about access that
+// the run tried to revoke but left open.
 func (p *Policy) judgeOutsiders(ctx context.Context) {
 	if !p.hasAccess() || !p.isOutsidersTestDue() {
 		return
@@ -66,7 +67,7 @@ func (p *Policy) judgeOutsiders(ctx context.Context) {
 	done := p.run.Progress.Await(model.CheckAccess)
 	openings := p.machine.TestOutsiders(ctx, &o.Outsiders)
 	done()
-	if ctx.Err() != nil { // the next run judges this one
+	if ctx.Err() != nil { // the next run repeats the test
 		return
 	}
 	o.violations, o.isJudged = o.ListViolations(openings), true
@@ -84,7 +85,8 @@ func (p *Policy) judgeOutsiders(ctx context.Context) {
 	p.run.Report().Violations.Redact(p.run.Redact)
 }
 
-// reportViolations adds a check that has failed or passed. Beside a violation that only gets a note, it has done neither.
+// reportViolations reports violations as one passed or failed health check. The check is omitted if all violations are only
+// notes.
 func (p *Policy) reportViolations(id string, violations model.Openings, began time.Time) {
 	var failures []string
 	for _, v := range violations {

@@ -12,29 +12,29 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Machine is what a policy knows and asks of the machine.
+// Machine provides the stored access test results and the functions that probe the host.
 type Machine struct {
 	Access       tested.Memory
 	TestAccess   func(context.Context, *model.Access) model.AccessRows
 	Survey       func(ctx context.Context, admins []string) model.AccessSurvey
 	FindOpenings func(context.Context, model.OpeningQuery) model.Openings
-	AddFirewalls func([]model.Type) []model.Type // as in guessed.Machine
+	AddFirewalls func([]model.Type) []model.Type // see guessed.Machine
 }
 
-// Policy decides for one run whether it has locked anybody out, and what follows from that.
+// Policy detects whether one run has locked anybody out, and decides what to roll back.
 type Policy struct {
 	guessed.Guesses
 
 	run     *scope.Run
 	machine Machine
-	judge   *verdict.Judge // nil until Consult
+	judge   *verdict.Judge // nil until Consult is called
 
 	access    accessState
 	outsiders outsidersState
 	login     loginState
 }
 
-// New returns the policy of a run. login is nil unless an apply has come over ssh.
+// New returns the Policy for a run. login is nil unless the run is an apply over ssh.
 func New(run *scope.Run, machine Machine, login Login) *Policy {
 	p := &Policy{run: run, machine: machine}
 	p.login.Login = login
@@ -45,25 +45,26 @@ func New(run *scope.Run, machine Machine, login Login) *Policy {
 	return p
 }
 
-// Consult gives the policy the judge of its run, before the first change. The judge is made later, and asks the policy in turn.
+// Consult sets the run's health checker, and must be called before the first change. New cannot do this, because the
+// verdict.Judge is built from the Policy.
 func (p *Policy) Consult(judge *verdict.Judge) { p.judge = judge }
 
-// Start is called when the record of the run is open. mayOweUndo says that an error has kept it from continuing a killed undo.
+// Start is called once the run's undo record is open. mayOweUndo means that an error prevented resuming a killed rollback.
 func (p *Policy) Start(mayOweUndo bool) {
 	p.access.mayOweUndo = mayOweUndo
-	if p.run.NeedsVerdict() { // the run has inherited changes
+	if p.run.NeedsVerdict() { // an unfinished run left unverified changes
 		p.access.tests.Before = p.machine.Access.Before
 	}
 }
 
-// Begin is called before each change. The first call asks who gets in.
+// Begin is called before each change. The first call tests who can log in.
 func (p *Policy) Begin(ctx context.Context) {
 	p.ProveLogin(ctx)
 	p.beginAccess(ctx)
 	p.access.isFresh.Store(false)
 }
 
-// ObjectToReboot returns the id of the test of logins that keeps a reboot from acting, or "".
+// ObjectToReboot returns the id of a failed login check that must block a reboot, or "".
 func (p *Policy) ObjectToReboot(ctx context.Context) string {
 	if fails := p.failsAccess(ctx); fails {
 		return model.CheckAccess
@@ -77,7 +78,8 @@ func (p *Policy) ObjectToReboot(ctx context.Context) string {
 	return ""
 }
 
-// AskLogin returns what the login of a run over ssh says after the last change, if that is bad.
+// AskLogin returns the failed login checks of a run over ssh after its last change, including failures predicted for sshd's
+// next reload.
 func (p *Policy) AskLogin(ctx context.Context) []verdict.Answer {
 	if lost := p.confirmLogin(ctx); lost != nil {
 		return []verdict.Answer{p.answerLogin(ctx, lost)}
@@ -85,7 +87,7 @@ func (p *Policy) AskLogin(ctx context.Context) []verdict.Answer {
 	return p.foreseeLockOut(ctx)
 }
 
-// AskAfterUndo asks the login again, and what was foreseen of it.
+// AskAfterUndo repeats the ssh login check after a rollback, and the lockout prediction if that caused the rollback.
 func (p *Policy) AskAfterUndo(ctx context.Context) (answers []verdict.Answer) {
 	if p.run.HasLogin {
 		answers = append(answers, p.confirmLoginAfterUndo(ctx))
@@ -97,8 +99,8 @@ func (p *Policy) AskAfterUndo(ctx context.Context) (answers []verdict.Answer) {
 	return answers
 }
 
-// Judge adds the test of access after the last change to the report, and the notes on PAM and sudoers.
-// decisions has one for each of the resources.
+// Judge runs the access test after the last change and reports it, with notes on PAM and sudoers. decisions[i] is the
+// result of resources[i].
 func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decisions []model.Result, answers []verdict.Answer) {
 	var changed, pending []model.Resource
 	for n := range decisions {
@@ -113,7 +115,7 @@ func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decision
 	p.noteSudoers(ctx, changed, answers)
 }
 
-// Finish completes the report, after any undo.
+// Finish adds the final access results and violations to the report, after any rollback.
 func (p *Policy) Finish(ctx context.Context) {
 	p.reportAccess(ctx)
 	p.judgeOutsiders(ctx)

@@ -11,9 +11,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// settle undo keeps no revocation, because it is also how an admin returns who was removed by mistake.
+// Unlike an automatic rollback, `settle undo` restores revoked access, so that it can bring back an admin who was removed
+// by mistake.
 
-// ReportReentries names who gets in again through settle undo, and has the state remember the keys for the test of others.
+// ReportReentries warns about the access that `settle undo` restores. It also stores the restored ssh keys, so that the
+// `others` test can flag them.
 func ReportReentries(run *scope.Run, reentries []undo.Reentry) error {
 	if len(reentries) == 0 {
 		return nil
@@ -35,7 +37,7 @@ func ReportReentries(run *scope.Run, reentries []undo.Reentry) error {
 	return run.Journal.SaveAccess(memory.Encode())
 }
 
-// nameReentries names an account that returns only once, without its keys and its sudo.
+// nameReentries describes each restored access. A restored account is listed once, without its keys and sudo rules.
 func nameReentries(reentries []undo.Reentry) (names []string) {
 	for _, r := range reentries {
 		way := r.Reentry
@@ -64,8 +66,8 @@ func nameReentry(way model.Reentry) string {
 	return "the account " + way.Account
 }
 
-// hasCarriedOut reports whether the run has left a resource as the manifest has it now: it is not held, has not
-// failed, and has left nothing behind. A run with a selection does not look for removals, so it cannot tell.
+// hasCarriedOut reports whether the run fully applied resource id: it was not blocked by an undo hold, did not fail, and
+// left no orphaned object. It is false with --only or tags, since such runs do not look for orphans.
 func (p *Policy) hasCarriedOut(id string) bool {
 	isUnfinished := func(o model.Result) bool { return o.ID == id && (o.Blocks() || o.Ignored) }
 	isLeft := func(l model.LeftBehind) bool { return l.ID == id }

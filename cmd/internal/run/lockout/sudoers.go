@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// noteSudoers tells of the errors in the files of sudoers that the run has written, unless they fail the run.
+// noteSudoers adds a note for each error in the sudoers files that the run wrote, unless the errors already fail the run.
 func (p *Policy) noteSudoers(ctx context.Context, changed []model.Resource, answers []verdict.Answer) {
 	if slices.ContainsFunc(p.judge.ListWorse(answers), func(a verdict.Answer) bool { return a.ID == verdict.CheckSudoers }) {
 		return

@@ -12,10 +12,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// sshd reads its files only at a refresh. Until then, neither its port nor a new login tells what these files will do.
+// sshd loads its configuration only when it is refreshed. Until then, neither its port nor a new login reveals the effect
+// of changed files.
 
-// AskChecks returns the answers of the judge after a run. While sshd waits for its refresh, its socket need not
-// have followed the port yet, and sshd has to keep the former one open.
+// AskChecks runs the health checks after a run. While a refresh of sshd is pending, it ignores a failed port check, because
+// the socket may still use the old port, and starts sshd to keep that port open.
 func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
 	answers := p.judge.Ask(ctx)
 	lags := func(a verdict.Answer) bool {
@@ -38,7 +39,7 @@ func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
 	return slices.DeleteFunc(answers, lags)
 }
 
-// listSSHD returns the ids of the chosen resources that have a unit of sshd.
+// listSSHD returns the ids of the resources that claim an sshd unit and satisfy isChosen.
 func (p *Policy) listSSHD(isChosen func(id string) bool) (ids []string) {
 	whole := p.run.Project.Whole
 	for i := range whole.Resources {
@@ -55,8 +56,8 @@ func isUnitOfSSHD(c model.Claim) bool {
 	return c.Kind == model.ObjectUnit && (name == "ssh" || name == "sshd")
 }
 
-// foreseeLockOut returns the failed signs of the admins, if a run over ssh has left files that lock them or its
-// caller out once sshd reads them.
+// foreseeLockOut returns failed checks if a run over ssh wrote configuration that will lock out the admins or the current
+// user once sshd loads it.
 func (p *Policy) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	if !p.run.HasLogin || !p.run.NeedsVerdict() {
 		return nil
@@ -76,7 +77,8 @@ func (p *Policy) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	return p.judge.ListWorse(answers)
 }
 
-// foreseeLogin returns why the login that has confirmed the run will fail. The next user may have been no admin before.
+// foreseeLogin returns an error if the login that confirmed the run will fail once sshd reloads. The --next-login user may
+// not have been an admin before.
 func foreseeLogin(login Login, admins verdict.Admins) error {
 	for _, u := range admins.Lost {
 		switch {
@@ -94,8 +96,8 @@ func foreseeLogin(login Login, admins verdict.Admins) error {
 	return nil
 }
 
-// mayHaveReadWrongFiles reports whether sshd needs a reload after an undo. A command or a daemon-reload may
-// have had it read the files of the run, and an undo repeats neither.
+// mayHaveReadWrongFiles reports whether sshd needs a reload after a rollback. A command or a daemon-reload may have loaded
+// the bad configuration, and a rollback repeats neither.
 func (p *Policy) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, stayed []model.Stayed) bool {
 	if order.IsOfPort() && p.mayFollowFiles(ctx) {
 		return true
@@ -104,10 +106,10 @@ func (p *Policy) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, st
 	return slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(stayed, isCommand)
 }
 
-// mayFollowFiles reports whether sshd is to take the ports of its files.
+// mayFollowFiles reports whether sshd should be reloaded to listen on its configured ports.
 func (p *Policy) mayFollowFiles(ctx context.Context) bool {
 	lockOut := verdict.ReadLockOut(ctx, p.machine.AddFirewalls(p.run.Project.Types))
-	if lockOut.Now != nil { // it is out of reach on its present ports
+	if lockOut.Now != nil { // a firewall blocks its current ports
 		return true
 	}
 	return sshd.HasSocket() && lockOut.Later == nil
