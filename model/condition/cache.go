@@ -7,15 +7,16 @@ import (
 	"strings"
 )
 
-// Cache keeps compiled code for other values of the same types, such as those of the next instance of
-// a type, so that the budget is charged for it once. The zero value is empty, and nil keeps nothing. All of its users must have the same budget.
+// Cache stores compiled expressions for reuse with other values of the same types, such as the next use of a role, so that
+// the budget is charged only once. The zero value is an empty cache, and a nil Cache stores nothing. All users of a Cache
+// must share one budget.
 type Cache struct {
 	sources map[sourceKey]*source
-	nodes   int // of all trees and programs
+	nodes   int // total syntax nodes in the cached trees and programs
 }
 
-// maxCached bounds the nodes in a cache, each of which takes up to a kilobyte. An included file may
-// have thousands of conditions that are used only once.
+// maxCached limits the syntax nodes in a cache; each takes up to a kilobyte. An included file may have thousands of
+// conditions that are used only once.
 const maxCached = 100_000
 
 func (c *Cache) hasRoom() bool { return c != nil && c.nodes < maxCached }
@@ -25,13 +26,13 @@ type sourceKey struct {
 	forValue bool
 }
 
-// source is parsed code, with the programs that were compiled from it.
+// source is a parsed expression and the programs compiled from it.
 type source struct {
 	*parsed
-	programs map[string]*program // by the result of describe
+	programs map[string]*program // keyed by the result of describe
 }
 
-// find returns nil for code that the cache does not have.
+// find returns the cached expression, or nil.
 func (c *Cache) find(key sourceKey) *source {
 	if c == nil {
 		return nil
@@ -39,7 +40,7 @@ func (c *Cache) find(key sourceKey) *source {
 	return c.sources[key]
 }
 
-// add returns nil when there is no room.
+// add caches a parsed expression. It returns nil if the cache is full.
 func (c *Cache) add(key sourceKey, code *parsed) *source {
 	if !c.hasRoom() {
 		return nil
@@ -60,7 +61,7 @@ func (c *Cache) addProgram(s *source, types string, compiled *program) {
 	}
 }
 
-// describe returns everything besides the text that compileChecked makes a program from.
+// describe returns the cache key of a program: every input of compileChecked except the source text.
 func (s *source) describe(c *checker) string {
 	var b strings.Builder
 	for _, root := range []map[string]any{c.vars, c.hosts, c.names.Each, c.names.Self} {
@@ -78,8 +79,8 @@ func (s *source) describe(c *checker) string {
 	return b.String()
 }
 
-// writeType describes the result of typeOf. It leaves out the keys that the code does not name, so
-// that maps of free settings share a program.
+// writeType writes the type of a value (see typeOf) to b. It omits map keys that the expression does not mention, so that
+// maps with arbitrary keys can share one program.
 func (s *source) writeType(b *strings.Builder, of any) {
 	switch v := of.(type) {
 	case map[string]any:

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// visitFiles checks a call of files.
+// visitFiles validates a call of files().
 func (c *checker) visitFiles(n *ast.CallNode) {
 	switch {
 	case c.names.Files == nil:

@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// functionOptions defines value.LaterFunctions.
+// functionOptions defines the functions listed in value.LaterFunctions.
 func functionOptions() []expr.Option {
 	unary := new(func(string) string)
 	return []expr.Option{
@@ -119,7 +119,7 @@ func regexReplace(p []string) (any, error) {
 		if int(mark[1]-'0') > pattern.NumSubexp() {
 			err = newCallError("regexReplace: the pattern has no group "+mark[1:], "put the part in parentheses, or write $$ for a dollar")
 		}
-		return "${" + mark[1:] + "}" // without braces, the library reads $1x as a name
+		return "${" + mark[1:] + "}" // without braces, regexp reads $1x as a group name
 	})
 	return pattern.ReplaceAllString(p[0], replacement), err
 }
@@ -159,7 +159,7 @@ func fromJSON(p []string) (any, error) {
 	}), err
 }
 
-// toJSON writes a word without quotes as the boolean or the number that it stands for.
+// toJSON encodes a value as JSON. Unquoted YAML scalars such as yes or 0.5 become booleans and numbers.
 func toJSON(params ...any) (any, error) {
 	if params[0] == nil {
 		return nil, newCallError("toJSON got null or a missing key", "write ?? and a default after it")

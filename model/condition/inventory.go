@@ -4,7 +4,7 @@ import (
 	"github.com/expr-lang/expr/ast"
 )
 
-// visitInventory adds the part of the inventory that a path may lead to.
+// visitInventory loads the part of the inventory that an inventory.* path can reach.
 func (c *checker) visitInventory(path []*ast.MemberNode) {
 	if c.names.Inventory == nil {
 		c.refuse(path[0], "the inventory is not known here", "")
@@ -22,7 +22,7 @@ func (c *checker) visitInventory(path []*ast.MemberNode) {
 	m, _ := part.(map[string]any)
 	c.inventory = mergeMaps(c.inventory, m)
 	c.checkKeys(m, path)
-	if names := listNames(path); names[0] != "hosts" || len(names) > 2 && names[1] != "" { // all hosts would fill a report
+	if names := listNames(path); names[0] != "hosts" || len(names) > 2 && names[1] != "" { // listing all hosts would flood the report
 		c.addUse("inventory", m, path)
 	}
 }

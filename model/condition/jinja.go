@@ -11,54 +11,54 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The library has no named arguments, and after a | no function with a dot in its name. So it gets
-// jinja$f(a, key, b) in place of jinja.f(a, key=b). Each character keeps its place, for the messages.
+// The expr library supports neither named arguments nor dotted function names after a |. So jinja.f(a, key=b) is rewritten
+// to jinja$f(a, key, b) before parsing. The rewrite preserves character offsets, for error messages.
 
-// The names that jinjaCalls adds. No name in a condition has a space.
+// Internal names for rewritten Jinja calls. A space keeps a name from colliding with user identifiers.
 const (
 	jinjaMark   = "jinja$"
 	callJinja   = "call jinja"
 	jinjaCaller = "jinja caller"
 )
 
-// JinjaCall is a call of jinja.NAME.
+// JinjaCall is a call of a Jinja filter or lookup, written jinja.NAME(…) in an expression.
 type JinjaCall struct {
 	Name      string
-	Arguments []any     // values of package value
-	Named     value.Map // the arguments that are written as KEY=VALUE
-	IsTrial   bool      // the code runs again with other values in place of the secrets, so a mistake does not count
+	Arguments []any     // in the representation of package value
+	Named     value.Map // arguments written as KEY=VALUE
+	IsTrial   bool      // a re-evaluation with placeholders for the secrets; errors are ignored
 }
 
-// JinjaCaller returns the result of a call, in the form of value.ToNativeSpelled.
+// JinjaCaller executes a JinjaCall. The result has the form that value.ToNativeSpelled returns.
 type JinjaCaller func(JinjaCall) (any, *model.Advice)
 
-// CallsJinja reports whether the code calls jinja.NAME. It then needs WithJinja.
+// CallsJinja reports whether the expression calls jinja.NAME. If so, call WithJinja before evaluating it.
 func (c *Condition) CallsJinja() bool { return c.checker.jinja.isUsed }
 
-// WithJinja returns the condition with the function that answers its calls of jinja.NAME.
+// WithJinja returns a copy of the condition that uses call to execute its jinja.NAME calls.
 func (c *Condition) WithJinja(call JinjaCaller) *Condition {
 	checker := *c.checker
 	checker.jinja.call = call
 	return &Condition{c.program, &checker}
 }
 
-// jinjaCalls describes the calls of jinja.NAME in some code.
+// jinjaCalls describes the jinja.NAME calls in one expression.
 type jinjaCalls struct {
-	keys   map[int]bool // the places of the names of arguments
+	keys   map[int]bool // character offsets of the argument names
 	isUsed bool
 	call   JinjaCaller
 }
 
-// jinjaToken matches a string, a name with what makes it a call or a key, or a bracket.
+// jinjaToken matches a string literal, a bracket, or a name with any "(", "=" or "==" that follows it.
 var jinjaToken = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|` + "`[^`]*`" + `|[\w.]+(?:\(|\s*==?)?|[()\[\]{}]`)
 
-// markJinjaCalls returns code as the library can parse it.
+// markJinjaCalls rewrites jinja.f(key=b) to jinja$f(key,b), which the expr library can parse.
 func markJinjaCalls(text string) (string, jinjaCalls) {
 	if !strings.Contains(text, value.JinjaPrefix) {
 		return text, jinjaCalls{}
 	}
 	marked, calls := []byte(text), jinjaCalls{keys: map[int]bool{}}
-	isOfJinja := []bool{false} // for each bracket that is open
+	isOfJinja := []bool{false} // per open bracket: whether it starts a Jinja call
 	for _, m := range jinjaToken().FindAllStringIndex(text, -1) {
 		switch token := text[m[0]:m[1]]; token[len(token)-1] {
 		case '(', '[', '{':
@@ -90,7 +90,7 @@ func findJinjaName(n *ast.CallNode) string {
 	return strings.TrimPrefix(callee.Value, jinjaMark)
 }
 
-// isJinjaResult reports whether jinjaCalls has made a node.
+// isJinjaResult reports whether n is a call inserted by jinjaCalls.Visit.
 func isJinjaResult(n ast.Node) bool {
 	call, ok := n.(*ast.CallNode)
 	if !ok {
@@ -100,7 +100,7 @@ func isJinjaResult(n ast.Node) bool {
 	return ok && callee.Value == callJinja
 }
 
-// findKey returns the name that a node gives to the next argument, "" for a node that is a value.
+// findKey returns KEY if n is the name in a KEY=VALUE argument, and "" otherwise.
 func (j jinjaCalls) findKey(n ast.Node) string {
 	if name, ok := n.(*ast.IdentifierNode); ok && j.keys[n.Location().From] {
 		return name.Value
@@ -108,7 +108,7 @@ func (j jinjaCalls) findKey(n ast.Node) string {
 	return ""
 }
 
-// visitJinja checks a call of jinja.NAME.
+// visitJinja validates a call of jinja.NAME.
 func (c *checker) visitJinja(n *ast.CallNode, name string) {
 	c.jinja.isUsed = true
 	if c.names.CheckJinja == nil {
@@ -126,7 +126,8 @@ func (c *checker) visitJinja(n *ast.CallNode, name string) {
 	}
 }
 
-// Visit implements ast.Visitor. Each argument of the new call follows its name, which may be "".
+// Visit implements ast.Visitor. It replaces a jinja.NAME call with a call of callJinja, in which each argument is preceded
+// by its name ("" if positional).
 func (j jinjaCalls) Visit(at *ast.Node) {
 	n, isCall := (*at).(*ast.CallNode)
 	if !isCall || findJinjaName(n) == "" {
@@ -172,7 +173,7 @@ func runJinjaCall(params ...any) (any, error) {
 	return result, nil
 }
 
-// keepFraction spells a number with a fraction so that Jinja reads a number. toValue would make a string of it.
+// keepFraction wraps a non-integer float so that Jinja receives a number. toValue alone would convert it to a string.
 func keepFraction(scalar any) any {
 	f, isFloat := scalar.(float64)
 	if !isFloat {

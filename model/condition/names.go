@@ -20,45 +20,48 @@ import (
 // names that the condition uses. Values are strings, bools, ints, float64s, []any
 // and map[string]any.
 type Names struct {
-	Budget *budget.Budget // for compiling and evaluating; may be nil
+	Budget *budget.Budget // limits the cost of compiling and evaluating; may be nil
 	Cache  *Cache         // may be nil
 
 	Vars  []string                        // all declared variables
 	Facts []string                        // all known facts
-	Var   func(name string) (any, *Error) // the place in the error is ignored
-	IsVar func(name string) bool          // reports whether Vars has a name; nil to search Vars
+	Var   func(name string) (any, *Error) // the error's line and column are ignored
+	IsVar func(name string) bool          // reports whether name is in Vars; if nil, Vars is searched
 	Host  func(name string) (any, *Error)
 	Env   func(name string) (text string, isSet bool)
-	NoEnv func(name string) (any, *Error) // replaces Env when the environment is not known, and returns the error; may be nil
-	// Inventory returns a map with the part of the inventory that a path may lead to. A computed step is "". It may be nil.
+	NoEnv func(name string) (any, *Error) // replaces Env if the environment is unknown, and returns an error; may be nil
+	// Inventory returns a map with the part of the inventory that path can reach. Computed path elements are "". It may be
+	// nil.
 	Inventory func(path []string) (any, *model.Advice)
-	// CheckFact returns the mistake in naming a fact under inventory.hosts, or nil. Without it such a path goes to Inventory.
+	// CheckFact validates the name of a fact under inventory.hosts. If CheckFact is nil, such paths are passed to
+	// Inventory.
 	CheckFact func(name string) *model.Advice
 	// Output returns the value of output.TYPE.NAME.OUTPUT. It may be nil.
 	Output func(typ, name, output string) (any, *Error)
-	// Files returns the files that a pattern matches, or a mistake. Without it the code cannot call files. Cache has to be nil with it.
+	// Files returns the files that match a pattern. If Files is nil, expressions cannot call files(). If it is set, Cache
+	// must be nil.
 	Files func(pattern string, mayBeEmpty bool) ([]string, *model.Advice)
-	// CheckJinja returns the mistake in calling jinja.NAME, or nil. Without it the code cannot make such a call.
+	// CheckJinja validates the NAME in a jinja.NAME call. If CheckJinja is nil, such calls are rejected.
 	CheckJinja func(name string) *model.Advice
 
-	Each map[string]any // key and value of an item; nil without for_each
-	Self map[string]any // name and type of the resource; nil where code cannot use them
+	Each map[string]any // key and value of the current `for_each` item; nil outside a loop
+	Self map[string]any // name and type of the resource; nil if self is unavailable
 }
 
 // Use is a value that a condition uses.
 type Use struct {
-	Name  string // var.NAME, env.NAME or host.NAME, with the keys behind it
+	Name  string // var.NAME, env.NAME or host.NAME, followed by any map keys
 	Value any
 }
 
-// Error is a mistake in a condition with its place in the text.
+// Error is an error in a condition, with its position in the source text.
 type Error struct {
-	Line, Column int // from 1, in characters
+	Line, Column int // 1-based, counted in characters
 	model.Advice
-	Next    *Error // the next mistake; nil for the last one
-	NoValue bool   // the name is known and has no value: a mistake only where it is evaluated without ??
+	Next    *Error // the next error, or nil
+	NoValue bool   // the name exists but has no value; an error only if evaluated without ??
 
-	OfValues bool // the code may be right for other values
+	OfValues bool // the error depends on the input values, not only on the expression
 }
 
 // Error returns the place, the message and the suggestion as one line.
@@ -66,15 +69,15 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%d:%d: %s", e.Line, e.Column, e.Advice)
 }
 
-// maxText limits the length of a condition in bytes: nested brackets cost stack.
+// maxText limits the length of a condition in bytes, because nested brackets consume stack.
 const maxText = 4096
 
-// typeOf returns the type of a value. The type of a list is that of all its items.
-// Values of one Shape have one type.
+// typeOf returns the expr type of a value. A list has a specific element type only if all its items have the same Shape.
+// Values with equal Shapes have the same type.
 func typeOf(of any) types.Type {
 	switch v := of.(type) {
 	case map[string]any:
-		m := types.Map{types.Extra: types.Any} // the checker deals with missing keys
+		m := types.Map{types.Extra: types.Any} // the checker handles missing keys
 		for key, item := range v {
 			m[key] = typeOf(item)
 		}
@@ -90,8 +93,8 @@ func typeOf(of any) types.Type {
 	return types.TypeOf(of)
 }
 
-// Shape describes the type of a value as text. A compiled condition can be used for
-// every value of the same Shape.
+// Shape returns a string that describes the type of a value. A compiled condition can be reused for any value with the same
+// Shape.
 func Shape(of any) string {
 	switch v := of.(type) {
 	case map[string]any:
@@ -101,7 +104,7 @@ func Shape(of any) string {
 		}
 		return "{" + b.String() + "}"
 	case []any:
-		if hasWord(v) { // also among items of other shapes: the code is patched for it
+		if hasWord(v) { // even in a mixed list, a value.Word requires a patched program
 			return "[" + sharedShape(v) + " word]"
 		}
 		return "[" + sharedShape(v) + "]"
@@ -109,7 +112,7 @@ func Shape(of any) string {
 	return fmt.Sprintf("%T", of)
 }
 
-// sharedShape returns the shape of all items of a list, "" when they differ.
+// sharedShape returns the Shape common to all items of a list, or "" if they differ.
 func sharedShape(list []any) string {
 	shape := ""
 	for i, item := range list {
@@ -123,7 +126,7 @@ func sharedShape(list []any) string {
 	return shape
 }
 
-// placeOf returns the line and column, from 1, of the character with this index.
+// placeOf converts a character offset to a 1-based line and column.
 func placeOf(text string, at int) (line, column int) {
 	line, column = 1, 1
 	for n, r := range []rune(text) {
@@ -138,7 +141,7 @@ func placeOf(text string, at int) (line, column int) {
 	return line, column
 }
 
-// locateError returns the place and the message of an error of the library.
+// locateError returns the position and message of an error from the expr library.
 func locateError(text string, err error) (line, column int, message string) {
 	var found *file.Error
 	if !errors.As(err, &found) {

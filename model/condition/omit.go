@@ -7,11 +7,12 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// writtenNil is the function that stands for a nil that is written as the result. No name in an expression has a space.
+// writtenNil is the internal function that replaces an explicit nil result. The space keeps the name from colliding with
+// user identifiers.
 const writtenNil = "written nil"
 
-// findWrittenNils returns the places of the nils that can be the result of code: after ??, and in a
-// branch of ?:. Every other nil in a result comes from a missing value.
+// findWrittenNils returns the offsets of the nil literals that can be the expression's result: after ??, or in a branch of
+// ?:. Any other nil result comes from a missing value.
 func findWrittenNils(n ast.Node, found nilResults) nilResults {
 	switch n := n.(type) {
 	case *ast.NilNode:
@@ -27,7 +28,7 @@ func findWrittenNils(n ast.Node, found nilResults) nilResults {
 	return found
 }
 
-// nilResults patches the nils at its places into value.Null.
+// nilResults is a set of offsets of nil literals, which Visit replaces with value.Null.
 type nilResults map[int]bool
 
 // Visit implements ast.Visitor.

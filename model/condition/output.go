@@ -9,9 +9,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// visitOutput adds the value of the output that a path begins with.
+// visitOutput loads the value for a path that begins with output.TYPE.NAME.OUTPUT.
 func (c *checker) visitOutput(path []*ast.MemberNode) {
-	const steps = 3 // the type, the instance and the output
+	const steps = 3 // TYPE, NAME and OUTPUT
 	names := listNames(path)
 	if len(names) < steps || slices.Contains(names[:steps], "") {
 		c.refuse(path[0], "want output.TYPE.NAME.OUTPUT, with all three names written out", "only a path that stands alone can compute a name: ${output.site[each.key].root}")

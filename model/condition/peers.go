@@ -8,29 +8,29 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Code reads inventory.hosts[HOST].facts.NAME through a call. Only the evaluation knows which hosts
-// it comes to, and a value that is missing for any other host must not count.
+// inventory.hosts[HOST].facts.NAME is compiled to a function call, so that facts are read lazily. The hosts are known only
+// during evaluation, and a fact missing on any other host must not be an error.
 
-// The names that factCalls adds. No name in a condition has a space.
+// Internal names for rewritten fact lookups. The space keeps them from colliding with user identifiers.
 const (
 	readFact   = "read fact"
 	factReader = "fact reader"
 )
 
-// FactReader returns the fact of a host that begins a path. The other steps say which part the code needs.
+// FactReader returns the fact path[0] of a host. The rest of path is the part of the fact that the expression needs.
 type FactReader func(host string, path []string) (any, *model.Advice)
 
-// ReadsFacts reports whether the code names a fact under inventory.hosts. It then needs WithFacts.
+// ReadsFacts reports whether the expression reads a fact under inventory.hosts. If so, call WithFacts before evaluating it.
 func (c *Condition) ReadsFacts() bool { return c.checker.facts != nil }
 
-// WithFacts returns the condition with a reader for the facts under inventory.hosts.
+// WithFacts returns a copy of the condition that uses read for the facts under inventory.hosts.
 func (c *Condition) WithFacts(read FactReader) *Condition {
 	checker := *c.checker
 	checker.readFact = read
 	return &Condition{c.program, &checker}
 }
 
-// NamesFact reports whether a path below inventory begins with hosts.HOST.facts.NAME. A computed step is "".
+// NamesFact reports whether a path below inventory begins with hosts.HOST.facts.NAME. Computed path elements are "".
 func NamesFact(path []string) bool {
 	if len(path) < 4 || path[3] == "" {
 		return false
@@ -38,7 +38,8 @@ func NamesFact(path []string) bool {
 	return path[0] == "hosts" && path[2] == "facts"
 }
 
-// visitFact notes the step with the name of a fact. names are those from that step on.
+// visitFact validates and records a fact lookup. step is the node with the fact's name, and names is the path from that
+// name on.
 func (c *checker) visitFact(step *ast.MemberNode, names []string) {
 	if mistake := c.names.CheckFact(names[0]); mistake != nil {
 		c.refuse(step.Property, mistake.Message, mistake.Suggestion)
@@ -49,7 +50,7 @@ func (c *checker) visitFact(step *ast.MemberNode, names []string) {
 	c.facts[step.Location().From] = names
 }
 
-// factCalls has the paths from the name of a fact on, by the place of that step in the text.
+// factCalls maps the source offset of each fact lookup to its path, which starts with the fact's name.
 type factCalls map[int][]string
 
 // Visit implements ast.Visitor.

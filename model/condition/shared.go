@@ -14,13 +14,13 @@ import (
 	"github.com/settle-cm/settle/model/meter"
 )
 
-// This file keeps parsed and compiled code for all loads of a process. Unlike a Cache it only saves
-// time: a load spends the same budget, whatever the loads before it have compiled.
+// This file caches parsed and compiled expressions across all manifest loads of a process. Unlike Cache, it only saves
+// time: a load is charged the same budget on a hit as on a miss.
 
-// The bounds of what a process keeps. Code beyond them is compiled for each load.
+// Size limits of the process-wide cache. Expressions that do not fit are compiled on each load.
 const (
-	maxSharedNodes = 20_000  // of all trees and programs
-	maxSharedTypes = 4 << 10 // bytes that describe the types of one program
+	maxSharedNodes = 20_000  // total syntax nodes in the cached trees and programs
+	maxSharedTypes = 4 << 10 // bytes in the type description of one program
 )
 
 var shared = struct {
@@ -30,12 +30,12 @@ var shared = struct {
 	nodes    int
 }{texts: map[sourceKey]*parsed{}, programs: map[programKey]*program{}}
 
-// parsed is what follows from the text of code alone. Nothing changes it.
+// parsed is a parsed expression. It depends only on the source text, and is immutable.
 type parsed struct {
 	tree     ast.Node
 	options  []expr.Option
 	nodes    int
-	keys     []string // the strings in the code, which include each key that it names
+	keys     []string // all strings in the expression, including the map keys that it mentions
 	isShared bool
 }
 
@@ -52,7 +52,7 @@ func (p *parsed) Visit(at *ast.Node) {
 	}
 }
 
-// parseOnce is parse for code that the process may have parsed before. marked is the text that the library gets.
+// parseOnce calls parse through the process-wide cache. marked is the source after markJinjaCalls.
 func parseOnce(key sourceKey, marked string, b *budget.Budget) (*parsed, error) {
 	shared.Lock()
 	known := shared.texts[key]
@@ -77,9 +77,9 @@ func parseOnce(key sourceKey, marked string, b *budget.Budget) (*parsed, error) 
 	return code, nil
 }
 
-// compileOnce is compileChecked for code that the process may have compiled for the same types before.
+// compileOnce calls compileChecked through the process-wide cache.
 func compileOnce(c *checker, code *parsed) (*program, error) {
-	if !code.isShared || c.names.Files != nil { // that function belongs to one load
+	if !code.isShared || c.names.Files != nil { // Files is specific to one manifest load
 		return compileChecked(c, code.options)
 	}
 	key := programKey{code, describeFully(c)}
@@ -102,8 +102,8 @@ func compileOnce(c *checker, code *parsed) (*program, error) {
 	return compiled, nil
 }
 
-// describeFully returns everything besides the text that compileChecked makes a program from. Unlike
-// source.describe it leaves out no key, so no load gets another program than it would compile.
+// describeFully returns the process-wide cache key of a program: every input of compileChecked except the source text.
+// Unlike source.describe it omits no map key, so a hit returns exactly the program that the load would have compiled.
 func describeFully(c *checker) string {
 	var b strings.Builder
 	for _, root := range []map[string]any{c.vars, c.hosts, c.names.Each, c.names.Self} {
@@ -119,8 +119,8 @@ func describeFully(c *checker) string {
 	return b.String()
 }
 
-// program is compiled code that any load can run at any time. A meter.Program counts the steps of one
-// evaluation, so an evaluation that overlaps with another one gets a copy.
+// program is a compiled expression that is safe for concurrent use. A meter.Program counts the steps of a single
+// evaluation, so concurrent evaluations each get their own copy.
 type program struct {
 	mu      sync.Mutex
 	idle    []*meter.Program

@@ -17,11 +17,10 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// CompileValue is Compile for the code of an expression, whose result may have any type. An
-// environment variable that is not set is a mistake there, unless it is only compared: its
-// empty string would end up in a file.
+// CompileValue is like Compile, but for an expression whose result may have any type. Using an unset environment variable
+// is an error, except in a comparison, because the empty string could end up in a file.
 func CompileValue(text string, names Names) (*Condition, error) {
-	if strings.Contains(text, "//") && strings.Contains(quoted().ReplaceAllString(text, ""), "//") { // the library would drop the rest as a comment
+	if strings.Contains(text, "//") && strings.Contains(quoted().ReplaceAllString(text, ""), "//") { // expr would treat the rest as a comment
 		return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: `"//" does not divide`, Suggestion: "write int(A / B)"}}
 	}
 	return compile(text, names, true)
@@ -29,21 +28,22 @@ func CompileValue(text string, names Names) (*Condition, error) {
 
 var quoted = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|` + "`[^`]*`")
 
-// WithSelf returns the condition for another resource.
+// WithSelf returns a copy of the condition in which self refers to another resource.
 func (c *Condition) WithSelf(self map[string]any) *Condition {
 	checker := *c.checker
 	checker.names.Self = self
 	return &Condition{c.program, &checker}
 }
 
-// Sorts reports whether the code calls sort or uniq, which return their items without a spelling.
+// Sorts reports whether the expression calls sort or uniq, which turn value.Spelled items into plain strings.
 func (c *Condition) Sorts() bool { return c.checker.sorts }
 
-// Inputs returns the values that the code can read, by root. The caller must not change them.
+// Inputs returns the values that the expression can read, keyed by root name (var, host, …). The caller must not modify
+// them.
 func (c *Condition) Inputs() map[string]any { return c.checker.listValues() }
 
-// ValueOf evaluates the code over Inputs, or over other values of the same types. The result is
-// a value of package value: value.Null for a nil that is written out. The error is an *Error.
+// ValueOf evaluates the expression with Inputs, or with other values of the same types. The result uses the representation
+// of package value; an explicit nil becomes value.Null. The error is an *Error.
 func (c *Condition) ValueOf(inputs map[string]any) (any, error) {
 	result, wrong := c.run(inputs)
 	if wrong != nil {
@@ -56,7 +56,6 @@ func (c *Condition) ValueOf(inputs map[string]any) (any, error) {
 	return v, nil
 }
 
-// run evaluates the code.
 func (c *Condition) run(inputs map[string]any) (any, *Error) {
 	result, err := c.program.run(inputs, c.checker.names.Budget)
 	mistake, ok := errors.AsType[*Error](err)
@@ -72,8 +71,8 @@ func (c *Condition) run(inputs map[string]any) (any, *Error) {
 	return nil, mistake
 }
 
-// toValue converts a result of the library. A number with a fraction becomes a string, as it is in
-// YAML. Maps get the order of their keys.
+// toValue converts an expr result to the representation of package value. A non-integer number becomes a string, as it does
+// when read from YAML. Maps are sorted by key.
 func toValue(result any) (any, error) {
 	switch r := result.(type) {
 	case nil:
@@ -98,8 +97,8 @@ func toValue(result any) (any, error) {
 	return toList(result)
 }
 
-// withNull returns a value of a map with value.Null for nil. Outside of a map, nil comes from a
-// missing key in most cases, so it stays a mistake.
+// withNull replaces nil with value.Null in a map value, including nested lists. Outside a map, nil usually comes from a
+// missing key and remains an error.
 func withNull(v any) any {
 	list, isList := v.([]any)
 	switch {
@@ -131,7 +130,7 @@ func toList(result any) ([]any, error) {
 }
 
 func toNumber(f float64) (any, error) {
-	const exact = 1 << 53 // the largest integer that a float holds with all smaller ones
+	const exact = 1 << 53 // a float64 represents all integers up to this one exactly
 	switch {
 	case math.IsNaN(f) || math.IsInf(f, 0):
 		return nil, model.NewAdvice("the result is not a number", "do not divide by zero")
@@ -141,7 +140,7 @@ func toNumber(f float64) (any, error) {
 	return strconv.FormatFloat(f, 'f', -1, 64), nil
 }
 
-// joinOption defines join. That of the library refuses a list of numbers, such as ports.
+// joinOption defines join. The expr builtin rejects lists of numbers, such as ports.
 func joinOption() expr.Option {
 	return expr.Function("join", func(params ...any) (any, error) {
 		if items, _ := params[0].([]any); slices.Contains(items, nil) {
@@ -165,11 +164,12 @@ func joinOption() expr.Option {
 	}, new(func(any, string) string))
 }
 
-// asInserted is the function that stringCalls adds. No name in an expression has a space.
+// asInserted is the internal function that stringCalls inserts. The space keeps the name from colliding with user
+// identifiers.
 const asInserted = "as inserted"
 
-// stringCalls patches string(…) to give what ${…} would insert. The library prints as Go does:
-// <nil>, [a b] and 2.4e+07.
+// stringCalls patches string(…) to format values as ${…} does. The expr builtin uses Go formatting: <nil>, [a b] and
+// 2.4e+07.
 type stringCalls struct{}
 
 // Visit implements ast.Visitor.

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The functions that words adds. No name in a condition has a space.
+// Internal functions that the words visitor inserts. The spaces keep the names from colliding with user identifiers.
 const (
 	wordAsBool = "word as bool"
 	wordAsText = "word as text"
@@ -19,8 +19,8 @@ const (
 	wordIn     = "word in"
 )
 
-// words patches code whose values hold a value.Word or a value.Spelled, so that the word is a bool where
-// one is needed and a string everywhere else.
+// words patches an expression whose inputs contain a value.Word or value.Spelled (an unquoted YAML scalar such as True or
+// yes). Such a scalar becomes a bool where a bool is needed, and a string everywhere else.
 type words struct{}
 
 func wordOptions() []expr.Option {
@@ -53,7 +53,7 @@ func (words) Visit(at *ast.Node) {
 	case *ast.PairNode:
 		wrapWord(&n.Key, wordAsText)
 	case *ast.CallNode:
-		if callee, ok := n.Callee.(*ast.IdentifierNode); ok && (callee.Value == "toJSON" || callee.Value == callJinja) { // they need the type of a word
+		if callee, ok := n.Callee.(*ast.IdentifierNode); ok && (callee.Value == "toJSON" || callee.Value == callJinja) { // these functions need the unconverted scalar
 			return
 		}
 		for i := range n.Arguments {
@@ -66,7 +66,8 @@ func (words) Visit(at *ast.Node) {
 	}
 }
 
-// patchArguments gives strings to a function, but not to one that passes items on as they are.
+// patchArguments converts value.Word and value.Spelled arguments to strings, except for builtins that pass list items
+// through unchanged.
 func patchArguments(n *ast.BuiltinNode) {
 	keepsItems := slices.Contains([]string{"all", "any", "concat", "count", "filter", "find", "first", "flatten", "get", "last", "map", "none", "one", "values"}, n.Name)
 	for i := range n.Arguments {
@@ -99,7 +100,7 @@ func patchOperands(at *ast.Node, n *ast.BinaryNode) {
 	}
 }
 
-// mayBeWord reports whether the value of a node may be or hold a word.
+// mayBeWord reports whether the value of a node may be or contain a value.Word or value.Spelled.
 func mayBeWord(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NilNode, *ast.CallNode, *ast.UnaryNode:
@@ -124,7 +125,7 @@ func asBool(v any) any {
 	return value.Unspell(v)
 }
 
-// asText returns a value with strings in place of its words.
+// asText returns v with each value.Word and value.Spelled replaced by a plain string.
 func asText(v any) any {
 	if !hasWord(v) {
 		return v
@@ -153,7 +154,8 @@ func hasWord(v any) bool {
 	return false
 }
 
-// isEqual compares a word with a bool by its truth, and with anything else as a string.
+// isEqual implements ==. A scalar such as True or yes is compared as a bool if the other operand is a bool, and as a string
+// otherwise.
 func isEqual(a, b any) bool {
 	if left, ok := a.([]any); ok {
 		if right, ok := b.([]any); ok {
@@ -167,7 +169,8 @@ func isEqual(a, b any) bool {
 	return runtime.Equal(asText(a), asText(b))
 }
 
-// typedWords patches True and False in a condition itself into bools. It is true once it has.
+// typedWords replaces identifiers such as True and False in a condition with bool literals. Its value records whether it
+// replaced any.
 type typedWords bool
 
 // Visit implements ast.Visitor.
@@ -180,7 +183,7 @@ func (t *typedWords) Visit(at *ast.Node) {
 	}
 }
 
-// convertScalars returns a copy of a value of the library with its scalars converted.
+// convertScalars returns a deep copy of v with convert applied to each scalar.
 func convertScalars(v any, convert func(any) any) any {
 	switch v := v.(type) {
 	case []any:
