@@ -11,13 +11,13 @@ import (
 
 const noAdminLeft = "no admin can log in and become root any more: "
 
-// ForeseeAdmins leaves the firewalls out: a real login has just passed them.
+// ForeseeAdmins implements verdict.Access. It ignores firewalls, because a real login has just passed them.
 func (g *guesser) ForeseeAdmins(ctx context.Context, before verdict.Before) []verdict.Answer {
 	return g.askAdmins(ctx, past(before), nil)
 }
 
-// askAdmins returns the sign that an admin is left, or nothing when the admins cannot be known.
-// closure is why a firewall keeps everybody out, or nil.
+// askAdmins returns the built-in check that at least one admin can log in, or nil if the admins cannot be determined.
+// closure is non-nil if a firewall blocks everybody.
 func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdict.Answer {
 	if g.isOff() {
 		return nil
@@ -50,12 +50,12 @@ func (g *guesser) readUsers(ctx context.Context) (users []model.Admin) {
 	return users
 }
 
-// explainNoAdmin returns nil while an admin is left.
+// explainNoAdmin returns an error if no admin can log in any more.
 func explainNoAdmin(admins verdict.Admins) error {
 	switch lost := admins.Lost; {
 	case len(admins.Now) > 0:
 		return nil
-	case len(lost) == 1 && lost[0].HasSu: // root has given up its login, and another user can log in
+	case len(lost) == 1 && lost[0].HasSu: // root's login is off, but another user can still use su
 		return nil
 	case len(lost) == 0:
 		return errors.New("no admin is known")
@@ -65,8 +65,8 @@ func explainNoAdmin(admins verdict.Admins) error {
 	return errors.New(noAdminLeft + findMistaken(admins.Missed).Err.Error())
 }
 
-// findMistaken returns the one of some lost admins who is least likely to be a leaver: with an open account, or
-// else with one that is not locked.
+// findMistaken returns the locked-out admin least likely to have been removed on purpose. It prefers a usable account, then
+// one that is not locked.
 func findMistaken(lost []model.Admin) model.Admin {
 	at := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed })
 	if at < 0 {
@@ -81,7 +81,7 @@ func (g *guesser) compareAdmins(p past, users []model.Admin) verdict.Admins {
 		switch {
 		case u.Err == nil:
 			admins.Now = append(admins.Now, u.Name)
-		case isOutOfReach(u) && p.keepsSources(u): // an undo has nothing to return to this one
+		case isOutOfReach(u) && p.keepsSources(u): // addresses unchanged: nothing to roll back
 		case p.wasAdmin(u.Name):
 			admins.Lost = append(admins.Lost, u)
 		}

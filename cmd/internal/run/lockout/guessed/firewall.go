@@ -9,13 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// firewall is what the last call of AddSigns has learned of the firewalls.
+// firewall is the firewall state read by the last AddSigns call.
 type firewall struct {
-	reached    []string // as in model.LockOut
-	admitsPort bool     // there may be a firewall, and none closes the port of sshd
+	reached    []string // see model.LockOut.Reached
+	admitsPort bool     // a firewall may exist, but none blocks sshd's port
 }
 
-// AddSigns fails the sign of sshd's port when a firewall closes that port, and adds whether an admin is left.
+// AddSigns implements verdict.Access. It fails the sshd port check if a firewall blocks that port, and appends the check
+// that an admin can log in.
 func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []verdict.Answer) []verdict.Answer {
 	p := past(before)
 	types := g.machine.AddFirewalls(g.run.Project.Types)
@@ -33,14 +34,14 @@ func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []v
 	case lockOut.Now == nil:
 		g.firewall.admitsPort = slices.ContainsFunc(types, func(t model.Type) bool { return t.ReadLockOut != nil })
 	}
-	if g.run.HasLogin { // it tells more
+	if g.run.HasLogin { // a real login is the better test
 		return signs
 	}
 	return append(signs, g.askAdmins(ctx, p, lockOut.Now)...)
 }
 
-// findClosure returns the failure of the port's sign, or nil. A port that is closed now is a matter for the
-// login or the admins, as long as the run has either.
+// findClosure returns the firewall error that fails the sshd port check, or nil. A port that is already blocked counts only
+// if neither the login check nor the admin check would catch it.
 func (g *guesser) findClosure(p past, lockOut model.LockOut) error {
 	if p[reachableKey] && !g.run.HasLogin {
 		return cmp.Or(lockOut.Now, lockOut.Later)
@@ -54,6 +55,6 @@ func (g *guesser) rememberFirewall(p past) {
 	if hasBetterSign || !g.firewall.admitsPort {
 		return
 	}
-	// An sshd that the run first starts behind a firewall has taken no one's login.
+	// If sshd was not running before the run, a firewall cannot take away anyone's login.
 	p[reachableKey] = g.machine.RunsSSHD()
 }

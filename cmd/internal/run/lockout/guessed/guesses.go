@@ -1,17 +1,17 @@
-// Package guessed has what a run guesses about logins, behind the interface [Guesses]. Add no rules here. Without the key access, a manifest
-// does not say who is meant to stay an admin, or from where, and a timer has no login to try.
+// Package guessed detects lockouts by heuristics, for manifests that have no `access` section to name the admins and their
+// addresses. Package lockout calls it through [Guesses]; start in guesses.go. Add no rules here.
 //
-// Take a timer whose run removes the leaver ben, and mistypes the key of ann, the only other admin:
+// A "leaver" is a user who was removed on purpose. A rollback should not restore a leaver's access. For example, an
+// unattended run removes ben and mistypes the ssh key of ann, the only other admin:
+//  1. Before the first change, [Guesses] records the admins (admins.go), their allowed addresses (reach.go) and the
+//     firewall state (firewall.go).
+//  2. After the run no admin can log in, so check:settle/admin regresses and the supervisor rolls back.
+//  3. ben is no longer in the manifest, so only ann counts as locked out (lost.go).
+//  4. The rollback restores her key, but not ben's account or his line in a shared sudoers file (leavers.go).
+//  5. If she still cannot log in, the supervisor tries the next candidate (lost.go).
 //
-//  1. Before the first change, the judge has [Guesses] read the admins and remember them: ann and ben (admins.go).
-//     It also remembers from where each may log in (reach.go), and what the firewalls let through (firewall.go).
-//  2. After the run no admin is left, so check:settle/admin is worse, and the supervisor orders an undo.
-//  3. ben has left the manifest, so the order names only ann as lost (lost.go).
-//  4. The undo returns her key. ben's account stays removed, and so does his line in a shared file of sudoers (leavers.go).
-//  5. If she still cannot log in, the supervisor asks whom to try next (lost.go).
-//
-// Had a run over ssh made that mistake, a timer might not notice it when it repeats it. So the hold of that
-// undo would be stricter for the timer (unseen.go).
+// An unattended run may miss a lockout that a run over ssh detected. The undo hold, which blocks reapplying the rolled-back
+// change, is then stricter (unseen.go).
 package guessed
 
 import (
@@ -24,33 +24,34 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Guesses is what the policy asks during a run. An undo asks only [FindLeavers].
+// Guesses is the set of lockout heuristics used during a run. A rollback uses only [FindLeavers].
 type Guesses interface {
 	verdict.Access
 
-	// NameLost tells the order for an undo of a record which admins have lost their access. isLastResort says that
-	// it has set Order.Login to an account which the run has closed, and which may be that of a leaver.
+	// NameLost records in order which admins lost access. isLastResort means that Order.Login was set to an account that
+	// the run disabled, possibly on purpose.
 	NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(name string) bool) (isLastResort bool)
-	// FindFallback returns whom to let in after an undo that has left no admin, or "". tried has the former
-	// choices in their order, at least one.
+	// FindFallback returns the next user to restore if a rollback left no admin, or "". tried lists the previous choices in
+	// order, and must not be empty.
 	FindFallback(worse []verdict.Answer, tried []string) string
 
-	// Sight returns how much of a lock-out this run can notice.
+	// Sight returns how well this run can detect a lockout.
 	Sight() undo.Sight
-	// FindUnseen returns the stricter rules for a hold whose lock-out this run might not notice. Else it returns nil.
+	// FindUnseen returns stricter rules for an undo hold if this run might not detect the lockout that caused the hold.
+	// Otherwise it returns nil.
 	FindUnseen(hold *undo.Hold) *Unseen
 }
 
-// Machine is what the guesses ask of the machine, beside the types of the run.
+// Machine provides the host queries that the heuristics need.
 type Machine struct {
-	// AddFirewalls adds the types that can lock the admins out although the manifest does not use them.
+	// AddFirewalls adds the firewall types, which can lock admins out even if the manifest does not use them.
 	AddFirewalls func([]model.Type) []model.Type
-	Reversers    func() map[string]model.Reverser // that have read nothing yet
+	Reversers    func() map[string]model.Reverser // returns new reversers with empty caches
 	HasAccount   func(name string) bool
 	RunsSSHD     func() bool
 }
 
-// New returns the guesses of one run.
+// New returns the lockout heuristics for one run.
 func New(run *scope.Run, machine Machine) Guesses { return &guesser{run: run, machine: machine} }
 
 type guesser struct {
@@ -59,22 +60,23 @@ type guesser struct {
 	firewall firewall
 }
 
-// isOff reports whether the test of the key access takes the place of the last admin. FindUnseen still answers
-// then: it matters only after a lock-out that this test has missed.
+// isOff reports whether the `access` test replaces the heuristic check for a remaining admin. FindUnseen ignores isOff,
+// since it matters only after a lockout that the `access` test missed.
 func (g *guesser) isOff() bool { return g.run.TestsAccess.Load() }
 
-// HasAccount is Machine.HasAccount for this machine.
+// HasAccount reports whether the named user exists on this host.
 func HasAccount(name string) bool {
 	_, err := user.Lookup(name)
 	return err == nil
 }
 
-// isLeaver reports whether a user has left the manifest. The checks are asked before the account is pruned.
+// isLeaver reports whether a user was removed from the host or the manifest. The account may still exist, because health
+// checks run before pruning.
 func (g *guesser) isLeaver(name string) bool {
 	return !g.machine.HasAccount(name) || g.hasLeft(model.UserObject(name))
 }
 
-// hasLeft reports whether settle has created an object that no resource asks for any more.
+// hasLeft reports whether settle created o and no resource declares it any more.
 func (g *guesser) hasLeft(o model.Object) bool {
 	if !slices.ContainsFunc(g.run.Memory.Creations, func(c *model.Creation) bool { return c.Object == o }) {
 		return false

@@ -8,26 +8,28 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A broken site must not give a leaver root again. So an automatic undo leaves a file of sudo or sshd:
-//
-//  1. if only users have changed in it (listLeavers);
-//  2. if it has a new rule that may be the only way in, because someone's access stays revoked (findReplaced).
+// Rolling back a broken site must not give a removed user root again. So an automatic rollback keeps the new version of a
+// sudo or sshd file if:
+//  1. only user names changed in it (listLeavers), or
+//  2. it has a new rule that may be the only way to log in, because someone else's access stays revoked (findReplaced).
 
-// edit is how the grants of an object have changed. To add a denial takes access, and to drop one gives it.
+// edit lists the access rules that a change revoked and granted. Adding a deny rule counts as revoking, and removing one as
+// granting.
 type edit struct {
 	change       undo.Change
 	taken, given []model.Grant
 }
 
-// Leavers says whose access an automatic undo returns, and whose it leaves.
+// Leavers describes whose access an automatic rollback restores, and whose it leaves unchanged.
 type Leavers struct {
-	// Login is the admin whose access returns after a lock-out.
+	// Login is the admin whose access is restored after a lockout.
 	Login string
-	// Kept has the changes that stay, by their index. The value names the users whose access would change.
+	// Kept maps the index of each change that is not rolled back to the users whose access it affects.
 	Kept map[int]string
 }
 
-// FindLeavers also chooses the admin who returns after a lock-out, if the order names none.
+// FindLeavers finds the sudo and sshd changes that an automatic rollback must keep. After a lockout it also picks the admin
+// to restore, unless order names one.
 func FindLeavers(order undo.Order, changes []undo.Change) Leavers {
 	edits := make([]edit, len(changes))
 	for n, change := range changes {
@@ -51,7 +53,7 @@ func FindLeavers(order undo.Order, changes []undo.Change) Leavers {
 	return Leavers{Login: order.Login, Kept: kept}
 }
 
-// compareGrants counts a rule that has moved as taken and given.
+// compareGrants diffs the access rules before and after a change. A moved rule counts as both revoked and granted.
 func compareGrants(change undo.Change) edit {
 	e, rest := edit{change: change}, change.Former
 	for _, g := range change.Present {
@@ -76,7 +78,7 @@ func (e *edit) add(isNew bool, grants ...model.Grant) {
 	}
 }
 
-// gainer is a user who has got a rule of a program.
+// gainer is a user who was granted a new sudo or sshd rule.
 type gainer struct{ program, user string }
 
 func listGainers(edits []edit) map[gainer]bool {
@@ -89,11 +91,12 @@ func listGainers(edits []edit) map[gainer]bool {
 	return gained
 }
 
-// listLeavers returns the users who have lost a rule, if only users have changed in the file. Such a file cannot
-// have closed another login. login is the account that is locked out.
+// listLeavers returns the users who lost a rule, provided that only user names changed in the file. Such an edit cannot
+// have broken another login. login is the locked-out account.
 func (e *edit) listLeavers(login string, gained map[gainer]bool) (users []string) {
 	for _, g := range e.taken {
-		// Whoever has gained a rule is no leaver: the undo takes that one away, as after a rename.
+		// A user who also gained a rule, as when a file is renamed, was not removed. The rollback revokes the new rule, so
+		// it must restore the old one.
 		hasGained := gained[gainer{g.Program, g.User}] || gained[gainer{g.Program, model.Anyone}]
 		if !g.IsPersonal() || g.User == login || hasGained {
 			return nil
@@ -108,8 +111,8 @@ func (e *edit) listLeavers(login string, gained map[gainer]bool) (users []string
 	return slices.Compact(slices.Sorted(slices.Values(users)))
 }
 
-// isOfJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the
-// mistake, and so may a new name when root has lost its login to a next one.
+// isOfJoiner reports whether g merely extends an existing rule to another user. A new rule may have caused the lockout, and
+// so may a new user who replaces root's login.
 func (e *edit) isOfJoiner(g model.Grant, login string) bool {
 	if !g.IsPersonal() || g.User == login || login == "root" {
 		return false
@@ -118,10 +121,10 @@ func (e *edit) isOfJoiner(g model.Grant, login string) bool {
 	return slices.ContainsFunc(e.change.Former, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rule) })
 }
 
-// findReplaced returns an account from which the run has taken access, which the undo does not return, or "".
-// A rule that the run has added may then be the only way in, as after a rename of the admins' group.
+// findReplaced returns an account whose access the run revoked and the rollback does not restore, or "". A newly added rule
+// may then be the only way to log in, as after renaming the admin group.
 func findReplaced(order undo.Order, edits []edit, kept map[int]string) string {
-	// The former rules let the locked out admin back in, or one from whom the run has taken nothing else.
+	// The old rules are enough if they readmit the locked-out admin, or an admin who lost nothing else.
 	isUntouched := func(admin string) bool { return countLosses(admin, edits) == 0 }
 	if order.Login != "" || slices.ContainsFunc(order.Lost, isUntouched) {
 		return ""
@@ -141,7 +144,7 @@ func findReplaced(order undo.Order, edits []edit, kept map[int]string) string {
 	return ""
 }
 
-// mayBeOnlyWayIn reports whether a file has a new rule that lets someone in, and is not the likely mistake of the run.
+// mayBeOnlyWayIn reports whether a file has a new rule that admits someone, and is unlikely to have caused the failure.
 func (e *edit) mayBeOnlyWayIn(order undo.Order) bool {
 	mayHaveWrongPort := order.IsOfPort() && model.FindGrantor(e.change.Subject.Name) == "sshd"
 	if e.change.FeedsWorse || mayHaveWrongPort {
@@ -152,7 +155,7 @@ func (e *edit) mayBeOnlyWayIn(order undo.Order) bool {
 
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
 
-// admits reports whether a grant lets someone in, and is no mere setting.
+// admits reports whether g is a rule that admits a user, as opposed to a setting.
 func admits(g model.Grant) bool {
 	if g.Program == "sudo" {
 		return !strings.HasPrefix(g.Rule, " ")

@@ -9,13 +9,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// After a lock-out of all admins, one of them returns. Any other may be a leaver. The candidates are, in turn:
-//
-//  1. the admin with an open account from whom the run has taken the least (NameLost and chooseLogin);
-//  2. if the run has closed all accounts, the one that looks most like a mistake (NameLost);
-//  3. if the undo has left no admin, the next one, and at last a leaver (FindFallback).
+// When all admins are locked out, the rollback restores only one, because the others may have been removed on purpose. The
+// candidates are, in order:
+//  1. the admin with a usable account who lost the least (NameLost and chooseLogin);
+//  2. if the run disabled all accounts, the one most likely disabled by mistake (NameLost);
+//  3. if that does not help, the next admin, and finally a removed user (FindFallback).
 
-// NameLost leaves out an account that the run has closed, which may be that of a leaver.
+// NameLost implements Guesses. Order.Lost omits accounts that the run disabled, since that may be intentional.
 func (*guesser) NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(string) bool) (isLastResort bool) {
 	at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin })
 	if at < 0 {
@@ -41,7 +41,7 @@ func (*guesser) NameLost(order *undo.Order, answers []verdict.Answer, isAccountC
 	return true
 }
 
-// chooseLogin returns the one of some lost admins from whom the run has taken the least, or "".
+// chooseLogin returns the locked-out admin who lost the least access, or "".
 func chooseLogin(lost []string, edits []edit) string {
 	if len(lost) == 0 {
 		return ""
@@ -49,7 +49,7 @@ func chooseLogin(lost []string, edits []edit) string {
 	return slices.MinFunc(lost, func(a, b string) int { return countLosses(a, edits) - countLosses(b, edits) })
 }
 
-// countLosses returns in how many objects the run has changed the account of a user, or has taken a rule with its name.
+// countLosses counts the edits that changed the user's account or revoked a rule naming the user.
 func countLosses(user string, edits []edit) (count int) {
 	namesUser := func(g model.Grant) bool {
 		return strings.HasPrefix(g.Rule, user+" ") || strings.HasPrefix(g.Rule, user+"@")
@@ -63,8 +63,8 @@ func countLosses(user string, edits []edit) (count int) {
 	return count
 }
 
-// FindFallback tries another remaining admin only while the last choice is still closed. After these comes one
-// leaver whose account is open.
+// FindFallback implements Guesses. It tries another declared admin only if the last choice is still disabled, and then one
+// removed user whose account still works.
 func (*guesser) FindFallback(worse []verdict.Answer, tried []string) string {
 	at := slices.IndexFunc(worse, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin && a.Account == "" })
 	if at < 0 {

@@ -8,21 +8,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// past is the verdict.Before of a run, with the keys that this package adds. The record for undo stores them.
+// past is the state before the run's first change: a verdict.Before with this package's extra keys. It is stored in the
+// undo record.
 type past verdict.Before
 
-// The prefixes of these keys.
+// Prefixes of the keys in past.
 const (
-	adminPrefix   = model.CheckAdmin + "/"      // then an admin
-	sourcePrefix  = model.CheckAdmin + " from " // then an admin, a space, and one of Reach.ListSources
-	reachedPrefix = model.CheckPort + " from "  // then one of LockOut.Reached
+	adminPrefix   = model.CheckAdmin + "/"      // followed by an admin's name
+	sourcePrefix  = model.CheckAdmin + " from " // followed by "ADMIN SOURCE"; see Reach.ListSources
+	reachedPrefix = model.CheckPort + " from "  // followed by an element of LockOut.Reached
 )
 
-// reachableKey is set when sshd listened on a port that no firewall closed, and no admin was known, as with a
-// directory service. The check of the port then tells of a firewall in place of the check of the admins.
+// reachableKey is set if sshd was reachable before the run but no admin was known, as with a directory service. The port
+// check then reports a blocking firewall, since the admin check cannot.
 const reachableKey = model.CheckPort + "/reachable"
 
-// Remember notes the admins with their sources, and what the firewalls let through.
+// Remember records in before the admins, their allowed addresses, and the addresses that the firewalls admit.
 func (g *guesser) Remember(before verdict.Before, answers []verdict.Answer) {
 	p := past(before)
 	for _, a := range answers {
@@ -42,7 +43,7 @@ func (p past) add(prefix string, texts []string) {
 	}
 }
 
-// list returns the rest of each key with a prefix.
+// list returns the keys that begin with prefix, sorted and without the prefix.
 func (p past) list(prefix string) (found []string) {
 	for key := range p {
 		if rest, ok := strings.CutPrefix(key, prefix); ok {

@@ -10,14 +10,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A run can narrow from where an admin logs in. An admin with a mistyped address is no admin.
+// errOutOfReach means that the run restricted the admins to client addresses that none of them is known to use, perhaps by
+// a typo.
 
 var errOutOfReach = errors.New("AllowUsers, DenyUsers or from= of a key admits no remaining admin from the address of a known login; " +
 	"if the addresses are right, apply with --again: over ssh, or after a login from one of them")
 
 func isOutOfReach(u model.Admin) bool { return errors.Is(u.Err, errOutOfReach) }
 
-// putOutOfReach fails all admins. su stays a way to root only for a user who logs in from anywhere.
+// putOutOfReach marks all admins as unable to log in. su still counts as a way to root only if a non-admin can log in from
+// anywhere.
 func putOutOfReach(users []model.Admin) {
 	hasOtherLogin := slices.ContainsFunc(users, func(u model.Admin) bool {
 		return u.Err != nil && u.Reach != nil && u.Reach.Admits("*")
@@ -28,11 +30,12 @@ func putOutOfReach(users []model.Admin) {
 	}
 }
 
-// isWithinReach is false when the run has taken an address or an admin away, and no admin is known to get through.
+// isWithinReach reports whether an admin can probably still connect. It is false if the run removed an allowed address or
+// an admin, and no remaining admin is known to get through.
 func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin) bool {
 	admins := filter(users, func(u model.Admin) bool { return u.Err == nil })
 	keepers := filter(admins, p.keepsSources)
-	// An admin who goes may have had the only right address.
+	// A removed admin may have had the only correct address.
 	hasLostReach := slices.ContainsFunc(p.listAdmins(), func(name string) bool { return !hasName(keepers, name) })
 	if len(admins) == 0 || !hasLostReach {
 		return true
@@ -41,29 +44,30 @@ func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin
 	if isAdmitted {
 		return true
 	}
-	if g.run.FollowsLockOut { // its undo has returned the keys of only one admin, so the others have kept the mistake
+	if g.run.FollowsLockOut { // the rollback fixed only one admin's keys; the others are still wrong
 		known = append(known, "*")
 	}
 	if len(known) == 0 {
 		return len(keepers) > 0 || p.looksLikeRightEdit(admins)
 	}
-	// An address that no admin uses may be an earlier mistake.
+	// An unchanged address counts only if an admin has used it, since it may be an earlier mistake.
 	return slices.ContainsFunc(keepers, func(u model.Admin) bool { return slices.ContainsFunc(known, u.Reach.Admits) })
 }
 
-// looksLikeRightEdit judges admins of whom no login is known, and none has all former addresses.
+// looksLikeRightEdit guesses whether an address change is safe when there is no login history and no admin kept all
+// previous addresses.
 func (p past) looksLikeRightEdit(admins []model.Admin) bool {
 	areAllNew := !slices.ContainsFunc(admins, func(u model.Admin) bool { return p.wasAdmin(u.Name) }) // as in a first run
 	return areAllNew || slices.ContainsFunc(admins, p.keepsOneSource)
 }
 
-// tryLogins reports whether an admin is admitted from the address of an own login. If none is, it returns the
-// addresses of those who stay.
+// tryLogins reports whether any admin is still allowed from an address in their own login history. If not, it returns the
+// past addresses of the admins who were not removed.
 func (g *guesser) tryLogins(ctx context.Context, admins []model.Admin) (known []string, isAdmitted bool) {
 	root := slices.IndexFunc(admins, func(u model.Admin) bool { return u.Name == "root" })
 	for _, u := range slices.Concat(admins[root+1:], admins[:root+1]) { // root comes last
 		own := known
-		if u.Name != "root" || len(known) == 0 { // beside other admins, root's logins may be those of a backup
+		if u.Name != "root" || len(known) == 0 { // if other admins exist, root's logins may be a backup job's
 			own = u.Reach.ListClients(ctx)
 		}
 		if slices.ContainsFunc(own, u.Reach.Admits) {
@@ -76,8 +80,8 @@ func (g *guesser) tryLogins(ctx context.Context, admins []model.Admin) (known []
 	return known, false
 }
 
-// keepsOneSource reports whether an admin has a former address and no new one, as after a leaver's has gone.
-// A new one may be a typo.
+// keepsOneSource reports whether an admin kept a previous address and gained none, as when a removed user's address is
+// dropped. A new address may be a typo.
 func (p past) keepsOneSource(u model.Admin) bool {
 	former := p.listSources(u.Name)
 	isRefused := func(source string) bool { return strings.HasPrefix(source, "!") }
@@ -86,7 +90,8 @@ func (p past) keepsOneSource(u model.Admin) bool {
 	return len(admitted) > 0 && !slices.ContainsFunc(admitted, isNew)
 }
 
-// keepsSources reports whether an admin has all former addresses. A new admin needs those of any former one.
+// keepsSources reports whether an admin is still allowed from all previous addresses. A new admin needs all addresses of
+// one previous admin.
 func (p past) keepsSources(u model.Admin) bool {
 	keeps := func(name string) bool { return u.Reach.Keeps(p.listSources(name)) }
 	if p.wasAdmin(u.Name) {

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Sight goes by how the run was started.
+// Sight implements Guesses. The result depends on whether the run was started over ssh, by a logged-in user, or unattended.
 func (g *guesser) Sight() undo.Sight {
 	switch {
 	case !g.run.Rollout.IsZero():
@@ -21,16 +21,16 @@ func (g *guesser) Sight() undo.Sight {
 	return undo.SeesFiles
 }
 
-// Unseen is the hold of a lock-out, for a run that might not notice that lock-out again. Such a run cannot tell a
-// correction from the same mistake. So it changes no undone object under any id, and no file of sshd or sudo.
-// It still takes a leaver's access.
+// Unseen tightens the undo hold after a lockout, for a run that could not detect that lockout and so cannot tell a fix from
+// the same mistake. Such a run changes no rolled-back object, under any resource id, and no sshd or sudo file. It still
+// revokes a removed user's access.
 type Unseen struct {
 	guesser       *guesser
 	hold          *undo.Hold
-	skipsSudoFile bool // ListHeld has found one, which may be the successor of another
+	skipsSudoFile bool // ListHeld saw a pending sudoers write, which may replace another file
 }
 
-// FindUnseen compares the sight of the run with that of the undone one.
+// FindUnseen implements Guesses. It compares this run's ability to detect a lockout with the rolled-back run's.
 func (g *guesser) FindUnseen(hold *undo.Hold) *Unseen {
 	if !hold.Escapes(g.Sight()) {
 		return nil
@@ -38,13 +38,13 @@ func (g *guesser) FindUnseen(hold *undo.Hold) *Unseen {
 	return &Unseen{guesser: g, hold: hold}
 }
 
-// Explain returns the note of a run that has skipped something.
+// Explain returns the note to show if the run skipped changes because of these rules.
 func (*Unseen) Explain() (message, suggestion string) {
 	return "an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
 		"apply the correction in the same way as that run, from your own machine if it came from there"
 }
 
-// ListOwners returns the resources that have an undone object, or a file of sudo or sshd.
+// ListOwners returns the ids of the resources that manage a rolled-back login-related object, or a sudo or sshd file.
 func (u *Unseen) ListOwners(whole *model.Manifest) (ids []string) {
 	isHeld := func(c model.Claim) bool {
 		return c.IsExclusive() && (u.hold.HasGate(c.Object) || model.FindGrantor(c.Name) != "")
@@ -58,8 +58,8 @@ func (u *Unseen) ListOwners(whole *model.Manifest) (ids []string) {
 	return ids
 }
 
-// ListHeld returns the changes to hold, as undo.Hold.Changes, from a plan that includes ListOwners. It returns nil
-// when no such change is due. It has to be called before JudgeRemoval.
+// ListHeld returns the changes to block, in the format of undo.Hold.Changes, or nil if none is pending. planned must cover
+// the resources of ListOwners. Call it before JudgeRemoval.
 func (u *Unseen) ListHeld(ctx context.Context, planned []model.Result) map[string]string {
 	u.skipsSudoFile = slices.ContainsFunc(planned, func(o model.Result) bool {
 		return wouldAct(&o) && o.Action != model.ActionRemove && len(listFilesOf("sudo", &o)) > 0
@@ -71,7 +71,7 @@ func (u *Unseen) ListHeld(ctx context.Context, planned []model.Result) map[strin
 		case wouldAct(o) && (isUndone || u.changesRules(ctx, o)):
 			changes[o.ID] = ""
 			isAnyDue = true
-		case isUndone && o.Status != model.Stable: // it may become due during the run
+		case isUndone && o.Status != model.Stable: // it may need a change later in the run
 			changes[o.ID] = ""
 		}
 	}
@@ -86,7 +86,7 @@ func wouldAct(o *model.Result) bool {
 	return o.Status == model.WouldRun || isLikely
 }
 
-// listFilesOf returns the files of sshd or of sudo that a checked resource changes.
+// listFilesOf returns the files of grantor ("sshd" or "sudo") that a resource would change.
 func listFilesOf(grantor string, o *model.Result) []model.Subject {
 	if o.Reversal == nil {
 		return nil
@@ -95,7 +95,8 @@ func listFilesOf(grantor string, o *model.Result) []model.Subject {
 	return slices.DeleteFunc(slices.Clone(o.Reversal.Subjects), isOther)
 }
 
-// changesRules reports whether a checked resource changes a file of sshd or sudo, other than by removing that of a leaver.
+// changesRules reports whether a resource would change an sshd or sudo file. Deleting a removed user's sudoers file does
+// not count.
 func (u *Unseen) changesRules(ctx context.Context, o *model.Result) bool {
 	if len(listFilesOf("sshd", o)) > 0 {
 		return true
@@ -105,7 +106,7 @@ func (u *Unseen) changesRules(ctx context.Context, o *model.Result) bool {
 	})
 }
 
-// mayBeNeeded reports whether a file of sudo may be what lets a remaining admin in.
+// mayBeNeeded reports whether a remaining admin may depend on a sudoers file.
 func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
 	now, err := u.guesser.machine.Reversers()[file.Reverser].Describe(ctx, file, "")
 	if err != nil {
@@ -119,23 +120,23 @@ func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
 	})
 }
 
-// Removal says how a hold treats a due removal.
+// Removal classifies how an undo hold treats a pending removal.
 type Removal int
 
 // The kinds of removals.
 const (
-	OtherRemoval   Removal = iota // it waits while any change is held
-	RepeatsRemoval                // it is held itself
-	LeaversRemoval                // it takes a leaver's access, and does not wait
+	OtherRemoval   Removal = iota // waits while any change is blocked by an undo hold
+	RepeatsRemoval                // is itself blocked by the undo hold
+	LeaversRemoval                // revokes a removed user's access, and does not wait
 )
 
-// JudgeRemoval judges a due removal of an object that has left the manifest. skipsChanges says that the hold
-// is in force for declared resources.
+// JudgeRemoval classifies the pending removal of an orphaned object. skipsChanges means that the undo hold currently blocks
+// declared resources.
 func (u *Unseen) JudgeRemoval(ctx context.Context, left model.Object, checked *model.Result, skipsChanges bool) Removal {
 	switch {
 	case u.changesRules(ctx, checked):
 		return RepeatsRemoval
-	case skipsChanges && u.isOfDepartedGroup(left): // a held file may still name a renamed group
+	case skipsChanges && u.isOfDepartedGroup(left): // a blocked file may still use a renamed group's old name
 		return RepeatsRemoval
 	case left.Kind == model.ObjectUser || len(listFilesOf("sudo", checked)) > 0:
 		return LeaversRemoval
