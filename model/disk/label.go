@@ -2,19 +2,19 @@ package disk
 
 import "strings"
 
-// Entry is the path and the kind of an entry that may not exist yet. They decide its SELinux label.
+// Entry is the path and kind of a file, directory or symlink that may not exist yet. The two determine its SELinux label.
 type Entry struct {
 	Path string
 	Kind Kind
 }
 
-// Labelling says which SELinux label an entry gets. With the zero value, a replaced entry keeps its label.
-// A new entry gets the type of the policy, but inherits below a directory that was labelled by hand.
+// Labelling selects the SELinux label of a file. With the zero value, a replaced file keeps its label. A new file gets the
+// type that the policy specifies, unless its directory was labelled by hand; then it inherits the directory's type.
 type Labelling struct {
-	Former string // a whole label that the entry has had; it is also set where SELinux is off
-	Type   string // wins over the type of every other label
-	// ByPolicy gives a new entry the type of the policy also below a directory that was labelled by hand,
-	// and makes it an error when that fails.
+	Former string // a complete previous label to restore; applied even if SELinux is off
+	Type   string // overrides the type field of any other label
+	// ByPolicy gives a new file the policy's type even in a directory that was labelled by hand. Failing to set that type
+	// is then an error.
 	ByPolicy bool
 }
 

@@ -1,22 +1,22 @@
 package disk
 
-// Stray is an entry of a tree that lacks the wanted owner, group or mode.
+// Stray is a file, directory or symlink in a tree that has the wrong owner, group or mode.
 type Stray struct {
 	Path  string
 	Kind  Kind
 	Mode  uint32
 	Names int    // number of hard links
-	Inode uint64 // is the same for all of them
-	// Give sets the owner and group, also those of a link, and the mode. It is valid only during the visit.
+	Inode uint64 // shared by all hard links to the file
+	// Give sets the wanted owner and group (even on a symlink) and mode. It is valid only during StraySearch.Visit.
 	Give func() error
 }
 
-// StraySearch describes a walk over everything below a directory. It follows no link, and leaves
-// out whatever is mounted there.
+// StraySearch configures a recursive search of a directory for files with the wrong owner, group or mode. The search does
+// not follow symlinks or enter mount points.
 type StraySearch struct {
-	UID, GID *uint32               // nil accepts any
-	Skips    func(dir string) bool // leaves out a directory with its contents
+	UID, GID *uint32               // nil accepts any owner or group
+	Skips    func(dir string) bool // reports whether to skip a directory and its contents
 	Visit    func(Stray) error
-	// Mode returns the wanted mode of a file or a directory. nil accepts any.
+	// Mode returns the wanted mode of a file or directory. If Mode is nil, any mode is accepted.
 	Mode func(have uint32, kind Kind) uint32
 }
