@@ -1,4 +1,5 @@
-// Package sshd brings the ssh server back after the undo of a lock-out, and keeps it listening, outside of any resource.
+// Package sshd controls the ssh server directly through systemctl, to keep it listening and to recover from a lockout.
+// Packages lockout and remote/server call it. Start at [Reload].
 package sshd
 
 import (
@@ -9,18 +10,18 @@ import (
 	"time"
 )
 
-// Reload is for after an undo. A command or a boot may have had sshd read the files of the run,
-// and an undo repeats neither. An sshd that these files have kept from starting is started.
-// Behind a socket, the ports follow the files only when systemd has loaded its units and restarted that socket.
+// Reload makes sshd load its configuration, and starts it if it has failed. A rollback needs this because a command or a
+// reboot may have loaded the bad configuration. With socket activation, new ports take effect only after a daemon-reload
+// and a restart of the socket.
 func Reload() (err error) {
 	if Systemctl("is-active", "ssh.service", "sshd.service") == nil {
-		err = execute("/usr/sbin/sshd", "-t") // an sshd that runs is the only one left if its files are still wrong
+		err = execute("/usr/sbin/sshd", "-t") // do not risk a running sshd if the configuration is invalid
 	}
 	if err != nil {
 		return err
 	}
 	if HasSocket() {
-		_ = Systemctl("daemon-reload") // whatever fails, the starts are tried
+		_ = Systemctl("daemon-reload") // on errors, still try to start the units
 		_ = Systemctl("stop", "ssh.socket", "ssh.service")
 		_ = Systemctl("reset-failed", "ssh.socket", "ssh.service")
 		_ = Systemctl("start", "ssh.socket")
@@ -29,7 +30,7 @@ func Reload() (err error) {
 	for _, unit := range []string{"ssh.service", "sshd.service"} {
 		verb := "try-reload-or-restart"
 		if Systemctl("is-failed", unit) == nil {
-			_ = Systemctl("reset-failed", unit) // the start reports a limit that is left
+			_ = Systemctl("reset-failed", unit) // if this fails, the start reports it
 			verb = "start"
 		}
 		err = Systemctl(verb, unit)
@@ -40,17 +41,17 @@ func Reload() (err error) {
 	return err
 }
 
-// IsActive reports whether sshd runs, or its socket listens.
+// IsActive reports whether sshd is running or its socket is listening.
 func IsActive() bool {
 	return Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
 }
 
-// HasSocket reports whether sshd starts by its socket, which may have failed.
+// HasSocket reports whether sshd is socket-activated, even if the socket unit has failed.
 func HasSocket() bool {
 	return Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil
 }
 
-// Wake starts an sshd that waits behind its socket, as a connection does, and reports whether it has.
+// Wake starts an idle socket-activated sshd, as a connection would, and reports whether it did.
 func Wake() bool {
 	if Systemctl("is-active", "ssh.socket") != nil || Systemctl("is-active", "ssh.service") == nil {
 		return false
@@ -58,7 +59,7 @@ func Wake() bool {
 	return Systemctl("start", "ssh.service") == nil
 }
 
-// Systemctl runs that program.
+// Systemctl runs systemctl with args.
 func Systemctl(args ...string) error { return execute("systemctl", args...) }
 
 func execute(program string, args ...string) error {
