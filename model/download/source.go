@@ -11,21 +11,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A checksum decides whether something is downloaded. So a new URL with the old checksum would be
-// skipped in silence, although it is either a mirror or a forgotten checksum. Types remember the
-// Source, and download a new one once to tell which.
+// A file is downloaded only if its checksum differs, so a changed URL with an unchanged checksum would be silently ignored.
+// The new URL is either a mirror, or the user forgot to update the checksum. To find out which, resource types store the
+// Source, and download once when it changes.
 
-// The reasons of a resource that downloads only to compare: before, and after a match.
+// Reasons reported when a resource downloads only to verify a new URL: before the download, and after the checksum matched.
 const (
 	NewSource   = "the url changed and the checksum did not: it is downloaded once, to compare"
 	SameContent = "the new url has the same content"
 )
 
-// credentials matches a query that grants access. Such a query may be another one in each run.
+// credentials matches a URL query that carries credentials. Such a query may differ on every run.
 var credentials = model.Pattern(`(?i)(^|&)[^=&]*(sig|token|key|auth|secret|passw|credential|expires|jwt|hmac)[^=&]*=`)
 
-// Source returns one word that identifies the URL without showing it. A query counts, because it
-// may select the version, unless it holds credentials or a secret.
+// Source returns a short hash that identifies the URL without revealing it. The query is included because it may select the
+// version, unless it contains credentials or a secret.
 func (r Request) Source(redact model.Redactor) string {
 	_, query, _ := strings.Cut(r.URL, "?")
 	query, _, _ = strings.Cut(query, "#")
@@ -41,14 +41,14 @@ func shorten(text string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:length])
 }
 
-// IsOtherSource reports whether a remembered Source is known and is not the current one. Version
-// 0.1 remembered only the part before the query.
+// IsOtherSource reports whether a stored Source is non-empty and differs from the current one. Version 0.1 stored only the
+// part before the query.
 func IsOtherSource(remembered, current string) bool {
 	return remembered != "" && remembered != current && !strings.HasPrefix(current, remembered+"?")
 }
 
-// Compare downloads a request that has a checksum, and keeps nothing of it. again reports whether
-// the transfer failed, so that another attempt may help.
+// Compare downloads r to verify its checksum, and discards the content. again reports whether the transfer itself failed,
+// so that a retry may help.
 func (f Functions) Compare(ctx context.Context, r Request) (again bool, err error) {
 	is, err := f.Get(ctx, r, io.Discard)
 	if err != nil && is.Hex != "" {
