@@ -7,26 +7,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Comparison has the tests before and after the changes of a run. Both are of Memory.Join.
+// Comparison holds the access test results from before and after a run's changes. Both tests cover the previous and the
+// current admins (see Memory.Join).
 type Comparison struct {
 	Former      Memory
 	List        *model.Access
-	Before, Now model.AccessRows // Before is nil when the run has changed nothing
-	IsPartial   bool             // the run has a selection, which need not create a new admin
+	Before, Now model.AccessRows // Before is nil if the run changed nothing
+	IsPartial   bool             // the run has --only or tags, so it may not create a new admin
 }
 
-// ListRows returns the present rows of the present list.
+// ListRows returns the latest results for the admins and addresses that the manifest lists now.
 func (c *Comparison) ListRows() model.AccessRows { return c.Now.Filter(c.isListed) }
 
 func (c *Comparison) isListed(r model.AccessRow) bool {
 	return slices.Contains(c.List.Admins, r.Admin) && slices.Contains(c.List.ListAddresses(), r.From)
 }
 
-// IsRoot reports whether the admin of a row gets in.
+// IsRoot reports whether the admin in r can log in and become root.
 func IsRoot(r model.AccessRow) bool { return r.Result == model.AccessRoot }
 
-// ListFailures returns the refusals that fail the run: those of each listed admin who gets in from no address,
-// and who got in before or is new.
+// ListFailures returns the results that fail the run: a listed admin cannot log in from any address, and either could
+// before or is newly listed.
 func (c *Comparison) ListFailures() model.AccessRows {
 	rows := c.ListRows()
 	return rows.Filter(func(r model.AccessRow) bool {
@@ -35,13 +36,14 @@ func (c *Comparison) ListFailures() model.AccessRows {
 	})
 }
 
-// MayGetIn reports whether a row counts as open. Where no row said root before, as with certificates, unknown has to do.
+// MayGetIn reports whether r counts as a working login. An unknown result counts only if no login passed before the run, as
+// with ssh certificates.
 func (c *Comparison) MayGetIn(r model.AccessRow) bool {
 	return IsRoot(r) || r.Result == model.AccessUnknown && !c.Before.Has(model.AccessRoot)
 }
 
-// ListRelied returns the present rows of the ways in on which the machine has relied: those of the present list
-// that were open before. Only without such a row do those of the former list count, as when a new admin takes over.
+// ListRelied returns the latest results for the listed logins that worked before the run. If there are none, as when a new
+// admin takes over, it uses the previously listed logins.
 func (c *Comparison) ListRelied() model.AccessRows {
 	relied := c.Before.Filter(c.MayGetIn)
 	if listed := relied.Filter(c.isListed); len(listed) > 0 {
@@ -52,21 +54,21 @@ func (c *Comparison) ListRelied() model.AccessRows {
 	})
 }
 
-// GetsIn reports whether an admin gets in who is listed, or on whom the machine has relied.
+// GetsIn reports whether a listed admin, or one from ListRelied, can log in and become root.
 func (c *Comparison) GetsIn() bool {
 	return c.ListRows().Has(model.AccessRoot) || c.ListRelied().Has(model.AccessRoot)
 }
 
-// IsOpen is GetsIn, as far as the test could tell that before the run.
+// IsOpen is like GetsIn, but accepts an unknown result if no login passed before the run.
 func (c *Comparison) IsOpen() bool {
 	return slices.ContainsFunc(slices.Concat(c.ListRows(), c.ListRelied()), c.MayGetIn)
 }
 
-// IsLockOut reports whether no way in is open, and one has turned to no.
+// IsLockOut reports whether no login works, and one that worked before is now refused.
 func (c *Comparison) IsLockOut() bool { return !c.IsOpen() && c.ListRelied().Has(model.AccessNo) }
 
-// Remember returns the memory for the next run. An edited list that lets nobody in is not accepted, so the
-// next run still knows who got in, and tests again.
+// Remember returns the state to store for the next run. If the edited `access` section admits nobody, the previous section
+// is kept, so that the next run tests both again.
 func (c *Comparison) Remember() Memory {
 	rows := c.ListRows()
 	shutsAllOut := rows.Has(model.AccessNo) && !rows.Has(model.AccessRoot)
@@ -76,7 +78,7 @@ func (c *Comparison) Remember() Memory {
 	return Memory{List: c.List, GetsIn: rows.Has(model.AccessRoot)}
 }
 
-// ListAdmins returns the admins of some rows, each once.
+// ListAdmins returns the distinct admin names in rows.
 func ListAdmins(rows model.AccessRows) (names []string) {
 	for _, r := range rows {
 		names = join(names, []string{r.Admin})
@@ -84,7 +86,7 @@ func ListAdmins(rows model.AccessRows) (names []string) {
 	return names
 }
 
-// Describe returns one phrase for the rows of each reason: "ana, ben from 192.0.2.1: REASON".
+// Describe formats rows grouped by reason, as in "ana, ben from 192.0.2.1: REASON".
 func Describe(rows model.AccessRows) (phrases []string) {
 	for len(rows) > 0 {
 		first, all := rows[0], rows
@@ -96,7 +98,7 @@ func Describe(rows model.AccessRows) (phrases []string) {
 	return phrases
 }
 
-// listAddresses returns the addresses for which the admin of a row has its reason.
+// listAddresses joins the addresses of the rows with the same admin and reason as like.
 func listAddresses(rows model.AccessRows, like model.AccessRow) string {
 	var addresses []string
 	for _, r := range rows {

@@ -1,12 +1,13 @@
-// Package tested decides what follows from the tests of the key access. It starts no program.
+// Package tested evaluates the access test, which checks that the admins in the manifest's `access` section can log in and
+// become root. It runs no programs. Packages lockout, run and health/examine call it; start in compare.go. A "row" is the
+// result for one admin from one address.
 //
-// Take the admins ana and ben, and a timer whose run drops ben from the list and mistypes ana in AllowUsers:
+// For example, a run removes ben from `admins` and mistypes ana in AllowUsers:
+//  1. [Memory] has the previous list, so both admins are tested before and after the run.
+//  2. ana passed before and fails now, so [Comparison.ListFailures] fails the run.
+//  3. No listed admin can log in, so [Comparison.IsLockOut] is true, even if ben still can.
+//  4. The supervisor rolls back in stages ([ListLayers]) until [Comparison.IsOpen] is true.
+//  5. [Comparison.Remember] returns the state for the next run.
 //
-//  1. [Memory] has the former list, so the tests before and after the run have rows for both admins.
-//  2. ana got in before and is refused now, so [Comparison.ListFailures] has her rows, and the run fails.
-//  3. Nobody of the new list gets in, so [Comparison.IsLockOut] holds. It does not help that ben may still get in.
-//  4. The supervisor takes the run back layer by layer ([ListLayers]), until [Comparison.IsOpen] holds.
-//  5. [Comparison.Remember] returns the memory for the next run.
-//
-// [Outsiders] is the other direction: it says whether ben, or a key of his, still gets root.
+// [Outsiders] checks the opposite: whether ben, or one of his ssh keys, can still get root.
 package tested

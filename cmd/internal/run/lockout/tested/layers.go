@@ -8,15 +8,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// With the key access, a test says whether an admin gets in, so an undo need not guess what may have closed the
-// login. After a lock-out it goes back one layer at a time. Otherwise it leaves the files of the login alone.
+// The access test shows whether an admin can log in, so a rollback need not guess what caused a lockout. It restores one
+// layer at a time and retests. Without a lockout, it leaves login configuration alone.
 
-// The layers. Each includes those before it. Records store the numbers.
+// The stages of a lockout rollback. Each includes the earlier ones. The numbers are stored in undo records.
 const (
 	LayerNetwork  undo.Layer = iota + 1 // the firewall and the network
 	LayerLogin                          // sshd, PAM and sudo
 	LayerAccounts                       // groups, homes, and the accounts of undo.Order.Admins
-	LayerKeys                           // their keys, of which one may be stolen
+	LayerKeys                           // ssh keys of those admins; late, because one may be stolen
 	LayerRest
 )
 
@@ -24,11 +24,11 @@ var (
 	ofSSHD  = model.Pattern(`^(openssh|sshd?\b)|^/(etc/(default|sysconfig|systemd/.*)|.*/systemd/system)/ssh|^/etc/ssh/`)
 	ofLogin = model.Pattern(`^(/etc/)?(sudo|doas|(lib)?pam|security|nologin|shells|login\.|nsswitch|sssd|nslcd)`)
 	ofHomes = model.Pattern(`^/(root|home|etc/(passwd|shadow|group|gshadow))|/\.ssh(/|$)`)
-	// ofClient matches the files of the client, which let nobody in.
+	// ofClient matches the ssh client's configuration, which does not affect incoming logins.
 	ofClient = model.Pattern(`^/etc/ssh/ssh_(config|known_hosts)`)
 )
 
-// FindLayer returns the layer that the kind and the name of an object tell.
+// FindLayer returns the rollback stage of an object, based on its kind and name.
 func FindLayer(s model.Subject) undo.Layer {
 	isSoftware := slices.Contains([]string{model.ObjectPath, model.ObjectUnit, model.ObjectPackage}, s.Kind)
 	switch {
@@ -38,7 +38,7 @@ func FindLayer(s model.Subject) undo.Layer {
 		return LayerKeys
 	case s.Account != "" || s.Kind == model.ObjectGroup || s.Kind == model.ObjectUser:
 		return LayerAccounts
-	case !isSoftware: // an object of a program, such as a rule of the firewall, under any name
+	case !isSoftware: // an object of a script type, such as a firewall rule
 		return LayerNetwork
 	case ofSSHD().MatchString(s.Name) || ofLogin().MatchString(s.Name):
 		return LayerLogin
@@ -48,7 +48,8 @@ func FindLayer(s model.Subject) undo.Layer {
 	return LayerNetwork
 }
 
-// ListLayers returns the layer of each change. Under any name, what refreshes a service of the network belongs to that.
+// ListLayers returns the rollback stage of each change. An otherwise unclassified change that refreshes a network service
+// belongs to LayerNetwork.
 func ListLayers(changes []undo.Change) []undo.Layer {
 	layers, isOfNetwork := make([]undo.Layer, len(changes)), map[string]bool{}
 	for n, c := range changes {
@@ -66,7 +67,7 @@ func ListLayers(changes []undo.Change) []undo.Layer {
 	return layers
 }
 
-// HasLayer reports whether a layer has a change that could still go back.
+// HasLayer reports whether layer has a change that can still be rolled back.
 func HasLayer(changes []undo.Change, layer undo.Layer) bool {
 	for n, own := range ListLayers(changes) {
 		if own == layer && changes[n].CanReturn {
@@ -76,7 +77,7 @@ func HasLayer(changes []undo.Change, layer undo.Layer) bool {
 	return false
 }
 
-// IsOfSSHD reports whether a change is that of a file, a unit or a package of sshd.
+// IsOfSSHD reports whether c changes a file, unit or package of sshd.
 func IsOfSSHD(c undo.Change) bool {
 	return FindLayer(c.Subject) == LayerLogin && ofSSHD().MatchString(c.Subject.Name)
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Memory is what the state keeps of the tests. Only new keys may be added.
+// Memory is the access test state that persists between runs. Existing JSON keys must not change.
 type Memory struct {
-	List   *model.Access `json:"list,omitempty"`    // the last one that a run has accepted
-	GetsIn bool          `json:"gets_in,omitempty"` // an admin got in at the last test
+	List   *model.Access `json:"list,omitempty"`    // the last `access` section that a run accepted
+	GetsIn bool          `json:"gets_in,omitempty"` // an admin passed the last test
 
-	Revoked    []RevokedKey `json:"revoked,omitempty"`  // the keys that runs have taken from admins
-	Left       []string     `json:"left,omitempty"`     // the last addresses that have left from
-	IsViolated bool         `json:"violated,omitempty"` // a violation stood at the last test
+	Revoked    []RevokedKey `json:"revoked,omitempty"`  // ssh keys that runs removed from admins
+	Left       []string     `json:"left,omitempty"`     // addresses recently removed from `from`
+	IsViolated bool         `json:"violated,omitempty"` // the last test found a violation
 
-	Returned []ReturnedKey `json:"returned,omitempty"` // see returned.go
+	Returned []ReturnedKey `json:"returned,omitempty"` // ssh keys restored by `settle undo`
 
-	// These three let the next run finish the work of one that is killed.
-	Exposure *Exposure        `json:"exposure,omitempty"` // before changes that have not been judged
-	Before   model.AccessRows `json:"before,omitempty"`   // the test before changes that have had no verdict
-	Undoing  string           `json:"undoing,omitempty"`  // the run that is being undone
+	// These fields let the next run finish the work of a killed run.
+	Exposure *Exposure        `json:"exposure,omitempty"` // who had access before the unverified changes
+	Before   model.AccessRows `json:"before,omitempty"`   // admin results before the unverified changes
+	Undoing  string           `json:"undoing,omitempty"`  // id of the run being rolled back
 }
 
-// DecodeMemory reverses Encode.
+// DecodeMemory parses the output of Encode.
 func DecodeMemory(text []byte) (m Memory) {
 	if json.Unmarshal(text, &m) != nil {
-		return Memory{} // the list then counts as new
+		return Memory{} // the `access` section then counts as new
 	}
 	return m
 }
 
-// Encode returns the text for the state.
+// Encode returns m as JSON for the state directory.
 func (m *Memory) Encode() []byte {
-	text, _ := json.Marshal(m) // it has only texts and booleans
+	text, _ := json.Marshal(m) // cannot fail: only strings and booleans
 	return text
 }
 
-// IsEdited reports whether a list asks for something else than the former one.
+// IsEdited reports whether list differs from the stored `access` section, ignoring order.
 func (m *Memory) IsEdited(list *model.Access) bool {
 	if m.List == nil || m.List.Login != list.Login || m.List.OnlyFrom != list.OnlyFrom {
 		return true
@@ -52,13 +52,13 @@ func (m *Memory) IsEdited(list *model.Access) bool {
 
 func isSameSet(a, b []string) bool { return len(a) == len(b) && len(join(a, b)) == len(a) }
 
-// IsNew reports whether the former list lacks an admin.
-// With --no-state there is no former list, so each admin is new in each run.
+// IsNew reports whether admin is missing from the stored `access` section. With --no-state nothing is stored, so every
+// admin is new in every run.
 func (m *Memory) IsNew(admin string) bool {
 	return m.List == nil || !slices.Contains(m.List.Admins, admin)
 }
 
-// Moves reports whether a list replaces all addresses of the former one.
+// Moves reports whether list replaces all previously stored `from` addresses.
 func (m *Memory) Moves(list *model.Access) bool {
 	if m.List == nil || len(m.List.From) == 0 || len(list.From) == 0 {
 		return false
@@ -66,7 +66,7 @@ func (m *Memory) Moves(list *model.Access) bool {
 	return !slices.ContainsFunc(m.List.From, func(former string) bool { return covers(list.From, former) })
 }
 
-// covers reports whether one of some addresses and networks has all of another.
+// covers reports whether an address or network in from fully contains other.
 func covers(from []string, other string) bool {
 	inner := parseNetwork(other)
 	return slices.ContainsFunc(from, func(text string) bool {
@@ -79,11 +79,11 @@ func parseNetwork(text string) netip.Prefix {
 	if address, err := netip.ParseAddr(text); err == nil {
 		return netip.PrefixFrom(address, address.BitLen())
 	}
-	network, _ := netip.ParsePrefix(text) // an invalid one contains nothing
+	network, _ := netip.ParsePrefix(text) // an invalid prefix contains no address
 	return network
 }
 
-// Join returns what a run has to test: a list together with the former one.
+// Join returns what a run must test: the admins and addresses in list, plus the stored ones.
 func (m *Memory) Join(list *model.Access) *model.Access {
 	if m.List == nil {
 		return list

@@ -7,31 +7,32 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// RevokedKey is a key that a run has taken from an admin.
+// RevokedKey is an ssh key that a run removed from an admin.
 type RevokedKey struct {
 	Admin string `json:"admin"`
 	Key   string `json:"key"` // its fingerprint
 }
 
-// Exposure is what a run has found before its first change.
+// Exposure records who had access before a run's first change.
 type Exposure struct {
 	Survey     model.AccessSurvey `json:"survey"`
 	Violations model.Openings     `json:"violations,omitempty"`
 }
 
-// Outsiders decides who must stay out after a run, and what follows if they do not.
+// Outsiders determines which accounts, ssh keys and addresses must have no access after a run, and what to report if they
+// do.
 type Outsiders struct {
 	Former    Memory
 	List      *model.Access
-	IsPartial bool               // the run has a selection, which need not close anything
-	Before    *Exposure          // nil when the run has changed nothing
-	Survey    model.AccessSurvey // the present one, of ListSurveyed
+	IsPartial bool               // the run has --only or tags, so it may not revoke anything
+	Before    *Exposure          // nil if the run changed nothing
+	Survey    model.AccessSurvey // current firewall rules, and keys of the ListSurveyed accounts
 }
 
-// maxLeft bounds the former addresses, each of which costs a copy of the firewall.
+// maxLeft limits the removed addresses to remember, because testing each one needs a copy of the firewall.
 const maxLeft = 20
 
-// ListLeft returns the addresses and networks that have left from, the last one first.
+// ListLeft returns the addresses and networks that were removed from `from`, most recent first.
 func (o *Outsiders) ListLeft() []string {
 	var former []string
 	if o.Former.List != nil {
@@ -43,8 +44,8 @@ func (o *Outsiders) ListLeft() []string {
 
 func (o *Outsiders) listAllowed() []string { return join(o.List.Admins, o.List.Others) }
 
-// ListSurveyed returns the accounts whose keys have to be read: the present and the former admins, and those who have
-// come back as one of others.
+// ListSurveyed returns the accounts whose ssh keys must be read: current and previous admins, including earlier admins now
+// listed under `others`.
 func (o *Outsiders) ListSurveyed() []string {
 	names := o.Former.Join(o.List).Admins
 	for _, k := range o.addReturned(o.Former.Revoked) {
@@ -55,7 +56,7 @@ func (o *Outsiders) ListSurveyed() []string {
 	return names
 }
 
-// addReturned returns some keys together with all that settle undo has given back.
+// addReturned returns keys plus the ssh keys that `settle undo` restored.
 func (o *Outsiders) addReturned(keys []RevokedKey) []RevokedKey {
 	keys = slices.Clone(keys)
 	for _, k := range o.Former.Returned {
@@ -64,7 +65,7 @@ func (o *Outsiders) addReturned(keys []RevokedKey) []RevokedKey {
 	return keys
 }
 
-// listDeparted returns the names that have left admins with this run, and are not among others.
+// listDeparted returns the users that this run removed from `admins`, unless they are in `others`.
 func (o *Outsiders) listDeparted() []string {
 	if o.Former.List == nil || o.IsPartial {
 		return nil
@@ -79,7 +80,7 @@ func (o *Outsiders) findEarlierSurvey() model.AccessSurvey {
 	return o.Before.Survey
 }
 
-// listTaken returns the keys that admins have lost with this run.
+// listTaken returns the ssh keys that this run removed from admins.
 func (o *Outsiders) listTaken() (taken []RevokedKey) {
 	earlier := o.findEarlierSurvey().Keys
 	for _, admin := range slices.Sorted(slices.Values(o.Former.Join(o.List).Admins)) {
@@ -92,29 +93,30 @@ func (o *Outsiders) listTaken() (taken []RevokedKey) {
 	return taken
 }
 
-// isLost reports whether an admin no longer has a key. Who has left both lists has lost all.
+// isLost reports whether k's admin no longer has the key. An admin removed from both `admins` and `others` has lost all
+// keys.
 func (o *Outsiders) isLost(k RevokedKey) bool {
 	keys, isRead := o.Survey.Keys[k.Admin]
 	return slices.Contains(o.listDeparted(), k.Admin) || isRead && !slices.Contains(keys, k.Key)
 }
 
-// listHolders returns the present admins who have a key in a survey.
+// listHolders returns the current admins who have key according to survey.
 func (o *Outsiders) listHolders(survey model.AccessSurvey, key string) []string {
 	return slices.DeleteFunc(slices.Clone(o.List.Admins), func(admin string) bool { return !slices.Contains(survey.Keys[admin], key) })
 }
 
-// isHeld reports whether an admin has a key, and not just because of settle undo.
+// isHeld reports whether a current admin has key, not counting keys restored by `settle undo`.
 func (o *Outsiders) isHeld(key string) bool {
 	return slices.ContainsFunc(o.listHolders(o.Survey, key), func(admin string) bool { return o.findReturned(admin, key) == nil })
 }
 
-// hasMoved reports whether an admin has got a key with this run, as by a rename.
+// hasMoved reports whether this run gave key to an admin, as when an account is renamed.
 func (o *Outsiders) hasMoved(key string) bool {
 	earlier := o.listHolders(o.findEarlierSurvey(), key)
 	return slices.ContainsFunc(o.listHolders(o.Survey, key), func(admin string) bool { return !slices.Contains(earlier, admin) })
 }
 
-// listRevoked returns the keys that this run or an earlier one has taken, and that their admin has not got back.
+// listRevoked returns the ssh keys that any run removed from an admin who has not regained them.
 func (o *Outsiders) listRevoked() []RevokedKey {
 	isBack := func(k RevokedKey) bool {
 		return slices.Contains(o.listAllowed(), k.Admin) && slices.Contains(o.Survey.Keys[k.Admin], k.Key)
@@ -122,7 +124,8 @@ func (o *Outsiders) listRevoked() []RevokedKey {
 	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listTaken()), isBack)
 }
 
-// listKeys returns the keys to try: those that the run has taken, and for others also the earlier ones that no admin has, and the returned ones.
+// listKeys returns the ssh keys to test: those that this run revoked. With `others`, it adds earlier revoked keys that no
+// admin has, and keys restored by `settle undo`.
 func (o *Outsiders) listKeys() (keys []string) {
 	taken := o.listTaken()
 	for _, k := range o.listRevoked() {
@@ -140,13 +143,13 @@ func (o *Outsiders) listKeys() (keys []string) {
 	return keys
 }
 
-// hasNarrowed reports whether the run has added a rule that opens sshd to some addresses.
+// hasNarrowed reports whether the run added a firewall rule that opens sshd to specific addresses.
 func (o *Outsiders) hasNarrowed() bool {
 	earlier := o.findEarlierSurvey().NarrowRules
 	return slices.ContainsFunc(o.Survey.NarrowRules, func(rule string) bool { return !slices.Contains(earlier, rule) })
 }
 
-// Query returns what the test has to look for: all that the list forbids, and else what this run has meant to close.
+// Query returns the access to probe for: everything that `access` forbids, and whatever this run tried to revoke.
 func (o *Outsiders) Query() model.OpeningQuery {
 	q := model.OpeningQuery{
 		From: o.List.From, Accounts: o.listDeparted(), TriesAllLocal: o.List.Others != nil, Allowed: o.listAllowed(),
@@ -158,7 +161,8 @@ func (o *Outsiders) Query() model.OpeningQuery {
 	return q
 }
 
-// ListViolations returns those of the openings of Query that the list forbids, or may forbid. Their reasons become whole phrases.
+// ListViolations returns the openings that the `access` section forbids or may forbid, with each Reason expanded to a full
+// message.
 func (o *Outsiders) ListViolations(openings model.Openings) model.Openings {
 	violations := openings.Filter(o.isForbidden)
 	for i, v := range violations {
@@ -211,7 +215,7 @@ func (o *Outsiders) nameKey(key string) string {
 	return "the former key " + key + " of " + strings.Join(admins, " and ")
 }
 
-// Fails reports whether a violation fails the run: that has edited the list, or has caused it.
+// Fails reports whether violation v fails the run. It does if the run caused v or edited the `access` section.
 func (o *Outsiders) Fails(v model.Opening) bool {
 	if !v.IsOpen() {
 		return false
@@ -225,7 +229,7 @@ func (o *Outsiders) Fails(v model.Opening) bool {
 	return o.Before != nil && !slices.ContainsFunc(o.Before.Violations, isSame)
 }
 
-// ListAlerts returns what the run has meant to close and has left open, as far as that is no violation.
+// ListAlerts returns warnings about access that the run tried to revoke but left open. Violations are reported separately.
 func (o *Outsiders) ListAlerts(openings model.Openings) (alerts []model.Advice) {
 	for _, v := range openings.Filter(model.Opening.IsOpen) {
 		alert := model.Advice{Message: o.describeAlert(v), Suggestion: v.Suggestion}
@@ -236,7 +240,7 @@ func (o *Outsiders) ListAlerts(openings model.Openings) (alerts []model.Advice) 
 	return slices.Concat(alerts, o.listSharedKeys(), o.listKeysInOtherFiles(), o.listRegainedKeys())
 }
 
-// describeAlert returns "" for an opening of which a violation or another alert tells.
+// describeAlert returns the warning for v, or "" if a violation or another warning covers it.
 func (o *Outsiders) describeAlert(v model.Opening) string {
 	switch {
 	case o.isForbidden(v):
@@ -253,7 +257,7 @@ func (o *Outsiders) describeAlert(v model.Opening) string {
 	return o.describe(v)
 }
 
-// listSharedKeys names the keys that one admin has lost and another has kept. A key that has moved is none.
+// listSharedKeys warns about ssh keys that were removed from one admin but that another admin already had and still has.
 func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
 	for _, k := range o.listTaken() {
 		for _, admin := range o.listHolders(o.Survey, k.Key) {
@@ -267,7 +271,7 @@ func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
 	return alerts
 }
 
-// Remember adds to the memory for the next run.
+// Remember stores in next the revoked keys, removed addresses and violation status for the next run.
 func (o *Outsiders) Remember(next *Memory, violations model.Openings) {
 	next.Revoked, next.Left, next.Exposure = o.listRevoked(), o.ListLeft(), nil
 	next.Returned = o.listReturned()

@@ -8,14 +8,14 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// ReturnedKey is a key that settle undo has given back. With others, it is a violation until it is gone, or an apply
-// has carried out the resources that took it and has left it there.
+// ReturnedKey is a revoked ssh key that `settle undo` restored. With `others`, it is a violation until it is removed, or
+// until the resources that revoked it are applied again and keep it.
 type ReturnedKey struct {
 	RevokedKey
 	undo.Closure
 }
 
-// AddReturned remembers the keys among the ways in that an undo has opened.
+// AddReturned records the ssh keys among the access that `settle undo` restored.
 func (m *Memory) AddReturned(reentries []undo.Reentry) {
 	for _, r := range reentries {
 		if r.Key == "" {
@@ -27,7 +27,7 @@ func (m *Memory) AddReturned(reentries []undo.Reentry) {
 	}
 }
 
-// AdviseClosing returns the command that closes again what an undone run had closed.
+// AdviseClosing suggests the command that revokes restored access again.
 func AdviseClosing(c undo.Closure) string {
 	if c.IsRemoval {
 		return "to close that, correct the manifest and run settle apply --again, which repeats all undone changes; " +
@@ -40,20 +40,21 @@ func AdviseClosing(c undo.Closure) string {
 	return "to close that, run " + posix.Join(command)
 }
 
-// AcceptReturned forgets the keys whose resources an apply has carried out. If such a key is still there, the manifest wants it.
+// AcceptReturned forgets each restored ssh key whose resources have been applied since. If the key still exists, the
+// manifest declares it.
 func (o *Outsiders) AcceptReturned(isCarriedOut func(id string) bool) {
 	isUnfinished := func(id string) bool { return !isCarriedOut(id) }
 	isAccepted := func(k ReturnedKey) bool { return !slices.ContainsFunc(k.IDs, isUnfinished) }
 	o.Former.Returned = slices.DeleteFunc(slices.Clone(o.Former.Returned), isAccepted)
 }
 
-// listReturned returns the keys that settle undo has given back to an admin or to one of others, and that are still there.
+// listReturned returns the ssh keys restored by `settle undo` that an account in `admins` or `others` still has.
 func (o *Outsiders) listReturned() []ReturnedKey {
 	isOver := func(k ReturnedKey) bool { return !slices.Contains(o.listAllowed(), k.Admin) || o.isLost(k.RevokedKey) }
 	return slices.DeleteFunc(slices.Clone(o.Former.Returned), isOver)
 }
 
-// findReturned returns nil unless listReturned has a key of an account.
+// findReturned returns the entry of listReturned for account and key, or nil.
 func (o *Outsiders) findReturned(account, key string) *ReturnedKey {
 	for _, k := range o.listReturned() {
 		if k.RevokedKey == (RevokedKey{account, key}) {
@@ -63,7 +64,8 @@ func (o *Outsiders) findReturned(account, key string) *ReturnedKey {
 	return nil
 }
 
-// listKeysInOtherFiles names the keys that the run has taken out of one file of an admin, and that another one still has.
+// listKeysInOtherFiles warns about ssh keys that the run removed from one of an admin's key files but that remain in
+// another.
 func (o *Outsiders) listKeysInOtherFiles() (alerts []model.Advice) {
 	earlier := o.findEarlierSurvey().Places
 	for _, place := range o.Survey.Places {
@@ -80,7 +82,8 @@ func (o *Outsiders) listKeysInOtherFiles() (alerts []model.Advice) {
 	return alerts
 }
 
-// listRegainedKeys names the keys that an earlier run has taken and this one has given back, as a kept home does to a new account.
+// listRegainedKeys warns about previously revoked ssh keys that this run made valid again, as when a new account inherits
+// an old home directory.
 func (o *Outsiders) listRegainedKeys() (alerts []model.Advice) {
 	earlier := o.findEarlierSurvey().Keys
 	for _, place := range o.Survey.Places {
