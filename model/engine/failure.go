@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// foreseeFailure returns how sure a check is that acting will fail. Missing rights do not count,
-// because the apply may have them.
+// foreseeFailure predicts from the result of Check whether applying the change will fail. Permission errors are ignored,
+// because the apply may run with more privileges than the plan.
 func foreseeFailure(t *Task, d *model.Decision) (fails model.Certainty) {
 	if d.MayFail {
 		fails = model.Maybe

@@ -7,11 +7,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A turn makes one resource wait for another that precedes it in the order of the manifest. That
-// order is the same for every number of jobs, and so is each diff. Unlike an edge, a turn passes
-// on no failure and selects nothing.
+// A turn is an ordering-only constraint: a resource waits for an earlier one in manifest order. Turns keep the order, and
+// thus the diffs, the same for any number of jobs. Unlike a dependency, a turn does not propagate failures or pull a
+// resource into a filtered run.
 
-// turnsOfOwners yields each owner of an object with the owner before it. It leaves out other passes.
+// turnsOfOwners serializes resources that own the same object: it yields each owner with the previous owner. Resources
+// handled by another pass are omitted.
 func turnsOfOwners(m *model.Manifest, nodes []node) iter.Seq2[int, int] {
 	return func(yield func(n, before int) bool) {
 		last := map[model.Object]int{}
@@ -30,11 +31,11 @@ func turnsOfOwners(m *model.Manifest, nodes []node) iter.Seq2[int, int] {
 	}
 }
 
-// turnsOfRemovals yields the turns by which each removal runs alone: no edge says what a resource
-// of the manifest has in common with an object that has left it.
+// turnsOfRemovals yields ordering constraints that make each removal run alone. The graph has no dependencies between
+// declared resources and pruned objects, so running them in parallel is unsafe.
 func turnsOfRemovals(m *model.Manifest) iter.Seq2[int, int] {
 	return func(yield func(n, before int) bool) {
-		last := -1 // the place of the last removal in the order
+		last := -1 // position of the last removal in m.Order
 		for at, n := range m.Order {
 			var before []int
 			switch {
@@ -50,7 +51,7 @@ func turnsOfRemovals(m *model.Manifest) iter.Seq2[int, int] {
 	}
 }
 
-// expect notes the outcomes of a resource in a preview, for the checks after it.
+// expect records the planned state of a resource's objects, so that later Check calls in the plan can read it.
 func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 	leaves := o.Leaves
 	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects); i++ {
@@ -61,11 +62,11 @@ func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 	if len(leaves) > 0 {
 		outcomes.Add(nameDoubt(o, leaves), o.Status != model.MayRun, leaves)
 	}
-	o.Leaves = nil // each edit of a file holds its whole content
+	o.Leaves = nil // free memory: each file edit references the whole content
 }
 
-// nameDoubt returns the resource that a later check has to name if it doubts these outcomes. Of a
-// resource whose change is known, that is the one which makes it uncertain.
+// nameDoubt returns the resource id that later resources report if this planned state makes their plan uncertain. That is
+// o.ID, unless o's end state is fully known; then it is the upstream resource that makes o uncertain.
 func nameDoubt(o *model.Result, leaves []model.Outcome) string {
 	at := slices.IndexFunc(o.Causes, func(c model.Cause) bool { return c.Kind == model.CauseUpstream })
 	if !model.HasCause(o.Causes, model.CauseSameOutcome) || slices.ContainsFunc(leaves, func(left model.Outcome) bool { return left.Unknown }) {

@@ -9,18 +9,19 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// A package waits for all repositories, so the resources between it and a repository further down overtake
-// it. No order suits all of them: one may need the package, and the repository may need another, without
-// an edge that says so. So a resource keeps its place, and gets a second try after the package if it fails.
+// A package resource waits for all repository resources. So resources declared between the package and a later repository
+// run before the package: they "overtake" it. No fixed order is always right, because one such resource may need the
+// package while the repository needs another, with no declared dependency. So each keeps its position, and is retried after
+// the package if it fails.
 
-// setback is the first try of a resource that waits for its second.
+// setback is the failed first try of a resource that will be retried after some packages.
 type setback struct {
 	result    model.Result
-	overtaken []int // the packages that it waits for
+	overtaken []int // the packages that the retry waits for
 }
 
-// postpone reports whether a resource that has ended waits for a second try. With one job, a failure that
-// cannot get one gets advice.
+// postpone schedules a retry for a failed resource that ran before a package declared above it, and reports whether it did.
+// It applies only with one job. If a retry is impossible, it adds a note that suggests `require`.
 func (w *walk) postpone(n int, o *model.Result) bool {
 	if w.opts.Jobs > 1 || w.nodes[n].setback != nil || !w.isWorthAnotherTry(o) {
 		return false
@@ -36,35 +37,35 @@ func (w *walk) postpone(n int, o *model.Result) bool {
 	}
 	w.nodes[n].setback = &setback{result: *o, overtaken: overtaken}
 	w.dismiss(n)
-	w.countActed(n, o) // later checks must not use what was read before this try
+	w.countActed(n, o) // invalidates state that was cached before this try
 	for _, p := range overtaken {
 		if w.nodes[p].endedAt == 0 {
 			w.nodes[n].waits++
 			w.nodes[p].downstream = append(w.nodes[p].downstream, n)
 		}
 	}
-	if w.nodes[n].waits == 0 { // the packages have ended while it watched what it had started
+	if w.nodes[n].waits == 0 { // the packages finished while the resource was watching its change
 		w.makeReady(n)
 	}
 	return true
 }
 
-// isWorthAnotherTry reports whether a resource has failed, or a preview expects that. An ignored
-// failure keeps its place, because its run succeeds.
+// isWorthAnotherTry reports whether a resource failed, or is certain to fail according to the plan. An ignored failure is
+// not retried, because the run succeeds anyway.
 func (w *walk) isWorthAnotherTry(o *model.Result) bool {
 	switch {
 	case o.Ignored, o.Holds, o.Stop != nil:
 		return false
 	case o.Pending && o.Fails == model.Yes:
 		return true
-	case w.opts.WarningsFail && len(o.Warnings) > 0: // the work may be done, and would not warn again
+	case w.opts.WarningsFail && len(o.Warnings) > 0: // the change may be complete, and a retry would lose the warning
 		return false
 	}
 	return o.Status == model.Failed
 }
 
-// listOvertaken returns the packages above a resource that waited for a repository when it
-// started. It leaves out those that wait for the resource itself.
+// listOvertaken returns the packages declared above resource n that were still waiting for a repository when n started. It
+// omits packages that depend on n.
 func (w *walk) listOvertaken(n int) (overtaken []int) {
 	if w.m.Resources[n].Removal {
 		return nil
@@ -81,7 +82,7 @@ func (w *walk) listOvertaken(n int) (overtaken []int) {
 	return slices.DeleteFunc(overtaken, func(p int) bool { return waitsForIt[p] })
 }
 
-// listFollowers returns the packages that wait for a repository, without those of earlier passes.
+// listFollowers returns the packages that wait for a repository, except packages finished in an earlier pass.
 func (w *walk) listFollowers() []int {
 	if w.followers != nil {
 		return w.followers
@@ -95,13 +96,14 @@ func (w *walk) listFollowers() []int {
 	return w.followers
 }
 
-// hadEnded reports whether a resource had ended at a value of walk.ended, or in an earlier pass.
+// hadEnded reports whether resource n had finished when the counter walk.ended was at, or in an earlier pass.
 func (w *walk) hadEnded(n, at int) bool {
 	_, isDone := w.plan.Done[w.results[n].ID]
 	return isDone || w.nodes[n].endedAt != 0 && w.nodes[n].endedAt <= at
 }
 
-// findRepository returns the lowest repository for which a package waited at a value of walk.ended, or -1.
+// findRepository returns the last-declared repository that package p was still waiting for when the counter walk.ended was
+// at, or -1.
 func (w *walk) findRepository(p, at int) int {
 	lowest := -1
 	for _, n := range packages.ListAwaited(w.m, p) {
@@ -126,7 +128,8 @@ func (w *walk) markDownstream(n int) []bool {
 	return marked
 }
 
-// explainOvertaking names the package that a resource most likely needs, else the nearest.
+// explainOvertaking returns a note that suggests a `require` on the package that resource n most likely needs. On a tie it
+// picks the nearest package.
 func (w *walk) explainOvertaking(n int, overtaken []int) string {
 	nearestFirst := slices.Clone(overtaken)
 	slices.Reverse(nearestFirst)
@@ -137,7 +140,7 @@ func (w *walk) explainOvertaking(n int, overtaken []int) string {
 		w.results[p].ID, w.results[w.findRepository(p, w.nodes[n].startedAt)].ID)
 }
 
-// isSetbackFinal reports whether a second try is of no use, because none of the packages has changed.
+// isSetbackFinal reports whether retrying resource n is pointless because none of the packages that it waited for changed.
 func (w *walk) isSetbackFinal(n int) bool {
 	s := w.nodes[n].setback
 	return s != nil && !slices.ContainsFunc(s.overtaken, func(p int) bool {
@@ -146,7 +149,8 @@ func (w *walk) isSetbackFinal(n int) bool {
 	})
 }
 
-// concludeSetbacks gives their first result to the resources whose second try a stopped walk has not reached.
+// concludeSetbacks finalizes resources whose retry never ran because the walk stopped. They keep the result of their first
+// try.
 func (w *walk) concludeSetbacks() {
 	for n := range w.nodes {
 		if s := w.nodes[n].setback; s != nil && w.nodes[n].endedAt == 0 {
@@ -155,17 +159,17 @@ func (w *walk) concludeSetbacks() {
 	}
 }
 
-// addFirstTry returns the result of a resource with the effects of its first try, if it has had two.
+// addFirstTry merges the effects of a failed first try into o, the result of the retry. Without a retry it returns o.
 func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	s := w.nodes[n].setback
 	switch {
 	case s == nil:
 		return o
-	case o.Status == model.NotReached && o.Stop == nil: // the walk stopped between its check and its work
+	case o.Status == model.NotReached && o.Stop == nil: // the walk stopped between the retry's Check and Run
 		return s.result
 	case !s.result.Began:
 		return o
-	case o.Status == model.Stable && model.HasCause(o.Causes, model.CauseGuard): // half of the work may satisfy a guard
+	case o.Status == model.Stable && model.HasCause(o.Causes, model.CauseGuard): // a half-finished first try may satisfy a guard
 		s.result.Notes = append(s.result.Notes, w.explainOvertaking(n, s.overtaken))
 		return s.result
 	}
@@ -179,7 +183,7 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	return o
 }
 
-// recallLastState returns the last state of a resource, which a first try may have changed.
+// recallLastState returns the stored state of resource n, including any update by a failed first try.
 func (w *walk) recallLastState(n int) string {
 	if s := w.nodes[n].setback; s != nil && s.result.Acted {
 		return s.result.LastState
@@ -187,7 +191,8 @@ func (w *walk) recallLastState(n int) string {
 	return w.plan.Memory.LastStateOf(&w.m.Resources[n])
 }
 
-// recallUnfinished returns the run that has left the creates of a resource unfinished, as a first try can.
+// recallUnfinished returns the id of the run in which the resource's command started but did not succeed, so that its
+// `creates` paths cannot be trusted. After a failed first try, that is the current run.
 func (w *walk) recallUnfinished(n int) string {
 	if s := w.nodes[n].setback; s != nil && s.result.Began && s.result.Missing {
 		return w.plan.Run

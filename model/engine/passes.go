@@ -6,7 +6,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// takeOverPasses marks the resources of Plan.Done and Plan.Later, and gives the former their results.
+// takeOverPasses marks the resources in Plan.Done and Plan.Later as belonging to other passes, and copies the results from
+// Plan.Done.
 func (w *walk) takeOverPasses() {
 	if len(w.plan.Done)+len(w.plan.Later) == 0 {
 		return
@@ -32,7 +33,7 @@ func (w *walk) takeOverPasses() {
 	}
 }
 
-// passOver lets the walk go on after a resource of another pass.
+// passOver skips a resource that belongs to another pass, and unblocks its dependents.
 func (w *walk) passOver(n int) {
 	if !w.nodes[n].isOver {
 		w.inherit(n)

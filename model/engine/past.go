@@ -7,11 +7,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// past sums up the resources of a walk that have ended.
+// past summarizes the resources that have finished so far.
 type past struct {
-	changed bool              // one has changed something
-	failure string            // the first that has failed
-	unseen  []*model.Resource // of a preview: those that are going to act in a way that cannot be foreseen
+	changed bool              // at least one resource changed something
+	failure string            // id of the first failed resource
+	unseen  []*model.Resource // plan only: resources that will make unpredictable changes
 }
 
 func (p *past) add(r *model.Resource, o *model.Result, isIndependent bool) {
@@ -24,8 +24,8 @@ func (p *past) add(r *model.Resource, o *model.Result, isIndependent bool) {
 	}
 }
 
-// chooseMaker returns the id of the candidate that most likely creates what r lacks: one that installs
-// software of a similar name, else any software, else any other. It returns "" when none can.
+// chooseMaker returns the id of the candidate most likely to create what r is missing, or "". It prefers a candidate that
+// installs software with a name like r's, then one that installs any software, then any other except a service.
 func chooseMaker(r *model.Resource, candidates []*model.Resource) (id string) {
 	best := 0
 	for _, c := range candidates {
@@ -36,7 +36,7 @@ func chooseMaker(r *model.Resource, candidates []*model.Resource) (id string) {
 	return id
 }
 
-// rankNamesake is the rank of software whose name resembles that of the resource.
+// rankNamesake is the highest rank: the candidate installs software whose name resembles the resource's name.
 const rankNamesake = 3
 
 func rankMaker(r, candidate *model.Resource) int {
@@ -52,7 +52,7 @@ func rankMaker(r, candidate *model.Resource) int {
 	return 1
 }
 
-// onlyRuns reports whether a resource makes nothing, and runs what others have made.
+// onlyRuns reports whether r, like a service, creates nothing and only runs what other resources installed.
 func onlyRuns(r *model.Resource) bool { return len(r.Footprint.Definitions) > 0 }
 
 // findInstaller returns the id of the last candidate that installs software, or "".

@@ -7,19 +7,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// peer is a resource that may act together with its neighbours in the order of the run.
+// peer is a resource that can be batched with its neighbours in the run order, like packages in one transaction.
 type peer struct {
 	resource *model.Resource
-	isReady  atomic.Bool              // nothing keeps it from acting, and it has not acted
-	list     func() []*model.Resource // Ask.Peers, the same for all of its group
+	isReady  atomic.Bool              // not blocked, and not yet applied
+	list     func() []*model.Resource // becomes Ask.Peers; shared by the whole group
 }
 
-// groupPeers finds the groups of resources that could act together: they are of one type, follow
-// each other, and none waits for another. A resource that is off does not part a group.
+// groupPeers finds the groups of resources that can be batched: consecutive resources of one type with no dependencies
+// among them. A disabled resource (Resource.Off) does not split a group.
 func (w *walk) groupPeers() {
 	var group []*peer
-	start := 0                         // of the group, as a place in the order
-	place := make([]int, len(w.nodes)) // of each resource that was passed
+	start := 0                         // position in m.Order where the group starts
+	place := make([]int, len(w.nodes)) // position in m.Order of each visited resource
 	for at, n := range w.m.Order {
 		r := &w.m.Resources[n]
 		place[n] = at
@@ -38,8 +38,8 @@ func (w *walk) groupPeers() {
 	connect(group)
 }
 
-// connect gives the members of a group the function that lists them. Workers call it, so it
-// reads nothing else of the walk.
+// connect gives each member of a group a function that lists the ready members. Workers call that function concurrently, so
+// it must not read other walk state.
 func connect(group []*peer) {
 	if len(group) < 2 {
 		return
@@ -57,7 +57,7 @@ func connect(group []*peer) {
 	}
 }
 
-// admit lets a resource whose upstream has ended act with its peers, unless it will be skipped.
+// admit marks a resource as ready for batching once its dependencies have finished, unless it will be skipped.
 func (w *walk) admit(n int) {
 	if p := w.nodes[n].peer; p != nil {
 		_, isBlocked := w.blocked(n)
@@ -65,15 +65,15 @@ func (w *walk) admit(n int) {
 	}
 }
 
-// dismiss takes a resource that has ended from its peers. In a preview its work is still to come.
+// dismiss excludes a finished resource from batching. In a plan, a resource with a pending change stays included.
 func (w *walk) dismiss(n int) {
 	if p := w.nodes[n].peer; p != nil && !w.results[n].Pending {
 		p.isReady.Store(false)
 	}
 }
 
-// holdPeers returns the peers that a saved plan lets act under the same terms as the resource
-// with this decision: bound to the steps that it showed, or to none.
+// holdPeers restricts batching when applying a saved plan. A peer is kept only if the plan shows a change for it, and lists
+// steps either for both the peer and own, or for neither.
 func holdPeers(list func() []*model.Resource, own model.SavedDecision, planned map[string]model.SavedDecision) func() []*model.Resource {
 	if list == nil {
 		return nil

@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Preview decides what Apply would do, and changes nothing. It takes into account
-// that a resource which runs before may change the answers of this check.
+// Preview computes what Apply would do, without changing anything. It accounts for earlier resources whose changes may
+// alter the result of this resource's Check.
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	t.Ask.Preview = true
 	o, d, err := check(ctx, &t)
@@ -46,21 +46,22 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	return o, nil
 }
 
-// announce notes the effects of a due resource on the later ones.
+// announce records in o how a planned change affects later resources: the state that it leaves, and whether it refreshes
+// subscribers.
 func announce(t *Task, d *model.Decision, o *model.Result) {
 	if len(o.RefreshedBy) == 0 && t.MayBy != "" && o.Status == model.MayRun {
 		o.RefreshedBy = []string{t.MayBy}
 	}
 	about := t.Resource.Spec.About()
-	if d.Quiet && t.Upstream == "" { // it changes nothing that another resource reads
+	if d.Quiet && t.Upstream == "" { // the change is invisible to other resources
 		return
 	}
 	o.Pending, o.Leaves = !about.Check, d.Leaves
 	o.Refreshes = foreseeRefresh(about, o.Status)
 }
 
-// lookBehindGuards adds the change that a resource makes if a guard which stops it now passes later.
-// Where there is no such change, the guards are no cause of doubt.
+// lookBehindGuards adds to the plan the change that a resource would make if a guard (`onlyif` or `unless`) that blocks it
+// now passes during the apply. If there is no such change, the guards do not make the plan uncertain.
 func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.Decision) {
 	guarded, ok := t.Resource.Spec.(model.Guarded)
 	if !ok || len(d.Guards) == 0 {
@@ -76,7 +77,7 @@ func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.De
 	r.Spec, bare.Resource = guarded.Unguarded(), &r
 	behind, inner, err := check(ctx, &bare)
 	switch {
-	case err != nil || len(inner.Unread) > 0: // the guard may be there to prevent just that
+	case err != nil || len(inner.Unread) > 0: // the guard may exist to prevent exactly this error
 	case inner.Act:
 		o.Action, o.Reason, o.Diff, o.Change, o.RefreshedBy = behind.Action, behind.Reason, behind.Diff, behind.Change, behind.RefreshedBy
 		o.Causes, d.Act = append(behind.Causes, o.Causes...), true
@@ -87,8 +88,8 @@ func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.De
 
 func isGuard(property string) bool { return property == "onlyif" || property == "unless" }
 
-// findUnconnected looks for an earlier resource that may end the error of a check, although no
-// edge says so. It makes that resource the cause of doubt, or returns the error with advice.
+// findUnconnected handles a Check error that an earlier resource may fix although no dependency is declared. It either sets
+// t.Upstream to that resource, so that the plan shows "may run", or returns the error with a hint to add `require`.
 func findUnconnected(t *Task, err error) error {
 	unready, ok := errors.AsType[model.UnreadyError](err)
 	if !ok {
@@ -96,12 +97,12 @@ func findUnconnected(t *Task, err error) error {
 	}
 	maker := chooseMaker(t.Resource, t.earlier)
 	if n := len(t.earlier); maker == "" && n > 0 && !onlyRuns(t.Resource) {
-		maker = t.earlier[n-1].ID() // it may ask a service
+		maker = t.earlier[n-1].ID() // the resource may need a running service
 	}
 	switch {
 	case maker == "" && unready.AnyEdge && t.Follows:
 		t.Upstream = t.first
-		return unready // its outcome is open
+		return unready // the outcome cannot be predicted
 	case maker == "":
 	case unready.NeedsEdge:
 		return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, maker)
@@ -111,22 +112,21 @@ func findUnconnected(t *Task, err error) error {
 	return err
 }
 
-// findDoubt returns the id of a resource that may change the answer of a check, or "".
+// findDoubt returns the id of an earlier resource whose change may alter the result of Check, or "".
 func findDoubt(t *Task, d *model.Decision, err error) string {
 	switch {
-	case t.Resource.Removal && err == nil && d.Keep == "": // it follows all others, which can only end a reason to keep
+	case t.Resource.Removal && err == nil && d.Keep == "": // earlier resources can only unblock a removal, and this one is not blocked
 		return t.Ask.Ahead.Doubt()
 	case len(d.Guards) > 0: // a guard may read anything
 		return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt(), t.first)
-	case t.Resource.KeepsPlace && !d.Act && d.Action == model.ActionRemove: // a task has no edge to the package that brings its file
+	case t.Resource.KeepsPlace && !d.Act && d.Action == model.ActionRemove: // an Ansible-style task does not depend on the package that installs its file
 		return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt(), findInstaller(t.earlier))
 	}
 	return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
 }
 
-// reportObstacle reports why acting would fail now. A resource upstream may create the
-// directory or program that is missing. A missing account is always named, because it is
-// often a misspelling.
+// reportObstacle reports why the change would fail now. A missing directory or program is not reported if a dependency will
+// change first, because that may create it. A missing account is always reported, because it is often a typo.
 func reportObstacle(t *Task, o *model.Result, obstacle error) {
 	_, isAccount := errors.AsType[model.MissingAccountError](obstacle)
 	creator := cmp.Or(t.Ask.Ahead.Doubt(), t.unseen)
@@ -138,8 +138,8 @@ func reportObstacle(t *Task, o *model.Result, obstacle error) {
 	}
 }
 
-// foresee sets the status of a resource in a preview, and its reason. An error
-// of the check may be gone once the resource upstream has run.
+// foresee sets the planned status of a resource and its reason. err is an error from Check that may disappear once an
+// upstream resource has run.
 func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	o.Status = model.MayRun
 	switch {
@@ -161,12 +161,12 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	}
 }
 
-// doubt sets the reason of a resource whose check may have another answer after t.Upstream.
+// doubt sets the reason for a resource whose Check may give a different result after t.Upstream has run.
 func doubt(t *Task, d *model.Decision, o *model.Result) {
 	switch reason := describeDoubt(t, d, o.Reason); {
 	case reason == "":
 		follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
-	case d.Hedged && d.Action == model.ActionCreate && !d.MayChange && len(d.Guards) == 0: // only its details are open
+	case d.Hedged && d.Action == model.ActionCreate && !d.MayChange && len(d.Guards) == 0: // creation is certain; only the details are unknown
 		follow(o, t.Upstream, reason)
 	case d.Act && len(d.Guards) > 0 && !d.Hedged && t.Resource.Spec.About().Guarded && o.Reason != "":
 		dependOn(o, t.Upstream, reason+"; "+o.Reason)
@@ -175,7 +175,7 @@ func doubt(t *Task, d *model.Decision, o *model.Result) {
 	}
 }
 
-// await sets the reason of a resource whose check fails until an earlier resource has run.
+// await sets the reason for a resource whose Check fails until an earlier resource has run.
 func await(t *Task, d *model.Decision, o *model.Result, err error) {
 	maker := cmp.Or(t.maker, t.unseen, t.Upstream)
 	awaited, ok := errors.AsType[model.AwaitedError](err)
@@ -184,7 +184,7 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 		makers := []string{maker}
 		unready, isUnready := errors.AsType[model.UnreadyError](err)
 		_, isWaiting := errors.AsType[model.WaitError](err)
-		if isWaiting || isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // it may lack an account or a service too
+		if isWaiting || isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // an account or a service may be missing too
 			makers = t.awaited
 		}
 		words := cmp.Or(unready.Words, err.Error())
@@ -209,14 +209,14 @@ func dependOn(o *model.Result, id, reason string) {
 	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
 }
 
-// follow is dependOn for a resource that ends as declared in any case.
+// follow is like dependOn, for a resource that reaches its declared state whatever resource id does.
 func follow(o *model.Result, id, reason string) {
 	dependOn(o, id, reason)
 	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseSameOutcome})
 }
 
-// describeDoubt says how the resource upstream may change the outcome. It returns "" when
-// that resource can only do the work first.
+// describeDoubt returns a message that explains how t.Upstream may change the outcome. It returns "" if t.Upstream can at
+// most make the same change first.
 func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	hasObject := slices.ContainsFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
 	switch {
@@ -234,7 +234,7 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	return ""
 }
 
-// describeCondition says what would make a resource act that is as declared now.
+// describeCondition returns a message that explains when a resource that is up to date now would need a change.
 func describeCondition(t *Task, d *model.Decision) string {
 	switch {
 	case t.MayBy != "" && onlyRuns(t.Resource):
@@ -247,8 +247,7 @@ func describeCondition(t *Task, d *model.Decision) string {
 	return "if " + t.Upstream + " creates it"
 }
 
-// foreseeRefresh returns whether a resource that is going to act refreshes its
-// subscribers.
+// foreseeRefresh predicts whether a planned change will refresh the resource's subscribers.
 func foreseeRefresh(about model.About, status model.Status) model.Certainty {
 	switch {
 	case about.Check:

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// task returns the task for a resource whose upstream has ended.
+// task builds the Task for resource n, whose dependencies have finished.
 func (w *walk) task(n int) Task {
 	r := &w.m.Resources[n]
 	t := Task{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now, walk: w}
@@ -21,7 +21,7 @@ func (w *walk) task(n int) Task {
 			t.MayBy = o.ID
 		}
 	}
-	t.Ask.RefreshedBy = slices.Compact(t.Ask.RefreshedBy) // the steps of an undo share ids
+	t.Ask.RefreshedBy = slices.Compact(t.Ask.RefreshedBy) // rollback steps can share an id
 	w.inherit(n)
 	w.lookAhead(n, &t)
 	if first := w.nodes[n].ignored; first >= 0 {
@@ -50,15 +50,15 @@ func (w *walk) task(n int) Task {
 	}
 	t.Ask.Restart = w.restarts(r, t.Ask.Owed)
 	t.follows, t.failure = w.past.changed || w.running+w.watching > 0, w.past.failure
-	if w.opts.Jobs == 1 { // only then the order of the manifest is that of the apply
+	if w.opts.Jobs == 1 { // only with one job does the apply follow manifest order
 		t.earlier = w.past.unseen
 	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
 	return t
 }
 
-// restarts reports whether a refresh of a resource comes, or may come, through restart_on. An
-// owed one counts also when its publisher is not known any more: a restart covers a reload.
+// restarts reports whether r is, or may be, refreshed through `restart_on`. A pending refresh from an earlier run also
+// counts if its trigger is no longer known, because a restart covers a reload.
 func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
 	if r.Restarts == nil {
 		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.By == model.ByRestart })
@@ -71,7 +71,7 @@ func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
 	})
 }
 
-// lookAhead tells a task of a preview which resources are going to act before it.
+// lookAhead fills in the fields of t that describe the changes planned before resource n. It matters only in a plan.
 func (w *walk) lookAhead(n int, t *Task) {
 	node := &w.nodes[n]
 	if t.Follows = node.pending >= 0; t.Follows || w.removals {
@@ -99,10 +99,10 @@ func (w *walk) lookAhead(n int, t *Task) {
 	w.nameMaker(t, node.pendingAny, direct)
 }
 
-// nameMaker tells a task which due resource is likeliest to make what it lacks. direct are the due resources that it
-// waits for, and pendingAny is as in node.
+// nameMaker sets t.maker to the resource most likely to create what t's resource is missing. direct lists the direct
+// dependencies with planned changes; pendingAny is node.pendingAny.
 func (w *walk) nameMaker(t *Task, pendingAny int, direct []*model.Resource) {
-	if pendingAny >= 0 && onlyRuns(t.Resource) { // its software is often upstream of its files only
+	if pendingAny >= 0 && onlyRuns(t.Resource) { // a service often depends on its package only through its config files
 		for _, earlier := range w.past.unseen {
 			if rankMaker(t.Resource, earlier) == rankNamesake {
 				direct = append(direct, earlier)
@@ -117,8 +117,8 @@ func (w *walk) nameMaker(t *Task, pendingAny int, direct []*model.Resource) {
 	}
 }
 
-// findMaker returns the first resource that is going to write a file which r reads. Without one it
-// returns the first such publisher, whose subscription takes the place of that edge.
+// findMaker returns the id of the first dependency that will write a file that r reads. Failing that, it returns the first
+// resource that r subscribes to and that may create what r needs, because a subscription replaces the implied dependency.
 func (w *walk) findMaker(r *model.Resource) (publisher string) {
 	for _, e := range r.Upstream {
 		switch o := &w.results[e.On]; {
@@ -132,17 +132,17 @@ func (w *walk) findMaker(r *model.Resource) (publisher string) {
 	return publisher
 }
 
-// mayMake reports whether a publisher may make a thing that a subscriber lacks: its definition, and not
-// its configuration.
+// mayMake reports whether publisher, which r subscribes to, may create something that r is missing. If r is a service, only
+// its unit file counts, not its configuration.
 func mayMake(publisher, r *model.Resource) bool {
 	return !onlyRuns(r) || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool {
 		return slices.Contains(r.Footprint.Definitions, path.Base(c.Name))
 	})
 }
 
-// findStray returns a live process of the resource, or of a publisher that owes
-// it a refresh. Such a publisher may not be part of this run: not selected, off,
-// or gone. What its process changes is yet to come, so the refresh has to wait.
+// findStray returns a process from an earlier run that is still alive and belongs to r, or to a resource that triggered one
+// of r's pending refreshes. That resource may be unselected, disabled or deleted in this run. Its process may still make
+// changes, so the refresh must wait.
 func (w *walk) findStray(r *model.Resource, owed []model.OwedRefresh) *model.StrayProcess {
 	if w.opts.FindStray == nil || len(w.plan.Memory.Strays) == 0 {
 		return nil
@@ -163,13 +163,13 @@ func (w *walk) findStray(r *model.Resource, owed []model.OwedRefresh) *model.Str
 	return nil
 }
 
-// inherit finds for n the first resource upstream that is going to run before it,
-// and the first whose failure is ignored. Neighbours have their own answers already.
+// inherit propagates state to resource n from its direct dependencies, such as the first upstream resource with a planned
+// change and the first ignored failure. The dependencies were processed already, so no recursion is needed.
 func (w *walk) inherit(n int) {
 	to := &w.nodes[n]
 	for _, e := range w.m.Resources[n].Upstream {
 		on, o := &w.nodes[e.On], &w.results[e.On]
-		if w.m.Resources[e.On].Removal && !w.m.Resources[n].Removal { // it follows every resource, and passes on only its own change
+		if w.m.Resources[e.On].Removal && !w.m.Resources[n].Removal { // a removal runs after all resources, so propagate only its own change
 			on = &node{pending: -1, pendingAny: -1, ignored: -1, independent: on.independent}
 		}
 		setFirst(&to.pending, e.On, on.pending, o.Pending)
@@ -180,14 +180,14 @@ func (w *walk) inherit(n int) {
 		on, o := &w.nodes[turn], &w.results[turn]
 		setFirst(&to.pending, turn, on.pending, o.Pending)
 		setFirst(&to.pendingAny, turn, on.pendingAny, o.Pending && !on.independent)
-		if !w.m.Resources[n].Removal { // which takes a turn after every resource
+		if !w.m.Resources[n].Removal { // a removal is ordered after every resource
 			setFirst(&to.failedTurn, turn, on.failedTurn, o.Status == model.Failed || o.Status == model.Skipped)
 		}
 	}
 }
 
-// setFirst sets first, unless it is set already: to the neighbour on where the
-// claim holds for it, else to the one that on has found upstream.
+// setFirst sets *first if it is still unset (negative): to the dependency on if holds is true, otherwise to further, the
+// value that on inherited.
 func setFirst(first *int, on, further int, holds bool) {
 	switch {
 	case *first >= 0:
@@ -198,8 +198,8 @@ func setFirst(first *int, on, further int, holds bool) {
 	}
 }
 
-// takeTurns adds the waits of turns. A resource of the manifest does not become uncertain by a
-// removal that it merely follows.
+// takeTurns adds the ordering-only constraints to the graph. Being ordered after a removal does not make the plan of a
+// declared resource uncertain.
 func (w *walk) takeTurns() {
 	wait := func(n, before int, inherits bool) {
 		w.nodes[n].waits++

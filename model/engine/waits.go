@@ -9,8 +9,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// excuse makes the resources that may create the missing objects the cause of doubt. With too few
-// of them there is no doubt, and it returns the error with advice.
+// excuse handles a Check error about missing objects. If earlier resources may create the objects, it records those
+// resources in t, so that the plan shows "may run". Otherwise it clears t.Upstream and returns the error, with a hint if
+// possible.
 func excuse(t *Task, waiting model.WaitError, err error) error {
 	t.Upstream, t.awaited = "", nil
 	if t.walk == nil {
@@ -38,7 +39,8 @@ func excuse(t *Task, waiting model.WaitError, err error) error {
 	return err
 }
 
-// reportLacks adds a note for each missing program, unless the resource waits for one that installs it.
+// reportLacks adds a note for each missing program, unless an earlier resource provides the program or a dependency
+// installs software.
 func reportLacks(t *Task, o *model.Result, programs []model.Object) {
 	if t.walk == nil || len(programs) == 0 {
 		return
@@ -58,8 +60,9 @@ func reportLacks(t *Task, o *model.Result, programs []model.Object) {
 	}
 }
 
-// listDue returns the resources that act before n for certain: all earlier ones with one job, else
-// those upstream. With onlyWritten it follows only the references of the manifest.
+// listDue returns the resources with planned changes that are certain to run before n: all earlier resources with one job,
+// otherwise n's transitive dependencies. If onlyWritten is set, it follows only dependencies that are explicit in the
+// manifest.
 func (w *walk) listDue(n int, onlyWritten bool) (due []*model.Resource) {
 	mayCreate := func(on int) bool {
 		return w.results[on].Pending && w.results[on].Action != model.ActionRemove && !w.m.Resources[on].Removal
@@ -87,7 +90,7 @@ func (w *walk) listDue(n int, onlyWritten bool) (due []*model.Resource) {
 	return due
 }
 
-// adviseOrder adds to an error the resource that declares a missing object, but may run after n.
+// adviseOrder adds a `require` hint to err if a resource that may run after n declares one of the missing objects.
 func (w *walk) adviseOrder(n int, missing []model.Object, err error) error {
 	later := w.m.Order
 	if w.opts.Jobs == 1 {
@@ -112,7 +115,7 @@ func findProvider(candidates []*model.Resource, o model.Object) string {
 	return ""
 }
 
-// provides reports whether a resource may create an object, or is part of the instance that the object names.
+// provides reports whether r may create the object o, or belongs to the role instance that o names.
 func provides(r *model.Resource, o model.Object) bool {
 	id := o.Kind + "#" + o.Name
 	if r.ID() == id || slices.Contains(r.Instances, id) {
@@ -134,8 +137,8 @@ func provides(r *model.Resource, o model.Object) bool {
 	})
 }
 
-// chooseOpener returns the id of a due resource that may create anything: one that r requires, else a
-// package, a command or a service. It returns "" without one.
+// chooseOpener returns the id of a resource whose planned change could create arbitrary objects, or "". It prefers one that
+// r explicitly requires, then an earlier package, command or service.
 func chooseOpener(r *model.Resource, earlier, required []*model.Resource) string {
 	if len(required) > 0 {
 		return cmp.Or(chooseMaker(r, required), required[0].ID())
