@@ -7,10 +7,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Repository returns the object of a repository. Without a name it stands for all of them.
+// Repository returns the model.Object for a package repository. The empty name means all repositories.
 func Repository(name string) model.Object { return model.Object{Kind: "repository", Name: name} }
 
-// ListAwaited returns the indexes of the repositories for which the resource at an index of a manifest waits.
+// ListAwaited returns the indexes of the repository resources that m.Resources[n] waits for.
 func ListAwaited(m *model.Manifest, n int) (repositories []int) {
 	has := func(n int, role model.Role) bool {
 		return slices.ContainsFunc(m.Resources[n].Objects, func(c model.Claim) bool {
@@ -28,18 +28,18 @@ func ListAwaited(m *model.Manifest, n int) (repositories []int) {
 	return repositories
 }
 
-// Source is a file that names repositories, in one state of its content.
+// Source is a file that lists package repositories, with a checksum of its content.
 type Source struct{ Path, Sum string }
 
-// ErrStaleIndex is wrapped by the error of a transaction whose packages could not be
-// downloaded as the index describes them. Nothing was installed.
+// ErrStaleIndex is wrapped by the error of a transaction whose packages could not be downloaded because the package index
+// is out of date. Nothing was installed.
 var ErrStaleIndex = errors.New("the package index is stale")
 
-// ErrUnreadSource is wrapped by the error of an update that could not read a repository
-// which was added or changed: the index knows none of its packages.
+// ErrUnreadSource is wrapped by the error of an index update that could not read a new or changed repository. The index
+// then has none of that repository's packages.
 var ErrUnreadSource = errors.New("a new source was not read")
 
-// Because returns an error with the text of err that also is the cause.
+// Because returns an error that has the message of err, and wraps both err and cause.
 func Because(cause, err error) error { return causedError{err, cause} }
 
 type causedError struct {
