@@ -1,5 +1,8 @@
-// Package program describes the resource types that have a program. The loader reads such a
-// description from a type's folder, and package resources runs the program. It does no IO.
+// Package program describes script types: resource types that are implemented by a script, called the type's program.
+// settle runs the script with a verb, such as get or list, as its argument.
+//
+// The manifest loader (manifests/internal/folders) builds a Type from the type's folder, and resources/internal/programs
+// runs the script. This package only holds the data, and does no IO. Start with Type and Instance.
 package program
 
 import (
@@ -10,33 +13,35 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Type is the part of a type's folder that all of its instances share. The records of undo store it as JSON,
-// so its keys stay as they are.
+// Type is the definition of a script type, shared by all its resources. Undo records store it as JSON, so the JSON keys
+// must not change.
 type Type struct {
 	Name       string     `json:"name"`
-	Files      fs.FS      `json:"-"`          // the folder
-	Dir        string     `json:"dir"`        // the absolute path of the folder; "" for a type that settle ships
-	Shared     []string   `json:"shared"`     // the absolute paths of the files that it has from outside of Dir
-	File       string     `json:"file"`       // the program, as a path in Files
-	Properties []Property `json:"properties"` // in the order of the folder, without name and ensure
-	// Identity lists the properties that name the object, usually just "name". Without any the
-	// type has one object, and its name is compared like a property.
+	Files      fs.FS      `json:"-"`          // contents of the type's folder
+	Dir        string     `json:"dir"`        // absolute path of the folder; "" for a built-in type
+	Shared     []string   `json:"shared"`     // absolute paths of the type's files that are outside Dir
+	File       string     `json:"file"`       // path of the script within Files
+	Properties []Property `json:"properties"` // in declaration order, without `name` and `ensure`
+	// Identity lists the properties that identify the managed object, usually just "name". If it is empty, the type manages
+	// a single object, and the name is compared like any other property.
 	Identity     []string `json:"identity"`
 	Prune        bool     `json:"prune"`     // pruning removes the objects that settle has created
-	Refresh      bool     `json:"refresh"`   // a refresh calls the program
-	Undo         bool     `json:"undo"`      // what get prints can bring an object back
-	TellsLockOut bool     `json:"-"`         // get may print @lockout
-	TellsHealth  bool     `json:"-"`         // the program knows the verb health
-	GetsMany     bool     `json:"-"`         // the program knows the verb get_many
-	MapLines     bool     `json:"map_lines"` // maps: lines
-	Edition      int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
+	Refresh      bool     `json:"refresh"`   // a refresh runs the script
+	Undo         bool     `json:"undo"`      // the output of the get verb is enough to restore an object
+	TellsLockOut bool     `json:"-"`         // the get verb may print @lockout
+	TellsHealth  bool     `json:"-"`         // the script implements the health verb
+	GetsMany     bool     `json:"-"`         // the script implements the get_many verb
+	MapLines     bool     `json:"map_lines"` // the type sets `maps: lines`
+	Edition      int      `json:"edition"`   // edition of the manifest that uses the type; 0 means 1
 	// Keys is LoginKeys or HostKeys for a type that edits a file of ssh keys, and else "".
 	Keys string `json:"keys,omitempty"`
-	// Packages are those that the type comes after. One of them may create the user of the program.
+	// Packages lists the packages that are installed before resources of this type run. One of them may create the user
+	// that the script runs as.
 	Packages []string `json:"packages"`
-	// Defaults evaluates the manifest's defaults for the type. It is nil without any, and not for concurrent use.
+	// Defaults evaluates the manifest's defaults for the type. It is nil if there are none, and is not safe for concurrent
+	// use.
 	Defaults func() value.Map `json:"-"`
-	// Lister is nil unless the program knows the verb list.
+	// Lister is nil unless the script implements the list verb.
 	Lister *Lister `json:"-"`
 }
 
@@ -46,21 +51,22 @@ const (
 	HostKeys  = "host"  // in known_hosts
 )
 
-// Lister is what the verb list needs of a folder. There is no instance, so it has nothing that takes an expression.
+// Lister has the settings for running the script's list verb, which finds the existing objects on a host. The verb runs
+// without a resource, so no setting can depend on an expression.
 type Lister struct {
-	RunAs    string          // "" for the user of settle
-	Programs []string        // without one of them, the machine has no objects
-	Rules    map[string]Rule // by property, the name included
+	RunAs    string          // "" for the user that runs settle
+	Programs []string        // required programs; if any is missing, the list is empty
+	Rules    map[string]Rule // keyed by property, including `name`
 }
 
-// Rule says which values a property takes, and which one it has by default.
+// Rule describes the allowed values and the default of a property.
 type Rule struct {
-	Default    any  // nil for none, and for an expression
-	IsName     bool // its default is the name
-	IsComputed bool // its default is another expression
+	Default    any  // nil if there is no default, or if it is an expression
+	IsName     bool // the default is the resource's name
+	IsComputed bool // the default is any other expression
 	IsRequired bool
 	Choices    []string
-	Pattern    *regexp.Regexp // nil for none
+	Pattern    *regexp.Regexp // may be nil
 }
 
 // Property is one property of a Type.
@@ -68,7 +74,7 @@ type Property struct {
 	Name       string     `json:"name"`
 	Type       value.Type `json:"type"`
 	Secret     bool       `json:"secret"`
-	Uncompared bool       `json:"uncompared"` // compare: false
+	Uncompared bool       `json:"uncompared"` // the property has `compare: false`
 	IsRequired bool       `json:"-"`
 	IsLines    bool       `json:"is_lines"` // a map that is compared as KEY=VALUE lines
 }
@@ -77,21 +83,21 @@ type Property struct {
 type Instance struct {
 	Name   string
 	Absent bool
-	Values value.Map      // the properties that have a value or a default, without name and ensure
-	RunAs  string         // "" for the user of settle
+	Values value.Map      // properties that have a value or a default, without `name` and `ensure`
+	RunAs  string         // "" for the user that runs settle
 	Owns   []string       // absolute paths
 	Needs  []model.Object // users, groups, absolute paths and programs
 
-	Inherited []string // the properties whose values come from the defaults of the manifest
+	Inherited []string // properties whose values come from the manifest's defaults
 }
 
-// CauseDrift is the cause of a change that is no property's. To has the words of the program.
+// CauseDrift marks a change that belongs to no single property. Cause.To is the script's message.
 const CauseDrift model.CauseKind = "drift"
 
-// CauseLoses has in To a path that the change destroys.
+// CauseLoses marks a change that destroys data. Cause.To is the affected path.
 const CauseLoses model.CauseKind = "loses"
 
-// KindOf returns the kind of the objects of a type: its name, unless settle has such a kind itself.
+// KindOf returns the object kind for a script type: the type's name, with a suffix if it collides with a built-in kind.
 func KindOf(typeName string) string {
 	switch typeName {
 	case model.ObjectPath, model.ObjectUnit, model.ObjectResource, model.ObjectProgram, "uid", "gid":
@@ -100,7 +106,6 @@ func KindOf(typeName string) string {
 	return typeName
 }
 
-// Builder returns the resource type that runs the program of t. Its Decode calls instance, and
-// then claims the object, the paths and the user. Its Properties are only onlyif and unless, and
-// its Remove needs nothing but t.
+// Builder returns the resource type that runs the script of t. The result's Decode calls instance, and then declares the
+// object, paths and user of the resource. Its Properties are only `onlyif` and `unless`, and its Remove depends only on t.
 type Builder func(t *Type, instance func(*model.Body) Instance) model.Type
