@@ -2,18 +2,18 @@ package secret
 
 import "slices"
 
-// This file lets the filter find a value that has terminal escape sequences inside it. A program
-// such as grep --color highlights a part of a token, and the reader still sees the whole token.
+// This file lets the filter find a secret that has terminal escape sequences inside it. For example, grep --color may
+// highlight part of a token, and the whole token is still readable.
 
 const esc = 0x1b
 
-// maxEscapes is how many bytes of consecutive escape sequences may stand between two bytes
-// of a value. The limit bounds what a filter holds back.
+// maxEscapes is the maximum number of escape sequence bytes between two bytes of a secret. It bounds how much the filter
+// buffers.
 const maxEscapes = 256
 
-// measureEscape returns the length of the escape sequence at the start of text, or 0 if there is none.
-// It knows control sequences such as colours (ESC [ … letter), and the ESC ( B that tput prints with
-// a reset. isIncomplete reports that more bytes could complete a sequence.
+// measureEscape returns the length of the escape sequence at the start of text, or 0 if there is none. It recognizes
+// control sequences such as colours (ESC [ … letter), and the ESC ( B that tput prints on reset. isIncomplete reports
+// whether more bytes could complete a sequence.
 func measureEscape(text []byte) (length int, isIncomplete bool) {
 	if len(text) < 2 {
 		return 0, true
@@ -32,7 +32,7 @@ func measureEscape(text []byte) (length int, isIncomplete bool) {
 	return 0, len(text) < maxEscapes
 }
 
-// skipEscape records an escape sequence inside a possible value. It returns false if there are too many in a row.
+// skipEscape records an escape sequence inside a possible secret. It returns false if there are too many in a row.
 func (f *filter) skipEscape(from, to int) bool {
 	if last := len(f.escapes) - 1; last >= 0 && f.escapes[last].to == from {
 		if to-f.escapes[last].from > maxEscapes {

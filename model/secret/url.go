@@ -7,28 +7,29 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The credentials of a URL are a secret only between these delimiters, which stay visible. So a
-// password such as "git" is hidden in its URL, and nowhere else.
+// URL credentials are redacted only between these delimiters, which stay visible. So a password such as "git" is hidden in
+// its URL, and nowhere else.
 const beforeCredentials, afterCredentials = "://", "@"
 
-// credentialsForm matches a user with a password. Over HTTP it also matches a user alone, which may be a token.
+// credentialsForm matches user:password@ in a URL. For HTTP(S) it also matches a bare user, which may be a token.
 var credentialsForm = model.Pattern(`(?i)(https?)://[^\s/?#"<>]+@|://[^\s/?#"<>:]*:[^\s/?#"<>]+@`)
 
-// beforePassword is the delimiter of a password in the query, where databases take it.
+// beforePassword precedes a password in a URL query, as used in database URLs.
 const beforePassword = "password="
 
-// queryForm matches a password in a match of urlForm. PostgreSQL takes that of a client's key as sslpassword.
+// urlForm matches a URL, and queryForm a password in its query. PostgreSQL uses sslpassword for the passphrase of a client
+// key.
 var (
 	urlForm   = model.Pattern(`://[^\s"<>]+`)
 	queryForm = model.Pattern(`(?i)([?&;](?:ssl)?)(` + beforePassword + `)([^&;#]+)`)
 )
 
-// isInQuery reports whether some credentials are a password of the query. Drivers take its key in any case.
+// isInQuery reports whether credentials is a password= query parameter. Database drivers ignore the case of the key.
 func isInQuery(credentials string) bool {
 	return len(credentials) > len(beforePassword) && strings.EqualFold(credentials[:len(beforePassword)], beforePassword)
 }
 
-// ListCredentials returns the credentials of the URLs in a text, as values for New.
+// ListCredentials returns the credentials of all URLs in text, in the form that New accepts.
 func ListCredentials(text string) (values []string) {
 	if !strings.Contains(text, beforeCredentials) {
 		return nil
@@ -44,7 +45,7 @@ func ListCredentials(text string) (values []string) {
 	return values
 }
 
-// HideCredentials returns a text with *** in place of the credentials of its URLs.
+// HideCredentials replaces the credentials of all URLs in text with ***.
 func HideCredentials(text string) string {
 	if !strings.Contains(text, beforeCredentials) {
 		return text
@@ -53,10 +54,10 @@ func HideCredentials(text string) string {
 	return urlForm().ReplaceAllStringFunc(text, func(url string) string { return queryForm().ReplaceAllString(url, "${1}${2}"+replacement) })
 }
 
-// ListTokens returns the parts of some credentials that are unlikely to be an ordinary word or name,
-// and so can be hidden outside of their URL too.
+// ListTokens returns the user and password from credentials if they look like tokens rather than ordinary words. Tokens can
+// be redacted outside their URL too.
 func ListTokens(credentials string) (tokens []string) {
-	shortest := []int{20, 10} // of a user, and of a password
+	shortest := []int{20, 10} // minimum length of a user and of a password
 	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
 	if isInQuery(credentials) {
 		user, password = "", credentials[len(beforePassword):]
@@ -70,7 +71,7 @@ func ListTokens(credentials string) (tokens []string) {
 	return tokens
 }
 
-// narrow returns the part of a match in a text that is replaced.
+// narrow shrinks the match text[from:to] to the part to redact, excluding the delimiters of URL credentials.
 func narrow(text []byte, from, to int) (int, int) {
 	switch match := text[max(from, 0):to]; {
 	case bytes.HasPrefix(match, []byte(beforeCredentials)) && bytes.HasSuffix(match, []byte(afterCredentials)):
