@@ -12,14 +12,15 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// targeted is a command with the flag --as.
+// targeted is a command that accepts the --as flag.
 type targeted interface{ targets() *operator.Targets }
 
 func (f *hostFlags) targets() *operator.Targets    { return &f.Remote }
 func (c *planCommand) targets() *operator.Targets  { return &c.Remote.Targets }
 func (c *applyCommand) targets() *operator.Targets { return &c.Remote.Targets }
 
-// findSelf returns the flags of a command that says which host this machine is, and else nil. Over ssh the operator says that.
+// findSelf returns the host flags of c if --as or SETTLE_AS gives this machine's inventory name, and nil otherwise. On a
+// target host it returns nil, because the controller supplies the name over ssh.
 func (a *app) findSelf(c command) *operator.Targets {
 	t, ok := c.(targeted)
 	if !ok || a.guest != nil || t.targets().Self() == "" {
@@ -28,13 +29,13 @@ func (a *app) findSelf(c command) *operator.Targets {
 	return t.targets()
 }
 
-// supplySelf gives a manifest the groups and values of the host that this machine is.
+// supplySelf adds this machine's inventory groups and variables to the manifest inputs, for a run with --as.
 func (a *app) supplySelf(ctx context.Context, src manifests.Source, o *project.LoadOptions, in *manifests.Inputs) *exit.Refusal {
 	refused := a.self.SupplySelf(ctx, payload.Options{Path: src.Path, Inputs: *in, Identities: o.Identities, Vault: o.Vault}, in)
-	if refused == nil || o.Needs.IsName() { // the state can be read while the inventory is broken
+	if refused == nil || o.Needs.IsName() { // commands that only read the state work with a broken inventory
 		return nil
 	}
-	if !isYAML(src) { // so its hosts are not known; the load names the place
+	if !isYAML(src) { // the syntax error hides `hosts`; loading reports its position
 		return nil
 	}
 	return refused.See("rollouts#a-timer-says-who-it-is")
@@ -48,7 +49,7 @@ func isYAML(src manifests.Source) bool {
 	return sink.Count() == 0
 }
 
-// refuseWithoutSelf refuses a local run without --as, if facts have been gathered for its manifest.
+// refuseWithoutSelf rejects a local run without --as if `settle gather` has stored host facts for the manifest.
 func refuseWithoutSelf(src manifests.Source) *exit.Refusal {
 	head, hasHosts := operator.ReadHosts(src)
 	if !hasHosts {

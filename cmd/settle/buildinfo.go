@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// buildInfo is the document of `settle version --json`.
+// buildInfo is the output of `settle version --json`.
 type buildInfo struct {
 	Version string `json:"version"`
 	Commit  string `json:"commit"`
@@ -32,13 +32,11 @@ func (b buildInfo) String() string {
 	return line + ")"
 }
 
-// modifiedMark is behind the commit of a program that was built with changes that
-// are in no commit.
+// modifiedMark is appended to the commit hash if the binary was built with uncommitted changes.
 const modifiedMark = "-modified"
 
-// readBuildInfo returns the version and the commit of this program, as the Go toolchain has
-// recorded them. A program that was built outside of a git checkout and not from a module
-// proxy has no commit.
+// readBuildInfo returns the version and commit of this binary, as recorded by the Go toolchain. The commit is empty unless
+// the binary was built in a git checkout or from a module proxy.
 func readBuildInfo(version string) buildInfo {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -73,8 +71,8 @@ func parseBuildInfo(version string, info *debug.BuildInfo) buildInfo {
 
 var pseudoVersion = model.Pattern(`[-.](\d{14})-([0-9a-f]{12})$`)
 
-// parsePseudoVersion returns the commit and the time that a version between two releases
-// is made of, e.g. v0.1.1-0.20260102030405-0123456789ab.
+// parsePseudoVersion extracts the commit and its time from a Go pseudo-version such as
+// v0.1.1-0.20260102030405-0123456789ab.
 func parsePseudoVersion(version string) (commit, date string) {
 	m := pseudoVersion().FindStringSubmatch(version)
 	if m == nil {

@@ -56,7 +56,7 @@ Examples:
 Exits 1 when something that was asked for is not written, and 75 instead of writing while dpkg runs.`
 }
 
-// date is a day or a moment, in UTC unless it has a zone.
+// date is a flag value with a date or a timestamp. The default time zone is UTC.
 type date struct{ at time.Time }
 
 // UnmarshalText parses the value of a flag.
@@ -73,7 +73,7 @@ func (d *date) UnmarshalText(text []byte) error {
 
 func (c *captureCommand) writes() bool { return c.All || c.Own || len(c.Words) > 0 }
 
-// readAsk refuses flags that exclude each other.
+// readAsk converts the flags and arguments into a capture request, and rejects invalid combinations.
 func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
 	ask := model.SurveyAsk{Since: c.Since.at, All: c.All, Own: c.Own, Ignore: c.Ignore}
 	for _, word := range c.Words {
@@ -97,7 +97,7 @@ func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
 }
 
 func (c *captureCommand) run(a *app) []exit.Ending {
-	if a.guest != nil && a.guest.Site.Manifest != "" { // it follows the words
+	if a.guest != nil && a.guest.Site.Manifest != "" { // the controller passes the manifest as the last argument
 		c.Words, c.Manifest = c.Words[:len(c.Words)-1], a.guest.Site.Manifest
 	}
 	ask, err := c.readAsk()
@@ -108,7 +108,7 @@ func (c *captureCommand) run(a *app) []exit.Ending {
 		return c.list(a, ask)
 	}
 	p := &capture.Project{Manifest: cmp.Or(c.Manifest, argfiles.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
-	p.Own = c.Own || c.All && p.IsNew() // a scratch project of one file must not prune what the real one owns
+	p.Own = c.Own || c.All && p.IsNew() // a one-file scratch project must not prune the real project's objects
 	refused := c.open(a, p)
 	if refused != nil {
 		return a.printRefusal(refused)
@@ -128,7 +128,8 @@ func (c *captureCommand) run(a *app) []exit.Ending {
 	return c.list(a, ask)
 }
 
-// open finds the manifest and its hosts, and adds the patterns of --ignore. c.Manifest is then "" for a new project.
+// open resolves the manifest and its hosts, and saves the --ignore patterns in the project. It clears c.Manifest if the
+// capture will create a new project.
 func (c *captureCommand) open(a *app, p *capture.Project) *exit.Refusal {
 	err := c.Remote.Resolve(p.Manifest)
 	switch {
@@ -154,7 +155,7 @@ func (c *captureCommand) open(a *app, p *capture.Project) *exit.Refusal {
 	return nil
 }
 
-// survey looks at this machine. It returns nil after printing why it cannot.
+// survey scans this machine for objects that an admin has created. On failure it prints the error and returns nil.
 func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []exit.Ending) {
 	switch {
 	case runtime.GOOS != "linux":
@@ -179,22 +180,24 @@ func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []
 	if err != nil {
 		return nil, a.printRefusal(&exit.Refusal{Code: exit.Failed, Err: err})
 	}
-	if refused := c.refuseDuringDpkg(); refused != nil { // it may have begun during the survey
+	if refused := c.refuseDuringDpkg(); refused != nil { // dpkg may have started during the scan
 		return nil, a.printRefusal(refused)
 	}
 	return &found, nil
 }
 
-// refuseDuringDpkg keeps half-installed packages out of a project: their files would look edited.
+// refuseDuringDpkg rejects a capture that writes files while dpkg is running, because the files of half-installed packages
+// would look edited.
 func (c *captureCommand) refuseDuringDpkg() *exit.Refusal {
-	holder, _ := system.LockHolder("/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock") // root can read the locks
+	holder, _ := system.LockHolder("/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock") // we run as root, so the lock files are readable
 	if holder == "" || !c.writes() {
 		return nil
 	}
 	return exit.Refuse(exit.Later, "nothing is written while packages are being changed by %s: capture again when that has ended", holder)
 }
 
-// list prints the survey of this machine. For an operator who writes, it prints the whole capture.
+// list scans this machine and prints the findings. If the controller is going to write a project, list prints the full
+// capture as JSON instead.
 func (c *captureCommand) list(a *app, ask model.SurveyAsk) []exit.Ending {
 	found, endings := c.survey(a, ask)
 	if found == nil {
@@ -216,7 +219,7 @@ func (c *captureCommand) list(a *app, ask model.SurveyAsk) []exit.Ending {
 	return []exit.Ending{{IsPending: c.DetailedExitcode && uncovered > 0}}
 }
 
-// captureReport is the JSON of settle capture.
+// captureReport is the JSON output of `settle capture`.
 type captureReport struct {
 	Schema string `json:"schema"`
 	model.Survey
@@ -232,7 +235,8 @@ func (a *app) printCapture(r captureReport) {
 	a.print(escape.Invisible(render.Document(r)))
 }
 
-// askHosts has the hosts do the survey. The patterns to ignore go as flags, because a new project sends no files.
+// askHosts runs the scan on the hosts over ssh. The ignore patterns are passed as flags, because no files are uploaded for
+// a new project.
 func (c *captureCommand) askHosts(a *app, ask model.SurveyAsk, adjust func(*operator.Command)) exit.Ending {
 	return a.runRelayed(c.hostFlags, relayed{
 		mode: mode.Capture, manifest: c.Manifest, noManifest: c.Manifest == "", words: c.Words, format: c.Output, values: c.valueFlags,

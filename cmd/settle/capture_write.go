@@ -20,10 +20,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// fetch returns the capture of this machine or of one host, or nil after printing why there is none.
+// fetch captures this machine or one remote host. On failure it prints the error and returns nil.
 func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) (found *model.Capture, endings []exit.Ending) {
 	if !c.Remote.IsRemote() {
-		p.Host, _ = os.Hostname() // it only names the project
+		p.Host, _ = os.Hostname() // only used to name the project
 		ask.Dir = p.FindDir()
 		return c.survey(a, ask)
 	}
@@ -32,7 +32,7 @@ func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) 
 	e := c.askHosts(a, ask, func(remote *operator.Command) {
 		flags, remote.Receive = remote.Flags, func(host, out string) { p.Host, answer = host, out }
 	})
-	c.Remote, p.IsRemote = flags.Targets, true // the plan asks for no password again
+	c.Remote, p.IsRemote = flags.Targets, true // so that the later plan does not prompt for passwords again
 	if exit.Code(e) != exit.OK || c.Remote.ListHosts {
 		return nil, []exit.Ending{e}
 	}
@@ -42,7 +42,7 @@ func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) 
 	return found, nil
 }
 
-// readProject tells the writer what the manifest has.
+// readProject loads the existing manifest, if any, into p, and sets p.Validate.
 func (c *captureCommand) readProject(a *app, p *capture.Project) {
 	load := func() *project.Loaded {
 		return a.loadAlone(p.Manifest, project.LoadOptions{Mode: mode.Validate}, c.valueFlags)
@@ -61,7 +61,8 @@ func (c *captureCommand) readProject(a *app, p *capture.Project) {
 	}
 }
 
-// checkOneHost refuses to write what one machine has for all hosts of a site.
+// checkOneHost rejects flags that would write one machine's capture into the project as if it applied to every host in the
+// inventory.
 func (c *captureCommand) checkOneHost(p *capture.Project) *exit.Refusal {
 	if c.Remote.Self() != "" {
 		return exit.Refuse(exit.Usage, "what is written is for one host: select it with --limit, without --as and %s", operator.AsVariable)
@@ -73,7 +74,7 @@ func (c *captureCommand) checkOneHost(p *capture.Project) *exit.Refusal {
 	return nil
 }
 
-// write puts a capture into the project, and plans what it has written.
+// write saves a capture in the project, and then runs a plan for the resources it wrote.
 func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
 	if refused := c.checkOneHost(p); refused != nil {
 		return a.printRefusal(refused)
@@ -83,7 +84,7 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 		return endings
 	}
 	c.readProject(a, p)
-	ctx, stop := a.signals.Watch(context.Background(), time.Minute) // a signal leaves no half of a project
+	ctx, stop := a.signals.Watch(context.Background(), time.Minute) // a signal must not leave the project half written
 	written, err := p.Write(ctx, found)
 	stop()
 	if err != nil {
@@ -101,7 +102,7 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	}
 	ids := slices.Clone(written.Resources)
 	for _, edit := range found.Edits {
-		if edit.Source == "" && edit.Secret == "" { // its plan shows the difference
+		if edit.Source == "" && edit.Secret == "" { // not written to a source file, so show it in the plan
 			ids = append(ids, edit.ID)
 		}
 	}
@@ -123,10 +124,10 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	return endings
 }
 
-// onlyOwns reports whether a capture that writes has no other request than --own.
+// onlyOwns reports whether --own was given without --all or any paths. It assumes that c.writes() is true.
 func (c *captureCommand) onlyOwns() bool { return !c.All && len(c.Words) == 0 }
 
-// plan runs settle plan for some resources, with the flags that both commands have.
+// plan runs `settle plan` for the given resources, passing on the flags that it shares with `settle capture`.
 func (c *captureCommand) plan(a *app, manifest string, ids []string) []exit.Ending {
 	plan := &planCommand{valueFlags: c.valueFlags, Remote: operator.Flags{Targets: c.Remote}}
 	plan.Manifests, plan.Output, plan.CI, plan.StateDir = []string{manifest}, c.Output, "none", c.StateDir

@@ -59,7 +59,7 @@ func (c *checkCommand) run(a *app) []exit.Ending {
 	switch {
 	case len(site.Hosts) == 0 || end.Cause != nil:
 		return []exit.Ending{end}
-	case a.guest != nil: // the operator chooses the format and the exit code
+	case a.guest != nil: // on a target host; the controller chooses the format and exit code
 		a.print(render.Document(site.Hosts[0]))
 		return nil
 	case c.Output == "json":
@@ -86,7 +86,8 @@ func (c *checkCommand) checkReports(path string) error {
 	return cmp.Or(files.checkFiles([]string{path}), files.checkOutsideState(c.StateDir))
 }
 
-// askHosts collects the faults of each host. The manifest is loaded and sent only if its name depends on the host.
+// askHosts runs `settle check` on each host and collects the faults. The manifest is loaded and uploaded only if its name
+// varies by host.
 func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, end exit.Ending) {
 	name := cmp.Or(c.Name, operator.PeekName(path))
 	r := relayed{mode: mode.Check, manifest: path, values: c.valueFlags, format: c.Output, noManifest: name != "" || c.Declaring != ""}
@@ -99,7 +100,7 @@ func (c *checkCommand) askHosts(a *app, path string) (site health.SiteFaults, en
 	return site, end
 }
 
-// askMachine asks this machine. The site has no host after a refusal.
+// askMachine runs the stored health checks on this machine. If the command is refused, the result has no hosts.
 func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.Ending) {
 	world, name := (&run.Request{StateDir: c.StateDir}).World(), c.Name
 	if c.Declaring != "" {
@@ -122,7 +123,7 @@ func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.
 	if ctx.Err() != nil {
 		return health.SiteFaults{}, exit.Ending{Cause: context.Cause(ctx)}
 	}
-	if !o.Store.Exists() { // perhaps only sudo is missing
+	if !o.Store.Exists() { // the user may have forgotten sudo
 		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}

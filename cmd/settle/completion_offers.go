@@ -18,7 +18,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// offerResources offers the resources of the manifests with their descriptions, and the instances.
+// offerResources completes resource ids, with their descriptions, and the ids of role instances.
 func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer {
 	ans := complete.Answer{Kind: complete.KindWords}
 	for _, l := range a.loadTyped(cl, project.NeedsResources) {
@@ -36,7 +36,7 @@ func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer
 	return ans
 }
 
-// offerTags offers the tags of manifests, each with the number of its resources.
+// offerTags completes the tags used in the manifests, and shows how many resources have each tag.
 func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
 	count := map[string]int{}
 	for _, l := range a.loadTyped(cl, project.NeedsResources) {
@@ -53,8 +53,8 @@ func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
 	return ans
 }
 
-// offerRuns offers the recorded runs, the newest first. A state that cannot be read offers no
-// run: an error would appear in the middle of the command line.
+// offerRuns completes the ids of recorded runs, newest first. It ignores an unreadable state, because an error message
+// would garble the command line being typed.
 func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
 	var dir string
 	if assignment := cl.Flags["state-dir"]; len(assignment) > 0 {
@@ -79,12 +79,12 @@ func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
 	return ans
 }
 
-// offerKind returns a source that leaves the choice to the shell.
+// offerKind returns a completion source that lets the shell complete the word itself, for example as a directory.
 func offerKind(kind complete.Kind) complete.Source {
 	return func(*complete.CommandLine, string) complete.Answer { return complete.Answer{Kind: kind} }
 }
 
-// describeRun returns a run in a few words.
+// describeRun returns a one-line summary of a run.
 func describeRun(p *model.RunRecord) string {
 	how := "killed"
 	switch {
@@ -96,12 +96,12 @@ func describeRun(p *model.RunRecord) string {
 	return fmt.Sprintf("%s by %s at %s, %s", p.Mode, p.User, p.Started.UTC().Format(time.DateTime), how)
 }
 
-// offerFormats offers the formats of a report.
+// offerFormats completes the names of the report formats.
 func offerFormats(*complete.CommandLine, string) complete.Answer {
 	return complete.OfferWords(render.FormatNames(nil)...)
 }
 
-// offerReportFiles offers formats, and files behind the =.
+// offerReportFiles completes FORMAT=FILE: first the format, then the file name.
 func offerReportFiles(_ *complete.CommandLine, text string) complete.Answer {
 	if format, _, ok := strings.Cut(text, "="); ok {
 		return complete.Answer{Kind: complete.KindFiles, Prefix: format + "="}
@@ -113,12 +113,12 @@ func offerReportFiles(_ *complete.CommandLine, text string) complete.Answer {
 	return complete.OfferWords(names...)
 }
 
-// offerProperties offers types and top-level keys, and the properties of a type
-// once its name is typed.
+// offerProperties completes type names and top-level manifest keys. Once a type name has been typed, it also completes the
+// type's properties.
 func offerProperties(_ *complete.CommandLine, text string) complete.Answer {
 	typ, _, _ := strings.Cut(text, ".")
 	ans := complete.Answer{Kind: complete.KindWords}
-	types, _, _ := typetable.ReadTypes(context.TODO(), "") // an error would appear in the middle of the command line
+	types, _, _ := typetable.ReadTypes(context.TODO(), "") // an error message would garble the command line being typed
 	for _, p := range manifests.Explained(origins.AppendCatalogue(types, typ)) {
 		of, _, dotted := strings.Cut(p.Name, ".")
 		if !dotted || of == typ {

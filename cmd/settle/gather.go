@@ -65,9 +65,10 @@ func (c *gatherCommand) findHosts() error {
 	return nil
 }
 
-// refuseWrongMachine keeps the facts of one machine from being filed under the name of another.
+// refuseWrongMachine rejects the gather if this machine's state shows that it is a different inventory host. Otherwise its
+// facts would be stored under the wrong name.
 func refuseWrongMachine(g *server.Guest) *exit.Refusal {
-	store, _ := state.LocateRenamed("", g.Project.Name, g.Project.FormerName) // a host without a state directory remembers no name
+	store, _ := state.LocateRenamed("", g.Project.Name, g.Project.FormerName) // without a state directory there is no stored host name
 	if store.Dir == "" || !model.GuardsHostIdentity.In(g.Project.Edition) {
 		return nil
 	}
@@ -80,7 +81,8 @@ func refuseWrongMachine(g *server.Guest) *exit.Refusal {
 	return wrong.Refuse(g.Project.Name)
 }
 
-// answer is the part of one host. A host outside of the manifest's limit gets no manifest, and has only its built-in facts.
+// answer runs on a target host and prints its facts as JSON. A host outside the manifest's `limit` receives no manifest,
+// and reports only built-in facts.
 func (c *gatherCommand) answer(a *app) exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
@@ -93,7 +95,7 @@ func (c *gatherCommand) answer(a *app) exit.Ending {
 	if c.Manifest != "" {
 		l = a.load(ctx, c.Manifest, o)
 	}
-	text, _ := json.Marshal(l.Gather(ctx, o.Gathers)) // it has only strings and bools
+	text, _ := json.Marshal(l.Gather(ctx, o.Gathers)) // cannot fail: only strings and bools
 	a.print(text)
 	if l.Refused != nil {
 		return a.reportRefusal(l, "text")

@@ -7,8 +7,8 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// flagSubjects sorts the flags of apply and plan in their help. The tags of the grammar cannot do so:
-// other commands share the structs, and the group ssh decides which flags a host gets.
+// flagSubjects groups the flags of apply and plan by topic in --help. kong's group tags cannot do this: other commands
+// share the flag structs, and the "ssh" group already decides which flags are forwarded to hosts.
 var flagSubjects = []struct{ title, names string }{
 	{"Hosts:", "ssh hosts limit list-hosts sudo ask-sudo local as next-login older follow allow-relative"},
 	{"Rollouts:", "order batch max-failures unreachable before after reboot-timeout"},
@@ -21,7 +21,7 @@ var flagSubjects = []struct{ title, names string }{
 	{"State:", "state-dir no-state lock-timeout on-missing-state adopt keep"},
 }
 
-// groupFlags orders flags by subject and sets their groups. A flag without a subject keeps its group.
+// groupFlags sorts flags into the help groups of flagSubjects. A flag that is not listed there keeps its group.
 func groupFlags(flags []*kong.Flag) []*kong.Flag {
 	var grouped []*kong.Flag
 	rest := slices.Clone(flags)

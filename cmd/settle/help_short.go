@@ -17,8 +17,8 @@ const (
 	mostExamples   = 5
 )
 
-// commonNames has the commands and flags that the short help explains, by the path of their command.
-// The short help only names the others. A command without an entry has all of its own explained.
+// commonNames maps a command path to the subcommands and flags that -h explains; the others are only listed by name. For a
+// command without an entry, -h explains all subcommands and non-global flags.
 var commonNames = map[string]string{
 	"":             "init plan apply undo status check explain type secret help",
 	"plan":         "ssh sudo limit only var out detailed-exitcode verbose",
@@ -44,7 +44,7 @@ var commonNames = map[string]string{
 	"helper input": "only var var-file",
 }
 
-// firstSteps are the examples of settle itself.
+// firstSteps are the examples that `settle -h` shows.
 const firstSteps = `
     settle init                               write a first settle.yaml
     settle plan                               show what it would change
@@ -53,13 +53,14 @@ const firstSteps = `
     settle type add                           list the roles, such as backup
     settle help exec                          run commands (Choria: help provision)`
 
-// helpRow is a command, a flag or an example with its meaning.
+// helpRow is one row of the short help: a command, flag or example, and its explanation.
 type helpRow struct{ name, meaning string }
 
-// helpEntry is a command or a flag. Its name is that of the grammar, and word is what a user types.
+// helpEntry is a command or flag in the short help. name is kong's name for it ("sudo"), and word is what the user types
+// ("--sudo").
 type helpEntry struct {
 	name, word string
-	isOwn      bool // not a flag of every command
+	isOwn      bool // false for an inherited, global flag
 	row        helpRow
 }
 
@@ -79,7 +80,7 @@ func formatShortHelp(node *kong.Node) string {
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n\n")
 }
 
-// listExamples returns the first examples of a command. A command with subcommands has one example of each.
+// listExamples returns the first few examples from a command's help, followed by one example for each subcommand.
 func listExamples(node *kong.Node) []helpRow {
 	if node.Parent == nil {
 		return parseExamples(firstSteps)
@@ -94,7 +95,8 @@ func listExamples(node *kong.Node) []helpRow {
 	return rows[:min(len(rows), mostExamples)]
 }
 
-// parseExamples returns the indented lines of a help text. Two spaces end the command of an example.
+// parseExamples extracts the examples, which are the indented lines, from a help text. Two spaces separate the command from
+// its explanation.
 func parseExamples(help string) (rows []helpRow) {
 	for line := range strings.SplitSeq(help, "\n") {
 		if example, isIndented := strings.CutPrefix(line, "    "); isIndented {
@@ -122,13 +124,14 @@ func listFlagEntries(node *kong.Node) (entries []helpEntry) {
 
 var parenthesis = model.Pattern(` \([^)]*\)`)
 
-// shortenHelp returns the first sentence of a flag's help, without its parentheses.
+// shortenHelp returns the first sentence of a flag's help, without any text in parentheses.
 func shortenHelp(help string) string {
 	sentence, _, _ := strings.Cut(parenthesis().ReplaceAllString(help, ""), ". ")
 	return strings.TrimSuffix(sentence, ".") + "."
 }
 
-// formatEntries returns a paragraph that explains the common commands or flags, and one that names the others.
+// formatEntries returns two help paragraphs: the first explains the common commands or flags, and the second lists the rest
+// by name.
 func formatEntries(node *kong.Node, kind string, entries []helpEntry) []string {
 	common := strings.Fields(commonNames[node.Path()])
 	isCommon := func(e helpEntry) bool { return slices.Contains(common, e.name) || len(common) == 0 && e.isOwn }

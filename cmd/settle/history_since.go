@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// selectRuns returns the runs of the history and the refused runs that --since selects, both oldest first.
+// selectRuns filters the recorded runs and the refused runs by --since, which is a time, an age or a run id. Both results
+// are oldest first.
 func selectRuns(snap *journal.Snapshot, refused []model.RefusedRun, since string) ([]model.RunRecord, []model.RefusedRun, error) {
 	runs := snap.Runs()
 	from, isTime := parseSince(since, time.Now())
@@ -24,7 +25,7 @@ func selectRuns(snap *journal.Snapshot, refused []model.RefusedRun, since string
 	return runs, slices.DeleteFunc(refused, func(r model.RefusedRun) bool { return r.Started.Before(from) }), nil
 }
 
-// parseSince reads an age, or a time in UTC as the history prints it.
+// parseSince parses --since as an age, or as a UTC time in the format that `settle history` prints.
 func parseSince(text string, now time.Time) (from time.Time, ok bool) {
 	for _, layout := range []string{time.DateOnly, time.DateOnly + " 15:04", time.DateTime, time.RFC3339} {
 		if at, err := time.Parse(layout, text); err == nil {

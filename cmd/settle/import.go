@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// importCommands convert the files of other tools.
+// importCommands are the subcommands of `settle import`, which convert the files of other tools.
 type importCommands struct {
 	Ansible importAnsibleCommand `cmd:"" help:"Convert a playbook with all that it uses, or the folder of one role."`
 }
@@ -69,7 +69,7 @@ func (c *importAnsibleCommand) run(a *app) []exit.Ending {
 	return nil
 }
 
-// checkInventory refuses a value of --hosts that a manifest cannot name, such as a pipe.
+// checkInventory rejects a --hosts value that the generated manifest could not refer to, such as a pipe.
 func checkInventory(path string) *exit.Refusal {
 	const advice = "name the file or the directory of the inventory"
 	switch info, err := os.Stat(path); {
@@ -82,6 +82,6 @@ func checkInventory(path string) *exit.Refusal {
 	if err != nil {
 		return exit.Refuse(exit.Unreadable, "--hosts %s: %w; %s", path, model.WithoutPath(err), advice)
 	}
-	_ = f.Close() // nothing was written
+	_ = f.Close() // opened only to test that it is readable
 	return nil
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
-// streamVariable is the default of --stream.
+// streamVariable is the environment variable that sets the default of --stream.
 const streamVariable = "SETTLE_STREAM"
 
-// isStreaming reports whether the output of commands is to be printed live. An unknown value of the
-// variable is an error, because reading a misspelled "false" as true could print a secret.
+// isStreaming reports whether the output of commands should be printed live. An invalid SETTLE_STREAM is an error, because
+// treating a misspelled "false" as true could print a secret.
 func (f *runFlags) isStreaming() (bool, error) {
 	if f.Stream != nil {
 		return *f.Stream, nil
@@ -29,7 +29,7 @@ func (f *runFlags) isStreaming() (bool, error) {
 	}
 }
 
-// publishOptionsOf returns how a plan or an apply is published, including its job log.
+// publishOptionsOf returns the output options for a plan or apply, including the options for the CI job log.
 func (a *app) publishOptionsOf(j *job) publish.Options {
 	o := a.publishOptions(j.Mode, j.report)
 	o.Masks = j.Masks
@@ -42,8 +42,9 @@ func (a *app) publishOptionsOf(j *job) publish.Options {
 	return o
 }
 
-// newMasks returns the set for the values that commands mask. It passes each new value on: a host sends it
-// to the operator, and on GitHub settle prints the mask, so that later steps hide the value too. ci is the value of --ci.
+// newMasks returns the set that collects the secrets which commands declare with ::add-mask::. A target host forwards each
+// new value to the controller. On GitHub, settle prints the mask again, so that later workflow steps hide the value too. ci
+// is the value of --ci.
 func (a *app) newMasks(ci string) *redact.Set {
 	if a.guest != nil {
 		return &redact.Set{OnAdd: a.guest.SendMasks}
@@ -51,8 +52,8 @@ func (a *app) newMasks(ci string) *redact.Set {
 	return &redact.Set{OnAdd: publish.NewPipeline(ci, a.err).HideSecrets}
 }
 
-// findEnvironSecrets collects the values of variables such as NPM_TOKEN. A host also sends them
-// to the operator, who writes the log and the reports.
+// findEnvironSecrets collects the values of environment variables that look secret, such as NPM_TOKEN. A target host also
+// sends them to the controller, which writes the log and the reports.
 func (a *app) findEnvironSecrets() {
 	a.environSecrets = &redact.Set{}
 	if a.guest != nil {

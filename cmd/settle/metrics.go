@@ -5,8 +5,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 )
 
-// listFamilies returns the metrics that dashboards of Choria Provisioner use. It is
-// empty when no manifest has a provision.
+// listFamilies returns the Prometheus metrics that Choria Provisioner dashboards use, or nil if no manifest has a
+// `provision` resource.
 func listFamilies(tallies []*run.Tally) []render.Family {
 	const name = "choria_provisioner_"
 	families := []render.Family{

@@ -36,7 +36,7 @@ Examples:
 Exits 1 when an entry is not restored.`
 }
 
-// Validate refuses flags that exclude each other. kong calls it.
+// Validate rejects mutually exclusive flags. It is called by kong.
 func (c *restoreCommand) Validate() error {
 	if c.List && c.Force {
 		return errors.New("--list and --force exclude each other: give one of them")

@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 )
 
-// runSaved applies the file of --plan, which says whether it is for this machine or for hosts.
+// runSaved applies the saved plan named by --plan. The plan file determines whether the apply is local or runs on remote
+// hosts.
 func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 	text, refused := state.ReadPlan(c.Plan)
 	j.hostsPlan = operator.DecodePlan(text)
@@ -38,7 +39,8 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 	return a.walk(j, paths)
 }
 
-// followLocalPlan has a job follow the plan of one machine, and returns its manifest.
+// followLocalPlan decodes a saved plan for a single machine, restricts j to that plan, and returns the manifest paths to
+// apply.
 func (c *applyCommand) followLocalPlan(j *job, text []byte) ([]string, *exit.Refusal) {
 	saved, refused := state.DecodePlan(c.Plan, text, version)
 	switch {
@@ -72,13 +74,14 @@ func (c *applyCommand) runSavedOnHosts(a *app, j *job) []exit.Ending {
 	return a.runRemote(j, &c.Remote, paths, false)
 }
 
-// checkRemote finds out where the apply runs, and keeps its reports from replacing the files that it reads.
+// checkRemote resolves whether the apply runs locally or over ssh, and verifies that no report file would overwrite an
+// input file.
 func (c *applyCommand) checkRemote(paths []string) error {
 	err := c.Remote.Check(paths, c.StateDir)
 	return errors.Join(err, c.checkFiles(slices.Concat(defaultToSettleYAML(paths), c.files(), []string{c.Plan}, c.Remote.Hosts)))
 }
 
-// planForOperator sends a plan that the operator saves.
+// planForOperator runs a plan on a target host and sends it to the controller, which saves it.
 func (a *app) planForOperator(j *job, paths []string) []exit.Ending {
 	j.KeepPlan, j.Terms = true, a.guest.Saved.Terms
 	endings := a.walk(j, paths)
@@ -88,7 +91,8 @@ func (a *app) planForOperator(j *job, paths []string) []exit.Ending {
 	return endings
 }
 
-// applyForOperator rehearses the operator's saved plan, and applies it when it holds on all hosts.
+// applyForOperator applies the controller's saved plan on a target host. It first plans again, and applies only after the
+// controller confirms that the saved plan is still valid on all hosts.
 func (a *app) applyForOperator(j *job, paths []string) []exit.Ending {
 	saved, isRest := a.guest.Saved, a.guest.Earlier != nil
 	j.PlanFile, j.Terms = saved.File, saved.Terms

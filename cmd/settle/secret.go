@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
-// secretCommands maintain files of encrypted values.
+// secretCommands are the subcommands of `settle secret`, which edit encrypted files.
 type secretCommands struct {
 	Edit  secretEditCommand  `cmd:"" help:"Create or change a file of encrypted values in your editor."`
 	Set   secretSetCommand   `cmd:"" help:"Store one value from standard input, or a random one."`
@@ -36,7 +36,7 @@ Examples:
     settle secret edit tls.key.age`
 }
 
-// Validate refuses a name under which settle would not decrypt the file. kong calls it.
+// Validate rejects a file name without the .age extension, since settle would not decrypt that file. It is called by kong.
 func (c *secretEditCommand) Validate() error { return checkEncryptedName(c.File) }
 
 func checkEncryptedName(file string) error {

@@ -30,11 +30,11 @@ Examples:
 Exits 1 and changes nothing when the name has a value, unless you give --force.`
 }
 
-// Validate refuses a name under which settle would not decrypt the file. kong calls it.
+// Validate rejects a file name without the .age extension, since settle would not decrypt that file. It is called by kong.
 func (c *secretSetCommand) Validate() error { return checkEncryptedName(c.File) }
 
 func (c *secretSetCommand) run(a *app) []exit.Ending {
-	if !value.IsName(c.Name) { // the message does not quote it, because it may be NAME=SECRET
+	if !value.IsName(c.Name) { // do not quote the name in the error: it may be NAME=SECRET
 		err := errors.New("the name of a variable has only letters, digits, _ and -; give its value on standard input")
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// runRemote has the hosts of the flags do a job.
+// runRemote runs a plan or apply over ssh on the hosts that f selects.
 func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
@@ -31,7 +31,7 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 
 func (a *app) newRemote(ctx context.Context, m mode.Mode, path string, f *operator.Flags, values valueFlags) *operator.Command {
 	in := a.inputs(ctx, values, append([]string{path}, f.Hosts...)...)
-	in.Elsewhere = nil // the file of hosts is no manifest, but may be standard input too
+	in.Elsewhere = nil // it would load the inventory as a manifest; that is passed only in case it is stdin
 	return &operator.Command{
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(m, path) },
 		Payload: payload.Options{
@@ -41,22 +41,23 @@ func (a *app) newRemote(ctx context.Context, m mode.Mode, path string, f *operat
 	}
 }
 
-// hostFlags are the flags for other machines of the commands that are no plan and no apply.
+// hostFlags select remote hosts for commands other than plan and apply.
 type hostFlags struct {
 	Remote operator.Targets `embed:"" group:"ssh"`
 }
 
-// relayed is such a command.
+// relayed describes a command, other than plan or apply, that is forwarded to remote hosts.
 type relayed struct {
 	mode       mode.Mode
 	manifest   string
-	noManifest bool     // it is about all manifests, so the manifest only names the hosts
-	words      []string // its arguments before the manifest
-	format     string   // of its output; "" without a choice
+	noManifest bool     // the manifest is not uploaded; it only selects the hosts
+	words      []string // positional arguments that precede the manifest
+	format     string   // value of --output; "" if the command has no such flag
 	values     valueFlags
 }
 
-// relay runs a command on the hosts that its flags or its manifest name. It returns nil for a command for this machine.
+// relay runs a command over ssh on the hosts that its flags or its manifest select. It returns nil if the command should
+// run locally instead.
 func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 	if a.guest != nil {
 		return nil
@@ -70,7 +71,7 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 	return []exit.Ending{a.runRelayed(f, r, func(*operator.Command) {})}
 }
 
-// runRelayed is relay for hosts that are known. adjust sees the command before it runs.
+// runRelayed is like relay, but the hosts must already be resolved. adjust can modify the remote command before it runs.
 func (a *app) runRelayed(f hostFlags, r relayed, adjust func(*operator.Command)) exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
@@ -86,12 +87,12 @@ func (a *app) runRelayed(f hostFlags, r relayed, adjust func(*operator.Command))
 	return c.Run(ctx)
 }
 
-// ownFlags stay on this machine, with those of the groups ssh and general. The contents
-// of files of values are sent in their place.
+// ownFlags are not forwarded to hosts, and neither are the flags in the "ssh" and "general" groups. For variable and fact
+// files, the contents are sent instead.
 var ownFlags = []string{"output", "out", "plan", "ci", "stream", "report", "var-file", "facts-file", "identity", "vault-password-file", "vault-id", "ask-vault-pass"}
 
-// passFlags returns the command and the flags of a command line that the hosts get: all that are
-// not the operator's, so a new flag needs nothing here. Every short flag is the operator's.
+// passFlags returns the command name and the flags in args that are forwarded to hosts. Every long flag is forwarded unless
+// it is controller-only (see ownFlags), so a new flag needs no change here. Short flags are never forwarded.
 func passFlags(root *kong.Node, command string, args []string) []string {
 	node := cmdline.FindCommand(root, command)
 	passed := []string{command}

@@ -21,7 +21,7 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// hostCommand is the hidden command that a run over ssh starts on a host, with its words.
+// hostCommand holds the arguments of the hidden command that the controller starts on a target host over ssh.
 type hostCommand []string
 
 func (c hostCommand) run(a *app) []exit.Ending {
@@ -45,7 +45,8 @@ func (c hostCommand) run(a *app) []exit.Ending {
 	return nil
 }
 
-// listRelease tells settle-fleet which files a release needs. Each variant is a list of files of values, one on each line.
+// listRelease prints, for settle-fleet, the files that a release of the manifest needs. Each element of lists is one
+// variant of the release: a newline-separated list of variable files.
 func (a *app) listRelease(path string, lists []string) error {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
@@ -62,12 +63,13 @@ func (a *app) listRelease(path string, lists []string) error {
 	return json.NewEncoder(a.out).Encode(listing)
 }
 
-// serve runs the command line that the operator sends. Its output goes back as messages.
+// serve runs on a target host. It executes the command line that the controller sends, and returns the output as protocol
+// messages.
 func (a *app) serve() error {
-	ctx, stop := a.signals.Watch(context.Background(), time.Hour) // no signal ends settle before it has reported
+	ctx, stop := a.signals.Watch(context.Background(), time.Hour) // long grace period, so that the report is sent even after a signal
 	defer stop()
 	link := server.Open(a.in, a.out, func(number int) { early.Signals <- syscall.Signal(number) })
-	defer a.signals.StopWaiting() // for a write to a dead connection
+	defer a.signals.StopWaiting() // do not block on a write to a dead connection
 	defer link.Close()
 	g, err := server.Accept(ctx, link, a.host, proc.BootID())
 	if g == nil || err != nil {
@@ -77,7 +79,7 @@ func (a *app) serve() error {
 	if g.Site.Manifest != "" {
 		args = append(args, g.Site.Manifest)
 	}
-	_ = os.Unsetenv(streamVariable) // the operator decides; Unsetenv fails only for an invalid name
+	_ = os.Unsetenv(streamVariable) // the controller decides on streaming; cannot fail for a valid name
 	general, c, err := parseCommand(args, io.Discard)
 	if err != nil {
 		return err
@@ -110,20 +112,21 @@ func (a *app) serve() error {
 	return nil
 }
 
-// newGuestApp returns the environment of the operator's command, whose output goes to the link.
+// newGuestApp returns the app that runs the controller's command on a target host. Its output is sent over link.
 func (a *app) newGuestApp(link *server.Link, g *server.Guest) *app {
 	b := &app{
 		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never", Quiet: true}),
 		canAsk: true, host: a.host, commands: a.commands, guest: g,
 	}
 	b.err.SetOutput(link.Log())
-	b.err.SetLevel(a.err.GetLevel())  // quiet only about progress, which the operator shows
-	b.signals.StopWaiting = func() {} // the link blocks no run for long
+	b.err.SetLevel(a.err.GetLevel())  // Quiet above only turns off progress, which the controller shows
+	b.signals.StopWaiting = func() {} // writes to link never block a run for long
 	b.findEnvironSecrets()
 	return b
 }
 
-// serveRelayed runs a command that is no plan and no apply, and sends what it prints.
+// serveRelayed runs a command other than plan, apply or undo on a target host, and sends its stdout and stderr to the
+// controller.
 func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command) {
 	var out, said strings.Builder
 	a.generalFlags, a.out = general, terminal.NewStream(&out)

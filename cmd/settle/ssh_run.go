@@ -38,7 +38,8 @@ Examples:
 Exits 1 when the command failed on a host, and else 75 when a host was not reached.`
 }
 
-// split returns the manifest and the shell text. kong does not tell which words came after --.
+// split separates the arguments into the optional manifest path and the shell command. It needs the raw args, because kong
+// does not record which arguments came after --.
 func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	at := slices.Index(args, "--")
 	words := args[at+1:]
@@ -54,7 +55,8 @@ func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	return strings.Join(c.Words[:before], ""), text, nil
 }
 
-// explainNoHosts says why a command has no host. It does not run on those of a broken manifest, whose limit may be unread.
+// explainNoHosts returns the error for a `settle run` that found no hosts. The hosts of a manifest with a syntax error are
+// not used, because its `limit` may not have been parsed.
 func explainNoHosts(targets operator.Targets, manifest string) error {
 	targets.AllowBroken()
 	if targets.Resolve(manifest) == nil && targets.IsRemote() {
@@ -74,7 +76,7 @@ func (c *runCommand) run(a *app) []exit.Ending {
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
-	if manifest != "" { // a mistyped name must not drop the limit of the manifest
+	if manifest != "" { // a mistyped path must not silently bypass the manifest's `limit`
 		if _, err := os.Stat(manifest); err != nil {
 			return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", manifest, argfiles.ExplainError(err, ": name a manifest, and write the command after --")))
 		}

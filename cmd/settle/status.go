@@ -56,7 +56,7 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 	switch {
 	case len(site.Hosts) == 0 || end.Cause != nil:
 		return []exit.Ending{end}
-	case a.guest != nil: // the operator chooses the format and the exit code
+	case a.guest != nil: // on a target host; the controller chooses the format and exit code
 		a.print(render.Document(site.Hosts[0]))
 		return nil
 	}
@@ -72,8 +72,8 @@ func (c *statusCommand) run(a *app) []exit.Ending {
 	return []exit.Ending{site.Ending()}
 }
 
-// askHosts collects the status of each host. A name is all that a host needs. The manifest is loaded and sent only
-// if its name depends on the host, or to know the secrets that the reports on the page must not show.
+// askHosts collects the status of each host. A host normally needs only the manifest's name. The manifest is loaded and
+// uploaded only if that name varies by host, or for HTML output, which must redact the manifest's secrets.
 func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, end exit.Ending) {
 	name := cmp.Or(c.Name, operator.PeekName(path))
 	_, missing := os.Stat(path)
@@ -86,7 +86,7 @@ func (c *statusCommand) askHosts(a *app, path string) (site health.SiteStatus, e
 	return site, end
 }
 
-// askMachine reads the status of this machine. The site has no host after a refusal.
+// askMachine reads the status of this machine. If the command is refused, the result has no hosts.
 func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit.Ending) {
 	o := a.openState(stateQuery{mode: mode.Status, path: path, name: c.Name, needs: project.NeedsPlainName, format: c.Output, dir: c.StateDir, isLocal: c.Remote.Local}, c.valueFlags)
 	if o.end.Refused != nil {
@@ -100,7 +100,7 @@ func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit
 		h.IsMistaken = visit.IsMistaken(a.guest.Host, a.guest.NewMachineFinder(c.StateDir, o.Store.Identity))
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
-	if h.State == health.HostNew { // perhaps only sudo is missing
+	if h.State == health.HostNew { // the user may have forgotten sudo
 		for _, message := range o.Store.OtherUsers(os.Getenv, os.Geteuid()) {
 			a.err.Warn(message)
 		}

@@ -22,7 +22,7 @@ var pageFiles embed.FS
 //go:embed docs/moved.txt
 var movedTopics string
 
-// commandTopics has the page of each command that has one of its own. Its help and its errors name that.
+// commandTopics maps a command to the manual page that its help and error messages refer to.
 var commandTopics = map[string]string{
 	"access": "logins", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "roles", "helper": "provision",
 	"restore": "removing", "owed": "daily", "forget": "daily", "pause": "daily", "resume": "daily", "history": "daily", "show": "daily",
@@ -90,11 +90,11 @@ func (a *app) runPager(text string) bool {
 }
 
 func (a *app) openManual() *manual.Manual {
-	own, _ := fs.Sub(pageFiles, "docs") // only an invalid name fails
+	own, _ := fs.Sub(pageFiles, "docs") // cannot fail for a valid name
 	return &manual.Manual{Folders: []fs.FS{own, fleet.Pages}, Commands: listCommandNames(), Moved: listMovedTopics(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color}
 }
 
-// listMovedTopics returns the present place of each topic that only earlier releases have.
+// listMovedTopics maps each help topic that has moved since an earlier release to its current location.
 func listMovedTopics() map[string]string {
 	moved := map[string]string{}
 	for line := range strings.Lines(movedTopics) {
@@ -105,7 +105,7 @@ func listMovedTopics() map[string]string {
 	return moved
 }
 
-// listCommandNames is quicker than building the grammar.
+// listCommandNames returns the top-level command names. It uses reflection, which is faster than building the kong grammar.
 func listCommandNames() (names []string) {
 	for field := range reflect.TypeFor[grammar]().Fields() {
 		if _, isCommand := field.Tag.Lookup("cmd"); isCommand {
@@ -123,8 +123,8 @@ func (a *app) offerTopics(*complete.CommandLine, string) complete.Answer {
 	return answer
 }
 
-// nameTopic ends a failed command with the page that explains it. After a report it does so only
-// on a terminal, because a script may take the last line for the summary.
+// nameTopic prints "More: settle help TOPIC" after a failed command. If a report was printed, it does so only on a
+// terminal, because a script may expect the summary on the last line.
 func (a *app) nameTopic(endings []exit.Ending) {
 	if a.Quiet || wantsOutput(a.args, "json") || wantsOutput(a.args, "jsonl") || a.out.HasOutput() && !a.err.Terminal {
 		return

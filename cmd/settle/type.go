@@ -16,18 +16,18 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// offerShipped completes --from.
+// offerShipped completes --from with the types in settle's library.
 func offerShipped(*complete.CommandLine, string) complete.Answer {
 	return complete.OfferWords(starter.ListShipped(resources.NewTable(resources.World{}).Library)...)
 }
 
-// offerFolders completes the type of settle type test.
+// offerFolders completes the type name for `settle type test`.
 func offerFolders(*complete.CommandLine, string) complete.Answer {
-	types, _, _ := typetable.ReadTypes(context.Background(), "") // an error would appear in the middle of the command line
+	types, _, _ := typetable.ReadTypes(context.Background(), "") // an error message would garble the command line being typed
 	return complete.OfferWords(typetest.ListFolders(types)...)
 }
 
-// typeCommands work on the types that are folders.
+// typeCommands are the subcommands of `settle type`, which manage the roles and resource types in types/.
 type typeCommands struct {
 	Add    typeAddCommand    `cmd:"" help:"Copy roles of the catalogue or of a git repository into types/."`
 	Update typeUpdateCommand `cmd:"" help:"Replace copied types by what their sources have now."`

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
-// offerCatalogue completes the operands of settle type add.
+// offerCatalogue completes the arguments of `settle type add`.
 func offerCatalogue(cl *complete.CommandLine, text string) complete.Answer {
 	if strings.HasPrefix(text, ".") || strings.HasPrefix(text, "/") {
 		return offerKind(complete.KindDirectories)(cl, text)
@@ -22,21 +22,21 @@ func offerCatalogue(cl *complete.CommandLine, text string) complete.Answer {
 	return complete.OfferWords(catalogue.ListNames()...)
 }
 
-// offerCopied completes the operands of settle type update.
+// offerCopied completes the arguments of `settle type update`.
 func offerCopied(*complete.CommandLine, string) complete.Answer {
 	p, err := origins.Open(context.Background(), "", version)
-	if err != nil { // it would appear in the middle of the command line
+	if err != nil { // an error message would garble the command line being typed
 		return complete.OfferWords()
 	}
 	return complete.OfferWords(p.ListCopied()...)
 }
 
-// copiesFlag names the project whose copied types a command works on.
+// copiesFlag selects the project for `settle type add`, `update` and `list`.
 type copiesFlag struct {
 	Manifest string `placeholder:"FILE" help:"Use types/ beside this manifest. Default: in this directory."`
 }
 
-// withProject opens the project, and ends the command with the error of some work on it.
+// withProject opens the project and calls work. If either fails, it prints the error and returns the command's exit status.
 func (f copiesFlag) withProject(a *app, work func(context.Context, *origins.Project) error) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Second)
 	defer stop()

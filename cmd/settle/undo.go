@@ -31,7 +31,8 @@ type undoCommand struct {
 	vaultFlags
 	Rollout operator.Rollout `embed:"" group:"ssh"`
 
-	// The timer of a host that was cut off gives these.
+	// These flags are passed by the systemd timer that rolls back a run after the controller has lost its ssh login to the
+	// host.
 	Name      string `placeholder:"NAME" help:"The name of the manifest, in place of its file. Only for this machine."`
 	Run       string `placeholder:"RUN" help:"Stop (exit 69) unless this is the run that goes back."`
 	LostLogin string `placeholder:"NAME" help:"With --run: undo as settle does when this user is locked out, unless settle has already decided whether to keep the run."`
@@ -53,7 +54,7 @@ Examples:
 Exits 1 when a step fails, or when a change is not undone that --force would take back.`
 }
 
-// Validate refuses flags that exclude each other. kong calls it.
+// Validate rejects invalid flag combinations. It is called by kong.
 func (c *undoCommand) Validate() error {
 	switch {
 	case slices.Contains(c.Only, ""):
@@ -91,7 +92,8 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 	return c.walk(a, mode.Apply, q)
 }
 
-// runRemote has the hosts of the flags or of the manifest undo their runs. It returns nil for this machine.
+// runRemote runs the undo over ssh on the hosts that the flags or the manifest select. It returns nil if the undo should
+// run locally instead.
 func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	if a.guest != nil || c.Name != "" {
 		return nil
@@ -116,12 +118,12 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	return []exit.Ending{remote.Run(ctx)}
 }
 
-// walk plans the undo, or makes it.
+// walk plans or applies the undo on this machine, depending on m.
 func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: m, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace, Masks: a.newMasks("none")}
 	if a.guest != nil {
-		j.Gate = a.guest.OpenGate(false) // an undo asks no checks, and may go back to a run that failed too
+		j.Gate = a.guest.OpenGate(false) // false: undo runs no health checks, and may restore a state that was broken too
 	}
 	l := project.FromName(newReport(m, c.Name), c.Name, "")
 	if c.Name == "" {
@@ -135,7 +137,7 @@ func (c *undoCommand) walk(a *app, m mode.Mode, q run.UndoRequest) []exit.Ending
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, grace) })
 	defer a.signals.Announce(nil)
 	current := published(l)
-	current.Redact = func(text string) string { return l.Redactor.RedactPaths(text) } // the record has the secrets
+	current.Redact = func(text string) string { return l.Redactor.RedactPaths(text) } // read l.Redactor late: the undo record supplies the secrets
 	show.Begin(current)
 	endings := []exit.Ending{j.RunUndo(ctx, l, publish.Progress{Publisher: show}, q)}
 	show.End(l.Redactor.Redact)

@@ -11,14 +11,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 )
 
-// vaultFlags give the passwords of ansible-vault.
+// vaultFlags supply the ansible-vault passwords.
 type vaultFlags struct {
 	VaultPasswordFile []string `sep:"none" placeholder:"FILE" help:"A file with a password of ansible-vault, or a program that prints it. Default: ANSIBLE_VAULT_PASSWORD_FILE, and ansible.cfg. Repeatable."`
 	VaultID           []string `name:"vault-id" sep:"none" placeholder:"ID@FILE" help:"The same for a vault id; ID@prompt asks. Repeatable."`
 	AskVaultPass      bool     `help:"Ask once for the password of ansible-vault."`
 }
 
-// openVault reads the passwords of the flags. paths are the manifest and then the files of --hosts.
+// openVault reads the ansible-vault passwords that the flags name. paths is the manifest followed by the --hosts files.
 func (a *app) openVault(ctx context.Context, f vaultFlags, paths []string) (*vault.Passwords, *exit.Refusal) {
 	o := vault.Options{Given: slices.Clone(f.VaultID), CanAsk: a.canAsk}
 	for _, path := range f.VaultPasswordFile {
