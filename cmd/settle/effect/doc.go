@@ -1,3 +1,3 @@
-// Package effect tests that settle tells when sshd, sudo or the firewall does not do what a manifest declares.
-// The tests ask the real programs in a disposable machine.
+// Package effect contains only tests. They verify that settle reports when the effective configuration of sshd, sudo or the
+// firewall differs from the manifest. They run the real programs on a disposable machine.
 package effect
