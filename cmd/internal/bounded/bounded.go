@@ -1,4 +1,6 @@
-// Package bounded reads a user's files and the output of a user's programs. Both may be larger than the memory, or never end.
+// Package bounded reads user-supplied files and program output with a size limit, because either may exceed the available
+// memory or never end. Packages throughout cmd use it in place of os.ReadFile and exec.Cmd.Output. Start with [ReadFile]
+// and [Output].
 package bounded
 
 import (
@@ -9,10 +11,11 @@ import (
 
 const limit = 64 << 20
 
-// ErrTooLong says that Output has stopped the program.
+// ErrTooLong is returned by Output when it has killed a program for printing too much.
 var ErrTooLong = errors.New("the program has printed more than 64 MiB, and was stopped")
 
-// Output is cmd.Output, but kills a program that prints more than 64 MiB. Standard error has that limit too, unless cmd sends it elsewhere.
+// Output is like cmd.Output, but kills a program that prints more than 64 MiB. The same limit applies to standard error,
+// unless cmd.Stderr is set.
 func Output(cmd *exec.Cmd) ([]byte, error) {
 	stdout, stderr := &buffer{cmd: cmd}, &buffer{cmd: cmd}
 	cmd.Stdout = stdout
@@ -36,12 +39,13 @@ type buffer struct {
 	isFull bool
 }
 
-// Write fails beyond the limit. That closes the pipe, which also ends the program's children that write to it.
+// Write kills the program and fails once the limit is exceeded. The error closes the pipe, which also ends any child
+// process that writes to it.
 func (b *buffer) Write(p []byte) (int, error) {
 	if b.data.Len()+len(p) <= limit {
 		return b.data.Write(p)
 	}
 	b.isFull = true
-	_ = b.cmd.Process.Kill() // it may have ended
+	_ = b.cmd.Process.Kill() // it may have exited already
 	return 0, ErrTooLong
 }

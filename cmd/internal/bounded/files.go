@@ -9,17 +9,17 @@ import (
 	"os"
 )
 
-// The limits of a user's file, in bytes. "Other limits" in reference.md states them.
+// Size limits for user-supplied files, in bytes. They are documented under "Other limits" in reference.md.
 const (
-	// Text is for a file that people write or that settle parses, such as a manifest, a playbook or a file of facts.
+	// Text is the limit for files that people write or settle parses, such as manifests, playbooks and fact files.
 	Text = 16 << 20
-	// Data is for a file that can hold anything, such as an encrypted file or a file of a type.
+	// Data is the limit for files with arbitrary content, such as encrypted files or the files of a role.
 	Data = 256 << 20
-	// Plan is for a saved plan. It is far above the plan of the largest manifest.
+	// Plan is the limit for a saved plan. It is far larger than the plan of the largest allowed manifest.
 	Plan = 1 << 30
 )
 
-// TooLargeError refuses a file that has more bytes than a limit.
+// TooLargeError reports that a file is larger than Limit bytes.
 type TooLargeError struct{ Limit int }
 
 func (e *TooLargeError) Error() string {
@@ -32,7 +32,7 @@ func IsTooLarge(err error) bool {
 	return ok
 }
 
-// ReadFile is os.ReadFile for a file of at most limit bytes. Each error is a *fs.PathError.
+// ReadFile is like os.ReadFile, but fails if the file is larger than limit bytes. Every error is a *fs.PathError.
 func ReadFile(path string, limit int) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -46,8 +46,8 @@ func ReadFile(path string, limit int) ([]byte, error) {
 	return data, err
 }
 
-// ReadSmall returns the content of a regular file of at most limit bytes, and nil for anything else.
-// It is for a look at a file whose errors another reader reports.
+// ReadSmall returns the content of a regular file of at most limit bytes, and nil in every other case. Use it to peek at a
+// file when other code reports the read errors.
 func ReadSmall(path string, limit int) []byte {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
@@ -56,11 +56,11 @@ func ReadSmall(path string, limit int) []byte {
 	return data
 }
 
-// Read is io.ReadAll for at most limit bytes.
+// Read is like io.ReadAll, but fails with a TooLargeError if r has more than limit bytes.
 func Read(r io.Reader, limit int) ([]byte, error) {
 	var data bytes.Buffer
 	if size := findSize(r); size <= int64(limit) {
-		data.Grow(int(size) + bytes.MinRead) // otherwise the buffer of a large file grows by copying it
+		data.Grow(int(size) + bytes.MinRead) // preallocate, to avoid copying as the buffer grows
 	}
 	if _, err := data.ReadFrom(NewReader(r, limit)); err != nil {
 		return nil, err
@@ -68,7 +68,8 @@ func Read(r io.Reader, limit int) ([]byte, error) {
 	return data.Bytes(), nil
 }
 
-// NewReader returns a reader that fails with a TooLargeError after limit bytes. A regular file with more is refused unread.
+// NewReader returns a reader that fails with a TooLargeError after limit bytes. If r is a regular file that is too large,
+// the first Read fails.
 func NewReader(r io.Reader, limit int) io.Reader {
 	left := int64(limit) + 1
 	if findSize(r) > int64(limit) {
@@ -103,7 +104,7 @@ func findSize(r io.Reader) int64 {
 	return info.Size()
 }
 
-// ReadStart returns the first bytes of a file of any size, by which its kind is known.
+// ReadStart returns up to size bytes from the start of a file, for example to detect its format.
 func ReadStart(path string, size int) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -116,7 +117,8 @@ func ReadStart(path string, size int) ([]byte, error) {
 // chunk is how many bytes Contains reads at a time.
 const chunk = 256 << 10
 
-// Contains reports whether a regular file of any size has a text. A file that cannot be read has none.
+// Contains reports whether the regular file at path, which may have any size, contains text. It returns false if the file
+// cannot be read.
 func Contains(path, text string) bool {
 	file, err := os.Open(path)
 	if err != nil {
@@ -124,7 +126,7 @@ func Contains(path, text string) bool {
 	}
 	defer file.Close()
 	size := findSize(file)
-	window := make([]byte, min(size, int64(chunk+len(text)))) // the text may lie across the end of a chunk
+	window := make([]byte, min(size, int64(chunk+len(text)))) // chunks overlap, since text may span a boundary
 	for offset := int64(0); offset < size; offset += chunk {
 		n, _ := file.ReadAt(window, offset)
 		if bytes.Contains(window[:n], []byte(text)) {
