@@ -1,8 +1,9 @@
-// Package catalogue embeds the roles that settle type add copies into a project. No manifest
-// uses them from here, so a release may change them.
+// Package catalogue embeds the roles that `settle type add` copies into a project. Manifests only use the copies, so a
+// release may change the embedded roles. The callers are cli/origins, project/typetable and shell completion; start with
+// [Files].
 //
-// A new role is a folder with cases.yaml in roles, a test in cmd/settle/catalogue and a row in catalogue.md. A file
-// outside templates that begins with #! is copied as executable.
+// To add a role, create a folder with a cases.yaml in roles/, a test in cmd/settle/catalogue and a row in catalogue.md. A
+// file that begins with #! is copied as executable, unless it is in templates/.
 package catalogue
 
 import (
@@ -17,13 +18,13 @@ var roles embed.FS
 
 // Files returns a directory with one folder for each role.
 func Files() fs.FS {
-	files, _ := fs.Sub(roles, "roles") // the path is valid
+	files, _ := fs.Sub(roles, "roles") // cannot fail for a valid path
 	return files
 }
 
 // ListNames returns the names of the roles, sorted.
 func ListNames() (names []string) {
-	entries, _ := roles.ReadDir("roles") // it is embedded
+	entries, _ := roles.ReadDir("roles") // embedded, so it cannot fail
 	for _, entry := range entries {
 		names = append(names, entry.Name())
 	}
@@ -35,12 +36,13 @@ func ListNames() (names []string) {
 //go:embed released
 var released embed.FS
 
-// ListReleased returns the catalogues of the earlier releases, each like the result of Files. They are the base of a merge.
+// ListReleased returns the catalogues of earlier releases, each laid out like the result of Files. `settle type update
+// --merge` uses them as the base of its three-way merge.
 func ListReleased() (catalogues []fs.FS) {
-	entries, _ := released.ReadDir("released") // it is embedded
+	entries, _ := released.ReadDir("released") // embedded, so it cannot fail
 	for _, entry := range entries {
-		data, _ := released.ReadFile("released/" + entry.Name())                              // the same
-		if files, err := zip.NewReader(bytes.NewReader(data), int64(len(data))); err == nil { // a test opens each
+		data, _ := released.ReadFile("released/" + entry.Name())                              // embedded, so it cannot fail
+		if files, err := zip.NewReader(bytes.NewReader(data), int64(len(data))); err == nil { // a test verifies every archive
 			catalogues = append(catalogues, files)
 		}
 	}
