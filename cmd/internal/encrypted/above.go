@@ -12,8 +12,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
-// findListAbove returns the next list of recipients above a directory, or "", and a digest of the places of both in the project.
-// It looks no higher than the project, because others may write to a directory such as /tmp.
+// findListAbove returns the nearest .recipients file in a parent directory of dir, or "". place is a digest of where dir
+// and that file are within the project. The search stops at the project root, because other users may be able to write to a
+// directory above it, such as /tmp.
 func findListAbove(dir string) (path, place string) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
@@ -29,8 +30,8 @@ func findListAbove(dir string) (path, place string) {
 	return "", ""
 }
 
-// findProject returns how many directories the top of the project is above a directory. That top is the one of the
-// checkout, else the working directory, else the next directory with a settle.yaml.
+// findProject returns how many levels above dir the project root is. The root is the top of the git checkout. Without a
+// checkout, it is the working directory or the nearest directory with a settle.yaml, whichever is higher.
 func findProject(dir string) (levels int) {
 	has := func(name string) func(string) bool {
 		return func(dir string) bool {
@@ -45,12 +46,13 @@ func findProject(dir string) (levels int) {
 	if top := slices.IndexFunc(dirs, has(".git")); top >= 0 {
 		return top
 	}
-	working, _ := os.Getwd() // without one, only the manifest counts
+	working, _ := os.Getwd() // on error, only settle.yaml marks the root
 	return max(slices.Index(dirs, working), slices.IndexFunc(dirs, has("settle.yaml")), 0)
 }
 
-// serves reports whether a list above a file is that of the file: the file is new, was saved here with this list, or has
-// exactly its keys. Another file may be meant for fewer people.
+// serves reports whether r, which was read from a parent directory, applies to file. It does if file is new, was last saved
+// in this directory with this list, or is encrypted for exactly the keys in r. Any other file may be meant for fewer
+// people.
 func (r Recipients) serves(file string) bool {
 	data, err := bounded.ReadFile(file, bounded.Data)
 	if err != nil {

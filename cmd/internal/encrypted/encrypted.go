@@ -1,5 +1,9 @@
-// Package encrypted reads and writes files in the age format, with the keys that a user or a
-// machine has already. The age program reads and writes the same files.
+// Package encrypted reads and writes files in the age encryption format, using the age or ssh keys that a user or machine
+// already has. The files are compatible with the age tool. A file's recipients, the public keys it is encrypted for, are
+// listed in a .recipients file.
+//
+// The packages project and remote decrypt with it; cli/secretfiles and cli/capture also encrypt. Start with [Keys.Decrypt]
+// and [ReadRecipients].
 package encrypted
 
 import (
@@ -17,22 +21,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Extension ends the name of an encrypted file.
+// Extension is the file name suffix of encrypted files.
 const Extension = ".age"
 
-// ErrNoKey is the error for a file that looks intact, and that none of the keys opens.
+// ErrNoKey means that a file looks intact, but none of the keys can decrypt it.
 var ErrNoKey = errors.New("no key opens it")
 
-// IsLocked reports whether an error of Decrypt says that a key or a password is missing.
+// IsLocked reports whether an error from Decrypt means that a key or password is missing.
 func IsLocked(err error) bool { return errors.Is(err, ErrNoKey) || errors.As(err, new(*vault.Locked)) }
 
-// binaryHeader begins a file that is not armored.
+// binaryHeader is the start of an age file without ASCII armor.
 const binaryHeader = "age-encryption.org/"
 
-// byteOrderMark is what some editors put in front of a text.
+// byteOrderMark is the UTF-8 BOM, which some editors put at the start of a file.
 const byteOrderMark = "\ufeff"
 
-// Encrypt encrypts a text for the recipients. The result is armored: git and mail keep text whole.
+// Encrypt encrypts text for the recipients. The result is ASCII-armored, so that it survives git and email.
 func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	var out bytes.Buffer
 	armored := armor.NewWriter(&out)
@@ -51,8 +55,8 @@ func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// Decrypt returns the clear text of a file, whole or not at all. An error for which IsLocked is false
-// means that the file is damaged.
+// Decrypt returns the plaintext of an age or ansible-vault file, never a partial result. If IsLocked is false for the
+// error, the file is damaged.
 func (k *Keys) Decrypt(data []byte) ([]byte, error) {
 	if k.options.Vault != nil && vault.Is(data) {
 		return k.options.Vault.Decrypt(data)
@@ -77,17 +81,17 @@ func (k *Keys) Decrypt(data []byte) ([]byte, error) {
 	return text, nil
 }
 
-// fit reports whether a file is encrypted for one of the keys. It asks for no passphrase.
+// fit reports whether data is encrypted for one of the keys. It never prompts for a passphrase.
 func (k *Keys) fit(data []byte) bool {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	source, _ := removeArmor(data) // nothing fits a damaged file
+	source, _ := removeArmor(data) // a damaged file matches no key
 	_, err := age.Decrypt(bytes.NewReader(source), k.ring(false))
 	return err == nil || slices.ContainsFunc(k.keys, func(k *key) bool { return k.waits })
 }
 
-// removeArmor returns a file in the binary form. It reads all of the armor, so that most
-// damage shows without a key.
+// removeArmor returns an age file in binary form. It decodes all the ASCII armor up front, so that most corruption is
+// detected without a key.
 func removeArmor(data []byte) ([]byte, error) {
 	text := strings.TrimSpace(strings.TrimPrefix(string(data), byteOrderMark))
 	switch {
@@ -99,7 +103,7 @@ func removeArmor(data []byte) ([]byte, error) {
 		return nil, model.NewAdvice("it is encrypted with ansible-vault, and not with age", "store its clear text with settle secret edit")
 	case strings.Contains(text, "<<<<<<<"):
 		return nil, model.NewAdvice("the file has a merge conflict", "take one side whole, and repeat the other change with settle secret edit")
-	case !strings.HasPrefix(text, armor.Header): // the library would quote the first line, which may be a secret
+	case !strings.HasPrefix(text, armor.Header): // age's own error would quote the first line, which may be a secret
 		return nil, model.NewAdvice("the file is not in the age format", "encrypt it, or take "+Extension+" off its name")
 	}
 	source, err := io.ReadAll(armor.NewReader(strings.NewReader(text)))

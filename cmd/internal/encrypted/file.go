@@ -12,17 +12,17 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// File is an encrypted file while a command changes it.
+// File is an encrypted file that has been opened for editing.
 type File struct {
 	Path string
 	To   Recipients
-	Text []byte // in clear
+	Text []byte // plaintext
 
-	IsStale bool // it is encrypted for other keys than To
+	IsStale bool // the file on disk is encrypted for keys that differ from To
 }
 
-// Open decrypts a file and reads its recipients, so that the user types nothing that cannot be
-// saved. With mayBeNew a missing file is an empty one.
+// Open decrypts a file and validates its recipients up front, so that the user does not make edits that cannot be saved. If
+// mayBeNew is set, a missing file is treated as empty.
 func (k *Keys) Open(path string, mayBeNew bool) (*File, error) {
 	f := &File{Path: path}
 	data, err := bounded.ReadFile(path, bounded.Data)
@@ -39,12 +39,12 @@ func (k *Keys) Open(path string, mayBeNew bool) (*File, error) {
 		return nil, err
 	}
 	f.IsStale = f.To.IsStale(data)
-	_, err = Encrypt(nil, f.To) // some kinds of keys cannot be mixed
+	_, err = Encrypt(nil, f.To) // trial run: age cannot mix some key types
 	return f, err
 }
 
-// Save encrypts the text and replaces the file. It keeps its mode, and the links that lead to it.
-// It reports whether one of the keys opens the new file.
+// Save encrypts f.Text and replaces the file, preserving its mode and following symlinks. It reports whether one of the
+// keys in k can decrypt the new file.
 func (k *Keys) Save(f *File) (fits bool, err error) {
 	data, err := Encrypt(f.Text, f.To)
 	if err != nil {
@@ -63,7 +63,7 @@ func (k *Keys) Save(f *File) (fits bool, err error) {
 	return k.fit(data), nil
 }
 
-// List returns the encrypted files below a directory, apart from those that have no list of recipients.
+// List returns the *.age files under dir: in files if they have a recipients list, and in others if not.
 func List(dir string) (files, others []string, err error) {
 	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		switch path := filepath.Join(dir, name); {

@@ -22,30 +22,31 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IdentityVariable is the environment variable that names the file of a key.
+// IdentityVariable is the environment variable with the path of a private key file.
 const IdentityVariable = "SETTLE_IDENTITY"
 
-// Options say which keys to use.
+// Options selects the private keys to use.
 type Options struct {
-	// Files hold private age or ssh keys. Without any, the key is the file that IdentityVariable
-	// names, else the ssh keys of the user, and for root those of the machine.
+	// Files are the paths of private age or ssh keys. The default is the file named by IdentityVariable. If that is unset
+	// too, the user's ssh keys are used, and for root also the ssh host keys.
 	Files []string
-	Ask   bool // ask on the terminal for the passphrase of a key that fits
+	Ask   bool // prompt on the terminal if a matching key needs a passphrase
 
-	Vault *vault.Passwords // for what ansible-vault has encrypted; may be nil
+	Vault *vault.Passwords // passwords for ansible-vault files; may be nil
 }
 
-// Keys are private keys. Each is read when a file first needs it.
+// Keys is a set of private keys. Each key file is read on first use.
 type Keys struct {
 	mutex   sync.Mutex
 	options Options
 	keys    ring // nil before the first use
 }
 
-// NewKeys returns the keys that the options name.
+// NewKeys returns the keys that o selects.
 func NewKeys(o Options) *Keys { return &Keys{options: o} }
 
-// StopAsking makes keys with a passphrase count as missing, unless they were opened already.
+// StopAsking disables passphrase prompts. A key with a passphrase is then treated as missing, unless it is already
+// unlocked.
 func (k *Keys) StopAsking() {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
@@ -55,7 +56,7 @@ func (k *Keys) StopAsking() {
 	}
 }
 
-// ring returns the keys, ready for one file.
+// ring returns the keys, reset for decrypting the next file.
 func (k *Keys) ring(mayAsk bool) ring {
 	if k.keys == nil {
 		for _, path := range listKeyFiles(k.options.Files) {
@@ -68,7 +69,7 @@ func (k *Keys) ring(mayAsk bool) ring {
 	return k.keys
 }
 
-// listKeyFiles returns the files to try, in order. Host keys come first: they have no passphrase.
+// listKeyFiles returns the key files to try, in order. ssh host keys come first, because they have no passphrase.
 func listKeyFiles(named []string) []string {
 	if len(named) > 0 {
 		return named
@@ -86,10 +87,10 @@ func listKeyFiles(named []string) []string {
 	return paths
 }
 
-// ring is an age.Identity that tries one key after the other.
+// ring is an age.Identity that tries each key in turn.
 type ring []*key
 
-// Unwrap implements age.Identity. A key that cannot be used does not keep the others from being tried.
+// Unwrap implements age.Identity. It skips unusable keys.
 func (r ring) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	for _, k := range r {
 		for _, id := range k.read() {
@@ -102,7 +103,7 @@ func (r ring) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	return nil, age.ErrIncorrectIdentity
 }
 
-// String lists the files, each with the reason why it could not be used.
+// String lists the key files, with the reason for each key that was unusable.
 func (r ring) String() string {
 	if len(r) == 0 {
 		return "none, because HOME is not set"
@@ -125,7 +126,7 @@ func (r ring) String() string {
 	return strings.Join(names, ", ")
 }
 
-// suggest returns the next step after no key has opened a file.
+// suggest returns advice for the user when no key could decrypt a file.
 func (r ring) suggest() string {
 	if slices.ContainsFunc(r, func(k *key) bool { return k.waits || errors.Is(k.err, errPassphrase) }) {
 		return "type the passphrase on a terminal, or name a key without one with --identity"
@@ -139,16 +140,16 @@ func isPrivateKey(text string) bool {
 	return strings.Contains(text, "AGE-SECRET-KEY-") || strings.Contains(text, "PRIVATE KEY-----")
 }
 
-// key is one file of private keys.
+// key is one private key file, which may contain several age identities.
 type key struct {
 	path       string
 	mayAsk     bool
-	waits      bool // it fits the present file, and there was no way to ask for its passphrase
+	waits      bool // matches the current file, but its passphrase could not be prompted for
 	identities []age.Identity
-	err        error // why it cannot be used
+	err        error // why the key is unusable
 }
 
-// read returns the identities in the file, none when it cannot be used.
+// read returns the identities in the key file, or nil if the file is unusable.
 func (k *key) read() []age.Identity {
 	if k.identities == nil && k.err == nil {
 		k.identities, k.err = k.parse()
@@ -188,7 +189,8 @@ func (k *key) parse() ([]age.Identity, error) {
 	return []age.Identity{id}, nil
 }
 
-// ask returns the passphrase of a key that fits a file. After a wrong one the key is not used again.
+// ask prompts for the passphrase of a key that matches the file being decrypted. After a wrong passphrase, the key is not
+// tried again.
 func (k *key) ask(data []byte) (phrase []byte, err error) {
 	if k.mayAsk {
 		phrase, err = readPassphrase("Passphrase of " + k.path + ": ")
@@ -202,8 +204,8 @@ func (k *key) ask(data []byte) (phrase []byte, err error) {
 	return phrase, k.err
 }
 
-// readPassphrase asks on the terminal. In raw mode Ctrl-C ends the question and not the
-// program, which would leave the terminal without its echo.
+// readPassphrase prompts on the terminal. It uses raw mode so that Ctrl-C cancels only the prompt; killing the process
+// would leave terminal echo turned off.
 func readPassphrase(prompt string) ([]byte, error) {
 	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
 	if err != nil {
@@ -214,13 +216,13 @@ func readPassphrase(prompt string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = term.Restore(int(tty.Fd()), before) }() // a terminal that is gone needs none
+	defer func() { _ = term.Restore(int(tty.Fd()), before) }() // ignore the error: the terminal may be gone
 	phrase, err := term.NewTerminal(tty, "").ReadPassword(prompt)
 	if errors.Is(err, term.ErrPasteIndicator) {
 		err = nil
 	}
 	if err != nil {
-		_, _ = tty.WriteString("\r\n") // the next message begins a line
+		_, _ = tty.WriteString("\r\n") // start the next message on a new line
 	}
 	return []byte(phrase), err
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
-// ListPublic returns a list of recipients for the private keys, and the files of those keys. It asks for no passphrase.
+// ListPublic returns the public keys of k in the format of a .recipients file, and the paths of their private key files. It
+// never prompts for a passphrase.
 func (k *Keys) ListPublic(withHostKey bool) (list string, keyFiles []string) {
 	for _, path := range listKeyFiles(k.options.Files) {
 		public, isOfHost := readPublic(path), strings.HasPrefix(path, "/etc/ssh/")
@@ -23,7 +24,8 @@ func (k *Keys) ListPublic(withHostKey bool) (list string, keyFiles []string) {
 	return list, keyFiles
 }
 
-// readPublic returns the public half of a key, or "". A .pub beside it may belong to another key.
+// readPublic derives the public key from a private key file, or returns "". It ignores the .pub file, which may belong to a
+// different key.
 func readPublic(path string) string {
 	identities := (&key{path: path}).read()
 	if len(identities) == 0 {
@@ -33,7 +35,7 @@ func readPublic(path string) string {
 	if isAge {
 		return own.Recipient().String()
 	}
-	data, _ := bounded.ReadFile(path, bounded.Text) // it was read a moment ago
+	data, _ := bounded.ReadFile(path, bounded.Text) // already read successfully above
 	signer, err := ssh.ParsePrivateKey(data)
 	locked, isLocked := errors.AsType[*ssh.PassphraseMissingError](err)
 	switch {

@@ -16,34 +16,35 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// recipientsName is the name of a file of public keys, or the end of it.
+// recipientsName is the name of a directory's list of public keys, and the suffix of a per-file list.
 const recipientsName = ".recipients"
 
-// plainKeyLength is the length of an age key that needs no plugin.
+// plainKeyLength is the length of an age public key that needs no plugin.
 const plainKeyLength = 62
 
-// ErrNoRecipients is the error for a file without a list of public keys.
+// ErrNoRecipients means that no recipients list applies to a file.
 var ErrNoRecipients = errors.New("no recipients")
 
 // Recipients are the public keys that a file is encrypted for.
 type Recipients struct {
-	Path string // of the file that lists them
+	Path string // the file that lists the keys
 	list []age.Recipient
-	keys []string // the same as text, without options and comments
+	keys []string // the keys as strings, without ssh options and comments
 
-	place string // as findListAbove returns it; "" for a list beside the file
+	place string // location digest from findListAbove; "" if the list is in the file's directory
 }
 
-// Count returns the number of different keys. If a repeated line counted, deleting it would look like a revocation.
+// Count returns the number of distinct keys, so that deleting a duplicate line does not look like a revocation.
 func (r Recipients) Count() int { return len(slices.Compact(slices.Sorted(slices.Values(r.keys)))) }
 
-// ReadRecipients returns the keys for a file: those in FILE.recipients, or else in .recipients beside it, or else in the
-// next one above it that serves the file.
+// ReadRecipients returns the public keys to encrypt file for. It reads FILE.recipients if that exists, and otherwise
+// .recipients in the same directory. Failing that, it uses the nearest .recipients in a parent directory, if that list
+// applies to the file (see serves).
 func ReadRecipients(file string) (Recipients, error) {
 	own, shared := file+recipientsName, filepath.Join(filepath.Dir(file), recipientsName)
 	for _, path := range []string{own, shared} {
 		if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
-			continue // but not at a link to nothing: the shared list may be wider
+			continue // a dangling symlink is an error instead: the next list may have more keys
 		}
 		return readList(path)
 	}
@@ -66,7 +67,7 @@ func readList(path string) (Recipients, error) {
 	return parseRecipients(path, string(data))
 }
 
-// parseRecipients reads one key from each line that is not empty or a comment.
+// parseRecipients parses one public key per line, skipping blank lines and comments.
 func parseRecipients(path, text string) (Recipients, error) {
 	r := Recipients{Path: path}
 	text = strings.NewReplacer(byteOrderMark, "", "\r\n", "\n", "\r", "\n").Replace(text)
@@ -86,22 +87,22 @@ func parseRecipients(path, text string) (Recipients, error) {
 	return r, nil
 }
 
-// publicKey matches one key.
+// publicKey matches an age or ssh public key. It is used to count the keys on a line.
 var publicKey = model.Pattern(`age1[a-z0-9]{58,}|ssh-[a-z0-9]+ AAAA\S{60}`)
 
-// wholeKey matches all of a key, and nothing else of its line.
+// wholeKey extracts the full key from a line, without ssh options, key type or comment.
 var wholeKey = model.Pattern(`^age1\S+|\bAAAA\S{60,}`)
 
-// pluginKey matches the recipient of an age plugin. The rest of a plain key has no 1.
+// pluginKey matches a public key for an age plugin, age1NAME1.... A plain key never contains a second "1".
 var pluginKey = model.Pattern(`^age1([a-z0-9._+-]+)1[a-z0-9]+(\s|$)`)
 
-// parseRecipient reads an age key, or an ssh key as in authorized_keys or from ssh-keyscan. Its
-// errors do not quote the line, which may be a secret.
+// parseRecipient parses an age public key, or an ssh key in authorized_keys or ssh-keyscan format. Errors never quote the
+// line, which may be a secret.
 func parseRecipient(line string) (age.Recipient, error) {
 	if isPrivateKey(line) {
 		return nil, model.NewAdvice("this is a private key", "remove it, and list its public key")
 	}
-	if len(publicKey().FindAllString(line, 2)) > 1 { // the second would count as the comment of the first
+	if len(publicKey().FindAllString(line, 2)) > 1 { // the second key would be parsed as a comment
 		return nil, model.NewAdvice("two keys are on one line", "give each a line of its own")
 	}
 	if list, err := age.ParseRecipients(strings.NewReader(strings.Fields(line)[0])); err == nil {

@@ -14,12 +14,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listStanza is the type of a stanza with a digest of all recipients. The stanza of an age key does not
-// name the key, so without it a header cannot tell that one such key has replaced another. age skips it.
-// A second argument is Recipients.place, so that a copy of the file does not follow the list above another directory.
+// listStanza is the type of the extra stanza (age header entry) in which settle stores a digest of all recipients. The
+// header does not identify age public keys, so without the digest a replaced key could not be detected. age itself ignores
+// this stanza.
+//
+// The optional second argument is Recipients.place. It stops a file that was copied to another directory from adopting the
+// recipients list of its new parent directories.
 const listStanza = "settle-recipients"
 
-// digest returns a digest of the keys, whatever their order and their comments are.
+// digest returns a digest of the keys that ignores their order and comments.
 func (r Recipients) digest() string {
 	return digestLines(slices.Compact(slices.Sorted(slices.Values(r.keys))))
 }
@@ -29,7 +32,7 @@ func digestLines(lines []string) string {
 	return base64.RawStdEncoding.EncodeToString(sum[:16])
 }
 
-// marked is a recipient that adds the listStanza to its own.
+// marked wraps a recipient so that it also writes listStanza to the file header.
 type marked struct {
 	age.Recipient
 	digest string
@@ -50,18 +53,18 @@ func (m marked) WrapWithLabels(fileKey []byte) (stanzas []*age.Stanza, labels []
 	return append(stanzas, mark), labels, err
 }
 
-// header is an age.Identity that opens nothing, and keeps the stanzas that it is shown.
+// header is a fake age.Identity that decrypts nothing and only records the stanzas in a file's header.
 type header struct {
-	digest string   // of the listStanza, "" without one
-	place  string   // the same
-	keys   []string // for each recipient its type, and for an ssh key its fingerprint; sorted
+	digest string   // recipients digest from listStanza; "" if absent
+	place  string   // Recipients.place from listStanza; "" if absent
+	keys   []string // each recipient's key type, plus the fingerprint for ssh keys; sorted
 }
 
 // Unwrap implements age.Identity.
 func (h *header) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 	for _, s := range stanzas {
 		switch {
-		case len(s.Args) == 0, strings.HasSuffix(s.Type, "-grease"): // rage adds random stanzas
+		case len(s.Args) == 0, strings.HasSuffix(s.Type, "-grease"): // rage, the Rust age, adds random stanzas
 		case s.Type == listStanza:
 			h.digest, h.place = s.Args[0], strings.Join(s.Args[1:], " ")
 		case !strings.HasPrefix(s.Type, "ssh-"):
@@ -75,12 +78,12 @@ func (h *header) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 }
 
 func readHeader(data []byte) (h header) {
-	source, _ := removeArmor(data)                  // a damaged file has no keys
-	_, _ = age.Decrypt(bytes.NewReader(source), &h) // it always fails
+	source, _ := removeArmor(data)                  // a damaged file yields an empty header
+	_, _ = age.Decrypt(bytes.NewReader(source), &h) // always fails; called only to fill h
 	return h
 }
 
-// IsStale reports whether a file is encrypted for other keys than the recipients. It needs no private key.
+// IsStale reports whether data is encrypted for a different set of keys than r. It needs no private key.
 func (r Recipients) IsStale(data []byte) bool {
 	was := readHeader(data)
 	if len(was.keys) == 0 || was.digest != "" {
@@ -90,13 +93,13 @@ func (r Recipients) IsStale(data []byte) bool {
 	return err == nil && !slices.Equal(was.keys, readHeader(sample).keys)
 }
 
-// NoteStale returns a note for each encrypted file that other keys open than its list of recipients has, as
-// after a merge. A path that ends with a slash stands for the files below it.
+// NoteStale returns a note for each file whose encryption keys differ from its recipients list, as can happen after a git
+// merge. A path that ends in a slash means all files under that directory.
 func NoteStale(paths []string) (notes []model.Problem) {
 	var files []string
 	for _, path := range paths {
 		if strings.HasSuffix(path, "/") {
-			below, _, _ := List(path) // most directories have none
+			below, _, _ := List(path) // fails if there are no encrypted files, which is common
 			files = append(files, below...)
 		} else if strings.HasSuffix(path, Extension) {
 			files = append(files, path)
@@ -104,11 +107,11 @@ func NoteStale(paths []string) (notes []model.Problem) {
 	}
 	slices.Sort(files)
 	for _, file := range slices.Compact(files) {
-		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() { // a pipe was read to its end
+		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() { // a pipe cannot be read twice
 			continue
 		}
 		to, err := ReadRecipients(file)
-		if err != nil { // only settle secret needs the list
+		if err != nil { // not an error here: only `settle secret` requires the list
 			continue
 		}
 		if data, err := bounded.ReadFile(file, bounded.Data); err == nil && to.IsStale(data) {
