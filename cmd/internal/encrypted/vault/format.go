@@ -1,4 +1,8 @@
-// Package vault decrypts what ansible-vault has encrypted, with passwords from the places where Ansible finds them.
+// Package vault decrypts ansible-vault data, and reads the passwords from the same sources as Ansible: files, scripts and
+// prompts. cmd/settle creates the [Passwords] with [New]; the packages encrypted and remote call [Passwords.Decrypt].
+//
+// Commands such as `settle validate` work without passwords. A password is called "spared" if such a command does not
+// prompt for it, does not run its script, or tolerates its missing file.
 package vault
 
 import (
@@ -20,26 +24,26 @@ import (
 const (
 	header    = "$ANSIBLE_VAULT;"
 	defaultID = "default"
-	leading   = "\ufeff \t\r\n" // what editors put before the header
+	leading   = "\ufeff \t\r\n" // BOM and whitespace that editors may put before the header
 
 	rounds  = 10_000
 	keySize = 32
 )
 
-// Is reports whether ansible-vault has encrypted some bytes.
+// Is reports whether data was encrypted by ansible-vault.
 func Is(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, leading), []byte(header)) }
 
-// IsFile reports whether a regular file is a vault.
+// IsFile reports whether path is a regular file that was encrypted by ansible-vault.
 func IsFile(path string) bool {
 	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
 		return false
 	}
-	data, _ := bounded.ReadStart(path, bounded.Text) // one that cannot be read is none
+	data, _ := bounded.ReadStart(path, bounded.Text) // an unreadable file is not treated as a vault
 	return Is(data)
 }
 
-// envelope is a vault in the format 1.1, or in 1.2, which adds the id.
+// envelope is a parsed vault in format 1.1, or in format 1.2, which adds the vault id.
 type envelope struct {
 	id                    string
 	salt, mac, ciphertext []byte
@@ -47,7 +51,7 @@ type envelope struct {
 
 var headerLine = model.Pattern(`^\$ANSIBLE_VAULT; *[\d.]+ *; *(\w+)(?: *; *([^\r\n]*))?`)
 
-// parse returns the id also with an error.
+// parse decodes the vault format. The id in the result is set even on error.
 func parse(data []byte) (envelope, error) {
 	e, text := envelope{id: defaultID}, strings.TrimLeft(string(data), leading)
 	m := headerLine().FindStringSubmatch(text)
@@ -80,14 +84,15 @@ func newDamage(cause string) error {
 
 var errMismatch = errors.New("wrong password")
 
-// open returns errMismatch for a wrong password. A changed byte looks the same.
+// open decrypts the vault. It returns errMismatch for a wrong password, or for corrupted ciphertext, which is
+// indistinguishable.
 func (e envelope) open(password string) ([]byte, error) {
 	keys, err := pbkdf2.Key(sha256.New, password, e.salt, rounds, 2*keySize+aes.BlockSize)
 	if err != nil {
 		return nil, err
 	}
 	mac := hmac.New(sha256.New, keys[keySize:2*keySize])
-	_, _ = mac.Write(e.ciphertext) // a hash takes every write
+	_, _ = mac.Write(e.ciphertext) // hash writes never fail
 	if !hmac.Equal(mac.Sum(nil), e.mac) {
 		return nil, errMismatch
 	}

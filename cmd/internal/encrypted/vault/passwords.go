@@ -19,65 +19,66 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Prompt stands in place of a file for a password that the user types.
+// Prompt is used in place of a file name to prompt the user for the password.
 const Prompt = "prompt"
 
-// longestScript is the size in bytes above which a password program is not searched for the names of files.
+// longestScript is the maximum size, in bytes, of a password script that is scanned for file names.
 const longestScript = 1 << 20
 
-// Locked is the error for a vault that no password opens.
+// Locked is the error for a vault that none of the passwords can decrypt.
 type Locked struct {
 	Err      error
-	HasTried bool // there was a password, or its file or program has failed; and none was spared
-	IsSpared bool // the command goes without a password that might open it
+	HasTried bool // at least one password source was tried, and IsSpared is false
+	IsSpared bool // the command does not need passwords, and skipped one that might have worked
 }
 
-// Error returns the message of the advice.
+// Error returns the message of Err.
 func (l *Locked) Error() string { return l.Err.Error() }
 
-// Unwrap returns the advice.
+// Unwrap returns Err.
 func (l *Locked) Unwrap() error { return l.Err }
 
-// Defaults are the passwords that no flag gives.
+// Defaults are the password sources from the environment and ansible.cfg, as opposed to flags.
 type Defaults struct {
 	IDs    []string // each [ID@]FILE or [ID@]prompt
-	Unread []string // the same, of an ansible.cfg that does not count in this edition
+	Unread []string // like IDs, but from an ansible.cfg that the manifest's `edition` ignores
 
-	Identity          string // the id of each password that is named without one; "" for the usual id
-	HasUnreadIdentity bool   // ansible.cfg has one that does not count for this manifest
-	Sudo              string // the file with the password of sudo; "" for none
+	Identity          string // vault id for sources that specify none; "" means "default"
+	HasUnreadIdentity bool   // ansible.cfg sets vault_identity, but this manifest ignores it
+	Sudo              string // path of the sudo password file, or ""
 }
 
-// Options say where passwords come from.
+// Options configures the password sources.
 type Options struct {
-	Given    []string                              // by flags, each [ID@]FILE or [ID@]prompt
-	Defaults func() Defaults                       // is called once, if at all
-	Ask      func(question string) (string, error) // reads a password
-	CanAsk   bool                                  // a person is there, also for a prompt that no flag has asked for
+	Given    []string                              // from flags, each [ID@]FILE or [ID@]prompt
+	Defaults func() Defaults                       // called at most once
+	Ask      func(question string) (string, error) // prompts for a password
+	CanAsk   bool                                  // there is a terminal, so Defaults may prompt too
 }
 
-// Passwords open vaults. Each password is read when a vault first needs it, and each vault is opened once.
+// Passwords decrypts vaults. Each password is read on first use, and each decrypted vault is cached.
 type Passwords struct {
 	given     []*source
 	all       func() (used, unread []*source)
 	defaults  func() Defaults
-	sudo      func() []*source // at most one
+	sudo      func() []*source // source of the sudo password; at most one
 	isQuiet   atomic.Bool
 	needsNone atomic.Bool
-	opened    sync.Map // func() ([]byte, error), by the ciphertext
+	opened    sync.Map // cache: ciphertext -> func() ([]byte, error)
 	reading   sync.Mutex
 }
 
-// source is a place with a password.
+// source is a file, script or prompt that supplies a password.
 type source struct {
 	id, path string
 	read     func() (string, error)
 }
 
-// errNotAsked stands for a password that StopAsking has spared.
+// errNotAsked means that a prompt or password script was skipped because of StopAsking.
 var errNotAsked = errors.New("not asked by this command")
 
-// New returns the passwords. It reads those of the flags at once, and reports the first that it cannot read.
+// New returns the passwords that o configures. It reads the passwords given by flags immediately, and returns an error for
+// the first that cannot be read.
 func New(ctx context.Context, o Options) (*Passwords, error) {
 	p := &Passwords{defaults: sync.OnceValue(o.Defaults)}
 	p.sudo = sync.OnceValue(func() []*source {
@@ -109,7 +110,7 @@ func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isG
 			s.path = filepath.Join(home, s.path[2:])
 		}
 		s.read = sync.OnceValues(func() (password string, err error) {
-			p.reading.Lock() // a question or a program may need the terminal
+			p.reading.Lock() // a prompt or script may need the terminal
 			defer p.reading.Unlock()
 			switch mayAsk := isGiven || !p.isQuiet.Load(); {
 			case !s.isPrompt():
@@ -142,16 +143,17 @@ func (s *source) String() string {
 	return s.path
 }
 
-// trim removes the white space that Python knows in bytes.
+// trim removes the same whitespace as Python's bytes.strip, which Ansible uses.
 func trim(text string) string { return strings.Trim(text, " \t\r\n\v\f") }
 
-// readFile reads a file, or runs it if it is executable. As in Ansible, a program's output keeps its spaces.
+// readFile reads the password from a file, or runs the file if it is executable. As in Ansible, spaces around a script's
+// output are kept.
 func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 	f, err := os.Open(s.path)
 	if err != nil {
 		return "", model.WithoutPath(err)
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
 		data, err := bounded.Read(f, bounded.Text)
 		return trim(string(data)), model.WithoutPath(err)
@@ -159,7 +161,7 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 	if !mayRun {
 		return "", errNotAsked
 	}
-	program, _ := filepath.Abs(s.path) // it was opened from the working directory
+	program, _ := filepath.Abs(s.path) // avoid a PATH lookup; Abs cannot fail after Open succeeded
 	cmd := exec.CommandContext(ctx, program)
 	if strings.HasSuffix(strings.TrimSuffix(program, filepath.Ext(program)), "-client") {
 		cmd.Args = append(cmd.Args, "--vault-id", s.id)
@@ -175,16 +177,17 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 	return strings.Trim(string(out), "\r\n"), err
 }
 
-// StopAsking makes the prompts and the programs that no flag has named count as missing.
+// StopAsking disables the prompts and password scripts that were not given by a flag. Their passwords are treated as
+// missing.
 func (p *Passwords) StopAsking() { p.isQuiet.Store(true) }
 
-// SpareUnnamed makes a vault count as spared also when no password is named at all.
+// SpareUnnamed makes Decrypt set Locked.IsSpared even if no password source is configured at all.
 func (p *Passwords) SpareUnnamed() { p.needsNone.Store(true) }
 
-// AreGiven reports whether a flag has given a password.
+// AreGiven reports whether any password was given by a flag.
 func (p *Passwords) AreGiven() bool { return len(p.given) > 0 }
 
-// Files returns the files of all passwords, also of those that do not count in this edition.
+// Files returns the paths of the password files: given from flags, and others from Defaults, including Defaults.Unread.
 func (p *Passwords) Files() (given, others []string) {
 	used, unread := p.all()
 	for i, s := range slices.Concat(used, unread) {
@@ -199,8 +202,8 @@ func (p *Passwords) Files() (given, others []string) {
 	return given, others
 }
 
-// ListSuspects returns the files that the scripts for passwords name, and that of the password of sudo.
-// Without isAll, only those of flags count.
+// ListSuspects returns files that may contain a password: the files that password scripts mention, and the sudo password
+// file. Unless isAll is set, vault password scripts are scanned only if a flag gave them.
 func (p *Passwords) ListSuspects(isAll bool) (files []string) {
 	used, unread := p.all()
 	for i, s := range slices.Concat(used, unread) {
@@ -213,20 +216,21 @@ func (p *Passwords) ListSuspects(isAll bool) (files []string) {
 
 var (
 	relativePath = model.Pattern(`[\w.-]+(/[\w.-]+)*`)
-	isYAML       = model.Pattern(`\.ya?ml$`) // a comment may name the manifest or a vault
+	isYAML       = model.Pattern(`\.ya?ml$`) // ignored, since a script's comments may mention the manifest or a vault
 )
 
-// listNamedFiles returns the files that the text of a script may name. One of them may hold the password.
+// listNamedFiles returns the existing files whose paths appear in a password script, since the script may read the password
+// from one of them.
 func (s *source) listNamedFiles() (files []string) {
 	info, err := os.Stat(s.path)
 	if err != nil || info.Mode()&0o111 == 0 {
 		return nil
 	}
-	text := bounded.ReadSmall(s.path, longestScript) // its run reports the error
-	_, body, _ := strings.Cut(string(text), "\n")    // the first line names the interpreter
+	text := bounded.ReadSmall(s.path, longestScript) // running the script reports any error
+	_, body, _ := strings.Cut(string(text), "\n")    // skip the shebang line
 	dir := filepath.Dir(s.path)
 	for _, word := range relativePath().FindAllString(body, -1) {
-		_, rest, _ := strings.Cut(word, "/") // the first part may be a variable
+		_, rest, _ := strings.Cut(word, "/") // the first path element may be a shell variable
 		files = append(files, word, "/"+word, filepath.Join(dir, word), filepath.Join(dir, rest), filepath.Join(dir, filepath.Base(word)))
 	}
 	return slices.DeleteFunc(files, func(file string) bool {
@@ -235,7 +239,8 @@ func (s *source) listNamedFiles() (files []string) {
 	})
 }
 
-// Decrypt returns the clear text of a vault, which the caller must not change. An error that is not *Locked means that the vault is damaged.
+// Decrypt returns the plaintext of a vault, which the caller must not modify. Any error other than *Locked means that the
+// vault is damaged.
 func (p *Passwords) Decrypt(data []byte) ([]byte, error) {
 	open, isKnown := p.opened.Load(string(data))
 	if !isKnown {
@@ -250,21 +255,22 @@ func (p *Passwords) HasTried(data []byte) bool {
 	return isKnown
 }
 
-// Prepare opens some vaults on all processors. Each has a salt of its own, and takes milliseconds.
+// Prepare decrypts vaults in parallel to fill the cache. Each vault has its own salt, so each needs a key derivation that
+// takes milliseconds.
 func (p *Passwords) Prepare(vaults []string) {
 	var all sync.WaitGroup
 	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for _, text := range vaults {
 		turns <- struct{}{}
 		all.Go(func() {
-			_, _ = p.Decrypt([]byte(text)) // its use reports the error
+			_, _ = p.Decrypt([]byte(text)) // the error is reported when the vault is used
 			<-turns
 		})
 	}
 	all.Wait()
 }
 
-// try tries the passwords with the id of a vault, and then the others, as Ansible does.
+// try decrypts a vault. Like Ansible, it tries the passwords with a matching vault id first, and then the others.
 func (p *Passwords) try(data []byte) ([]byte, error) {
 	e, damage := parse(data)
 	sources, unread := p.all()
@@ -282,11 +288,11 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 				return text, err
 			}
 		}
-		isSpared := p.isQuiet.Load() && (errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
+		isSpared := p.isQuiet.Load() && (errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist)) // e.g. `settle validate` needs no password
 		locked.IsSpared = locked.IsSpared || isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}
-	if locked.IsSpared && damage != nil { // no password would open it
+	if locked.IsSpared && damage != nil { // report the damage, since no password would help
 		return nil, damage
 	}
 	locked.HasTried = len(tried) > 0 && !locked.IsSpared

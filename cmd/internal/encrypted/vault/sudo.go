@@ -5,8 +5,8 @@ import (
 	"io/fs"
 )
 
-// ReadSudo returns the password in Defaults.Sudo, which is a file or a program like that of a vault.
-// It returns "" without an error for a command that needs no password.
+// ReadSudo returns the sudo password from Defaults.Sudo, which is a file or script, as for vault passwords. After
+// StopAsking, a script or a missing file yields "" and no error.
 func (p *Passwords) ReadSudo() (string, error) {
 	for _, s := range p.sudo() {
 		password, err := s.read()
@@ -18,7 +18,7 @@ func (p *Passwords) ReadSudo() (string, error) {
 	return "", nil
 }
 
-// listSudoFiles returns the file with the password of sudo, and the files that it names if it is a script.
+// listSudoFiles returns the sudo password file and, if it is a script, the files that it mentions.
 func (p *Passwords) listSudoFiles() (files []string) {
 	for _, s := range p.sudo() {
 		files = append(append(files, s.path), s.listNamedFiles()...)
