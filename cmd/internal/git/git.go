@@ -1,8 +1,9 @@
-// Package git runs the user's git. It is the only place in settle's Go code that does so.
+// Package git runs the git binary; no other Go code in settle does so. It is used by cli/origins, remote/site and checkout.
+// Start with [OfProject] and [Repository.Run].
 //
-// git points its hooks to their repository with GIT_DIR and other variables, and settle may be started
-// by a hook. With GIT_DIR alone, git takes any directory for the top of the work tree, and so misses the
-// .gitignore files above it. A [Repository] says which of these variables git gets.
+// settle may be started by a git hook, and then inherits GIT_DIR and related variables. With only GIT_DIR set, git treats
+// the current directory as the top of the work tree, and misses the .gitignore files above it. A [Repository] therefore
+// controls which of these variables git receives.
 package git
 
 import (
@@ -18,13 +19,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Repository is a repository, together with the directory in which git runs.
+// Repository is a git repository and the directory in which to run git.
 type Repository struct {
 	dir      string
-	location []string // the variables that lead git to the repository; without them it searches upwards from dir
+	location []string // GIT_DIR and related variables; if empty, git searches upwards from dir
 }
 
-// In returns the repository that a directory lies in, whatever the environment says.
+// In returns the repository that contains dir, ignoring GIT_DIR and related variables.
 func In(dir string) Repository { return Repository{dir: dir} }
 
 // Bare returns the repository in gitDir. Relative paths in git's arguments start at dir.
@@ -32,8 +33,8 @@ func Bare(dir, gitDir string) Repository {
 	return Repository{dir: dir, location: []string{"GIT_DIR=" + gitDir}}
 }
 
-// OfProject returns the repository of a directory of the project: the checkout that tracks the directory.
-// The environment decides if there is no such checkout, or if GIT_WORK_TREE is the nearest work tree.
+// OfProject returns the repository for a project directory, normally the checkout that tracks dir. The inherited GIT_DIR
+// and related variables are used instead if no checkout tracks dir, or if GIT_WORK_TREE is the nearest work tree.
 func OfProject(ctx context.Context, dir string) Repository {
 	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isLocation(pair) })
 	around, named := In(dir), Repository{dir: dir, location: inherited}
@@ -45,21 +46,21 @@ func OfProject(ctx context.Context, dir string) Repository {
 	case around.tracksFiles(ctx):
 		return around
 	}
-	if gitDir := named.findGitDir(ctx); gitDir == "" || gitDir == around.findGitDir(ctx) { // the environment has no other repository
+	if gitDir := named.findGitDir(ctx); gitDir == "" || gitDir == around.findGitDir(ctx) { // the environment names no other repository
 		return around
 	}
 	return named
 }
 
-// tracksFiles reports whether the index has a file below the directory in which git runs.
+// tracksFiles reports whether git tracks any file under r.dir.
 func (r Repository) tracksFiles(ctx context.Context) bool {
-	out, _ := r.Run(ctx, "ls-files") // outside of a checkout it prints nothing
+	out, _ := r.Run(ctx, "ls-files") // prints nothing outside a checkout
 	return len(out) > 0
 }
 
 // findGitDir returns the absolute path of the repository, or "" if git finds none.
 func (r Repository) findGitDir(ctx context.Context) string {
-	out, _ := r.Run(ctx, "rev-parse", "--absolute-git-dir") // after an error it has printed nothing
+	out, _ := r.Run(ctx, "rev-parse", "--absolute-git-dir") // prints nothing on error
 	return strings.TrimSpace(string(out))
 }
 
@@ -69,7 +70,8 @@ func isLocation(pair string) bool {
 	return strings.HasPrefix(pair, "GIT_") && locationVariable().MatchString(pair)
 }
 
-// makeAbsolute keeps paths valid in another directory. A hook of a bare repository gets GIT_DIR=. from git.
+// makeAbsolute makes the paths in NAME=PATH pairs absolute, so that they work from another directory. For example, git sets
+// GIT_DIR=. for the hooks of a bare repository.
 func makeAbsolute(pairs []string) (absolute []string) {
 	for _, pair := range pairs {
 		name, path, _ := strings.Cut(pair, "=")
@@ -78,17 +80,17 @@ func makeAbsolute(pairs []string) (absolute []string) {
 	return absolute
 }
 
-// Run returns the output of git. If git has started and failed, the error is a [*Failure].
+// Run runs git and returns its standard output. If git exits with an error, the error is a [*Failure].
 func (r Repository) Run(ctx context.Context, args ...string) ([]byte, error) {
 	return r.RunWithInput(ctx, "", args...)
 }
 
-// RunWithInput is Run with a text on git's standard input.
+// RunWithInput is like Run, but passes input on git's standard input.
 func (r Repository) RunWithInput(ctx context.Context, input string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", r.dir}, args...)...)
 	cmd.Env = append(slices.DeleteFunc(os.Environ(), isLocation), r.location...)
 	cmd.Stdin = strings.NewReader(input)
-	cmd.WaitDelay = time.Second // a shared ssh connection keeps the pipes open
+	cmd.WaitDelay = time.Second // an ssh ControlMaster can keep the pipes open after git exits
 	out, err := cmd.Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok {
 		return out, &Failure{failed}
@@ -102,7 +104,7 @@ func (r Repository) RunWithInput(ctx context.Context, input string, args ...stri
 	return out, err
 }
 
-// Failure is an exit code of git other than 0.
+// Failure is the error for a non-zero exit status of git.
 type Failure struct{ exit *exec.ExitError }
 
 // Error returns the first paragraph of git's message, in one line.

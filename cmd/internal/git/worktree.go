@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// FindTop returns the top of the work tree around a directory, without links, or "". It starts no program.
+// FindTop returns the root of the work tree that contains dir, with symlinks resolved, or "". It does not run git.
 func FindTop(dir string) string {
 	dir = Resolve(dir)
 	for last := ""; dir != last; last, dir = dir, filepath.Dir(dir) {
@@ -18,9 +18,9 @@ func FindTop(dir string) string {
 	return ""
 }
 
-// Resolve returns an absolute path without links, as git prints it. The end of the path may be missing.
+// Resolve makes path absolute and resolves symlinks, as git does in its output. The last elements of path need not exist.
 func Resolve(path string) string {
-	path, _ = filepath.Abs(path) // without a working directory it is empty, and matches no other path
+	path, _ = filepath.Abs(path) // on error, path is empty and matches no other path
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		return target
 	}
@@ -30,7 +30,7 @@ func Resolve(path string) string {
 	return filepath.Join(Resolve(filepath.Dir(path)), filepath.Base(path))
 }
 
-// isInNamedWorkTree reports whether a directory lies in GIT_WORK_TREE, and in no other checkout inside it.
+// isInNamedWorkTree reports whether dir is inside GIT_WORK_TREE, and not inside a checkout nested in it.
 func isInNamedWorkTree(dir string) bool {
 	named := os.Getenv("GIT_WORK_TREE")
 	if named == "" {
