@@ -7,11 +7,11 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// droppedMark matches the line that the runner puts in place of the middle of a long output.
+// droppedMark matches the line that replaces the middle of a command's output when the output is truncated.
 var droppedMark = model.Pattern(`\n\.\.\. [0-9]+ bytes dropped \.\.\.\n`)
 
-// redactAtCut redacts the parts of values that remain on both sides of the dropped middle of an output.
-// The runner cuts the output before this set is applied, so the cut can be inside a value.
+// redactAtCut redacts partial secrets on either side of droppedMark. Output is truncated before this set is applied, so the
+// cut can fall inside a secret.
 func (s *Set) redactAtCut(output string) string {
 	at := droppedMark().FindStringIndex(output)
 	if at == nil {

@@ -6,10 +6,10 @@ import (
 	"unicode/utf8"
 )
 
-// secretSuffixes are the endings of the names of environment variables that usually hold a secret.
+// secretSuffixes are the name suffixes of environment variables that usually contain a secret.
 var secretSuffixes = []string{"TOKEN", "SECRET", "PASSWORD", "API_KEY", "ACCESS_KEY", "SECRET_KEY", "PRIVATE_KEY"}
 
-// minEnvironLength is the number of characters from which such a value counts as a secret. A shorter value
+// minEnvironLength is the minimum length at which an environment variable's value is treated as a secret. A shorter value
 // is often an ordinary word, as in POSTGRES_PASSWORD=postgres, and redacting it would garble the log.
 const minEnvironLength = 12
 
@@ -19,7 +19,7 @@ func ListEnvironSecrets(environ []string) (values []string) {
 		name, value, _ := strings.Cut(pair, "=")
 		name = strings.ToUpper(name)
 		isSecret := slices.ContainsFunc(secretSuffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
-		isMistake := strings.HasPrefix(value, "${{") // GitHub's syntax in a manifest; the warning about it has to stay readable
+		isMistake := strings.HasPrefix(value, "${{") // an unexpanded GitHub expression; the warning about it must stay readable
 		if isSecret && !isMistake && utf8.RuneCountInString(strings.TrimSpace(value)) >= minEnvironLength {
 			values = append(values, value)
 		}

@@ -7,17 +7,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maskCommand is GitHub's workflow command that hides the rest of its line from then on.
+// maskCommand is the GitHub Actions workflow command that marks the rest of its line as a secret.
 const maskCommand = "::add-mask::"
 
-// maxLine is how many bytes of an unfinished line are held back, to see whether the line is a mask.
+// maxLine is how many bytes of an incomplete line are buffered to check it for maskCommand.
 const maxLine = 64 << 10
 
-// decodeMask undoes the escapes of a workflow command.
+// decodeMask decodes the percent escapes of a GitHub workflow command.
 var decodeMask = strings.NewReplacer("%0D", "\r", "%0A", "\n", "%25", "%").Replace
 
-// CollectMasks returns the redactor for the output of an exec's command. It adds each value that the
-// output masks to the set, and then redacts the declared secrets and the set. declared may be nil.
+// CollectMasks returns the redactor for the output of an `exec` command. The redactor adds the value of each ::add-mask::
+// line to s, and then redacts both the declared secrets and the values in s. declared may be nil.
 func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 	return func() func([]byte, bool) []byte {
 		var lines lineBuffer
@@ -40,7 +40,8 @@ func (s *Set) CollectMasks(declared model.Redactor) model.Redactor {
 	}
 }
 
-// findMasks returns the values that whole lines of output mask, each as it is written and decoded.
+// findMasks returns the values of the ::add-mask:: lines in text, both decoded and as written. text must consist of whole
+// lines.
 func findMasks(text []byte) (values []string) {
 	for {
 		before, rest, found := bytes.Cut(text, []byte(maskCommand))
@@ -59,14 +60,15 @@ func findMasks(text []byte) (values []string) {
 	}
 }
 
-// isMask reports whether a line with maskCommand masks the value after it. GitHub accepts the command only at
-// the start of a line. settle reads stdout and stderr as one stream, where the command can follow an unfinished
-// line of the other stream. There it counts if the value is one word, which excludes prose and source code.
+// isMask reports whether an occurrence of ::add-mask:: is a real command; before is the text that precedes it on the line.
+// GitHub accepts the command only at the start of a line. But settle merges stdout and stderr, so the command can follow an
+// incomplete line from the other stream. In mid-line it is therefore accepted if value is a single word, which rules out
+// prose and source code.
 func isMask(before []byte, value string) bool {
 	return len(bytes.TrimSpace(before)) == 0 || !strings.ContainsAny(value, " \t\"'`")
 }
 
-// lineBuffer holds back the unfinished last line of a stream.
+// lineBuffer buffers the incomplete last line of a stream.
 type lineBuffer struct{ rest, joined []byte }
 
 // take returns the lines that a chunk completes. It also returns an unfinished line at the
@@ -77,7 +79,7 @@ func (b *lineBuffer) take(chunk []byte, end bool) []byte {
 		chunk = b.joined
 	}
 	complete := 0
-	if bytes.IndexByte(chunk, '\n') >= 0 { // much faster than LastIndexByte on output without lines
+	if bytes.IndexByte(chunk, '\n') >= 0 { // much faster than LastIndexByte if there is no newline
 		complete = bytes.LastIndexByte(chunk, '\n') + 1
 	}
 	if end || len(chunk)-complete >= maxLine {

@@ -1,12 +1,12 @@
 // Package redact hides the secrets that a manifest does not declare. There are two kinds, and each has its own [Set]:
 //
-//   - Masks are values that a command declares while it runs, with a line ::add-mask::VALUE. They are hidden
-//     everywhere. See [Set.CollectMasks].
-//   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are
-//     hidden only in what people read, and not in JSON or the state. See [ListEnvironSecrets].
+//   - Masks are values that a command declares while it runs, by printing ::add-mask::VALUE. They are hidden everywhere.
+//     See [Set.CollectMasks].
+//   - Environment variables with a name such as NPM_TOKEN are probably secrets. Since that is a guess, they are hidden only
+//     in human-readable output, and not in JSON or the state. See [ListEnvironSecrets].
 //
-// cmd/settle creates both sets, and the run and the publisher use them. The declared secrets have a separate
-// redactor in project.Loaded, because they also decide what the state may store. These sets only change texts.
+// cmd/settle creates both sets, and the packages run and report/publish use them. Declared secrets have a separate redactor
+// in project.Loaded, because they also decide what the state may store. The sets here only rewrite strings.
 package redact
 
 import (
@@ -22,7 +22,7 @@ import (
 
 // Set is a set of secret values that can grow while other goroutines use it. A nil Set is empty.
 type Set struct {
-	// OnAdd is called with the new values of each Add. It may be nil.
+	// OnAdd, if not nil, is called by Add with the values that were not yet in the set.
 	OnAdd func(values []string)
 
 	hasValues atomic.Bool // lets each line of output skip the lock while the set is empty
@@ -30,7 +30,7 @@ type Set struct {
 	mu       sync.Mutex
 	values   map[string]bool
 	redactor *secret.Redactor
-	isStale  bool // values has grown since redactor was built
+	isStale  bool // values were added since redactor was built
 }
 
 // Add adds values to the set. It does nothing to a nil Set.
@@ -62,7 +62,7 @@ func (s *Set) insert(values []string) (added []string) {
 	return added
 }
 
-// current returns the redactor of all values so far, or nil if there is nothing to redact.
+// current returns a redactor for the values added so far, or nil if there is nothing to redact.
 func (s *Set) current() *secret.Redactor {
 	if s == nil || !s.hasValues.Load() {
 		return nil
@@ -76,7 +76,7 @@ func (s *Set) current() *secret.Redactor {
 	return s.redactor
 }
 
-// Redact returns text with *** in place of each value, and of the start of a value that a message has shortened.
+// Redact replaces each secret in text with ***, including a secret that was cut short when a message was truncated.
 func (s *Set) Redact(text string) string {
 	redactor := s.current()
 	return redactor.Redact(redactor.RedactCut(text))
@@ -90,7 +90,7 @@ func (s *Set) RedactLine(line []byte) []byte {
 	return []byte(s.Redact(string(line)))
 }
 
-// RedactResource returns the report of a resource without the values. It does not change r.
+// RedactResource returns r with the secrets redacted. It does not modify r.
 func (s *Set) RedactResource(r *model.ResourceReport) *model.ResourceReport {
 	if s.current() == nil {
 		return r
@@ -107,7 +107,7 @@ func (s *Set) RedactReports(reports []model.Report) []model.Report {
 	return redacted
 }
 
-// RedactReport returns a report without the values. It does not change the lists that r shares with the caller.
+// RedactReport returns r with the secrets redacted. It does not modify the slices that r shares with the caller.
 func (s *Set) RedactReport(r model.Report) model.Report {
 	if s.current() == nil {
 		return r
@@ -126,8 +126,8 @@ func (s *Set) RedactReport(r model.Report) model.Report {
 	return redacted
 }
 
-// hideRemovedLines hides the text of each line that a diff removes. It is for a diff that has a
-// secret, because a removed line may have the previous value of that secret.
+// hideRemovedLines replaces each removed line of a diff with "-***". It is used when a diff contains a secret, because a
+// removed line may contain the secret's previous value.
 func hideRemovedLines(diff string) string {
 	lines := strings.Split(diff, "\n")
 	for i, line := range lines {
@@ -139,14 +139,14 @@ func hideRemovedLines(diff string) string {
 	return strings.Join(lines, "\n")
 }
 
-// Stream returns a filter for one stream, as model.Redactor describes it. The filter also
-// redacts values that are added later.
+// Stream returns a redacting filter for one stream; see model.Redactor. The filter also redacts values that are added to s
+// later.
 func (s *Set) Stream() func(chunk []byte, end bool) []byte {
 	var redactor *secret.Redactor
 	filter := redactor.Stream()
 	return func(chunk []byte, end bool) []byte {
 		if now := s.current(); now != redactor {
-			// The previous filter may hold the first half of a value, so the new filter starts with those bytes.
+			// The previous filter may have buffered the first half of a secret, so pass those bytes to the new filter.
 			chunk = slices.Concat(filter(nil, true), chunk)
 			redactor = now
 			filter = now.Stream()
