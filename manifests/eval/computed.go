@@ -15,9 +15,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// compute returns the value of an expression that is code. It returns false after reporting its
-// mistakes. Those that depend on the values count as missing values: a resource that is off may
-// have its values on other machines only.
+// compute evaluates a ${…} expression that is more than a plain path, and returns false on an error. Errors that depend
+// on input values go to found.Missing, because a disabled resource may use values that exist only on other hosts.
 func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
 	f.isCode = true
 	self, ok := e.selfNames(f, n, x)
@@ -33,11 +32,11 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {
 		p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion))
-		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && model.ComputesAnyOperand.In(e.editionOf(f)) { // it may be code of another language
+		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && model.ComputesAnyOperand.In(e.editionOf(f)) { // the ${…} may belong to another language
 			p.Suggestion = strings.Replace(strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; "), "?; w", "? W", 1)
 		}
 		switch {
-		case wrong.Message == "": // the value itself was reported
+		case wrong.Message == "": // the cause was already reported
 		case !wrong.OfValues:
 			e.sink.Refuse(p)
 		case !e.locked:
@@ -47,7 +46,8 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	return result, err == nil
 }
 
-// spellResult returns the value of an expression with its spelling.
+// spellResult restores how the strings in an expression's result were written (quoted or not), which decides their type in
+// Jinja.
 func (e *Env) spellResult(f Frame, n *yaml.Node, x *value.Expr, v any) any {
 	marksWords := !model.KeepsComputedWords.In(e.editionOf(f))
 	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksWords: marksWords, Sorts: e.sorting[x.Code], Inputs: func() (inputs []any) {
@@ -67,7 +67,7 @@ func (e *Env) spellResult(f Frame, n *yaml.Node, x *value.Expr, v any) any {
 	return r.Spell(v)
 }
 
-// asExpression adapts the messages about conditions.
+// asExpression rewords error messages about conditions for use with expressions.
 var asExpression = strings.NewReplacer("the condition", "the expression", "a condition", "an expression", "invalid condition", "invalid expression",
 	"; use onlyif for a command that decides", "")
 
@@ -75,7 +75,7 @@ func usesRoot(x *value.Expr, root string) bool {
 	return slices.ContainsFunc(x.Paths, func(p *value.Expr) bool { return p.Root == root })
 }
 
-// selfNames returns the values under self that code uses. It returns false after reporting a wrong one.
+// selfNames returns the self.* values that an expression uses. It reports an invalid name and returns false.
 func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr) (self map[string]any, ok bool) {
 	for _, p := range x.Paths {
 		if p.Root != "self" {
@@ -90,7 +90,7 @@ func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr) (self map[string]a
 	return self, true
 }
 
-// compileCode compiles code once for all resources, and for all items of the same shape.
+// compileCode compiles an expression. The result is cached by scope, source text and the shape of the loop item.
 func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]any, found *Found) (*condition.Condition, error) {
 	var each map[string]any
 	if usesRoot(x, "each") {
@@ -106,7 +106,7 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 	names := e.conditionNames(f, f.File.Pos(n), found)
 	names.Each, names.Self = each, self
 	if f.listsFiles {
-		names.Files, names.Cache = e.matchFiles(f), nil // the program is bound to the directory
+		names.Files, names.Cache = e.matchFiles(f), nil // files() depends on the directory, so do not share
 	}
 	c, err := condition.CompileValue(x.Code, names)
 	if err != nil {
@@ -118,7 +118,7 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 	if c.Sorts() {
 		e.sorting = entry.Put(e.sorting, x.Code, true)
 	}
-	if found.After == nil { // each reader has to learn what its outputs require
+	if found.After == nil { // a cache hit would skip recording the dependencies of outputs
 		e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
 	}
 	return c, nil

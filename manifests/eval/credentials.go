@@ -5,7 +5,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// noteCredentials notes the credentials of the URLs in the value of a type's property.
+// noteCredentials records the credentials of URLs in an instance's property value, for redaction.
 func (e *Env) noteCredentials(v *variable, of any) {
 	if v.scope == nil || !v.scope.isClosed {
 		return
@@ -18,5 +18,5 @@ func (e *Env) noteCredentials(v *variable, of any) {
 	})
 }
 
-// Credentials returns the credentials of the URLs in the properties of types, as secret.ListCredentials has them.
+// Credentials returns the URL credentials found in the properties of instances. See secret.ListCredentials.
 func (e *Env) Credentials() []string { return e.credentials.Values() }

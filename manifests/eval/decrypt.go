@@ -11,11 +11,11 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// MayLackKeys reports whether loading goes on without the key of an encrypted file: nothing is going to be applied.
+// MayLackKeys reports whether loading may continue without a decryption key, because nothing will be applied.
 func (e *Env) MayLackKeys() bool { return e.files.MaySkip != nil }
 
-// DecryptSource returns the clear text of the encrypted file that a resource copies. It returns
-// false after reporting why it cannot; without a key that is only a note where MayLackKeys holds.
+// DecryptSource returns the plaintext of an encrypted `source` file. On failure it reports an error and returns false. If
+// MayLackKeys is true, a missing key is only a note.
 func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	text, ok := e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
 	if model.HidesDecryptedLines.In(e.edition) {
@@ -32,7 +32,7 @@ var (
 	systemPath = model.Pattern(`^/(etc|home|opt|root|run|srv|usr|var)/`)
 )
 
-// hideLines has the secrets in a decrypted file redacted, because programs quote them in their errors.
+// hideLines marks likely secrets in a decrypted file for redaction, because programs quote lines in their errors.
 func (e *Env) hideLines(text string) {
 	const largest = 64 << 10
 	if len(text) > largest || !utf8.ValidString(text) {
@@ -49,14 +49,15 @@ func (e *Env) hideLines(text string) {
 	}
 }
 
-// hideLongLines has all lines of a text redacted that are long enough for that.
+// hideLongLines marks each line of text for redaction, unless it is too short to redact.
 func (e *Env) hideLongLines(text string) {
 	for _, line := range secretparts.ListLines(text) {
 		e.addSecret(line)
 	}
 }
 
-// findSecrets returns the parts of such a line that are unlikely to stand elsewhere, as the name of a host or a path would.
+// findSecrets returns the likely secrets in a line of a decrypted file. It skips values that also appear in normal output,
+// such as host names and paths.
 func findSecrets(line string, shortest int) []string {
 	m, found := assignment().FindStringSubmatch(line), secret.ListCredentials(line)
 	if m == nil {
@@ -67,7 +68,7 @@ func findSecrets(line string, shortest int) []string {
 	}
 	name, text, comment := m[1], m[2]+m[3]+strings.Trim(m[4], `"'`), m[5]
 	isSecret := secretName().MatchString(name) || strings.Contains(text, "=") && secretName().MatchString(text)
-	for _, part := range []string{text, text + comment} { // not every format has comments
+	for _, part := range []string{text, text + comment} { // in some formats, # is part of the value
 		if isSecret && len(part) >= shortestPassword && !systemPath().MatchString(part) {
 			found = append(found, part)
 		}
@@ -75,7 +76,8 @@ func findSecrets(line string, shortest int) []string {
 	return found
 }
 
-// noteVault reports a template that is a vault, whose ciphertext would go into the file.
+// noteVault reports a template that is encrypted with ansible-vault, since its ciphertext would be written to the target
+// file.
 func (e *Env) noteVault(f Frame, t *template) {
 	if !outside.IsVault([]byte(t.text)) {
 		return
@@ -94,8 +96,9 @@ func (e *Env) IsVault(f Frame, path model.Value) bool {
 	return e.files.Peek != nil && e.jinja.FindPlain(abs) == nil && outside.IsVault(e.files.Peek(abs))
 }
 
-// DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.
-// It reports a vault that would be copied as it is, because Ansible would decrypt it.
+// DecryptsVault reports whether to decrypt the `source` of a resource that does not set `decrypt` itself. isDefault is true
+// if the manifest's `defaults` enable `decrypt`. A vault that would be copied encrypted gets an error or a note, because
+// Ansible would decrypt it.
 func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
 	if !e.IsVault(f, path) {
 		return false

@@ -11,15 +11,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// ReplaceProjectDirs replaces the directories that Jinja has exposed, such as role_path, by names that
-// are the same in each checkout.
+// ReplaceProjectDirs replaces absolute project paths in text, such as Jinja's role_path, with names that are the same in
+// every checkout.
 func (e *Env) ReplaceProjectDirs(text string) string { return e.valueHash.ReplaceDirs(text) }
 
 // ReadsManifestVariables reports whether an instance can read variables that were not passed to it, as an Ansible role can.
 func (s *Scope) ReadsManifestVariables() bool { return roleOf(s) != nil || s.hasTasks() }
 
-// DigestVariables returns a digest of the variables of the manifest and the inventory. It covers the values
-// as they are written, because the roles decide which variables are evaluated.
+// DigestVariables returns a digest of the manifest's and the inventory's variables. It hashes the unevaluated values,
+// because which variables get evaluated depends on the roles.
 func (e *Env) DigestVariables() model.Digest {
 	var b digests.Builder
 	for _, variables := range []map[string]*variable{e.vars.byName, e.undeclared} {
@@ -40,7 +40,7 @@ func (e *Env) DigestVariables() model.Digest {
 	return b.Finish()
 }
 
-// FindDefault returns the default of an instance's property as it is written, or nil.
+// FindDefault returns the unevaluated default of an instance's property, or nil.
 func (s *Scope) FindDefault(name string) *yaml.Node {
 	if v := s.outer.vars[name]; v != nil {
 		return v.fallback

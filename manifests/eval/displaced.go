@@ -13,22 +13,22 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The inventory wins over vars_from and the environment. A team that comes from Ansible often keeps its
-// former encrypted files in the inventory, and gives settle the present secrets in one of these two ways.
-// So a value of sops yields to them, and a vault that replaces one of them gets a note.
+// Inventory values take precedence over `vars_from` and the environment. But teams that migrate from Ansible often leave
+// outdated encrypted files in the inventory, and pass the current secrets in one of those two ways. So a sops-encrypted
+// inventory value is skipped in that case, and an overriding vault value gets a note.
 
 const removeOutdated = "remove the value that is out of date"
 
-// displaced has the values of vars_from and of the environment that the inventory has replaced.
+// displaced records the values from `vars_from` and the environment that the inventory overrode.
 type displaced struct {
-	variables []*variable // in the order of the files
+	variables []*variable // in file order
 	values    map[*variable]given
-	opened    map[string]string // the clear text of the !vault values that the load has read, by ciphertext
+	opened    map[string]string // plaintext of the !vault values decrypted so far, by ciphertext
 
-	isVarsFromLocked bool // a file under vars_from was not opened, so it may have any value
+	isVarsFromLocked bool // a `vars_from` file was not decrypted, so it may set any variable
 }
 
-// findOwnSource returns where a variable has a value from that is neither a default nor the inventory's, or "".
+// findOwnSource returns the source of the variable's value, or "" if the value is unset, a default, or from the inventory.
 func (v *variable) findOwnSource() string {
 	if v.isOfInventory || v.given.value == (value.Null{}) {
 		return ""
@@ -42,8 +42,8 @@ func (v *variable) findOwnSource() string {
 	return ""
 }
 
-// GivenNames returns the variables that have a value from another source than a default or the inventory,
-// or that may have one in a file under vars_from that was not opened.
+// GivenNames returns the variables that are set by a source other than a default or the inventory. If a `vars_from` file
+// could not be decrypted, it returns all variables.
 func (e *Env) GivenNames() (names []string) {
 	for _, v := range e.vars.list {
 		if e.displaced.isVarsFromLocked || v.findOwnSource() != "" {
@@ -53,22 +53,22 @@ func (e *Env) GivenNames() (names []string) {
 	return names
 }
 
-// skipsSops reports whether a variable goes without a value of the inventory, because sops has encrypted that
-// value and another source gives one.
+// skipsSops reports whether to ignore an inventory value because it is encrypted with sops and another source sets the
+// variable too.
 func (e *Env) skipsSops(v *variable, f *parse.File, key, n *yaml.Node) bool {
 	if !slices.ContainsFunc(outside.ListCiphertexts(n), outside.IsSopsValue) {
 		return false
 	}
 	source := v.findOwnSource()
 	if source == "" {
-		return e.displaced.isVarsFromLocked && v.given.value == nil // a load with the key decides
+		return e.displaced.isVarsFromLocked && v.given.value == nil // the undecrypted file may set it
 	}
 	message := fmt.Sprintf("settle does not read this value of sops, and %s gives %s too", source, v.name)
 	e.note(f.Pos(key), message, removeOutdated)
 	return true
 }
 
-// keepDisplaced remembers the value that a variable is about to lose to the inventory.
+// keepDisplaced saves a variable's value before the inventory overrides it.
 func (e *Env) keepDisplaced(v *variable) {
 	if v.given.value == nil || v.findOwnSource() == "" {
 		return
@@ -77,16 +77,16 @@ func (e *Env) keepDisplaced(v *variable) {
 	e.displaced.values = entry.Put(e.displaced.values, v, v.given)
 }
 
-// keepOpened remembers the clear text of a !vault value, if a comparison may need it.
+// keepOpened saves the plaintext of a !vault value if NoteDisplaced may need to compare it.
 func (d *displaced) keepOpened(ciphertext, text string) {
 	if len(d.variables) > 0 {
 		d.opened = entry.Put(d.opened, ciphertext, text)
 	}
 }
 
-// NoteDisplaced notes each vault of the inventory that replaces a different value of vars_from or of the
-// environment, and returns these notes. It is for the end of a load. It evaluates nothing, because that would
-// change the hash of the manifest and the secrets that a host gets.
+// NoteDisplaced adds and returns a note for each inventory vault value that overrides a different value from `vars_from` or
+// the environment. Call it at the end of a load. It evaluates nothing, because that would change the manifest's hash and
+// which secrets are sent to a host.
 func (e *Env) NoteDisplaced() (notes model.Problems) {
 	for _, v := range e.displaced.variables {
 		lower := e.displaced.values[v]
@@ -105,8 +105,8 @@ func (e *Env) NoteDisplaced() (notes model.Problems) {
 
 var onlyName = model.Pattern(`^\{\{\s*(\w+)\s*\}\}$`)
 
-// findVault returns the value in a vault of the inventory that a variable has, or nil. It follows values such
-// as {{ vault_password }}, by which Ansible's inventories name the variables of their vaults.
+// findVault returns v's value if it comes from a vault in the inventory, or nil. It follows the common Ansible indirection
+// `password: "{{ vault_password }}"`.
 func (e *Env) findVault(v *variable) *given {
 	seen := map[*variable]bool{}
 	for v != nil && v.isOfInventory && !seen[v] {
@@ -124,10 +124,10 @@ func (e *Env) findVault(v *variable) *given {
 	return nil
 }
 
-// differs reports whether the value of a vault is known to differ from a lower value of a variable.
+// differs reports whether a vault value is known to differ from the value that it overrides.
 func (e *Env) differs(v *variable, vault, lower given) bool {
 	winner, isKnown := readClear(vault, func(n *yaml.Node) (string, bool) {
-		text, isRead := e.displaced.opened[n.Value] // a value that nothing reads stays closed
+		text, isRead := e.displaced.opened[n.Value] // do not decrypt an unused value
 		return text, isRead
 	})
 	if !isKnown {
@@ -154,8 +154,8 @@ func (e *Env) readDisplaced(v *variable, lower given) (any, bool) {
 	})
 }
 
-// readClear returns a value of a file as it is written, with its ciphertexts opened. It returns false
-// if one of them stays closed, or if this host has not got a part of the value.
+// readClear returns the unevaluated value of g, with its encrypted parts decrypted by open. It returns false if a part
+// cannot be decrypted or was not sent to this host.
 func readClear(g given, open func(*yaml.Node) (string, bool)) (any, bool) {
 	isKnown := true
 	written := outside.WrittenWith(g.givenIn, g.node, func(n *yaml.Node) (any, bool) {
@@ -173,7 +173,7 @@ func readClear(g given, open func(*yaml.Node) (string, bool)) (any, bool) {
 	return written, isKnown
 }
 
-// isSameValue compares scalars by their texts, because the environment does not tell 5432 from "5432".
+// isSameValue compares two values. Scalars are compared as strings, because environment variables have no types.
 func isSameValue(a, b any) bool {
 	textA, isScalarA := value.Text(a)
 	textB, isScalarB := value.Text(b)

@@ -16,8 +16,8 @@ import (
 
 const wasNotSent = " was not sent to this host, because the operator's machine has found no use of it"
 
-// openValue returns the clear text of an encrypted value of a variable, which is secret from then on. Without
-// the text and without a mistake, the value is unknown.
+// openValue decrypts a variable's encrypted value and marks the plaintext as secret. If ok is false and mistake is nil, the
+// key is missing and loading continues without the value.
 func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, mistake *model.Advice, ok bool) {
 	data, err := []byte(nil), errors.New("decrypting is not possible here")
 	switch {
@@ -45,14 +45,16 @@ func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, 
 	return "", &advice, false
 }
 
-// addSecret has a text redacted, unless it only stands for a secret. The many lines of a vault would make the redactor slow.
+// addSecret marks text for redaction. It skips the outside.Withheld placeholder and vault ciphertext, whose many lines
+// would slow the redactor down.
 func (e *Env) addSecret(text string) {
 	if !strings.HasPrefix(text, "$") || text != outside.Withheld && !outside.IsVault([]byte(text)) {
 		e.secrets.Add(text)
 	}
 }
 
-// readEncrypted is openValue for the variable that is being evaluated. Its mistake does not count in a resource that is off.
+// readEncrypted decrypts a value of the variable being evaluated. An error goes to found.Missing, so it is ignored if the
+// resource is disabled.
 func (e *Env) readEncrypted(f *parse.File, n *yaml.Node, found *Found) (string, bool) {
 	text, mistake, ok := e.openValue(e.jinja.Chain[len(e.jinja.Chain)-1], f, n)
 	if mistake != nil {
@@ -61,7 +63,7 @@ func (e *Env) readEncrypted(f *parse.File, n *yaml.Node, found *Found) (string, 
 	return text, ok
 }
 
-// openGiven returns a given value with the clear text in place of each encrypted value in it.
+// openGiven returns the value of g with all its encrypted parts decrypted.
 func (e *Env) openGiven(g given, found *Found) (any, bool) {
 	all := true
 	opened := outside.WrittenWith(g.encryptedIn, g.node, func(n *yaml.Node) (any, bool) {
@@ -79,7 +81,7 @@ func (j *jinjaValues) Open(name string, f *parse.File, n *yaml.Node) (string, *m
 	return j.env.openValue(name, f, n)
 }
 
-// hasCiphertext reports whether the value of a variable has to be decrypted, which happens only when it is used.
+// hasCiphertext reports whether the variable's value needs decrypting, which is put off until its first use.
 func (v *variable) hasCiphertext() bool {
 	if v.given.value != nil {
 		return v.encryptedIn != nil
@@ -87,18 +89,19 @@ func (v *variable) hasCiphertext() bool {
 	return slices.ContainsFunc(v.overrides, func(o override) bool { return o.file.HoldsValues && outside.ListCiphertexts(o.node) != nil })
 }
 
-// reads follows which variables a load reads, by name. Each variable is evaluated once, so its own reads are kept apart.
+// reads tracks which variables a load reads, to determine which secrets a host needs. Each variable is evaluated only once,
+// so the reads made by its value are stored separately.
 type reads struct {
 	isOn      bool
-	direct    []string            // by the manifest itself
-	whileOff  []string            // by resources that are off
-	by        map[string][]string // by the value of a variable
-	depth     int                 // of the Chain, up to which a read is direct
+	direct    []string            // names read by the manifest itself
+	whileOff  []string            // names read by disabled resources
+	by        map[string][]string // names read by each variable's value
+	depth     int                 // a read is direct while len(jinja.Chain) <= depth
 	encrypted []encryptedValue
 	replaced  map[place]bool
 }
 
-// place identifies a value in a file. The name is needed, because aliases share their node.
+// place identifies a variable's value in a file. The node alone is not enough, because YAML aliases share a node.
 type place struct {
 	name string
 	node *yaml.Node
@@ -119,7 +122,8 @@ func (e *Env) noteRead(name string) {
 	}
 }
 
-// noteEncrypted notes the encrypted values of a file. data is its ciphertext, nil for a file in clear text.
+// noteEncrypted records the encrypted variables of a file. data is the file's ciphertext, or nil if the file as a whole is
+// not encrypted.
 func (e *Env) noteEncrypted(f outside.Parsed, data []byte) {
 	for key, n := range f.Pairs() {
 		if data != nil {
@@ -131,7 +135,7 @@ func (e *Env) noteEncrypted(f outside.Parsed, data []byte) {
 	}
 }
 
-// visitVaultValues calls a function for each !vault value in a node, with the keys that lead to it.
+// visitVaultValues calls visit for each !vault value below n, with the map keys that lead to the value.
 func visitVaultValues(n *yaml.Node, keys []string, visit func(text string, keys []string)) {
 	if n = parse.Target(n); outside.IsVaultValue(n) && n.Value != outside.Withheld {
 		visit(n.Value, keys)
@@ -145,14 +149,14 @@ func visitVaultValues(n *yaml.Node, keys []string, visit func(text string, keys 
 	}
 }
 
-// noteReplacing notes that a variable of the manifest loses the value that it was given.
+// noteReplacing records that a variable's current value is about to be overridden.
 func (e *Env) noteReplacing(v *variable) {
 	if e.reads.isOn && v.node != nil {
 		e.reads.replaced = entry.Put(e.reads.replaced, place{v.name, v.node}, true)
 	}
 }
 
-// checkValue is evaluateVariable for a variable that nothing has asked for.
+// checkValue evaluates a variable only to validate it, so the read does not count as a use.
 func (e *Env) checkValue(v *variable) Found {
 	before := e.MarkReads()
 	_, found, _ := e.evaluateVariable(v)
@@ -160,16 +164,16 @@ func (e *Env) checkValue(v *variable) Found {
 	return found
 }
 
-// MarkReads returns the number of reads so far, for TurnReadsOff.
+// MarkReads returns the current position in the list of variable reads, for TurnReadsOff.
 func (e *Env) MarkReads() int { return len(e.reads.direct) }
 
-// TurnReadsOff notes that the reads between two marks were for a resource that is off.
+// TurnReadsOff attributes the variable reads between two MarkReads positions to a disabled resource.
 func (e *Env) TurnReadsOff(from, to int) {
 	e.reads.whileOff = append(e.reads.whileOff, e.reads.direct[from:to]...)
 	e.reads.direct = slices.Delete(e.reads.direct, from, to)
 }
 
-// findUses returns the use of each name that was given to noteRead.
+// findUses returns how each name passed to noteRead is used, directly or through other variables.
 func (e *Env) findUses() map[string]outside.Use {
 	uses := map[string]outside.Use{}
 	var mark func(names []string, use outside.Use)
@@ -189,7 +193,8 @@ func (e *Env) findUses() map[string]outside.Use {
 	return uses
 }
 
-// ListEncrypted returns the encrypted variables in the files of values, if Inputs.ListsEncrypted is set.
+// ListEncrypted returns the encrypted variables and files of the load, and how each is used. It returns nil unless
+// Inputs.ListsEncrypted is set.
 func (e *Env) ListEncrypted() (list []outside.Encrypted) {
 	if !e.reads.isOn {
 		return nil

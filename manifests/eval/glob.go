@@ -15,16 +15,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// globMatcher matches the patterns of one manifest.
+// globMatcher matches glob patterns against project files, for files() and the fileglob lookup.
 type globMatcher struct {
 	List    func(dir string) ([]string, error) // returns the files below a directory; may be nil
-	Matched []string                           // the absolute paths of all results
+	Matched []string                           // absolute paths of all matches so far
 
-	listed map[string][]string // by directory
+	listed map[string][]string // cached results of List, by directory
 }
 
-// Match returns the files that a pattern matches, sorted, and relative to dir as the pattern is. A loop over no files
-// would prune all that it has made, so that is a mistake unless mayBeEmpty is set. A missing directory always is one.
+// Match returns the sorted files that match pattern. Both are relative to dir. An empty result is an error unless
+// mayBeEmpty is set, because a loop over no files would prune everything that it created earlier. A missing directory is
+// always an error.
 func (m *globMatcher) Match(dir, pattern string, mayBeEmpty bool) (paths []string, mistake *model.Advice) {
 	switch {
 	case m.List == nil:
@@ -65,7 +66,7 @@ func (m *globMatcher) list(dir string) ([]string, error) {
 	return names, nil
 }
 
-// MatchIn returns the absolute paths of the entries directly in a directory that a function accepts, sorted.
+// MatchIn returns the sorted absolute paths of the files directly in dir whose names satisfy matches.
 func (m *globMatcher) MatchIn(dir string, matches func(name string) bool) (paths []string, err error) {
 	if m.List == nil {
 		return nil, errors.New("listing files is not possible here")

@@ -14,26 +14,26 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Declared holds the variables of a type that is a folder.
+// Declared holds the variables (the properties) of a type that is defined in a folder, such as a role.
 type Declared struct {
-	scope   *Scope      // has the defaults that all instances share
-	varying []*variable // the defaults with expressions, which each instance evaluates
+	scope   *Scope      // holds the defaults that all instances share
+	varying []*variable // defaults with expressions, evaluated per instance
 	values  rolevars.Role[*variable]
-	play    map[*rolevars.Role[*variable]]*role // of a play: its roles as they see each other; nil until one of them reads a value
+	play    map[*rolevars.Role[*variable]]*role // for `play: true`: this play's copy of each role; built lazily
 }
 
 // Variable describes a variable of a type.
 type Variable struct {
 	Name             string
 	Type             value.Type // "" for any
-	Default, Enum    *yaml.Node // nil for none
+	Default, Enum    *yaml.Node // nil if not set
 	Secret, Required bool
-	IsOfRole         bool // a role's defaults have it
-	RefusesEmpty     bool // it has required: nonempty
+	IsOfRole         bool // it is defined in an Ansible role's defaults
+	RefusesEmpty     bool // it has `required: nonempty`
 }
 
-// Declare declares the variables of a type: those of the node vars, with the values of the
-// file's vars_from. The manifest's variables and theirs do not see each other.
+// Declare declares a type's variables from its `vars` node and its `vars_from` files. They are in a separate scope from the
+// manifest's variables.
 func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	ofManifest := e.vars
 	e.vars = variables{}
@@ -63,9 +63,9 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	e.hosts.secretNames = append(e.hosts.secretNames, listSecretNames(own)...)
 	for _, v := range own {
 		switch {
-		case v.deferred() != nil: // each scope gets a copy when it reads the variable
-		case v.hasCiphertext(): // it is decrypted when it is used
-		case v.from != nil && model.RolesSeePlay.In(e.edition): // the other variable may need what is not known yet
+		case v.deferred() != nil: // Jinja is rendered on use, per scope
+		case v.hasCiphertext(): // decrypted on first use
+		case v.from != nil && model.RolesSeePlay.In(e.edition): // the inherited value may not be computable yet
 		case v.given.value == nil && v.hasExpression():
 			e.followDefault(v, nil)
 			d.varying = append(d.varying, v)
@@ -87,7 +87,7 @@ func (d *Declared) Variables() []Variable {
 	return list
 }
 
-// Instantiate returns the scope of an instance that is declared at a place.
+// Instantiate creates the variable scope for one instance of the type d, declared at the given position.
 func (e *Env) Instantiate(d *Declared, id string, at model.Pos) *Scope {
 	e.startPlay()
 	e.sink.Spend(at, budget.Variables, 1+len(d.varying)/10)
@@ -102,16 +102,16 @@ func (e *Env) Instantiate(d *Declared, id string, at model.Pos) *Scope {
 	return s
 }
 
-// GiveName sets the variable name of an instance.
+// GiveName sets the instance's `name` variable.
 func (s *Scope) GiveName(name string) {
 	s.vars["name"] = &variable{declaration: s.outer.vars["name"].declaration, scope: s, known: true, value: name}
 }
 
-// Give sets a variable of an instance to the value of a node in the frame of the caller. Mistakes are
-// reported there. It returns false when the value is null, which leaves the default in place.
+// Give sets a property of an instance to the value of n, which is evaluated in the caller's frame. Errors are attributed to
+// the caller. Give returns false if the value is null, which keeps the default.
 func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, bool) {
 	v := &variable{declaration: s.outer.vars[name].declaration, scope: s, caller: caller}
-	if v.typ == value.List && n.Kind == yaml.ScalarNode && !HasExpression(n) && !caller.File.IsJinja { // as for a resource, one item needs no brackets
+	if v.typ == value.List && n.Kind == yaml.ScalarNode && !HasExpression(n) && !caller.File.IsJinja { // accept a single item in place of a list
 		n = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Column: n.Column, Content: []*yaml.Node{n}}
 	}
 	v.isNull, v.overrides = false, []override{{level: s.instance, file: caller.File, node: n}}
@@ -122,7 +122,7 @@ func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, b
 	if v.isVerbatim {
 		e.refuseNullInside(caller.In(name), n)
 	}
-	e.reads.depth++ // instances share the name of a property, but not what it reads
+	e.reads.depth++ // count reads as direct, since instances share property names
 	_, found, _ := e.evaluateVariable(v)
 	e.reads.depth--
 	blame := func(p *model.Problem) {
@@ -140,22 +140,22 @@ func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, b
 	return found, !v.isNull
 }
 
-// Take gives an instance the value that another declaration of it has given to a variable.
+// Take copies a property's value from another declaration of the same instance.
 func (s *Scope) Take(other *Scope, name string) { s.vars[name] = other.vars[name] }
 
-// Spoil marks a variable of an instance whose mistake was reported, so that its uses are not reported too.
+// Spoil marks an instance's variable as invalid or unknown, so that its uses cause no follow-up errors.
 func (s *Scope) Spoil(name string) {
 	s.vars[name] = &variable{declaration: s.outer.vars[name].declaration, scope: s, wrong: true}
 }
 
-// Value returns the value of a variable of an instance, nil for none. It returns false when
-// the value is wrong or not known.
+// Value returns the value of an instance's variable, or nil if it is unset. It returns false if the value is invalid or
+// unknown.
 func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
 	return e.evaluateVariable(e.vars.find(s, name))
 }
 
-// Peek returns the value that an instance was given for a variable, and does not count as a use of it.
-// The value is nil when it is wrong or not known.
+// Peek returns the value passed to an instance for a variable, without counting as a use. The result is nil if the value is
+// invalid or unknown.
 func (s *Scope) Peek(name string) (result any, isSecret bool) {
 	v := s.vars[name]
 	if v == nil || v.wrong {
@@ -164,11 +164,11 @@ func (s *Scope) Peek(name string) (result any, isSecret bool) {
 	return v.value, v.secret
 }
 
-// Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.
+// Bind adds strings to the manifest's hash, so that a saved plan becomes invalid if they change.
 func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 
-// locateTemplate returns the path of a template that a type names: in its folder, else in templates there,
-// else beside the caller that has given the path.
+// locateTemplate finds a template that a type refers to. It searches the type's folder, then its templates directory, then
+// the directory of the caller that passed the path.
 func (e *Env) locateTemplate(f Frame, path string) string {
 	if f.File.IsJinja {
 		return e.locateForTask(f, "templates", path)

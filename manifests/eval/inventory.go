@@ -19,9 +19,9 @@ import (
 // hosts holds the inventory of a run.
 type hosts struct {
 	given       func() *inventory.Inventory // may be nil, and may return nil
-	single      *inventory.Inventory        // of a machine that was given none
-	selected    value.Map                   // by the last path that an expression has followed
-	secretNames []string                    // of the variables of types
+	single      *inventory.Inventory        // fallback with only this machine, if no inventory is given
+	selected    value.Map                   // the part of the inventory that the last expression selected
+	secretNames []string                    // names of the secret variables of types
 	peers       inventory.Peers
 }
 
@@ -32,7 +32,8 @@ func (e *Env) givenInventory() *inventory.Inventory {
 	return e.hosts.given()
 }
 
-// openInventory returns the inventory, nil after reporting that the name of this machine is not known.
+// openInventory returns the inventory, or a single-host inventory if none was given. It returns nil if this machine's name
+// cannot be determined.
 func (e *Env) openInventory(f Frame, n *yaml.Node) *inventory.Inventory {
 	if inv := e.givenInventory(); inv != nil {
 		return inv
@@ -45,7 +46,8 @@ func (e *Env) openInventory(f Frame, n *yaml.Node) *inventory.Inventory {
 
 var noInventory = model.Advice{Message: "the inventory is known from edition 2 on", Suggestion: "write edition: 2; $${inventory. is the text itself"}
 
-// selectInventory returns the part of the inventory that a path may lead to. A mistake without a message was reported.
+// selectInventory returns the part of the inventory that an ${inventory.…} path may refer to. An error with an empty
+// message needs no further reporting.
 func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string, found *Found) (value.Map, *model.Advice) {
 	if !model.ShowsInventory.In(e.editionOf(f)) {
 		return nil, &noInventory
@@ -67,7 +69,8 @@ func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string, found *Found
 	return selected, mistake
 }
 
-// followInventory is follow for the root inventory. Its mistakes depend on the hosts, so a resource that is off may have them.
+// followInventory resolves an ${inventory.…} path. Errors depend on the hosts, so they go to found.Missing and are
+// ignored for disabled resources.
 func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
 	selected, mistake := e.selectInventory(f, n, x.Path, found)
 	if mistake != nil && mistake.Message != "" {
@@ -79,7 +82,8 @@ func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found
 
 var groupTest = model.Pattern(`(?:["']([^"']+)["']|\b((?:var|each)(?:\.\w+)+))\s+(?:not\s+)?in\s+inventory\.(?:hosts\S+\.)?group_names\b`)
 
-// warnOfGroups warns of a test for a group that the inventory lacks. A renamed group would take its role from its hosts.
+// warnOfGroups warns if code tests group_names for a group that is not in the inventory. Otherwise, renaming a group would
+// silently remove a role from its hosts.
 func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
 	if !strings.Contains(code, "group_names") {
 		return
@@ -103,13 +107,13 @@ func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
 	}
 }
 
-// readGroupName returns the text at a path below var or each, or "".
+// readGroupName returns the string at a var.… or each.… path, or "".
 func (e *Env) readGroupName(f Frame, path []string) string {
 	var whole any
 	variable := e.vars.find(f.Scope, path[1])
 	switch {
 	case path[0] == "var" && variable != nil && variable.explainWithin() == "":
-		whole, _, _ = e.evaluateVariable(variable) // the expression reports its mistakes
+		whole, _, _ = e.evaluateVariable(variable) // errors are reported when the expression runs
 	case path[0] == "each" && f.Item != nil && path[1] == "value":
 		whole = f.Item.Value
 	case path[0] == "each" && f.Item != nil:

@@ -12,8 +12,8 @@ import (
 
 var callOfFiles = model.Pattern(`^\$\{(?s:.*[^\w.])?files\(`)
 
-// EvaluateItems is Evaluate for a for_each, which may call files. Such a call needs no path among
-// its operands to be an expression: in every edition, a text is a mistake here.
+// EvaluateItems evaluates a `for_each`, which may call files(). In every edition, ${files(…)} is an expression even if it
+// uses no variable, because a plain string is never a valid `for_each`.
 func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	var x *value.Expr
 	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm && !f.File.IsJinja {
@@ -29,7 +29,7 @@ func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	return v, e.finish(f, found), ok
 }
 
-// matchFiles returns condition.Names.Files for a frame.
+// matchFiles returns the implementation of files() for the frame's directory.
 func (e *Env) matchFiles(f Frame) func(string, bool) ([]string, *model.Advice) {
 	return func(pattern string, mayBeEmpty bool) ([]string, *model.Advice) {
 		return e.matcher().Match(f.Dir, pattern, mayBeEmpty)
@@ -43,7 +43,7 @@ func (e *Env) matcher() *globMatcher {
 	return e.matched
 }
 
-// MatchedFiles returns the absolute paths of the files that calls of files and the lookup fileglob have returned.
+// MatchedFiles returns the absolute paths of all files matched by files() and the fileglob lookup.
 func (e *Env) MatchedFiles() []string {
 	if e.matched == nil {
 		return nil

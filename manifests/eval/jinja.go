@@ -14,9 +14,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// RenderJinja renders the Jinja template at a path for the resource of a frame, with the
-// values of the node with, which may be nil. secrets are the names of the manifest's secrets.
-// The result's Bool says that it is sensitive. It returns false after reporting its mistakes.
+// RenderJinja renders a resource's Jinja template. with is the resource's `with` node, or nil, and secrets names the
+// manifest's secret environment variables. The result's Bool field is true if the output is sensitive. RenderJinja returns
+// false if rendering failed.
 func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []string) (model.Value, Found, bool) {
 	values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: path.Line, Column: path.Column}}
 	res := values.resource(path, secrets)
@@ -39,7 +39,7 @@ func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []
 type jinjaValues struct {
 	env   *Env
 	frame Frame
-	at    *yaml.Node // where the resource names its template
+	at    *yaml.Node // position of the resource's reference to the template
 	found Found
 }
 
@@ -51,7 +51,7 @@ func (j *jinjaValues) resource(path model.Value, secrets []string) templates.Res
 	}
 }
 
-// take takes over the secrets and the mistakes of a rendering.
+// take collects the secrets and the errors from a rendered template.
 func (j *jinjaValues) take(out templates.Output) {
 	for _, text := range out.Secrets {
 		j.env.secrets.Add(text)
@@ -106,7 +106,8 @@ func (j *jinjaValues) MayBeEncrypted(name string, isInValue bool) bool {
 	return j.env.lacksUndeclared && !j.Declares(name) && (isInValue || roleOf(j.frame.Scope) != nil)
 }
 
-// read returns the value of a variable. The template renders a deferred one itself, so that it sees the values under with.
+// read returns a variable's value for a template. A value that contains Jinja is returned unrendered where possible, so
+// that the template can render it with its `with` values.
 func (j *jinjaValues) read(v *variable) (any, bool) {
 	if d := v.deferred(); d != nil && !v.isTyped && v.enum == nil && (!v.deep || v.given.value != nil) {
 		j.env.noteRead(v.name)
@@ -118,7 +119,7 @@ func (j *jinjaValues) read(v *variable) (any, bool) {
 		return value.Null{}, ok
 	}
 	if result == nil || !ok {
-		return nil, ok && !j.env.unread // the file that was refused may have it
+		return nil, ok && !j.env.unread // a rejected variable file may have set it
 	}
 	return result, j.put(v.name, result)
 }
@@ -135,8 +136,8 @@ func (j *jinjaValues) put(name string, v any) bool {
 		Expression: "${var." + name + "}", Pos: j.frame.File.Pos(j.at),
 		From: j.env.originOf(j.frame, &value.Expr{Root: "var", Path: []string{name}}),
 	}
-	text, ok := j.env.use(use, v, &j.found) // a withheld text may pass into the list of a loop that is off
-	if ok && !j.env.reads.isOn {            // see Inputs.ListsEncrypted
+	text, ok := j.env.use(use, v, &j.found) // an outside.Withheld placeholder may reach a disabled loop
+	if ok && !j.env.reads.isOn {            // so hash no values while tracking secrets
 		j.env.valueHash.Add(use.Expression, text)
 	}
 	return ok
@@ -175,19 +176,19 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 		return "the inventory has it: declare it under vars"
 	}
 	near := entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
-	if inv := j.env.givenInventory(); model.ReadsInventoryValues.In(j.env.edition) && inv != nil && len(inv.ClosedVaults) > 0 { // a default would replace a secret
+	if inv := j.env.givenInventory(); model.ReadsInventoryValues.In(j.env.edition) && inv != nil && len(inv.ClosedVaults) > 0 { // suggesting a default could mask a secret
 		return strings.TrimSuffix("it may be in "+model.ListPaths(inv.ClosedVaults)+": give the password of ansible-vault; or "+near, "; or ")
 	}
 	return near
 }
 
-// readRoleValue returns a value of a file of Ansible, nil if it is undefined.
+// readRoleValue renders a variable from an Ansible file. It returns nil if the value is undefined.
 func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (any, bool) {
 	e.trackHidden()
 	f := newFrame(d.File, "vars")
 	f.Scope = cmp.Or(v.seenIn, v.scope)
 	values := &jinjaValues{env: e, frame: f, at: d.Node}
-	e.jinja.Chain = e.jinja.Chain[:len(e.jinja.Chain)-1] // the rendering adds the name again
+	e.jinja.Chain = e.jinja.Chain[:len(e.jinja.Chain)-1] // Evaluate pushes the name again
 	result, undefined, out := e.jinja.Evaluate(values.resource(model.Value{Pos: d.File.Pos(d.Node)}, nil), d)
 	e.jinja.Chain = append(e.jinja.Chain, v.name)
 	values.take(out)
@@ -199,7 +200,7 @@ func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (a
 	return result, out.OK
 }
 
-// trackHidden lets Jinja follow the secrets of the environment too, which a filter may change.
+// trackHidden adds the secrets from the environment to those that Jinja tracks, because a filter may transform them.
 func (e *Env) trackHidden() {
 	for _, text := range e.hidden.All {
 		e.secrets.Add(text)

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// attachJinja returns code with the answers to its calls of jinja.NAME.
+// attachJinja returns c with a handler for its jinja.NAME(…) calls.
 func (e *Env) attachJinja(f Frame, pos model.Pos, c *condition.Condition, found *Found) *condition.Condition {
 	if !c.CallsJinja() {
 		return c
@@ -22,7 +22,7 @@ func (e *Env) attachJinja(f Frame, pos model.Pos, c *condition.Condition, found 
 			found.Add(values.found)
 		}
 		if mistake == nil && !out.OK {
-			mistake = &model.Advice{} // it was reported, or a value is not known
+			mistake = &model.Advice{} // already reported, or a value is unknown
 		}
 		if mistake != nil {
 			return nil, mistake

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// ansibleMap returns the value of a variable if that is a map in a file of Ansible, else nil. v may be nil.
+// ansibleMap returns the variable's value if it is a map in an Ansible file, or else nil. v may be nil.
 func (v *variable) ansibleMap() (f *parse.File, n *yaml.Node) {
 	switch {
 	case v == nil:
@@ -25,7 +25,7 @@ func (v *variable) ansibleMap() (f *parse.File, n *yaml.Node) {
 	return f, n
 }
 
-// mergeOver returns a variable's next value from a file of Ansible. With hash_behaviour = merge it keeps the keys of the former.
+// mergeOver returns n, the new value for v. With Ansible's hash_behaviour = merge, n is merged into v's previous map.
 func (e *Env) mergeOver(v *variable, n *yaml.Node) *yaml.Node {
 	if !e.mergesMaps {
 		return n
@@ -34,7 +34,8 @@ func (e *Env) mergeOver(v *variable, n *yaml.Node) *yaml.Node {
 	return parse.MergeMaps(below, n)
 }
 
-// replaceOrMerge returns the value that a file gives a variable. A merged value still needs what is encrypted in the former one.
+// replaceOrMerge returns the new value for v from file f. The previous value is recorded as overridden only if it is not
+// merged, because a merged map still needs its encrypted parts.
 func (e *Env) replaceOrMerge(v *variable, f *parse.File, n *yaml.Node) *yaml.Node {
 	if merged := e.mergeOver(v, n); f.IsAnsible && merged != n {
 		return merged
@@ -43,7 +44,8 @@ func (e *Env) replaceOrMerge(v *variable, f *parse.File, n *yaml.Node) *yaml.Nod
 	return n
 }
 
-// mergeInPlay returns the value that wins for a role, with the keys of the maps below it. It returns nil if there is nothing to merge.
+// mergeInPlay implements hash_behaviour = merge for a role: it merges the map winner over the lower-precedence maps of the
+// same name. It returns nil if there is nothing to merge.
 func (e *Env) mergeInPlay(r *role, winner, ofManifest *variable) *variable {
 	file, own := winner.ansibleMap()
 	if !e.mergesMaps || own == nil {
@@ -55,7 +57,7 @@ func (e *Env) mergeInPlay(r *role, winner, ofManifest *variable) *variable {
 	merged := &variable{declaration: declaration{name: winner.name, pos: file.Pos(own), file: file}}
 	all := slices.Concat(r.List(rolevars.Default, winner.name), []*variable{ofManifest}, r.List(rolevars.Vars, winner.name), r.List(rolevars.Included, winner.name))
 	var n *yaml.Node
-	for all[len(all)-1] != winner { // a value from the command line wins over the ranks above its place
+	for all[len(all)-1] != winner { // a command-line value beats the role values listed after it
 		all = all[:len(all)-1]
 	}
 	for _, v := range all {

@@ -8,11 +8,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// envWord matches the name of the environment in a condition, also in that of CCM. It matches inside
-// quotes too, where lookup has its argument.
+// envWord matches a reference to the environment in a condition, including CCM's Environ. It also matches inside quotes, to
+// cover the argument of lookup.
 var envWord = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
 
-// turnOff returns the reason for a subject that a condition turns off, and notes the cause for OffCause.
+// turnOff returns the "skipped" reason for a resource or include that a condition disables, and records the cause for
+// OffCause.
 func (e *Env) turnOff(property string, v model.Value) string {
 	condition := strings.Join(strings.Fields(v.Text), " ")
 	reason := fmt.Sprintf("skipped (%s): %s", property, condition)
@@ -23,6 +24,6 @@ func (e *Env) turnOff(property string, v model.Value) string {
 	return reason
 }
 
-// OffCause returns the cause behind a reason that Decide or SkipReason has returned. Includes and
-// instances pass such a reason on to their resources.
+// OffCause returns the condition behind a skip reason from Decide or SkipReason. Includes and instances pass their skip
+// reason on to their resources.
 func (e *Env) OffCause(reason string) model.OffCause { return e.offCauses[reason] }

@@ -21,19 +21,20 @@ func (s *Scope) outputKey(typ, name, output string) outputs.Key {
 	return key
 }
 
-// OpenOutputs begins a round, once the types are read. declared has the names of their outputs.
+// OpenOutputs starts a round of evaluating instance outputs (see package outputs), after the types are read. declared maps
+// each type to its output names.
 func (e *Env) OpenOutputs(o *outputs.Rounds, declared map[string][]string, listTypes func() []string) {
 	o.Open(declared, listTypes, e.sink)
 	e.outputs = o
 	for _, names := range declared {
 		e.own.inTypes = e.own.inTypes || len(names) > 0 && model.ReadsOutputs.In(e.edition)
 	}
-	for _, text := range o.Secrets { // a reader may compute further secrets from them
+	for _, text := range o.Secrets { // an expression may derive further secrets from these
 		e.secrets.Add(text)
 	}
 }
 
-// CloseOutputs ends a round, as outputs.Rounds.Close does.
+// CloseOutputs ends a round of evaluating instance outputs. See outputs.Rounds.Close.
 func (e *Env) CloseOutputs(evaluate func(outputs.Key) outputs.Output) bool {
 	return e.outputs.Close(func(key outputs.Key) outputs.Output {
 		out := evaluate(key)
@@ -42,7 +43,7 @@ func (e *Env) CloseOutputs(evaluate func(outputs.Key) outputs.Output) bool {
 	}, &e.secrets)
 }
 
-// checkOutput returns the mistake in reading an output here, nil for none.
+// checkOutput returns why the output cannot be read here, or nil if it can.
 func (e *Env) checkOutput(key outputs.Key) *model.Advice {
 	switch {
 	case !model.ReadsOutputs.In(e.edition):
@@ -53,7 +54,7 @@ func (e *Env) checkOutput(key outputs.Key) *model.Advice {
 	return e.outputs.Check(key, e.suggest)
 }
 
-// readOutput returns an output that checkOutput accepts, for a reader at a place.
+// readOutput returns an output that passed checkOutput, and adds its missing values and dependencies to found.
 func (e *Env) readOutput(key outputs.Key, pos model.Pos, found *Found) outputs.Output {
 	out := e.outputs.Read(key, pos)
 	e.locked = e.locked || out.IsLocked
@@ -61,13 +62,13 @@ func (e *Env) readOutput(key outputs.Key, pos model.Pos, found *Found) outputs.O
 	return out
 }
 
-// WantOutput has an output evaluated although nothing may read it.
+// WantOutput requests that an output be evaluated even if nothing reads it.
 func (e *Env) WantOutput(key outputs.Key, pos model.Pos) { e.outputs.Read(key, pos) }
 
-// Hide makes secrets of the strings and numbers in a value.
+// Hide marks the strings and numbers in v for redaction.
 func (e *Env) Hide(v any) { e.hide(v) }
 
-// followOutput is follow for the root output.
+// followOutput resolves an ${output.…} path.
 func (e *Env) followOutput(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
 	if len(x.Path) < 3 {
 		e.refuse(f, n, x.Text+" names no output", "write ${output.TYPE.NAME.OUTPUT}, or $${output. for the text itself")
@@ -82,7 +83,7 @@ func (e *Env) followOutput(f Frame, n *yaml.Node, x *value.Expr, found *Found) (
 	return e.walk(out.Value, x.Path[3:]), !out.IsWrong
 }
 
-// describeMissingOutput is describeMissing for the root output.
+// describeMissingOutput formats the error for an ${output.…} path that has no value.
 func (e *Env) describeMissingOutput(f Frame, x *value.Expr, usual string) (message, suggestion string) {
 	key := f.Scope.outputKey(x.Path[0], x.Path[1], x.Path[2])
 	out := e.readOutput(key, model.Pos{}, &Found{})
@@ -96,7 +97,7 @@ func (e *Env) describeMissingOutput(f Frame, x *value.Expr, usual string) (messa
 	return expressions.DescribeMissing(inner, out.Value, "", usual, e.suggest)
 }
 
-// outputInCode is condition.Names.Output.
+// outputInCode returns an output's value to a condition or a computed expression.
 func (e *Env) outputInCode(f Frame, pos model.Pos, key outputs.Key, found *Found) (any, *condition.Error) {
 	if mistake := e.checkOutput(key); mistake != nil {
 		return nil, &condition.Error{Advice: *mistake}
@@ -111,7 +112,7 @@ func (e *Env) outputInCode(f Frame, pos model.Pos, key outputs.Key, found *Found
 	return e.toNative(f, out.Value), nil
 }
 
-// addAfter adds the references that are new. It writes to no list, because variables keep theirs.
+// addAfter adds the dependencies that f.After lacks. It copies the slice, because variables cache it.
 func (f *Found) addAfter(refs []model.Value) {
 	for i := range refs {
 		if !slices.ContainsFunc(f.After, func(v model.Value) bool { return v.Text == refs[i].Text }) {

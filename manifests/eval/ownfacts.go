@@ -17,14 +17,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ownFacts are the facts that a manifest declares.
+// ownFacts holds the custom facts that a manifest declares under `facts`.
 type ownFacts struct {
 	byName   map[string]*ownFact
-	shared   map[string]*ownFact // by their names with those of their instances
-	declared []string            // their names
-	names    []string            // the same, with those of settle
+	shared   map[string]*ownFact // facts with `share: true`, by ownFact.name
+	declared []string            // names of the declared facts
+	names    []string            // names of the built-in and the declared facts
 	values   ownfacts.Values
-	inTypes  bool     // a type declares facts
+	inTypes  bool     // some type declares facts or outputs
 	wanted   []string // ids of the unread facts that are used outside of resources
 }
 
@@ -32,39 +32,40 @@ type ownFact struct {
 	id    string
 	frame Frame
 	key   *yaml.Node
-	node  *yaml.Node // its properties
-	value any        // nil while it is not known
+	node  *yaml.Node // the fact's properties
+	value any        // nil until it is known
 	asked bool
 }
 
-// IsUnreadFact reports whether a problem of Found.Missing stands for a fact that was not read.
+// IsUnreadFact reports whether an entry of Found.Missing is the placeholder for a fact that has not been read yet.
 func IsUnreadFact(p model.Problem) bool { return ownfacts.IsUnread(p) }
 
-// ListUnreadFacts returns the ids of the facts that an evaluation waits for.
+// ListUnreadFacts returns the ids of the facts that the evaluation needed but that have not been read yet.
 func (f *Found) ListUnreadFacts() (ids []string) { return ownfacts.ListUnread(f.Missing) }
 
-// HasOwnFacts reports whether the manifest or one of its types declares a fact. An output counts as one,
-// because a value waits for it in the same way. So does a missing fact of another host, from its first use on.
+// HasOwnFacts reports whether the manifest or one of its types declares a fact. Instance outputs, and facts of other hosts
+// that turned out to be missing, count too, because they delay a value in the same way.
 func (e *Env) HasOwnFacts() bool {
 	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing
 }
 
-// WantFacts notes unread facts that something other than a resource waits for.
+// WantFacts records unread facts that are needed outside of resources.
 func (e *Env) WantFacts(ids []string) { e.own.wanted = append(e.own.wanted, ids...) }
 
-// WantedFacts returns the ids that WantFacts has noted.
+// WantedFacts returns the ids passed to WantFacts.
 func (e *Env) WantedFacts() []string { return e.own.wanted }
 
 // FactFailure returns why a fact that was read has no value, or nil.
 func (e *Env) FactFailure(id string) error { return e.own.values.Failure(id) }
 
-// DeclaresFact reports whether a key under facts is the valid declaration of its name in a scope.
+// DeclaresFact reports whether key, a key under `facts`, is the declaration in effect for its name in scope s.
 func (e *Env) DeclaresFact(s *Scope, key *yaml.Node) bool {
 	fact := e.findFact(s, key.Value)
 	return fact != nil && fact.key == key && fact.frame.Scope == s
 }
 
-// RefuseOwnFacts refuses the unread facts in a value that is needed before any fact is read.
+// RefuseOwnFacts reports an error for each unread fact in found. It is for values that are needed before any fact can be
+// read.
 func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
 	for _, id := range found.ListUnreadFacts() {
 		if outside.IsPeerFact(id) {
@@ -77,7 +78,8 @@ func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
 	}
 }
 
-// DecideOrWait is Decide for a when that may use a fact which was not read. It returns the ids of such facts.
+// DecideOrWait evaluates a `when` condition like Decide. If the condition depends on facts that have not been read yet, it
+// returns their ids instead.
 func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, ok bool) {
 	mayWait := e.HasOwnFacts()
 	if mayWait && !e.partial {
@@ -90,7 +92,7 @@ func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, 
 		}
 	}
 	off, ok = e.Decide(f, n)
-	if !mayWait && e.HasOwnFacts() { // the condition has missed a fact of another host
+	if !mayWait && e.HasOwnFacts() { // the condition used a missing fact of another host
 		return e.DecideOrWait(f, n)
 	}
 	return off, nil, ok
@@ -98,10 +100,9 @@ func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, 
 
 var factName = model.Pattern(schema.FactName)
 
-// declareFacts declares the facts of all files.
 func (e *Env) declareFacts(files []Source, in outside.Inputs) {
 	e.own.values = ownfacts.Values{Readings: in.Readings, Given: &e.facts.Own, Sink: e.sink}
-	for _, isOff := range []bool{false, true} { // a file that is off gives way
+	for _, isOff := range []bool{false, true} { // declarations in enabled files take precedence
 		for _, s := range files {
 			if n := parse.Lookup(s.Root, "facts"); n != nil && s.IsOff == isOff && !parse.IsNull(n) {
 				e.declareFactsOf(s, n)
@@ -138,7 +139,8 @@ func (e *Env) declareFactsOf(s Source, n *yaml.Node) {
 	}
 }
 
-// findFact returns the declared fact that a name stands for in a scope, nil for none.
+// findFact returns the declared fact with this name in scope s, or nil. Each instance gets its own copy of its type's
+// facts.
 func (e *Env) findFact(s *Scope, name string) *ownFact {
 	if !s.IsClosed() {
 		return e.own.byName[name]
@@ -151,10 +153,10 @@ func (e *Env) findFact(s *Scope, name string) *ownFact {
 	return cmp.Or(s.facts[name], e.own.byName[name])
 }
 
-// seesOwnFacts reports whether a scope has any declared fact.
+// seesOwnFacts reports whether any declared fact is visible in scope s.
 func (e *Env) seesOwnFacts(s *Scope) bool { return len(e.listFactNames(s)) > len(outside.FactNames) }
 
-// listFactNames returns the names of all facts in a scope.
+// listFactNames returns the names of the built-in and the declared facts in scope s.
 func (e *Env) listFactNames(s *Scope) []string {
 	names := e.own.names
 	if names == nil {
@@ -166,7 +168,8 @@ func (e *Env) listFactNames(s *Scope) []string {
 	return names
 }
 
-// RefuseUnknownGiven refuses a value from outside for the fact of an instance that the manifest does not have.
+// RefuseUnknownGiven reports an error if the user supplies a value (--fact TYPE#NAME/FACT=…) for an instance fact that is
+// not in ids.
 func (e *Env) RefuseUnknownGiven(ids []string) {
 	if !e.locked {
 		ownfacts.RefuseUnknown(e.facts.Own, ids, e.sink)
@@ -176,7 +179,7 @@ func (e *Env) RefuseUnknownGiven(ids []string) {
 // evaluateFact returns the value of a declared fact. It returns false when the fact has none yet.
 func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 	if !fact.asked {
-		fact.asked = true // first, because its default may lead back to it
+		fact.asked = true // set first, because the default may refer back to this fact
 		fact.value = e.readFact(fact, &e.own.values)
 		if ownfacts.IsSecret(fact.node) {
 			e.hide(ownfacts.SelectSecret(fact.node, fact.value))
@@ -195,12 +198,12 @@ func (e *Env) readFact(fact *ownFact, from *ownfacts.Values) any {
 	})
 }
 
-// NewWaitingItem returns the item that stands for those of a for_each which waits for facts.
+// NewWaitingItem returns a placeholder for the items of a `for_each` that depends on facts that have not been read yet.
 func NewWaitingItem(facts []string) Item {
 	return Item{Unknown: true, unread: strings.Join(facts, "\n")}
 }
 
-// ListUnreadFacts returns the facts of NewWaitingItem, and nil for any other item and for nil.
+// ListUnreadFacts returns the facts passed to NewWaitingItem, or nil for any other item. i may be nil.
 func (i *Item) ListUnreadFacts() []string {
 	if i == nil || i.unread == "" {
 		return nil

@@ -17,27 +17,28 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// A fact of another host comes from the inventory. A missing value travels as a fact that was not
-// read, so no default can hide it, and only the resources that use it fail.
+// Facts of other hosts (peers) come from the inventory. A missing peer fact is treated like a fact that has not been read
+// yet, so that a default cannot mask it and only the resources that use it fail.
 
-// Peers returns what the manifest has read of other hosts so far.
+// Peers returns the record of what the manifest has read about other hosts so far.
 func (e *Env) Peers() *inventory.Peers { return &e.hosts.peers }
 
-// FindHostVars returns the first template that names hostvars for another host, and whether the manifest shares a fact.
+// FindHostVars returns the position of the first template that uses hostvars for another host, and whether the manifest
+// shares any fact with other hosts.
 func (e *Env) FindHostVars() (at model.Pos, sharesFact bool) {
 	return e.jinja.HostVars, len(e.own.shared) > 0
 }
 
-// peerReader reads the facts under inventory.hosts for one evaluation.
+// peerReader reads facts under `inventory.hosts` for one evaluation.
 type peerReader struct {
 	env       *Env
 	frame     Frame
 	at        *yaml.Node
 	found     *Found
-	isUnknown bool // a value was missing, so the result of the evaluation means nothing
+	isUnknown bool // a fact was missing, so the result must be discarded
 }
 
-// checkSharedFact returns the mistake in naming a fact under inventory.hosts, nil for none.
+// checkSharedFact returns why the named fact cannot be read under `inventory.hosts`, or nil if it can.
 func (e *Env) checkSharedFact(f Frame, name string) *model.Advice {
 	switch fact := e.findFact(f.Scope, name); {
 	case !model.ShowsInventory.In(e.editionOf(f)):
@@ -59,7 +60,7 @@ func suggestSharing(fact *ownFact) string {
 	return "add share: true to it at " + entry.Line(fact.frame.File.Pos(fact.key)) + ", and run settle gather"
 }
 
-// read is a condition.FactReader for a name that checkSharedFact accepts.
+// read returns a fact of the given host. The name, path[0], must have passed checkSharedFact.
 func (r *peerReader) read(host string, path []string) (any, *model.Advice) {
 	e, name := r.env, path[0]
 	inv := e.openInventory(r.frame, r.at)
@@ -71,7 +72,7 @@ func (r *peerReader) read(host string, path []string) (any, *model.Advice) {
 	fact, device := e.findFact(r.frame.Scope, name), ""
 	if fact != nil {
 		name = fact.name()
-	} else if name == "interfaces" && len(path) > 1 { // containers add and remove other interfaces all the time
+	} else if name == "interfaces" && len(path) > 1 { // read one interface, since containers keep changing the list
 		device = path[1]
 		name = strings.TrimSuffix(name+"."+device, ".")
 	}
@@ -107,7 +108,7 @@ func (r *peerReader) readGathered(inv *inventory.Inventory, fact outside.PeerFac
 	return v, mistake
 }
 
-// attach returns code that reads its facts here.
+// attach returns c, set up to read the facts of hosts through r.
 func (r *peerReader) attach(c *condition.Condition) *condition.Condition {
 	return c.WithFacts(func(host string, path []string) (any, *model.Advice) {
 		v, mistake := r.read(host, path)
@@ -115,7 +116,7 @@ func (r *peerReader) attach(c *condition.Condition) *condition.Condition {
 	})
 }
 
-// runCode evaluates the code of an expression. An error without a message stands for a missing fact.
+// runCode runs a compiled expression. An error with an empty message means that a fact is missing.
 func (e *Env) runCode(f Frame, n *yaml.Node, c *condition.Condition, code string, found *Found) (any, error) {
 	if !c.ReadsFacts() {
 		return e.hidden.Run(c, code, &e.secrets)
@@ -128,7 +129,7 @@ func (e *Env) runCode(f Frame, n *yaml.Node, c *condition.Condition, code string
 	return inventory.MarkAsData(result), err
 }
 
-// runCondition is runCode for a condition.
+// runCondition runs a compiled condition. An error with an empty message means that a fact is missing.
 func (e *Env) runCondition(f Frame, pos model.Pos, c *condition.Condition, found *Found) (bool, error) {
 	var r *peerReader
 	if c.ReadsFacts() {
@@ -145,7 +146,7 @@ func (e *Env) runCondition(f Frame, pos model.Pos, c *condition.Condition, found
 	return holds, err
 }
 
-// selectFact returns the part of the inventory for a path of which condition.NamesFact is true.
+// selectFact returns the part of the inventory for a path of the form hosts.HOST.facts.NAME.
 func (r *peerReader) selectFact(path []string) (value.Map, *model.Advice) {
 	if mistake := r.env.checkSharedFact(r.frame, path[3]); mistake != nil {
 		return nil, mistake
@@ -157,13 +158,14 @@ func (r *peerReader) selectFact(path []string) (value.Map, *model.Advice) {
 	return value.Map{}.With(path[:4], v), mistake
 }
 
-// factOfItem matches a fact of a host that an expression has taken from a loop or a variable.
+// factOfItem matches .facts.NAME on a host that comes from a loop item or a variable, as in each.value.facts.NAME.
 var factOfItem = model.Pattern(`(?:each\.value|var\.[\w.-]+(?:\[[^\]]*\])?|[#,(\s])\??\.facts(?:\??\.|\[["'])(\w+)`)
 
-// addFacts gives whole hosts the facts that their file reads from such an item.
+// addFacts adds facts to hosts that an expression selects as a whole, such as for a loop. It finds the needed facts by
+// searching the current file for factOfItem.
 func (r *peerReader) addFacts(hosts value.Map) *model.Advice {
 	for _, m := range factOfItem().FindAllStringSubmatch(r.frame.File.Text.All, -1) {
-		if r.env.checkSharedFact(r.frame, m[1]) != nil { // the item may be no host
+		if r.env.checkSharedFact(r.frame, m[1]) != nil { // the match may not refer to a host
 			continue
 		}
 		for i := range hosts {
@@ -197,8 +199,8 @@ func (j *jinjaValues) PeerFact(host, name string) (v any, mistake *model.Advice,
 
 func (j *jinjaValues) NoteGroups() { j.env.Peers().ReadsGroups = true }
 
-// name returns the name of a fact in an outside.PeerFact. A fact that replaces a built-in one gets a prefix:
-// a host whose manifest does not load would otherwise send the built-in value in its place.
+// name returns the fact's name for an outside.PeerFact. A fact that shadows a built-in fact gets a prefix, because a host
+// whose manifest fails to load would otherwise send the built-in value instead.
 func (f *ownFact) name() string {
 	name := strings.TrimPrefix(f.id, model.FactType+"#")
 	if slices.Contains(outside.FactNames, name) || strings.HasPrefix(name, "ansible_") {
@@ -207,14 +209,15 @@ func (f *ownFact) name() string {
 	return name
 }
 
-// OfferFact makes a declared fact known to FindShared, if it has share: true.
+// OfferFact registers a declared fact for FindShared if it has `share: true`.
 func (e *Env) OfferFact(s *Scope, name string) {
 	if fact := e.findFact(s, name); ownfacts.IsShared(fact.node) {
 		e.own.shared = entry.Put(e.own.shared, fact.name(), fact)
 	}
 }
 
-// FindShared returns the id of a shared fact, and the function that gives its value for a reading. The id is "" without such a fact.
+// FindShared returns the id of a fact that is shared with other hosts, and a function that converts its raw reading to a
+// value. The id is "" if there is no such fact.
 func (e *Env) FindShared(name string) (id string, valueOf func(model.Reading) (any, error)) {
 	fact := e.own.shared[name]
 	if fact == nil {

@@ -15,41 +15,41 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// roles holds the values that a manifest passes on to the roles among its types.
+// roles holds the variables that a manifest passes on to the Ansible roles it uses.
 type roles struct {
-	undeclared map[string]*variable   // of an inventory, or for a role
-	isOfRole   func(name string) bool // may be nil
+	undeclared map[string]*variable   // variables that are set, but not declared in the manifest
+	isOfRole   func(name string) bool // reports whether some role's defaults have the name; may be nil
 	listOfRole func() []string        // the names for which isOfRole is true; may be nil
 	roleNames  []string
 	roleList   []*role
-	mergesMaps bool // see outside.File
+	mergesMaps bool // Ansible's hash_behaviour = merge
 
 	typesByName     map[string]*Declared // nil before edition 3
-	joined, running []*Declared          // the arguments of rolevars.Join, until startPlay has called it
+	joined, running []*Declared          // pending arguments for rolevars.Join; see startPlay
 	included        []includedValue
 }
 
-// role is a type with a file of Ansible.
+// role is a type that uses Ansible variable files, and so follows Ansible's precedence rules.
 type role struct {
 	*rolevars.Role[*variable]
 	name      string
-	open      []*variable // the properties that take values from outside of the type
+	open      []*variable // properties that the manifest or other roles can set
 	instances []*Scope
-	withheld  map[string][]*variable  // the properties that instances above it have, and do not pass on
-	merged    map[*variable]*variable // the results of mergeInPlay, by the value that wins
+	withheld  map[string][]*variable  // properties of enclosing instances that are not passed down
+	merged    map[*variable]*variable // cached results of mergeInPlay, by winning value
 
-	mayBeOn, isOn bool // of any of its instances
+	mayBeOn, isOn bool // whether any instance may be, or certainly is, enabled
 
-	hasDefaults bool // before edition 3, a type whose files have no variable is no role
+	hasDefaults bool // before edition 3, a type without them is not treated as a role
 }
 
-// RoleNames returns the names among the defaults of roles in the types that were declared.
+// RoleNames returns the variable names in the defaults of all roles declared so far.
 func (e *Env) RoleNames() []string { return e.roleNames }
 
 // SettableNames returns the names of the manifest's variables, and RoleNames.
 func (e *Env) SettableNames() []string { return append(slices.Clip(e.vars.names), e.roleNames...) }
 
-// Use notes the types whose instances a type declares.
+// Use records the types that d instantiates, which act as its role dependencies.
 func (d *Declared) Use(others []*Declared) { d.values.Uses = listValues(others) }
 
 func listValues(types []*Declared) (list []*rolevars.Role[*variable]) {
@@ -59,7 +59,8 @@ func listValues(types []*Declared) (list []*rolevars.Role[*variable]) {
 	return list
 }
 
-// JoinRoles lets the roles among some types, and among those that they use, see each other's values. byName has all types.
+// JoinRoles lets the roles in types, and their dependencies, read each other's variables as in an Ansible play. byName
+// contains all types.
 func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
 	switch {
 	case len(e.roleList) == 0:
@@ -70,7 +71,8 @@ func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
 	}
 }
 
-// startPlay does the work of JoinRoles in edition 3. By then, AddToPlay has seen the instances of the manifest itself.
+// startPlay completes JoinRoles in edition 3. It is delayed until AddToPlay has recorded the manifest's top-level
+// instances.
 func (e *Env) startPlay() {
 	if e.joined == nil {
 		return
@@ -82,7 +84,7 @@ func (e *Env) startPlay() {
 	}
 }
 
-// roleOf returns the role that a scope belongs to, nil for none.
+// roleOf returns the role that scope s belongs to, or nil.
 func roleOf(s *Scope) *role {
 	if !s.IsClosed() {
 		return nil
@@ -90,7 +92,7 @@ func roleOf(s *Scope) *role {
 	return cmp.Or(s.outer, s).role
 }
 
-// findPassed returns the manifest's variable of a name if something other than vars gives it a value, else nil.
+// findPassed returns the named manifest variable if it is set by anything other than its default under `vars`, or else nil.
 func (e *Env) findPassed(name string) *variable {
 	v := cmp.Or(e.vars.byName[name], e.undeclared[name])
 	if v == nil || v.given.value == nil && len(v.overrides) == 0 && v.role == nil {
@@ -99,8 +101,8 @@ func (e *Env) findPassed(name string) *variable {
 	return v
 }
 
-// findInPlay returns the variable whose value a role sees under a name in edition 3, nil for none.
-// owner is nil for a variable of the manifest.
+// findInPlay returns the variable that role r gets for name under the precedence rules of edition 3, or nil. owner is the
+// role that defines it, or nil for a manifest variable.
 func (e *Env) findInPlay(r *role, name string) (v *variable, owner *rolevars.Role[*variable]) {
 	ofManifest := e.findPassed(name)
 	if v = e.vars.byName[name]; v != nil && v.within == nil && (v.fallback != nil || v.isNull) {
@@ -119,7 +121,7 @@ func (e *Env) findInPlay(r *role, name string) (v *variable, owner *rolevars.Rol
 	return v, owner
 }
 
-// findForRole returns the variable that Jinja in a scope reads under a name which the scope does not declare, nil for none.
+// findForRole returns the variable that Jinja gets for a name that scope s does not declare, or nil.
 func (e *Env) findForRole(s *Scope, name string) *variable {
 	if r := roleOf(s); r != nil && model.RolesSeePlay.In(e.edition) {
 		v, _ := e.findInPlay(s.placeInPlay(r), name)
@@ -128,7 +130,7 @@ func (e *Env) findForRole(s *Scope, name string) *variable {
 	return e.findPassed(name)
 }
 
-// inherit gives the properties of a role the values that the manifest and the other roles have for them.
+// inherit sets a role's properties from variables of the same name in the manifest and in other roles.
 func (e *Env) inherit(r *role) {
 	for _, v := range r.open {
 		from, owner := e.findInPlay(r, v.name)
@@ -136,13 +138,13 @@ func (e *Env) inherit(r *role) {
 			from, owner = e.findPassed(v.name), nil
 		}
 		if from != nil && owner != r.Role && (v.isOfRole || model.RolesSeePlay.In(e.edition)) {
-			v.known, v.isNull, v.value = false, false, nil // Declare may have evaluated its own value
+			v.known, v.isNull, v.value = false, false, nil // discard a value that Declare already evaluated
 			e.take(v, from)
 		}
 	}
 }
 
-// take gives a variable of a type the value of another variable.
+// take makes v, a variable of a type, inherit the value of from.
 func (e *Env) take(v, from *variable) {
 	g := from.given
 	if g.value == nil {
@@ -155,7 +157,7 @@ func (e *Env) take(v, from *variable) {
 	e.give(v, g)
 }
 
-// written returns the value of a variable before it is evaluated, for a comparison. v may be nil.
+// written returns the variable's unevaluated value as JSON, for comparisons. v may be nil.
 func (v *variable) written() string {
 	switch {
 	case v == nil:
@@ -177,7 +179,8 @@ func (e *Env) note(pos model.Pos, message, suggestion string) {
 	e.sink.Note(entry.Subject{Property: "vars"}.Problem(pos, message, suggestion))
 }
 
-// noteValue notes where the value that a role reads under a name is not Ansible's, or may surprise. seen has that value, and may be nil.
+// noteValue adds a note if the value that role r gets for name differs from Ansible's or may be surprising. seen is the
+// variable that the role gets, or nil.
 func (e *Env) noteValue(r *role, name string, seen *variable) {
 	v, owner := e.findInPlay(r, name)
 	e.noteWithheld(r, name, seen)
@@ -201,14 +204,15 @@ func (e *Env) noteValue(r *role, name string, seen *variable) {
 	}
 }
 
-// noteReplaced notes a value of another role that replaces a role's own.
+// noteReplaced adds a note if v, from another role, overrides a different value of role r.
 func (e *Env) noteReplaced(r *role, v *variable) {
 	if own := r.Own(v.name); len(own) > 0 && own[len(own)-1].written() != v.written() {
 		e.note(v.pos, fmt.Sprintf("this value of %s replaces that of the role %s, as in Ansible", v.name, r.name), "rename one of them, or give the value to the instance")
 	}
 }
 
-// NoteRoles notes the doubtful values of roles, after all instances have been read.
+// NoteRoles adds notes about role variables with surprising values or misspelled names. Call it after all instances are
+// read.
 func (e *Env) NoteRoles() {
 	e.startPlay()
 	for _, r := range e.roleList {
@@ -230,7 +234,7 @@ func (e *Env) NoteRoles() {
 	}
 }
 
-// noteMisspelled notes a value that nothing reads, if a role has a similar name without a value from the manifest.
+// noteMisspelled adds a note if v is unused, and its name resembles a role variable that the manifest does not set.
 func (e *Env) noteMisspelled(v *variable) {
 	if v.isRead || len(v.name) <= 4 || v.written() == "" {
 		return
@@ -241,7 +245,7 @@ func (e *Env) noteMisspelled(v *variable) {
 	}
 }
 
-// suggestSettable returns the suggestion for a value that no variable takes.
+// suggestSettable returns the suggestion for an attempt to set an unknown variable.
 func (e *Env) suggestSettable(name string) string {
 	meant := e.suggest(name, e.vars.names)
 	if meant == "" && e.listOfRole != nil {

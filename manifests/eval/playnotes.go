@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// AddToPlay records a declaration in a scope that no condition has turned off. properties may be nil.
-// isDecided is false while a condition waits for a fact.
+// AddToPlay records that scope in declares an instance of the type, and that no condition has disabled it. properties may
+// be nil. isDecided is false if a condition depends on a fact that has not been read yet.
 func (e *Env) AddToPlay(typeName string, in *Scope, properties *yaml.Node, isDecided bool) {
 	d := e.typesByName[typeName]
 	if d == nil {
@@ -27,7 +27,7 @@ func (e *Env) AddToPlay(typeName string, in *Scope, properties *yaml.Node, isDec
 		return
 	}
 	r.mayBeOn, r.isOn = true, r.isOn || isDecided
-	if parent == nil || d.scope.isJinja { // it sees the properties of the instances above it
+	if parent == nil || d.scope.isJinja { // a Jinja type inherits the properties of enclosing instances
 		return
 	}
 	for name, v := range in.vars {
@@ -42,8 +42,8 @@ func (e *Env) AddToPlay(typeName string, in *Scope, properties *yaml.Node, isDec
 	}
 }
 
-// withhold records a property of an instance above the role, unless the role's properties have its name.
-// Two values for a name are enough, because one of them differs from the role's.
+// withhold records that v, a property of an enclosing instance, is not passed to the role, unless properties sets the same
+// name. Two distinct values per name are enough, since at least one differs from the role's.
 func (r *role) withhold(v *variable, properties *yaml.Node) {
 	list := r.withheld[v.name]
 	if v.value == nil || properties != nil && parse.Lookup(properties, v.name) != nil {
@@ -54,9 +54,10 @@ func (r *role) withhold(v *variable, properties *yaml.Node) {
 	}
 }
 
-// noteWithheld notes the properties that Ansible would give a role in place of seen, which may be nil.
+// noteWithheld adds a note if Ansible would give role r a property of an enclosing instance instead of the variable seen,
+// which may be nil.
 func (e *Env) noteWithheld(r *role, name string, seen *variable) {
-	if v := e.findPassed(name); v != nil && v.isSetting && !v.isOfInventory { // extra vars win over parameters
+	if v := e.findPassed(name); v != nil && v.isSetting && !v.isOfInventory { // Ansible's extra vars override role parameters
 		return
 	}
 	for _, v := range r.withheld[name] {
@@ -73,15 +74,15 @@ func (e *Env) noteWithheld(r *role, name string, seen *variable) {
 	}
 }
 
-// includedValue is a value of the rank rolevars.Included that a role has read from another role.
+// includedValue records that one role read a variable that another role loads with include_vars.
 type includedValue struct {
 	reader *role
 	owner  *rolevars.Role[*variable]
 	*variable
 }
 
-// noteIncluded notes such values. A condition inside of a type, or one that waits for a fact, is decided
-// after other roles have read them.
+// noteIncluded adds notes about the variables in e.included. It runs last, because whether the owning role is enabled may
+// be decided only after other roles have read its variables.
 func (e *Env) noteIncluded() {
 	for _, v := range e.included {
 		owner := e.roleList[slices.IndexFunc(e.roleList, func(r *role) bool { return r.Role == v.owner })]

@@ -16,19 +16,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// lookedUp is what the lookups and the encrypted templates of a load share.
+// lookedUp is the state that all Jinja lookups and encrypted templates of one load share.
 type lookedUp struct {
-	dir, shownDir string                // of the manifest: absolute, and as messages show it
-	opened        map[string]openedFile // by absolute path
+	dir, shownDir string                // the manifest's directory: absolute, and as shown in messages
+	opened        map[string]openedFile // decryption results, by absolute path
 }
 
-// openedFile is the result of decrypting a file.
 type openedFile struct {
 	data, text []byte
 	err        error
 }
 
-// PlaceIn tells the scope of an instance where the instance is declared. Its lookups search there too.
+// PlaceIn records the frame that declares the instance, so that the instance's lookups also search the caller's
+// directories.
 func (s *Scope) PlaceIn(caller *Frame) { s.caller = caller }
 
 // projectFiles implements templates.Project for a frame.
@@ -59,7 +59,8 @@ func (p projectFiles) Search() (s lookups.Search, roles []string) {
 	return s, roles
 }
 
-// hashAsRelative keeps the place of the project out of a saved plan: a host plans in another copy than it applies.
+// hashAsRelative makes the manifest's hash use a relative name for dir. A saved plan must not depend on the project's
+// location, because a host plans and applies in different copies.
 func (p projectFiles) hashAsRelative(dir string) {
 	root := p.env.lookedUp.dir
 	switch name, err := filepath.Rel(root, dir); {
@@ -116,7 +117,7 @@ func (p projectFiles) match(dir string, matches func(name string) bool) ([]strin
 	return p.env.matcher().MatchIn(dir, func(name string) bool { return matches(name) && p.isFile(filepath.Join(dir, name)) })
 }
 
-// isFile is false for a link to a directory or to nothing.
+// isFile reports whether path is a file. It is false for a dangling symlink or a symlink to a directory.
 func (p projectFiles) isFile(path string) bool {
 	if peek := p.env.files.Peek; peek != nil && peek(path) != nil {
 		return true
@@ -141,7 +142,7 @@ func (p projectFiles) Decrypt(f lookups.File) (text string, ok bool, err error) 
 	return string(opened.text), opened.err == nil, opened.err
 }
 
-// listEncrypted returns the files that Decrypt was asked for. uses has the names that were given to noteRead.
+// listEncrypted returns the files that were passed to Decrypt. uses is the result of findUses.
 func (l *lookedUp) listEncrypted(uses map[string]outside.Use, off []string) (list []outside.Encrypted) {
 	for _, path := range slices.Sorted(maps.Keys(l.opened)) {
 		use := max(uses[outside.WholeFile+path], outside.Unread)
@@ -150,10 +151,10 @@ func (l *lookedUp) listEncrypted(uses map[string]outside.Use, off []string) (lis
 	return list
 }
 
-// ListOffFiles returns the absolute paths of the files that lookups have read, but for no resource that is on.
-// Unless the load is complete, a host may still read any variable, so the files of variables are left out.
+// ListOffFiles returns the absolute paths of the files that lookups read, but that no enabled resource needs. If isComplete
+// is false, files read by variables are left out, because a host may still evaluate any variable.
 func (e *Env) ListOffFiles(isComplete bool) (paths []string) {
-	if e.locked { // a condition that could not be decided has turned its resource off
+	if e.locked { // a resource may be disabled only because a value is unknown
 		return nil
 	}
 	ofVariables := slices.Concat(slices.Collect(maps.Values(e.reads.by))...)
@@ -169,5 +170,5 @@ func (e *Env) ListOffFiles(isComplete bool) (paths []string) {
 	return paths
 }
 
-// ListAskedNames returns the names that the lookup vars has asked for.
+// ListAskedNames returns the variable names requested through Jinja's lookup('vars', …).
 func (e *Env) ListAskedNames() []string { return slices.Sorted(maps.Keys(e.jinja.AskedNames)) }

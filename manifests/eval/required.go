@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// readRequired reads the key required of a declaration: true, false or nonempty.
+// readRequired parses the `required` key of a variable: true, false or nonempty.
 func readRequired(r shape.Reader, n *yaml.Node) (isRequired, refusesEmpty bool) {
 	if n.Kind == yaml.ScalarNode && n.Value == "nonempty" {
 		return true, true
@@ -36,10 +36,10 @@ func isEmpty(result any) bool {
 	return false
 }
 
-// checkEmpty adds the problem or the note about the empty value of a variable, and returns false
-// if it was a problem. CI systems pass a misspelled secret as an empty string.
+// checkEmpty reports an error or a note for a required variable whose value is empty, and returns false on an error. CI
+// systems pass a misspelled secret as an empty string.
 //
-// Package lower checks the properties of a type, because it knows which instances have when: false.
+// The properties of instances are checked in package lower, which has the information on which instances are disabled.
 func (e *Env) checkEmpty(v *variable) (ok bool) {
 	if !v.required || v.isFromDisabledInclude || v.scope.IsClosed() {
 		return true
@@ -57,7 +57,7 @@ func (e *Env) checkEmpty(v *variable) (ok bool) {
 	return true
 }
 
-// locateValue returns where a required variable has got its value.
+// locateValue returns the source position of a required variable's value.
 func (v *variable) locateValue() model.Pos {
 	if v.given.value != nil {
 		return v.at

@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// declareRoles declares the variables of the files that the files of a manifest name with ansible: true.
+// declareRoles declares the variables from all `vars_from` files that have `ansible: true`.
 func (e *Env) declareRoles(files []Source, main *parse.File) {
 	for s, named := range e.listVarsFrom(files, true) {
 		parsed, _ := e.declareRoleFile(s, main, named)
@@ -28,7 +28,8 @@ func (e *Env) declareRoles(files []Source, main *parse.File) {
 	}
 }
 
-// declareRoleFile declares the variables of one such file, and returns the file. It has no pairs after a mistake.
+// declareRoleFile declares the variables of one Ansible variable file and returns the parsed file, which is empty after an
+// error.
 func (e *Env) declareRoleFile(s Source, main *parse.File, named model.Value) (parsed outside.Parsed, isSecret bool) {
 	file, abs, ok := e.files.ReadValues(s.File, s.Dir, named)
 	if file.Ansible = true; ok {
@@ -53,7 +54,8 @@ func (e *Env) addVariable(file *parse.File, key *yaml.Node) *variable {
 	return v
 }
 
-// declareByRole gives a variable its default from a role's file. It returns nil where the variable keeps another one.
+// declareByRole sets a variable's default from an Ansible variable file, declaring the variable if needed. It returns nil
+// if the variable keeps another default.
 func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node) *variable {
 	v := e.vars.byName[key.Value]
 	switch {
@@ -83,7 +85,8 @@ func (v *variable) setRoleDefault(file, by *parse.File, n *yaml.Node) {
 	}
 }
 
-// ignoresInventory reports whether a variable keeps its value from a file in vars, as in Ansible. n is the inventory's value.
+// ignoresInventory reports whether v ignores the inventory value n, because a file in a role's vars directory takes
+// precedence, as in Ansible.
 func (e *Env) ignoresInventory(v *variable, f *parse.File, n *yaml.Node) bool {
 	if v.role == nil || !v.role.isOverInventory {
 		return false
@@ -97,7 +100,8 @@ func (e *Env) ignoresInventory(v *variable, f *parse.File, n *yaml.Node) bool {
 	return model.RanksRoleVars.In(e.edition)
 }
 
-// keepUndeclared keeps a value of an inventory that no variable takes, because the Jinja in other values may read it.
+// keepUndeclared returns a variable to store an inventory value that the manifest does not declare. Jinja in other values
+// may still read it.
 func (e *Env) keepUndeclared(f *parse.File, key *yaml.Node) *variable {
 	if meant, _ := spelling.Closest(key.Value, e.vars.names, 2); meant != "" && len(key.Value) > 4 && parse.Lookup(f.Root, meant) == nil && e.findSettable(key.Value) == nil {
 		e.sink.Note(newFrame(f, "vars").Problem(f.Pos(key), "no variable is called "+key.Value, entry.DidYouMean(meant)))
@@ -105,7 +109,7 @@ func (e *Env) keepUndeclared(f *parse.File, key *yaml.Node) *variable {
 	return e.addUndeclared(key.Value, f)
 }
 
-// addUndeclared returns the variable of a name that has a value, and no declaration in the manifest.
+// addUndeclared returns the undeclared variable with this name, creating it if needed.
 func (e *Env) addUndeclared(name string, f *parse.File) *variable {
 	if e.undeclared[name] == nil {
 		e.undeclared = entry.Put(e.undeclared, name, &variable{declaration: declaration{name: name, file: f}})
@@ -113,8 +117,8 @@ func (e *Env) addUndeclared(name string, f *parse.File) *variable {
 	return e.undeclared[name]
 }
 
-// findSettable returns the variable that a value from a file or from outside is for: one of the
-// manifest, else one for the types that have the name among a role's defaults. It returns nil for neither.
+// findSettable returns the variable that an external value with this name sets: a manifest variable, or else a variable in
+// some role's defaults. It returns nil if there is neither.
 func (e *Env) findSettable(name string) *variable {
 	if v := e.vars.byName[name]; v != nil || e.isOfRole == nil || !e.isOfRole(name) {
 		return v

@@ -13,31 +13,32 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// settingsFound holds the values from outside that the texts of the manifest depend on.
+// settingsFound collects the settings that the manifest depends on: external inputs such as --var values and environment
+// variables. See package settings.
 type settingsFound struct {
 	settings.Finder[*Scope]
 	values     map[string]string
-	environ    outside.Environ // of its own, because a value that is read here is inserted nowhere
-	levels     []*yaml.Node    // of the hierarchy
+	environ    outside.Environ // a separate copy, so that reads here do not count as uses
+	levels     []*yaml.Node    // the entries of `hierarchy`
 	byVariable map[*variable][]string
 }
 
-// Settings returns every setting that AddSettings and AddCondition have come across.
+// Settings returns all external inputs (settings) that AddSettings and AddCondition found.
 func (e *Env) Settings() map[string]string { return e.settings.values }
 
-// AddSettings returns names with the settings of the expressions in nodes, which may be nil.
-// It does not write to names.
+// AddSettings returns names plus the external inputs (settings) that the expressions in nodes depend on. Nodes may be nil.
+// It does not modify names.
 func (e *Env) AddSettings(names []string, s *Scope, nodes ...*yaml.Node) []string {
 	return e.settings.AddNodes(names, s, nodes)
 }
 
-// AddCondition is AddSettings for the text of a condition.
+// AddCondition returns names plus the external inputs (settings) that a condition depends on.
 func (e *Env) AddCondition(names []string, s *Scope, text string) []string {
 	return e.settings.AddText(names, s, text)
 }
 
 func (e *Env) followSetting(s *Scope, root, name string) []string {
-	first, _, _ := strings.Cut(name, "-") // in code the dash may be a minus
+	first, _, _ := strings.Cut(name, "-") // in an expression, the dash may be a minus sign
 	if root == value.OutputRoot {
 		return e.outputs.ListSettings(name)
 	}
@@ -46,13 +47,13 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 		if fact == nil {
 			return nil
 		}
-		if model.ComparesFacts.In(e.edition) { // its value is recorded, and each instance has its own
+		if model.ComparesFacts.In(e.edition) { // the value is recorded, so the name must include the instance
 			_, first, _ = strings.Cut(fact.id, "#")
 		}
 		e.settings.values = entry.Put(e.settings.values, "host."+first, "")
 		return []string{"host." + first}
 	}
-	if root == "inventory" { // a run with --ssh or --local knows no groups
+	if root == "inventory" { // a run with --ssh or --local has no groups
 		if inv := e.givenInventory(); inv == nil || !inv.IsListed {
 			e.settings.values = entry.Put(e.settings.values, root, "")
 			return nil
@@ -84,7 +85,7 @@ func (e *Env) listSettingsOf(v *variable) []string {
 	if known {
 		return names
 	}
-	e.settings.byVariable = entry.Put(e.settings.byVariable, v, nil) // the hierarchy leads back to its variables
+	e.settings.byVariable = entry.Put(e.settings.byVariable, v, nil) // stops recursion through the hierarchy's variables
 	name := "var." + v.name
 	if v.isSetting {
 		e.settings.values, names = entry.Put(e.settings.values, name, "given"), []string{name}

@@ -16,12 +16,13 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// hasTasks reports whether the scope is that of a type with expressions: jinja, or of its instance.
+// hasTasks reports whether s belongs to a type with `expressions: jinja`, whose resources are written like Ansible tasks.
 func (s *Scope) hasTasks() bool { return s.IsClosed() && cmp.Or(s.outer, s).isJinja }
 
 func (d *Declared) isPlay() bool { return d.scope.play != nil }
 
-// declareTasks declares the vars of a type with Jinja, which are written like a role's defaults, and its facts.
+// declareTasks declares the facts and the `vars` of a type with `expressions: jinja`. The `vars` are read like a role's
+// defaults.
 func (e *Env) declareTasks(s Source, d *Declared) {
 	d.scope.isJinja = true
 	d.scope.role = cmp.Or(d.scope.role, &role{Role: &d.values, name: filepath.Base(s.Dir)})
@@ -39,7 +40,8 @@ func (e *Env) declareTasks(s Source, d *Declared) {
 	e.declareFactsOf(s, s.Facts)
 }
 
-// placeInPlay returns the role of a scope as the play around it sees it. Without a play, that is the role itself.
+// placeInPlay returns the copy of r that belongs to the innermost enclosing type with `play: true`, or r itself if there is
+// no such type.
 func (s *Scope) placeInPlay(r *role) *role {
 	for s.IsClosed() && cmp.Or(s.outer, s).play == nil && s.caller != nil {
 		s = s.caller.Scope
@@ -56,14 +58,14 @@ func (s *Scope) placeInPlay(r *role) *role {
 	return cmp.Or(d.play[r.Role], r)
 }
 
-// taskValues identifies a place whose names have the same values.
+// taskValues is a cache key. Two frames with the same key resolve every Jinja name to the same value.
 type taskValues struct {
 	scope *Scope
 	item  *Item
 	with  *yaml.Node
 }
 
-// nameValues returns templates.Resource.Scope.
+// nameValues returns the frame's cache key for rendered values (templates.Resource.Scope).
 func (f Frame) nameValues() taskValues {
 	if f.Scope.hasTasks() {
 		return taskValues{f.Scope, f.Item, f.With}
@@ -71,13 +73,13 @@ func (f Frame) nameValues() taskValues {
 	return taskValues{scope: f.Scope}
 }
 
-// lookupForTask returns the value of a name in a type with Jinja, nil for none.
+// lookupForTask resolves a name in a type with `expressions: jinja`. It returns nil if the name is undefined.
 func (j *jinjaValues) lookupForTask(name string) (any, bool) {
 	e := j.env
 	if name == "omit" {
 		return omitted, true
 	}
-	if v := e.findPassed(name); v == nil || !v.isSetting || v.isOfInventory { // extra vars win over everything
+	if v := e.findPassed(name); v == nil || !v.isSetting || v.isOfInventory { // Ansible's extra vars override everything
 		for f := &j.frame; f != nil && f.Scope.hasTasks(); f = f.Scope.caller {
 			if v, ok, isFound := j.lookupInTask(*f, name); isFound {
 				return v, ok
@@ -92,7 +94,8 @@ func (j *jinjaValues) lookupForTask(name string) (any, bool) {
 	return j.read(v)
 }
 
-// lookupInTask looks for a name among the values that a task and its instance have of their own.
+// lookupInTask searches a task's local names: its `with` values, the loop item, and the facts and properties of its
+// instance.
 func (j *jinjaValues) lookupInTask(f Frame, name string) (v any, ok, isFound bool) {
 	e := j.env
 	if n := parse.Lookup(f.With, name); n != nil && !e.rendering[n] {
@@ -115,10 +118,11 @@ func (j *jinjaValues) lookupInTask(f Frame, name string) (v any, ok, isFound boo
 	return nil, true, false
 }
 
-// readRegistered returns the value of a fact among tasks. One that is off has the value of a skipped task.
+// readRegistered returns a fact that is declared among tasks, the equivalent of Ansible's `register`. If its `when` is
+// false, the value is Ansible's result for a skipped task.
 func (j *jinjaValues) readRegistered(fact *ownFact) (any, bool) {
 	e, f := j.env, fact.frame
-	if e.rendering[fact.node] { // its condition names the fact itself
+	if e.rendering[fact.node] { // the fact's condition refers to the fact itself
 		return nil, true
 	}
 	e.rendering = entry.Put(e.rendering, fact.node, true)
@@ -133,7 +137,7 @@ func (j *jinjaValues) readRegistered(fact *ownFact) (any, bool) {
 	return markUnsafe(v), ok && found.Missing == nil
 }
 
-// markUnsafe returns a value whose braces are text.
+// markUnsafe returns a copy of v with all strings marked !unsafe, so that Jinja does not render them.
 func markUnsafe(v any) any {
 	switch v := v.(type) {
 	case value.Map:
@@ -156,7 +160,8 @@ func markUnsafe(v any) any {
 
 var word = model.Pattern(`[A-Za-z_]\w*`)
 
-// AddSettingsOfTask is AddSettings for a task. Each word in the nodes and under with may be the name of a value.
+// AddSettingsOfTask is AddSettings for an Ansible-style task. It treats every identifier in nodes and under `with` as a
+// possible variable or fact.
 func (e *Env) AddSettingsOfTask(names []string, f Frame, nodes ...*yaml.Node) []string {
 	for _, n := range append(slices.Clip(nodes), f.With) {
 		if n == nil {

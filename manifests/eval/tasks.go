@@ -17,19 +17,20 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// This file evaluates the values and conditions of a type with expressions: jinja. tasknames.go finds their names.
+// This file evaluates the values and conditions of types with `expressions: jinja`, whose resources ("tasks") are written
+// like Ansible tasks. Names are resolved in tasknames.go.
 
-// omitted is the value of omit. As in Ansible before 2.19, it is a string that no value has by accident.
+// omitted is the value of Ansible's `omit`. As in Ansible before 2.19, it is a sentinel string.
 const omitted = "__omit_place_holder__settle"
 
-// asAnsible returns a file as one whose values are read by the rules of Ansible.
+// asAnsible returns a copy of f whose values are read by Ansible's rules.
 func asAnsible(f *parse.File) *parse.File {
 	other := *f
 	other.IsAnsible, other.IsJinja = true, false
 	return &other
 }
 
-// renderTask returns the value of a node. It is nil where it is undefined, and the text says why.
+// renderTask renders the Jinja in a task's YAML node. If the result is undefined, v is nil and undefined gives the reason.
 func (e *Env) renderTask(f Frame, n *yaml.Node, found *Found) (v any, undefined string, ok bool) {
 	e.trackHidden()
 	d := e.ofTasks[n]
@@ -47,7 +48,7 @@ func (e *Env) renderTask(f Frame, n *yaml.Node, found *Found) (v any, undefined 
 	return v, undefined, out.OK
 }
 
-// evaluateTask is renderTask for a value that has to be defined. omit gives null.
+// evaluateTask is like renderTask, but treats an undefined result as a missing value, and converts `omit` to null.
 func (e *Env) evaluateTask(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	v, undefined, ok := e.renderTask(f, n, found)
 	if undefined != "" && !e.lacksUndeclared {
@@ -59,13 +60,13 @@ func (e *Env) evaluateTask(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	if v == omitted {
 		v = value.Null{}
 	}
-	if !e.reads.isOn { // see Inputs.ListsEncrypted
+	if !e.reads.isOn { // values may be placeholders while tracking secrets
 		e.valueHash.Add("task", value.JSON(v))
 	}
 	return v, true
 }
 
-// evaluateProperty returns the value that a task gives to the property of an instance.
+// evaluateProperty evaluates a property that an Ansible-style task passes to an instance.
 func (e *Env) evaluateProperty(v *variable, s override, found *Found) (any, bool) {
 	f := v.frame(s.file)
 	result, ok := e.evaluateTask(f, s.node, found)
@@ -77,12 +78,12 @@ func (e *Env) evaluateProperty(v *variable, s override, found *Found) (any, bool
 		return []any{result}, ok
 	}
 	if n := parse.Target(s.node); n.Kind == yaml.ScalarNode && kind == model.Text && !jinja.IsTemplate(n.Value) {
-		return n.Value, ok // as the property of a resource, it stays as it is written
+		return n.Value, ok // keep the literal as written, as for a resource property
 	}
 	return fitArgument(result, v.name, kind), ok
 }
 
-// expandTask is expandText for a task.
+// expandTask renders the Jinja in one scalar of a task, and returns the result as a YAML node.
 func (e *Env) expandTask(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*yaml.Node, bool) {
 	if n.Tag == parse.UnsafeTag || !jinja.IsTemplate(n.Value) {
 		return n, true
@@ -94,16 +95,16 @@ func (e *Env) expandTask(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 	if v == (value.Null{}) {
 		return g.maker().AddScalar(n, "null", 0, omittedTag, nil), true
 	}
-	if kind == model.CommandLines { // a command is rendered and then split, so it has no placeholders
+	if kind == model.CommandLines { // as in Ansible, render the command first and split it later
 		kind = model.Text
 	}
 	return g.maker().Add(n, fitArgument(v, f.Property, kind), kind, &shape.Fill{IsRendered: true}), true
 }
 
-// ensureWords are the states of Ansible's modules that have another word here.
+// ensureWords maps Ansible `state` values to their `ensure` equivalents.
 var ensureWords = map[string]string{"started": "running", "installed": "present", "removed": "absent"}
 
-// fitArgument converts the result of Jinja for a property, as Ansible converts the argument of a module.
+// fitArgument converts a Jinja result to the type of a property, as Ansible does for module arguments.
 func fitArgument(v any, property string, kind model.Kind) any {
 	text, isScalar := value.Text(v)
 	number, isNumber := v.(int)
@@ -122,7 +123,7 @@ func fitArgument(v any, property string, kind model.Kind) any {
 	return fitTruth(v, kind)
 }
 
-// fitTruth reads a text as a boolean, or prints a boolean as Python does, where a property needs that.
+// fitTruth converts a string to a boolean, or a boolean to Python's "True" or "False", if kind requires it.
 func fitTruth(v any, kind model.Kind) any {
 	text, isScalar := value.Text(v)
 	_, isTruth := v.(bool)
@@ -135,7 +136,7 @@ func fitTruth(v any, kind model.Kind) any {
 	return v
 }
 
-// readTruth returns the boolean that Ansible reads in a string, and otherwise for any other string.
+// readTruth parses text as an Ansible boolean. If that fails, it returns otherwise.
 func readTruth(text string, otherwise any) any {
 	switch strings.ToLower(text) {
 	case "true", "yes", "on", "1", "y", "t":
@@ -146,7 +147,7 @@ func readTruth(text string, otherwise any) any {
 	return otherwise
 }
 
-// listNames returns names in a flat list. A string has commas between them.
+// listNames flattens v into a list of names, splitting strings at commas.
 func listNames(v any) []any {
 	names := []any{}
 	value.EachScalar(v, func(scalar any) {
@@ -160,8 +161,8 @@ func listNames(v any) []any {
 	return names
 }
 
-// DecideTask evaluates the when of a task: a condition or a list of them, or nil. It stops at the first
-// condition that is false or that has no result.
+// DecideTask evaluates the `when` of an Ansible-style task: a condition, a list of conditions, or nil. It stops at the
+// first condition that is false or cannot be evaluated.
 func (e *Env) DecideTask(f Frame, when *yaml.Node) (isOff bool, found Found) {
 	if when == nil {
 		return false, found
@@ -177,7 +178,7 @@ func (e *Env) DecideTask(f Frame, when *yaml.Node) (isOff bool, found Found) {
 		}
 		holds, more, ok := e.testTask(f, v)
 		if found.Add(more); !ok {
-			return more.Missing == nil, found // the mistake was reported, or the value is another machine's
+			return more.Missing == nil, found // disabled after a reported error or another host's value
 		}
 		if !holds {
 			return true, found
@@ -186,7 +187,7 @@ func (e *Env) DecideTask(f Frame, when *yaml.Node) (isOff bool, found Found) {
 	return false, found
 }
 
-// testTask is evaluateCondition for Jinja.
+// testTask evaluates a condition that is written in Jinja.
 func (e *Env) testTask(f Frame, v model.Value) (holds bool, found Found, ok bool) {
 	at := func(text string) *yaml.Node {
 		return &yaml.Node{Kind: yaml.ScalarNode, Style: yaml.DoubleQuotedStyle, Value: text, Line: v.Line, Column: v.Column}
@@ -195,7 +196,7 @@ func (e *Env) testTask(f Frame, v model.Value) (holds bool, found Found, ok bool
 	key := searched{Pos: v.Pos}
 	n := e.asTests[key]
 	switch {
-	case jinja.IsTemplate(v.Text): // Ansible renders it, and takes the result for the condition
+	case jinja.IsTemplate(v.Text): // Ansible renders {{ … }} first, then evaluates the result
 		code, ok := e.evaluateTask(f, at(v.Text), &found)
 		if !ok {
 			return false, found, false
@@ -213,7 +214,7 @@ func (e *Env) testTask(f Frame, v model.Value) (holds bool, found Found, ok bool
 	return result == "y", found, ok
 }
 
-// readSourceOfTask reads the path of a file to copy. It searches the file as Ansible does.
+// readSourceOfTask evaluates a task's `source` path, and searches for the file as Ansible does.
 func (e *Env) readSourceOfTask(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 	var g expansion
 	expanded, ok := e.expand(f, n, model.Line, &g)
@@ -230,8 +231,8 @@ func (e *Env) readSourceOfTask(f Frame, n *yaml.Node) (model.Value, Found, bool)
 	return v, found, ok
 }
 
-// locateForTask returns the path of a file that a task names, from the directory of its type. A file that
-// Ansible would not find in the project keeps its path.
+// locateForTask finds a file that a task refers to, and returns its path relative to the type's directory. If Ansible would
+// not find the file in the project, path is returned unchanged.
 func (e *Env) locateForTask(f Frame, subdir, path string) string {
 	exists := func(path string) bool {
 		if e.files.Peek != nil && e.files.Peek(path) != nil {
@@ -255,6 +256,6 @@ func (e *Env) locateForTask(f Frame, subdir, path string) string {
 }
 
 func (e *Env) hasFilesBelow(dir string) bool {
-	names, _ := e.files.List(dir) // it need not exist
+	names, _ := e.files.List(dir) // the directory need not exist
 	return len(names) > 0
 }

@@ -17,7 +17,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// readFilesOfType reads the vars_from of the type whose variables are being declared. It returns nil unless the type is a role.
+// readFilesOfType reads the `vars_from` files of the type being declared. It returns a role if any of them is an Ansible
+// file, and nil otherwise.
 func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 	n := parse.Lookup(s.Root, "vars_from")
 	if n == nil {
@@ -25,7 +26,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 	}
 	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.files.Read, List: e.files.List}
 	if !model.RanksRoleVars.In(e.edition) {
-		folder.ReadFile, folder.List = e.peekFile, nil // a file that only a note needs must not become one of the manifest
+		folder.ReadFile, folder.List = e.peekFile, nil // files read only for notes must not become manifest inputs
 	}
 	folder.Evaluate = func(path *yaml.Node, isAnsible bool) (string, bool) { return e.evaluatePath(s, path, isAnsible) }
 	files, ok := folder.Choose(n)
@@ -40,7 +41,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 			if file, abs, ok := e.files.ReadValues(s.File, s.Dir, f.Path); ok {
 				e.giveFile(file, abs, true, outside.Inputs{})
 			}
-		case f.IsImplied && !model.RanksRoleVars.In(e.edition): // only for the notes
+		case f.IsImplied && !model.RanksRoleVars.In(e.edition): // before edition 3, read only to produce notes
 			d.export(f.Rank, folder.Peek(f.Path.Text), false)
 		default:
 			parsed, isSecret := e.declareRoleFile(s, s.File, f.Path)
@@ -64,7 +65,7 @@ func (e *Env) peekFile(path string) (data []byte, err error) {
 	return data, err
 }
 
-// export gives a role the values of a file, as it and other roles see them.
+// export adds the variables of f to the role at the given precedence, where other roles can read them too.
 func (d *Declared) export(rank rolevars.Rank, f outside.Parsed, isSecret bool) {
 	for key, n := range f.Pairs() {
 		v := &variable{declaration: declaration{name: key.Value, pos: f.Pos(key), file: f.File, secret: isSecret}}
@@ -73,8 +74,9 @@ func (d *Declared) export(rank rolevars.Rank, f outside.Parsed, isSecret bool) {
 	}
 }
 
-// declareAlternatives declares the names in the files that other machines choose, so that a type has the same properties
-// everywhere. Where no file could be chosen, the use of such a name is the mistake: the instance may be off there.
+// declareAlternatives declares the variables of the `vars_from` files that other hosts may select, so that a type has the
+// same properties on every host. If no file was selected here, only using such a variable is an error, because the instance
+// may be disabled.
 func (e *Env) declareAlternatives(f varsfrom.File, d *Declared) {
 	for _, other := range f.Alternatives {
 		for key := range other.Pairs() {
@@ -96,7 +98,7 @@ func (e *Env) declareAlternatives(f varsfrom.File, d *Declared) {
 	}
 }
 
-// openRole lists the properties of a role that take values from outside.
+// openRole registers role r, and records which of its properties the manifest or other roles can set.
 func (e *Env) openRole(r *role, own []*variable) {
 	e.roleList = append(e.roleList, r)
 	for _, v := range own {
@@ -112,7 +114,8 @@ func (e *Env) openRole(r *role, own []*variable) {
 	}
 }
 
-// exportProperty shows other roles the value that the type gives a property in place of the one in its files.
+// exportProperty makes other roles get the type's own value for a property, if that overrides the value in the role's
+// Ansible files.
 func (r *role) exportProperty(v *variable) {
 	for _, exported := range r.Own(v.name) {
 		exported.secret = exported.secret || v.secret
@@ -127,8 +130,8 @@ func (r *role) exportProperty(v *variable) {
 	}
 }
 
-// evaluatePath returns a path under the vars_from of a type with its facts put in. It returns false after reporting a
-// mistake, and when the facts are not known.
+// evaluatePath substitutes facts into a path under a type's `vars_from`. It returns false after reporting an error, or if
+// the facts are unknown.
 func (e *Env) evaluatePath(s Source, n *yaml.Node, isAnsible bool) (string, bool) {
 	f := newFrame(s.File, "vars_from")
 	f.Scope = &Scope{isClosed: true}
@@ -163,7 +166,7 @@ func (e *Env) evaluatePath(s Source, n *yaml.Node, isAnsible bool) (string, bool
 
 const onlyFacts = "only a fact can choose a file, because all instances share it"
 
-// factValues are the values of Jinja that sees no variable.
+// factValues gives Jinja access to facts only, and to no variables.
 type factValues struct{ *jinjaValues }
 
 func (factValues) Undeclared(string, bool) (any, bool) { return nil, true }

@@ -8,8 +8,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// MayUseFacts reports whether a fact may be among the values of a resource. A Jinja template may use any fact.
-// A fact of another host often comes through a loop or a variable, so any expression may have it.
+// MayUseFacts reports whether a resource's values may depend on a fact. It assumes that a Jinja template may use any fact.
+// Once a fact of another host has been read, it assumes the same of every expression, since such facts often arrive through
+// loops or variables.
 func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
 	if len(e.Peers().Reads) > 0 {
 		return hasJinja || slices.ContainsFunc(uses, isOfProperty)
@@ -25,7 +26,7 @@ func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
 	})
 }
 
-// isOfProperty is false for a value in the when of a resource.
+// isOfProperty reports whether a value is used in a property, as opposed to a `when` condition.
 func isOfProperty(u model.ValueUse) bool { return strings.HasPrefix(u.Expression, "${") }
 
 func isMadeOfFacts(v *variable) bool {
@@ -42,5 +43,5 @@ func isMadeOfFacts(v *variable) bool {
 	return false
 }
 
-// nameAt returns the name at the start of a text, up to the end of an expression or the next step of its path.
+// nameAt returns the first name of a path, such as "db" for "db.port}".
 func nameAt(text string) string { return text[:max(0, strings.IndexAny(text, ".}[:\n"))] }

@@ -12,12 +12,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IsLocked reports whether an encrypted file was not opened. The values that it may hold are
-// unknown then, and what depends on them is left out without a problem.
+// IsLocked reports whether some values are unknown, because an encrypted file was not decrypted or the manifest is for
+// another host. Whatever depends on them is skipped without an error.
 func (e *Env) IsLocked() bool { return e.locked }
 
-// giveVarsFrom gives the values of the files that the files of a manifest name under vars_from.
-// It returns false when one of them cannot be read.
+// giveVarsFrom sets variables from the non-Ansible `vars_from` files. It returns false if a file cannot be read.
 func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
 	all := true
 	for s, path := range e.listVarsFrom(files, false) {
@@ -27,7 +26,7 @@ func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
 	return all && !e.unread
 }
 
-// listVarsFrom yields the paths under vars_from that have ansible: true, or the others.
+// listVarsFrom yields the `vars_from` paths whose `ansible` flag equals ofAnsible.
 func (e *Env) listVarsFrom(files []Source, ofAnsible bool) iter.Seq2[Source, model.Value] {
 	return func(yield func(Source, model.Value) bool) {
 		seen := map[*parse.File]bool{}
@@ -51,8 +50,8 @@ func (e *Env) listVarsFrom(files []Source, ofAnsible bool) iter.Seq2[Source, mod
 	}
 }
 
-// giveFile gives the values of a file to their variables. isNamed says that the manifest names it.
-// It returns false when the file cannot be read.
+// giveFile sets variables from a variable file. isNamed is true if the file is listed under `vars_from`. It returns false
+// if the file cannot be read.
 func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.Inputs) bool {
 	f, ok := e.parseValues(file, abs)
 	isVault := outside.IsVault(file.Bytes)
@@ -85,17 +84,17 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 	return ok
 }
 
-// passesOver reports whether a variable goes without a value of the inventory.
+// passesOver reports whether v ignores the inventory value n.
 func (e *Env) passesOver(v *variable, f *parse.File, key, n *yaml.Node) bool {
 	return e.ignoresInventory(v, f, n) || e.skipsSops(v, f, key, n)
 }
 
-// hasOwnCiphertext reports whether a value is encrypted in a file that is not of Ansible.
+// hasOwnCiphertext reports whether n contains an encrypted value and is in a non-Ansible file.
 func hasOwnCiphertext(file outside.File, n *yaml.Node) bool {
 	return !file.Ansible && outside.ListCiphertexts(n) != nil
 }
 
-// parseValues parses a file of values, which may be encrypted. It returns false after reporting why it cannot.
+// parseValues parses a variable file, decrypting it if needed. On failure it reports why and returns false.
 func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) {
 	var ciphertext []byte
 	if file.IsSecret() && !file.Secret {

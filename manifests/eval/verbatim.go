@@ -11,14 +11,14 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// KeepVerbatim makes each scalar of a variable the string that was written, as the words of an exec are.
-// So a template neither reads off as false, nor takes braces for Jinja.
+// KeepVerbatim keeps each scalar of a variable as the string that was written, like the arguments of an `exec`. A template
+// then neither reads `off` as false nor renders braces as Jinja.
 func (d *Declared) KeepVerbatim(name string) {
 	v := d.scope.vars[name]
-	v.isVerbatim, v.value = true, makeVerbatim(v.value) // the default may have been evaluated
+	v.isVerbatim, v.value = true, makeVerbatim(v.value) // the default may already be evaluated
 }
 
-// makeVerbatim turns the scalars of a value into strings, and leaves out its keys and items that are null.
+// makeVerbatim converts the scalars in v to strings, and drops null map entries and list items.
 func makeVerbatim(v any) any {
 	switch v := v.(type) {
 	case value.Map:
@@ -48,8 +48,8 @@ func makeVerbatim(v any) any {
 	}
 }
 
-// refuseNullInside refuses a key without a value, and a word such as ~ or null, which would be left out in silence.
-// It follows no alias, whose target may be large.
+// refuseNullInside reports an error for each null below n, which makeVerbatim would silently drop. It does not follow
+// aliases, whose targets may be large.
 func (e *Env) refuseNullInside(f Frame, n *yaml.Node) {
 	for _, child := range n.Content {
 		if parse.IsNull(child) {

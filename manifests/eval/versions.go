@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// noteVersions notes that a variable in use has another value under the rules of ansible-core 2.19.
-// Where only the text of the value counts, a number and its string are the same.
+// noteVersions adds a note if the variable would have a different value under ansible-core 2.19. Unless keepsType is set, 8
+// and "8" count as equal.
 func (e *Env) noteVersions(v *variable, keepsType bool) {
 	if d := v.difference; d != nil && (!d.HasSameText || keepsType) {
 		e.sink.Note(entry.Subject{Property: "vars"}.Problem(d.Pos, d.Message, d.Suggestion))
@@ -25,10 +25,11 @@ func passesTypeOn(f Frame, n *yaml.Node) bool {
 	return slices.Contains([]string{"with", "for_each", "vars", "include"}, f.Property) && expressions.IsSingle(n)
 }
 
-// isScalar reports whether the declared type of a variable decides between a number and its string.
+// isScalar reports whether the variable is declared with a scalar type, so that 8 and "8" convert to the same value.
 func (v *variable) isScalar() bool { return v.isTyped && v.typ != value.List && v.typ != value.Table }
 
-// watchVersions returns the inventory for an expression. It notes each value that has another text under the rules of 2.19.
+// watchVersions returns a wrapper of inv that adds a note when an expression reads a value that differs under ansible-core
+// 2.19.
 func (e *Env) watchVersions(f Frame, n *yaml.Node, inv *inventory.Inventory) *inventory.Inventory {
 	watched := *inv
 	watched.Values = func(name string, hosts []string) []inventory.Value {
