@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Withheld is the text of a !vault value that stands for a secret which a host has not got.
+// Withheld is the placeholder for a !vault secret that was not sent to this host.
 const Withheld = "$SETTLE;withheld"
 
 const (
@@ -21,12 +21,13 @@ const (
 	sopsHeader  = "ENC[AES256_GCM,"
 )
 
-// IsVault reports whether ansible-vault has encrypted some bytes.
+// IsVault reports whether data is encrypted with ansible-vault.
 func IsVault(data []byte) bool {
 	return bytes.HasPrefix(bytes.TrimLeft(data, "\ufeff \t\r\n"), []byte(vaultHeader))
 }
 
-// IsOfOtherTool reports whether ansible-vault or sops has encrypted a file. FILE.age takes the place of such a file.
+// IsOfOtherTool reports whether a file is encrypted with ansible-vault or sops. If FILE.age exists next to such a file,
+// settle reads that instead.
 func IsOfOtherTool(data []byte) bool {
 	return IsVault(data) || bytes.Contains(data, []byte(sopsHeader)) && bytes.Contains(data, []byte("lastmodified"))
 }
@@ -58,7 +59,7 @@ func ListCiphertexts(n *yaml.Node) (found []*yaml.Node) {
 	return found
 }
 
-// ExplainSops returns the problem of a variable that sops has encrypted in a file.
+// ExplainSops returns the error message for a variable that is encrypted with sops.
 func ExplainSops(name, path string) model.Advice {
 	return model.Advice{
 		Message: name + " is encrypted with sops, which settle does not read",
@@ -67,7 +68,7 @@ func ExplainSops(name, path string) model.Advice {
 	}
 }
 
-// dropSopsKeys removes the keys in which sops keeps its own data.
+// dropSopsKeys removes the metadata keys that sops adds to a file.
 func dropSopsKeys(root *yaml.Node) {
 	if root == nil || !slices.ContainsFunc(ListCiphertexts(root), IsSopsValue) {
 		return
@@ -83,27 +84,28 @@ func dropSopsKeys(root *yaml.Node) {
 
 var sopsKey = model.Pattern(`^sops($|_(mac|version|lastmodified|\w+_(suffix|regex)|\w+__\w+)$)`)
 
-// Encrypted is a variable in a file of values that is encrypted, alone or with all of its file.
+// Encrypted describes an encrypted variable, which is either an inline !vault value or part of an encrypted file, and how
+// the manifest uses it.
 type Encrypted struct {
-	Name     string   // or WholeFile
-	Path     string   // of a WholeFile that Jinja reads, for messages
+	Name     string   // the variable's name, or WholeFile
+	Path     string   // for a WholeFile that Jinja reads: its path, for messages
 	Data     []byte   // the ciphertext
-	IsInline bool     // Data is a !vault value, and not the file
-	Keys     []string // of the maps in the variable that hold such a value
+	IsInline bool     // Data is an inline !vault value, not a whole file
+	Keys     []string // map keys that lead to an inline value within the variable
 	Use      Use
-	IsOff    bool // only resources that are known to be off look this file up, and no variable does
+	IsOff    bool // only disabled resources look this file up, and no variable does
 }
 
-// WholeFile is the Name of an Encrypted that is no variable, but a file which a resource copies or Jinja reads.
+// WholeFile is the Encrypted.Name for an encrypted file that a resource copies or Jinja reads, as opposed to a variable.
 const WholeFile = "\x00"
 
-// Use says how far a load has used an Encrypted.
+// Use describes whether the manifest reads an encrypted value.
 type Use int
 
-// The uses of an Encrypted, from the least to the most.
+// The values of Use, from least to most used.
 const (
-	Replaced Use = iota // another value of the variable wins
+	Replaced Use = iota // overridden by another value of the variable
 	Unread
-	ReadWhileOff // only for resources that are off
+	ReadWhileOff // read only by disabled resources
 	Read
 )

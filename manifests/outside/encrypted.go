@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// EncryptedExtension ends the name of a file of values that is encrypted.
+// EncryptedExtension is the suffix of files that are encrypted with age.
 const EncryptedExtension = ".age"
 
 // IsSecret reports whether all values of the file are secret.
@@ -17,8 +17,8 @@ func (f *File) IsSecret() bool {
 	return f.Secret || f.wasVault || strings.HasSuffix(f.Path, EncryptedExtension) || IsVault(f.Bytes)
 }
 
-// Decrypt replaces the bytes of the file by its clear text. It returns false after reporting why it cannot.
-// The functions are those of Inputs.
+// Decrypt replaces f.Bytes with the plaintext. On failure it reports why and returns false. decrypt and maySkip are
+// Inputs.Decrypt and Inputs.MaySkip.
 func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error), maySkip func(error) bool, sink *entry.Sink) bool {
 	err := errors.New("decrypting is not possible here")
 	f.wasVault = IsVault(f.Bytes)
@@ -35,7 +35,7 @@ func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error),
 	return err == nil
 }
 
-// ParseHidden is Parse in which no problem quotes the text of a secret file.
+// ParseHidden is like Parse, but its error messages never quote the content of a secret file.
 func ParseHidden(file File, sink *entry.Sink) (Parsed, bool) {
 	file.holdsValues = true
 	if !file.IsSecret() {

@@ -11,18 +11,18 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// jsonPerYAML is how many values of JSON take the memory of one node of the YAML library.
+// jsonPerYAML is the number of JSON values that use as much memory as one yaml.Node.
 const jsonPerYAML = 6
 
-// parseJSON returns the value that PlainWithNull gives for the same text. It makes no tree of
-// YAML, whose limit on values a fact reaches at half of its size.
+// parseJSON parses JSON into the same value as PlainWithNull would. It bypasses the YAML parser, because a fact would hit
+// the limit on YAML nodes at half of its allowed size.
 func parseJSON(text string, spend *budget.Budget) (any, error) {
 	if !spend.Spend(budget.FileBytes, len(text)) {
 		return nil, spend.Err()
 	}
 	r := jsonReader{text: text}
 	wrong, isWrong := errors.AsType[*json.SyntaxError](json.Unmarshal([]byte(text), new(json.RawMessage)))
-	if isWrong && !strings.HasSuffix(wrong.Error(), "exceeded max depth") { // read meets our own limit long before that place
+	if isWrong && !strings.HasSuffix(wrong.Error(), "exceeded max depth") { // r.read reports excessive nesting, at a lower limit
 		r.at = int(wrong.Offset)
 		return nil, r.fail("it is not valid JSON")
 	}
@@ -36,11 +36,11 @@ func parseJSON(text string, spend *budget.Budget) (any, error) {
 	return v, err
 }
 
-// jsonReader reads a text whose syntax was checked.
+// jsonReader parses JSON that is already known to be valid.
 type jsonReader struct {
 	text   string
 	at     int
-	values int // read so far, with the keys
+	values int // number of values and keys read so far
 }
 
 func (r *jsonReader) fail(reason string) error {

@@ -12,20 +12,20 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// NamedFile is an entry of vars_from.
+// NamedFile is one entry of a `vars_from` list.
 type NamedFile struct {
 	Path      model.Value
 	IsAnsible bool
 
-	Fallbacks  []model.Value // of these and Path, the first file that exists is read
-	IsOptional bool          // none of them has to exist
+	Fallbacks  []model.Value // tried in order if Path does not exist
+	IsOptional bool          // it is no error if none of the files exists
 }
 
-// IsChoice reports whether the entry may do without the file at Path.
+// IsChoice reports whether the entry is optional or has fallback files.
 func (f NamedFile) IsChoice() bool { return len(f.Fallbacks) > 0 || f.IsOptional }
 
-// ListNamedFiles reads vars_from: a path, a map with file and ansible, or a list of these.
-// It returns false after reporting a mistake.
+// ListNamedFiles parses `vars_from`: a path, a map with `file`, `ansible` and `optional`, or a list of these. It returns
+// false after reporting an error.
 func ListNamedFiles(r shape.Reader, n *yaml.Node) (files []NamedFile, all bool) {
 	items := []*yaml.Node{n}
 	if n.Kind == yaml.SequenceNode {

@@ -6,24 +6,24 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// FactVariable and the name of a fact make the variable of an Inventory that holds the gathered value, as JSON.
+// FactVariable is the prefix that turns a fact's name into the Inventory variable with its gathered value, as JSON.
 const FactVariable = "@facts."
 
-// PeerFact names a fact of another host. The name is that of a built-in fact, interfaces.NAME, one of
-// Ansible's with its prefix, that of a declared fact, declared/NAME, or TYPE#INSTANCE/NAME.
+// PeerFact identifies a fact of another host. Name is a built-in or declared fact, interfaces.NAME, ansible_NAME,
+// declared/NAME or TYPE#INSTANCE/NAME.
 type PeerFact struct {
 	Host string `json:"host"`
 	Name string `json:"name"`
 }
 
-// String returns the fact as messages name it.
+// String formats the fact for messages.
 func (p PeerFact) String() string { return p.Name + " of " + p.Host }
 
-// No declared fact has such an id, because its name begins with a letter.
+// peerPrefix starts the id of a PeerFact. It cannot clash with a declared fact, whose name begins with a letter.
 const peerPrefix = model.FactType + "#@"
 
-// ID returns the id under which a resource waits for the fact when its value is missing.
+// ID returns the fact id that a resource depends on while the value is missing.
 func (p PeerFact) ID() string { return peerPrefix + p.Host + "/" + p.Name }
 
-// IsPeerFact reports whether the id of a fact is that of a PeerFact.
+// IsPeerFact reports whether a fact id came from PeerFact.ID.
 func IsPeerFact(id string) bool { return strings.HasPrefix(id, peerPrefix) }

@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// ParseFact returns the value of the output or the file of a fact. No error quotes the text,
-// which may be a secret.
+// ParseFact parses a fact's raw command output or file content in the given format. Errors never quote the text, which may
+// be a secret.
 func ParseFact(text, format string, spend *budget.Budget) (any, error) {
 	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
 		return nil, errors.New("it is not UTF-8 text")
@@ -27,7 +27,7 @@ func ParseFact(text, format string, spend *budget.Budget) (any, error) {
 			}
 		}
 		return lines, nil
-	case "json", "result", "stat": // the reader writes the last two as JSON
+	case "json", "result", "stat": // "result" and "stat" arrive encoded as JSON
 		return parseJSON(text, spend)
 	case "yaml":
 		return parseYAML(text, spend)

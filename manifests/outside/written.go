@@ -10,12 +10,13 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Written is PlainWithNull for a value that keeps its spelling.
+// Written converts a YAML node to a value like PlainWithNull, but records how each string was written (see value.Spelled),
+// which decides its type in Jinja.
 func Written(f *parse.File, n *yaml.Node) any {
 	return WrittenWith(f, n, func(*yaml.Node) (any, bool) { return nil, false })
 }
 
-// WrittenWith is Written in which replace may give the value of a scalar.
+// WrittenWith is like Written, but uses the result of replace for each scalar for which replace returns true.
 func WrittenWith(f *parse.File, n *yaml.Node, replace func(*yaml.Node) (v any, ok bool)) any {
 	return writer{f, replace}.read(n, false)
 }
@@ -76,7 +77,7 @@ func spell(f *parse.File, n *yaml.Node) value.Spelled {
 	return value.Spelled{Text: n.Value, Pos: f.Pos(n)}
 }
 
-// WrittenMap returns a map whose keys keep their spelling. read returns the value of a key.
+// WrittenMap converts a YAML map, and records how its keys were written. It calls read to convert each value.
 func WrittenMap(f *parse.File, n *yaml.Node, read func(key, under *yaml.Node) any) value.Map {
 	m, ranks := make(value.Map, 0, len(n.Content)/2), parse.RankMerged(n)
 	for key, under := range parse.Pairs(n) {
@@ -91,8 +92,8 @@ func WrittenMap(f *parse.File, n *yaml.Node, read func(key, under *yaml.Node) an
 	return m
 }
 
-// ReadSetting returns a string from the command line or the environment with a spelling. For a list, the items
-// in brackets have theirs. Else isWord says that the string counts as written without quotes.
+// ReadSetting converts a string from the command line or the environment to a value. If isList is set, "[a, b]" is parsed
+// as a YAML list. If isWord is set, the string is treated as unquoted YAML, so Jinja may read it as a boolean or a number.
 func ReadSetting(text string, at model.Pos, isList, isWord bool) any {
 	if isList && strings.HasPrefix(strings.TrimSpace(text), "[") {
 		if list, ok := parse.ParseList(text); ok {
@@ -108,7 +109,7 @@ func ReadSetting(text string, at model.Pos, isList, isWord bool) any {
 
 func forgetPlaces(n *yaml.Node) {
 	if n.Line, n.Column = 0, 0; parse.IsNull(n) {
-		n.Tag = "!!str" // null is text on the command line
+		n.Tag = "!!str" // on the command line, null is a plain string
 	}
 	for _, child := range n.Content {
 		forgetPlaces(child)
