@@ -9,18 +9,19 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// UnsafeTag marks a value whose braces are meant as text.
+// UnsafeTag is Ansible's YAML tag for a value that Jinja must not render.
 const UnsafeTag = "!unsafe"
 
 // VaultTag marks a value that ansible-vault has encrypted.
 const VaultTag = "!vault"
 
-// isKeptText reports whether a node is a string with UnsafeTag. The tag does not stop ${…}, so such a text cannot have it.
+// isKeptText reports whether n is a valid !unsafe string. The tag does not disable ${…}, so a string with "${" is not
+// accepted.
 func isKeptText(n *yaml.Node) bool {
 	return n.Kind == yaml.ScalarNode && n.Tag == UnsafeTag && !strings.Contains(n.Value, "${")
 }
 
-// dropRepeatedKeys gives a key that a map has several times its last value, as Ansible does.
+// dropRepeatedKeys removes duplicate keys from a map. The last value wins, as in Ansible.
 func dropRepeatedKeys(n *yaml.Node) {
 	first := map[string]int{}
 	kept := n.Content[:0]
@@ -38,8 +39,8 @@ func dropRepeatedKeys(n *yaml.Node) {
 
 func hasAnchor(n *yaml.Node) bool { return n.Anchor != "" || slices.ContainsFunc(n.Content, hasAnchor) }
 
-// RankMerged returns the keys that << merges into a map, with negative numbers in the order that Ansible gives
-// them: before the map's own keys, and those of the last merged map first. It returns nil for a map without <<.
+// RankMerged returns a sort rank for each key that << merges into a map, or nil if there is no <<. The ranks give Ansible's
+// key order: they are negative, so merged keys precede the map's own, and the last merged map comes first.
 func RankMerged(n *yaml.Node) map[string]int {
 	var order []string
 	for i := 0; i < len(n.Content); i += 2 {
@@ -66,7 +67,7 @@ func RankMerged(n *yaml.Node) map[string]int {
 	return ranks
 }
 
-// FlattenAsAnsible is Flatten in the order of Ansible.
+// FlattenAsAnsible is like Flatten, but returns the keys in Ansible's order.
 func FlattenAsAnsible(n *yaml.Node) []*yaml.Node {
 	list := Flatten(n)
 	if list == nil {
@@ -81,7 +82,7 @@ func FlattenAsAnsible(n *yaml.Node) []*yaml.Node {
 	})...)
 }
 
-// Show returns the path for messages of a relative path that the file names.
+// Show resolves a relative path that appears in f, for display in messages.
 func (f *File) Show(path string) string {
 	return filepath.Join(cmp.Or(f.Base, filepath.Dir(f.Path)), path)
 }

@@ -8,14 +8,14 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// This file keeps the trees of small files for all loads of a process, by their text. Each load
-// gets a copy, which it may change. Parse spends the same budget for a copy as for a new tree.
+// This file caches the YAML trees of small files for the whole process, keyed by content. Each load gets a copy that it may
+// modify. Parse charges the same budget for a cache hit as for a miss.
 
-// The bounds of what a process keeps. A file beyond them is decoded for each load.
+// Limits of the cache. A file that does not fit is parsed again on each load.
 const (
-	maxKeptText  = 64 << 10 // bytes of one file
-	maxKeptBytes = 4 << 20  // of all texts
-	maxKeptNodes = 50_000   // of all trees
+	maxKeptText  = 64 << 10 // bytes per file
+	maxKeptBytes = 4 << 20  // bytes in total
+	maxKeptNodes = 50_000   // YAML nodes in total
 )
 
 var kept = struct {
@@ -24,13 +24,13 @@ var kept = struct {
 	bytes, nodes int
 }{trees: map[string]keptTree{}}
 
-// keptTree is the only document of a file. Nothing changes it.
+// keptTree is the cached, immutable tree of a file with a single YAML document.
 type keptTree struct {
 	document *yaml.Node
 	nodes    int
 }
 
-// decodeOnce is decodeDocuments for a text that the process may have decoded before. r reads that text.
+// decodeOnce is decodeDocuments with a cache. r must read text.
 func decodeOnce(text string, r *strings.Reader) ([]*yaml.Node, error) {
 	if len(text) > maxKeptText {
 		return decodeDocuments(r)
@@ -52,7 +52,7 @@ func decodeOnce(text string, r *strings.Reader) ([]*yaml.Node, error) {
 	return []*yaml.Node{tree.clone()}, nil
 }
 
-// keep reports whether there was room for a tree.
+// keep adds a tree to the cache, and returns false if it does not fit.
 func keep(text string, tree keptTree) bool {
 	kept.Lock()
 	defer kept.Unlock()
@@ -80,7 +80,7 @@ func (t keptTree) clone() *yaml.Node {
 
 type cloner struct {
 	free    []yaml.Node
-	anchors map[*yaml.Node]*yaml.Node // the copy of each; an anchor comes before its aliases
+	anchors map[*yaml.Node]*yaml.Node // original to copy; an anchor precedes its aliases
 }
 
 func (c *cloner) clone(n *yaml.Node) *yaml.Node {
@@ -100,7 +100,8 @@ func (c *cloner) clone(n *yaml.Node) *yaml.Node {
 	return made
 }
 
-// findAnchor returns the copy of an anchor. One of an earlier, empty document is not in the tree.
+// findAnchor returns the copy of an anchor node. It copies the node on demand if the anchor is in an earlier, empty
+// document, which is not part of the tree.
 func (c *cloner) findAnchor(n *yaml.Node) *yaml.Node {
 	if c.anchors[n] == nil {
 		c.anchors[n] = new(*n)

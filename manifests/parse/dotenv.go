@@ -11,15 +11,15 @@ import (
 )
 
 var (
-	// A file is taken for a .env file by its first line that says something.
+	// dotenvStart detects a .env file by its first line that is neither blank nor a comment.
 	dotenvStart = model.Pattern(`\A(?:[ \t]*(?:#.*)?\n)*[ \t]*(?:export[ \t]+)?[A-Za-z_][\w-]*[ \t]*=`)
 	dotenvName  = model.Pattern(`\A([ \t]*(?:export[ \t]+)?)([A-Za-z_][\w-]*)[ \t]*=[ \t]*`)
 	dotenvValue = model.Pattern(`\A(?:'([^']*)'|"((?s:[^"\\]|\\.)*)"|([^'"\n].*?)??)(?:[ \t]+#.*|[ \t]*)(?:\n|\z)`)
-	// dotenvVariable matches what some readers of such files expand and others do not.
+	// dotenvVariable matches $NAME, ${…} and $(…), which only some .env parsers expand.
 	dotenvVariable = model.Pattern(`(?:^|[^\\])\$[A-Za-z_{(]`)
 )
 
-// Values reads a file of values: as Parse does, or lines of NAME=VALUE, which give a map.
+// Values parses a variable file: either YAML, as Parse does, or NAME=VALUE lines in .env format, which yield a map.
 func Values(path string, data []byte, sink *entry.Sink) *File {
 	text, problem := newText(data)
 	if problem != nil {
@@ -29,14 +29,14 @@ func Values(path string, data []byte, sink *entry.Sink) *File {
 	if !dotenvStart().MatchString(lines) {
 		return Parse(path, data, sink)
 	}
-	f := &File{Path: path} // without its text: no message may show a line, which is often a secret
+	f := &File{Path: path} // omit the text, so that no error message can quote a secret
 	if sink.Spend(model.Pos{File: path, Line: 1, Column: 1}, budget.FileBytes, len(data)) {
 		f.Root = f.readDotenv(lines, sink)
 	}
 	return f
 }
 
-// readDotenv returns the map of a .env file, nil after refusing a line.
+// readDotenv parses a .env file into a YAML map. It reports an invalid line and returns nil.
 func (f *File) readDotenv(rest string, sink *entry.Sink) *yaml.Node {
 	root := &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map", Line: 1, Column: 1}
 	for line := 1; rest != ""; {
@@ -67,8 +67,7 @@ func (f *File) readDotenv(rest string, sink *entry.Sink) *yaml.Node {
 	return root
 }
 
-// readDotenvValue reads the value at the start of a text into a node, and returns the length
-// up to the next line.
+// readDotenvValue parses the value at the start of text into n, and returns the number of bytes up to the next line.
 func readDotenvValue(text string, n *yaml.Node) (length int, problem model.Advice) {
 	m := dotenvValue().FindStringSubmatch(text)
 	switch {

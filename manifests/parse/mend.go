@@ -7,9 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// mend rewrites what is valid YAML 1.2 or JSON, but refused by the library, into a text of
-// the same meaning that it accepts. Every line keeps its number. Only a text that the
-// library has refused gets here, so no other can change its meaning.
+// mend rewrites valid YAML 1.2 or JSON that yaml.v3 rejects into an equivalent form that it accepts. Line numbers are
+// preserved. It is called only after parsing has failed, so it cannot change the meaning of an accepted file.
 func mend(text string) string {
 	text = string(FromJSON([]byte(text)))
 	if m := versionDirective().FindStringSubmatchIndex(text); m != nil {
@@ -31,20 +30,21 @@ func mend(text string) string {
 
 var (
 	versionDirective = model.Pattern(`\A(?:[ \t]*(?:#.*)?\n)*%YAML[ \t]+1\.(2)\s`)
-	// blockHeader matches the line that begins a block scalar: what precedes its key, the key, and the indicators.
+	// blockHeader matches the first line of a block scalar. It captures the indentation with any list dashes, the key, and
+	// the indicators.
 	blockHeader = model.Pattern(`^([ -]*)([^ #-].*?:[ \t]+)?(?:&\S+ +)?[|>]([-+1-9]{0,2})(?:[ \t]+#.*|[ \t]*)$`)
 )
 
-// mendBlock mends the block scalar that begins in the first line, and returns how many
-// further lines it has. Tabs after its indentation are content. The library does not find
-// that indentation by itself when the first line goes on with a tab.
+// mendBlock works around yaml.v3's handling of tabs in the block scalar that starts at lines[0], and returns the number of
+// lines in its body. Tabs after the indentation are content, but yaml.v3 needs an explicit indentation indicator if the
+// content starts with a tab.
 func mendBlock(lines []string) (length int) {
 	m := blockHeader().FindStringSubmatchIndex(lines[0])
 	if m == nil {
 		return 0
 	}
 	parent, indicators := m[3], lines[0][m[6]:m[7]]
-	if m[4] < 0 { // an item of a list
+	if m[4] < 0 { // no key, so the block is a list item
 		parent = strings.LastIndexByte(lines[0][:parent], '-')
 	}
 	body := lines[1:]

@@ -6,8 +6,8 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// MergeMaps returns a value with the keys of the one below it, as hash_behaviour = merge does in Ansible.
-// It returns over itself unless both are maps. below may be nil, and may be of another file.
+// MergeMaps recursively merges the map over into the map below, like Ansible's hash_behaviour = merge. It returns over
+// unless both are maps. below may be nil or come from another file.
 func MergeMaps(below, over *yaml.Node) *yaml.Node {
 	if below == nil || Target(below).Kind != yaml.MappingNode || Target(over).Kind != yaml.MappingNode {
 		return over
@@ -29,7 +29,8 @@ func MergeMaps(below, over *yaml.Node) *yaml.Node {
 	return &merged
 }
 
-// moveTo returns a copy of a node at the place of another, so that a problem names no line of the wrong file.
+// moveTo returns a deep copy of n with the line and column of place, so that errors do not cite line numbers from another
+// file.
 func moveTo(n, place *yaml.Node) *yaml.Node {
 	moved := *Target(n)
 	moved.Line, moved.Column, moved.Content = place.Line, place.Column, slices.Clone(moved.Content)

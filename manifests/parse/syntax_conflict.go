@@ -2,7 +2,7 @@ package parse
 
 import "strings"
 
-// findConflict finds the marker of a merge conflict in what the library has read.
+// findConflict looks for a merge conflict marker in the text that the YAML parser read before it failed.
 func (f *fault) findConflict() finding {
 	at := strings.Index("\n"+f.text.All[:f.end], "\n<<<<<<< ")
 	if at < 0 {
