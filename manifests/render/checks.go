@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// renderChecks returns the checks or the alerts that wait for no fact, with the resources that they cover.
-// It returns nil when the manifest has nothing under the key.
+// renderChecks renders the manifest's `checks` or `alerts`, as selected by name, or returns nil if there are none. It omits
+// entries that depend on a fact that has not been read yet.
 func renderChecks(in Input, name string) *yaml.Node {
 	key := schema.QuestionKeys[slices.IndexFunc(schema.QuestionKeys, func(k schema.QuestionKey) bool { return k.Name == name })]
 	isOfKey := func(c entry.Check) bool { return strings.HasPrefix(c.ID, key.Prefix) }

@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// escapeForEdition replaces the work of escape in a tree by the form that a later edition needs, in which
-// more texts are expressions. isContent says that the node is the content of a file.
+// escapeForEdition re-escapes all strings below n for a later edition, which treats more ${…} forms as expressions than
+// edition 1. isContent is true if n is a file's `content`.
 func escapeForEdition(n *yaml.Node, edition int, isContent bool) {
 	for i, child := range n.Content {
 		escapeForEdition(child, edition, n.Kind == yaml.MappingNode && i%2 == 1 && n.Content[i-1].Value == "content")
@@ -21,7 +21,7 @@ func escapeForEdition(n *yaml.Node, edition int, isContent bool) {
 	from.Content, to.Content = isContent, isContent
 	pieces := strings.Split(n.Value, value.Redacted)
 	for i, piece := range pieces {
-		if parts, _ := from.Parse(piece); len(parts) == 1 { // an escaped text is one part
+		if parts, _ := from.Parse(piece); len(parts) == 1 { // a fully escaped string parses as one literal part
 			pieces[i] = to.Escape(parts[0].Text)
 		}
 	}
