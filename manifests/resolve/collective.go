@@ -5,7 +5,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// addCollective adds the edges for each object that stands for all of its kind.
+// addCollective adds the dependencies for collective objects. Such an object has no name and represents all objects of its
+// kind, such as all package repositories.
 func addCollective(in entry.Entries, sink *entry.Sink) {
 	var objects []model.Object
 	providers := map[model.Object][]int{}
@@ -23,9 +24,9 @@ func addCollective(in entry.Entries, sink *entry.Sink) {
 	}
 }
 
-// waitForAll makes the resources that need an object wait for all of its providers. One that a
-// provider depends on, over any edges, waits for none: the others may need it too, as all
-// repositories need the package with the certificates. So these edges come last, and close no cycle.
+// waitForAll makes each resource that needs o depend on all providers of o. A resource that any provider depends on, even
+// indirectly, is exempt: the other providers may need it too, as all repositories need the CA certificates package. So
+// these dependencies are added late, and create no cycle.
 func waitForAll(in entry.Entries, o model.Object, providers []int, sink *entry.Sink) {
 	goesFirst := make([]bool, len(in.Resources))
 	for open := append([]int(nil), providers...); len(open) > 0; open = open[1:] {

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// resolveCovers turns the references of each check into the ids of resources.
+// resolveCovers resolves each health check's `covers` references to resource ids.
 func resolveCovers(in *entry.Entries, names *names, opts Options, sink *entry.Sink) {
 	for i := range in.Checks {
 		c := &in.Checks[i]
@@ -23,7 +23,8 @@ func resolveCovers(in *entry.Entries, names *names, opts Options, sink *entry.Si
 	}
 }
 
-// resolvePins turns the property pins of each command into the ids of resources.
+// resolvePins resolves each command's `pins` references to resource ids. They name the resources that must not be rolled
+// back once the command has run.
 func resolvePins(in *entry.Entries, names *names, opts Options, sink *entry.Sink) {
 	for _, p := range in.Pins {
 		subject := entry.Subject{ID: in.IDs[p.From], Property: entry.Pins}
@@ -31,7 +32,7 @@ func resolvePins(in *entry.Entries, names *names, opts Options, sink *entry.Sink
 	}
 }
 
-// listIDs returns the resources that references without an edge name, in the order of the manifest. It is not nil.
+// listIDs resolves references to resource ids in manifest order, without adding dependencies. The result is never nil.
 func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Options, sink *entry.Sink) []string {
 	ids := []string{}
 	var named []int
@@ -51,7 +52,8 @@ func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Op
 	return ids
 }
 
-// findAll returns the resources that a reference or a pattern names. It reports one that can name none.
+// findAll returns the indexes of the resources that a reference or pattern matches. It reports an error if the reference
+// cannot match on any host.
 func (x *names) findAll(subject entry.Subject, v model.Value, opts Options, sink *entry.Sink) []int {
 	ref, ok := model.ParseRef(v.Text)
 	if !ok {

@@ -7,10 +7,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// addGenerated makes a resource that sets only the attributes of a generated file wait for the fact that
-// generates it: the resource would create an empty file. The fact waits for what the resource requires.
+// addGenerated orders a fact that generates a file before a resource that only sets the file's attributes, which would
+// otherwise create an empty file. The fact inherits the resource's dependencies.
 func addGenerated(in entry.Entries) {
-	var facts map[string]int // by the path of the file
+	var facts map[string]int // resource index of each fact, by file path
 	links := newDeclaredLinks(in)
 	for _, c := range in.Claims {
 		if in.Resources[c.Resource].Type == model.FactType {

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/graph"
 )
 
-// listUpstream returns the graph of the resources, with room for more edges.
+// listUpstream returns the dependency graph as new adjacency lists, which the caller may extend.
 func listUpstream(resources []model.Resource) [][]int {
 	upstream := make([][]int, len(resources))
 	for n := range upstream {
@@ -26,15 +26,15 @@ func listUpstream(resources []model.Resource) [][]int {
 	return upstream
 }
 
-// findNearest returns the index of the innermost occupied path at a clean directory or
-// above it, -1 for none. It keeps the answer in found, for the next path.
+// findNearest returns the value in occupied for dir or its nearest ancestor, or -1 if there is none. dir must be clean.
+// Results are cached in found.
 func findNearest(dir string, occupied, found map[string]int) int {
 	at, known := found[dir]
 	for up := dir; !known; {
 		if at, known = occupied[up]; known {
 			break
 		}
-		end := strings.LastIndexByte(up, filepath.Separator) // filepath.Dir would clean it again for each level
+		end := strings.LastIndexByte(up, filepath.Separator) // faster than filepath.Dir, which cleans the path each time
 		if end < 0 || len(up) == 1 {
 			at = -1
 			break
@@ -45,8 +45,8 @@ func findNearest(dir string, occupied, found map[string]int) int {
 	return at
 }
 
-// joinImplied adds those of the edges that close no cycle: an order that is
-// written down holds, also over several resources. by is the By of the edges.
+// joinImplied adds implicit dependencies of kind by; each edge is {dependent, dependency}. It skips edges that would be
+// part of a cycle, so that an explicit order always wins.
 func joinImplied(resources []model.Resource, edges [][2]int, by model.EdgeKind) {
 	edges = slices.DeleteFunc(edges, func(e [2]int) bool { return resources[e[0]].KeepsPlace && e[1] > e[0] })
 	if len(edges) == 0 {
@@ -57,7 +57,7 @@ func joinImplied(resources []model.Resource, edges [][2]int, by model.EdgeKind) 
 		upstream[e[0]] = append(upstream[e[0]], e[1])
 	}
 	component, _ := graph.Components(upstream)
-	joined := make([]int, len(resources)) // for each resource, 1 + the last one that waits for it
+	joined := make([]int, len(resources)) // for deduplication: 1 + index of each resource's latest dependent
 	for n := range resources {
 		r := &resources[n]
 		written := len(r.Upstream)
@@ -70,8 +70,8 @@ func joinImplied(resources []model.Resource, edges [][2]int, by model.EdgeKind) 
 	}
 }
 
-// refuseReads refuses a manifest whose implied edges exceed the limits at resource n. Their
-// number is the product of readers and writers.
+// refuseReads reports that the implicit dependencies exceeded the limit at resource n. Their number grows as the readers
+// times the writers of a directory.
 func refuseReads(in entry.Entries, n int, sink *entry.Sink) {
 	sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(in.Resources[n].Pos,
 		"too many resources read a directory in which many others write", "name smaller directories, or split it into several manifests"))

@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model/graph"
 )
 
-// addLateNeeds adds the edges of Footprint.Needs, and the claims that keep these objects from
-// pruning. The edges come after all others, so that a cycle costs only one of them.
+// addLateNeeds adds dependencies for the objects in Footprint.Needs, and claims that protect those objects from pruning.
+// These dependencies are added last, so that they are the ones dropped in case of a cycle.
 func addLateNeeds(in entry.Entries, sink *entry.Sink) {
 	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return len(r.Footprint.Needs) > 0 }) {
 		return
@@ -43,8 +43,8 @@ func addLateNeeds(in entry.Entries, sink *entry.Sink) {
 	addWishes(in, slices.DeleteFunc(wishes, isLaterTask), sink)
 }
 
-// refuseAbsentSources reports a resource that removes a source of another one, or a directory above it.
-// A guard may hold the removal back, so that gets a note.
+// refuseAbsentSources reports an error if a resource removes a source path of resource n, or a parent directory. If the
+// removal has a guard such as `onlyif`, it may not run and gets only a note.
 func refuseAbsentSources(in entry.Entries, n int, sink *entry.Sink) {
 	r := &in.Resources[n]
 	for _, source := range r.Footprint.Sources {
@@ -64,7 +64,8 @@ func refuseAbsentSources(in entry.Entries, n int, sink *entry.Sink) {
 	}
 }
 
-// claimNeeds adds a claim for each account and path that a present resource needs.
+// claimNeeds records the accounts and paths that r needs, so that they are not pruned. It does nothing if r is disabled or
+// removes an object.
 func claimNeeds(r *model.Resource) {
 	if r.Off != "" || slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Role == model.RoleRemoves }) {
 		return
@@ -76,7 +77,7 @@ func claimNeeds(r *model.Resource) {
 	}
 }
 
-// suppliers finds the resources that make or remove an object.
+// suppliers finds the resources that create or remove an object.
 type suppliers struct {
 	*makers
 	byObject map[model.Object][]owner
@@ -98,7 +99,7 @@ func newSuppliers(in entry.Entries) suppliers {
 	return s
 }
 
-// listEdges returns the edges for the needs of a resource, each once.
+// listEdges returns the deduplicated dependencies implied by Footprint.Needs of resource n.
 func (s suppliers) listEdges(n int) (edges [][2]int) {
 	for _, o := range s.in.Resources[n].Footprint.Needs {
 		edges = appendNeeds(edges, n, s.byObject[o])
@@ -113,7 +114,8 @@ func (s suppliers) listEdges(n int) (edges [][2]int) {
 	return slices.Compact(edges)
 }
 
-// noteAbsentOwners reports a resource that removes the owner of declared paths. The apply that removes it succeeds, so only the next one would tell.
+// noteAbsentOwners adds a note if a resource removes a user who owns managed paths. That apply would succeed, and only the
+// next apply would fail.
 func noteAbsentOwners(in entry.Entries, sink *entry.Sink) {
 	for n, removed := range claims(in) {
 		if removed.Role != model.RoleRemoves || removed.Kind != model.ObjectUser || in.Resources[n].Off != "" {

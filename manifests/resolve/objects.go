@@ -9,7 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// claims returns the claims of all resources, each with the index of its resource.
+// claims yields each resource's index with each of its claims. A claim states that the resource owns, removes, provides or
+// needs an object such as a path or a user.
 func claims(in entry.Entries) iter.Seq2[int, *model.Claim] {
 	return func(yield func(int, *model.Claim) bool) {
 		for n := range in.Resources {
@@ -28,9 +29,9 @@ type owner struct {
 	*model.Claim
 }
 
-// owners is the table of those who own a part of an object.
+// owners records which resource owns which part of each object.
 type owners struct {
-	parts  map[model.Object][]owner // all but pieces, of which an object may have thousands
+	parts  map[model.Object][]owner // excludes pieces (such as lines), of which a file may have thousands
 	pieces map[piece]owner
 }
 
@@ -39,7 +40,7 @@ type piece struct {
 	part string
 }
 
-// add adds an owner of an object. It returns another resource that owns an overlapping part.
+// add records an owner of a part of o. If another resource owns an overlapping part, add returns that owner and true.
 func (t *owners) add(o model.Object, next owner) (owner, bool) {
 	for _, other := range t.parts[o] {
 		if other.resource != next.resource && model.Overlap(other.Part, next.Part) {
@@ -54,14 +55,14 @@ func (t *owners) add(o model.Object, next owner) (owner, bool) {
 		return other, other.resource != next.resource
 	}
 	t.pieces[piece{o, next.Part}] = next
-	if _, ok := t.pieces[piece{o, model.Whole}]; !ok { // the first piece stands for all
+	if _, ok := t.pieces[piece{o, model.Whole}]; !ok { // in t.parts, the first piece represents all pieces
 		t.pieces[piece{o, model.Whole}], t.parts[o] = next, append(t.parts[o], next)
 	}
 	return owner{}, false
 }
 
-// refuseSecondOwners refuses a part of an object that two resources own: each would undo the
-// work of the other. One conflict of a resource is enough to report.
+// refuseSecondOwners reports an error if two resources own the same part of an object, since each would revert the other's
+// changes. It reports at most one conflict per resource.
 func refuseSecondOwners(in entry.Entries, sink *entry.Sink) {
 	table := owners{map[model.Object][]owner{}, map[piece]owner{}}
 	links, refused := newDeclaredLinks(in), -1
@@ -77,25 +78,25 @@ func refuseSecondOwners(in entry.Entries, sink *entry.Sink) {
 		if !taken || shareDirectory(in, owner{n, c}, other) || shareDirectory(in, other, owner{n, c}) {
 			continue
 		}
-		if areTasks(in, n, other.resource) { // so that a plan knows that the first one may change what the second one finds
+		if areTasks(in, n, other.resource) { // order them, so that a plan accounts for the first task's change
 			in.Resources[n].Upstream = append(in.Resources[n].Upstream, model.Edge{On: other.resource, By: model.ByObject})
 			continue
 		}
 		refused = n
-		isSecondPath := other.Name != c.Name && c.Part == model.PartAttributes // see refuseSecondPaths
-		if !isSecondPath && in.IDs[n] != in.IDs[other.resource] {              // a name that is given twice has its own message
+		isSecondPath := other.Name != c.Name && c.Part == model.PartAttributes // reported by refuseSecondPaths
+		if !isSecondPath && in.IDs[n] != in.IDs[other.resource] {              // a duplicate name is reported elsewhere
 			refuseOwner(in, owner{n, c}, other, sink)
 		}
 	}
 }
 
-// areTasks reports whether two resources are tasks, which act one after the other on whatever they find.
+// areTasks reports whether both resources are Ansible-style tasks, which run in file order and may manage the same object.
 func areTasks(in entry.Entries, a, b int) bool {
 	return in.Resources[a].KeepsPlace && in.Resources[b].KeepsPlace
 }
 
-// shareDirectory reports whether one resource only declares the directory that the other one provides
-// and fills, such as the owner of a mount point or of a checkout.
+// shareDirectory reports whether directory only declares a directory that filler creates and fills, such as a mount point
+// or a git checkout. That is not a conflict.
 func shareDirectory(in entry.Entries, directory, filler owner) bool {
 	provides := func(c model.Claim) bool { return c.Role == model.RoleProvides && c.Object == filler.Object }
 	return in.Resources[directory.resource].Footprint.Directory && directory.Part == model.PartContent && filler.Part == model.PartContent &&
@@ -122,9 +123,9 @@ func refuseOwner(in entry.Entries, second, first owner, sink *entry.Sink) {
 	sink.RefuseValue(subject.Problem(second.Pos, message, suggestion), in.Resources[second.resource].Values)
 }
 
-// addNeeds makes resources wait for those that make the objects which they need, and an
-// object's removal for those that need it. These edges come before those of paths, so that
-// they win where both would close a cycle.
+// addNeeds makes each resource depend on the resources that create the objects it needs, and orders an object's removal
+// after the resources that need it. These dependencies are added before those between paths, so that they win in case of a
+// cycle.
 func addNeeds(in entry.Entries, sink *entry.Sink) {
 	makers, homes := map[model.Object][]owner{}, map[string]int{}
 	for n, c := range claims(in) {
@@ -162,9 +163,9 @@ func appendNeeds(edges [][2]int, n int, makers []owner) [][2]int {
 	return edges
 }
 
-// listProvided returns the edges between those who provide an object and those who own it. A
-// declared group goes before the user that would make it, unless it is absent. A path goes after
-// the resource that provides it, or a directory above it.
+// listProvided returns the dependencies between an object's owner and the resources that create it as a side effect (its
+// providers). A declared group runs before the user that would create it, unless the group is absent. A path runs after the
+// provider of that path or of a parent directory.
 func listProvided(in entry.Entries, makers map[model.Object][]owner, homes map[string]int) (edges [][2]int) {
 	found := map[string]int{}
 	for n, c := range claims(in) {
@@ -185,7 +186,7 @@ func listProvided(in entry.Entries, makers map[model.Object][]owner, homes map[s
 	return edges
 }
 
-// listEdited returns the files of which resources own a piece.
+// listEdited returns the resources that manage a piece of a file, such as a line, with the file's path.
 func listEdited(in entry.Entries) (edited []entry.PathOf) {
 	for n, c := range claims(in) {
 		if c.Kind == model.ObjectPath && model.IsPiece(c.Part) {
@@ -204,7 +205,7 @@ func indexEditors(in entry.Entries) map[string][]int {
 	return editors
 }
 
-// addFills adds the claims of resources that make entries which the manifest does not name.
+// addFills adds a RoleFills claim to each resource that creates undeclared files below its path.
 func addFills(in entry.Entries) {
 	for _, p := range in.Occupied {
 		if r := &in.Resources[p.Resource]; p.Fills {
@@ -213,8 +214,8 @@ func addFills(in entry.Entries) {
 	}
 }
 
-// addCreates adds claims for the paths that commands make in a purged directory. Elsewhere they
-// would only cost time.
+// addCreates adds claims that protect the paths that commands create in a directory with `purge`. Other paths are skipped
+// to save time.
 func addCreates(in entry.Entries) {
 	purged, found := map[string]int{}, map[string]int{}
 	for n, c := range claims(in) {

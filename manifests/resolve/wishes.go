@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model/graph"
 )
 
-// addWishes adds each wished edge that closes no cycle with the edges so far.
+// addWishes adds optional dependencies (wishes), skipping each that would create a cycle.
 func addWishes(in entry.Entries, wishes []entry.Wish, sink *entry.Sink) {
 	if len(wishes) == 0 {
 		return
@@ -26,16 +26,16 @@ func addWishes(in entry.Entries, wishes []entry.Wish, sink *entry.Sink) {
 	}
 }
 
-// search finds ways within the components of a graph.
+// search tests reachability within a strongly connected component of the dependency graph.
 type search struct {
 	resources []model.Resource
 	component []int
-	seen      []int // by resource: the last round that has reached it
+	seen      []int // per resource: the number of the last search that visited it
 	round     int
-	steps     int // of the last round
+	steps     int // edges followed by the last search
 }
 
-// reaches reports whether one resource waits for another one of its component, over any edges.
+// reaches reports whether from depends on to, directly or indirectly. Both are in the same component.
 func (s *search) reaches(from, to int) bool {
 	s.round, s.steps = s.round+1, 0
 	for open := []int{from}; len(open) > 0; open = open[1:] {
