@@ -11,10 +11,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// checkAnnotations checks the values of data by the comments above and behind their keys:
-// @require, and @validate with a condition.
+// checkAnnotations validates data against the @require and @validate annotations in the YAML comments on its keys.
 func (e *Evaluator) checkAnnotations(f Place, n *yaml.Node, data map[string]any) {
-	above := "" // the parser gives a comment before an empty line to the previous key
+	above := "" // yaml.v3 attaches a comment before a blank line to the previous key
 	for key, under := range parse.Pairs(n) {
 		v := data[key.Value]
 		for line := range strings.Lines(strings.Join([]string{above, key.HeadComment, key.LineComment, under.LineComment}, "\n")) {
@@ -28,7 +27,7 @@ func (e *Evaluator) checkAnnotations(f Place, n *yaml.Node, data map[string]any)
 	}
 }
 
-// checkAnnotation checks one value by one line of a comment.
+// checkAnnotation validates v against the annotation in one comment line.
 func (e *Evaluator) checkAnnotation(f Place, key *yaml.Node, line string, v any) {
 	word, condition, _ := strings.Cut(line, " ")
 	switch {

@@ -1,4 +1,5 @@
-// Package ccmeval evaluates the data, the expressions and the conditions of a CCM manifest.
+// Package ccmeval evaluates the data, expressions and conditions of manifests written for CCM, another configuration tool
+// whose format settle can load. Package eval calls it. Start at Evaluator.ReadData and Evaluator.Lookup.
 package ccmeval
 
 import (
@@ -13,7 +14,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Root is the root of an expression in CCM's language. Its path is one step, the code between the braces.
+// Root is the value.Expr.Root of an expression in CCM's language. The expression's Path has one element, the code between
+// the braces.
 const Root = "ccm"
 
 // Evaluator holds the data of one CCM manifest.
@@ -24,31 +26,31 @@ type Evaluator struct {
 	Facts   *outside.Facts
 
 	world   ccm.World
-	given   map[string]any // data from outside
+	given   map[string]any // data supplied by the user, such as with --var
 	results map[scopedCode]evaluation
 }
 
-// Loader does the work that a CCM manifest shares with settle's own manifests.
-// A method that returns false or nil has reported why.
+// Loader provides the loading steps that CCM manifests share with settle's own. A method that returns false or nil has
+// already reported the error.
 type Loader interface {
 	AdmitText(pos model.Pos, text string) bool
 	GatherFacts(f Place, n *yaml.Node) bool
-	IsUnknown() bool                                         // the facts and the environment are those of another machine
-	Lookup(f Place, n *yaml.Node, x *value.Expr) (any, bool) // an expression in settle's language
+	IsUnknown() bool                                         // the manifest is for another host, whose facts and environment are unknown
+	Lookup(f Place, n *yaml.Node, x *value.Expr) (any, bool) // evaluates an expression in settle's language
 	ReadHierarchy(file *parse.File) *Hierarchy
 	CheckLevelName(f Place, n *yaml.Node, name string) bool
 }
 
-// Hierarchy is the order of the levels of a file.
+// Hierarchy is a file's ordered list of override levels, as in Puppet's Hiera.
 type Hierarchy struct {
 	Order  []*yaml.Node
-	IsDeep bool // all levels are merged; otherwise the first level counts
+	IsDeep bool // merge all levels, instead of using only the first match
 }
 
-// Scope holds the data of a file that a resource of type apply loads.
+// Scope holds the data of a file that an `apply` resource includes.
 type Scope struct{ data map[string]any }
 
-// Place is where a value stands.
+// Place is the file, scope and property in which a value appears.
 type Place struct {
 	File  *parse.File
 	Scope *Scope // nil for the manifest itself
@@ -64,7 +66,7 @@ type scopedCode struct {
 	code  string
 }
 
-// evaluation is the result of an expression.
+// evaluation is the cached result of an expression.
 type evaluation struct {
 	ccm.Result
 	err error

@@ -16,8 +16,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Lookup returns the value of an expression in CCM's language. It returns false
-// after adding to missing why it leads to nothing.
+// Lookup evaluates an expression in CCM's language. On failure it appends the reason to missing and returns false.
 func (e *Evaluator) Lookup(f Place, n *yaml.Node, x *value.Expr, missing *model.Problems) (any, bool) {
 	result, ok := e.evaluate(f, n, x.Path[0], false, func(p model.Advice) {
 		*missing = append(*missing, f.Problem(f.File.Pos(n), x.Text+": "+p.Message, p.Suggestion))
@@ -31,8 +30,8 @@ func (e *Evaluator) Lookup(f Place, n *yaml.Node, x *value.Expr, missing *model.
 	return value.FromNative(result), true
 }
 
-// evaluate evaluates an expression and warns of what it is missing. lenient makes
-// missing values empty. It calls refuse with a mistake and returns false then.
+// evaluate evaluates an expression and reports its warnings. If lenient is set, missing values count as empty. On an error
+// it calls refuse and returns false.
 func (e *Evaluator) evaluate(f Place, n *yaml.Node, code string, lenient bool, refuse func(model.Advice)) (any, bool) {
 	world, ok := e.worldFor(f, n, code, lenient)
 	if !ok {
@@ -66,7 +65,7 @@ func (e *Evaluator) worldFor(f Place, n *yaml.Node, code string, lenient bool) (
 	if f.Scope != nil {
 		world.Data, world.NoData = f.Scope.data, false
 	}
-	if world.Lenient = lenient; lenient { // in data, which cannot use itself
+	if world.Lenient = lenient; lenient { // lenient is for the `data` section, which cannot refer to itself
 		world.Data, world.Environ = nil, nil
 	}
 	if !lenient && strings.Contains(code, "nviron") && e.Loader.IsUnknown() {
@@ -77,7 +76,7 @@ func (e *Evaluator) worldFor(f Place, n *yaml.Node, code string, lenient bool) (
 	} else if namesEnviron().MatchString(code) {
 		e.Sink.Warn(f.Problem(f.File.Pos(n), "the environment is empty here, as in CCM", "use it in a resource, or give the value by --var or --fact"))
 	}
-	if strings.Contains(code, "acts") { // Facts, or a path of facts
+	if strings.Contains(code, "acts") { // matches both Facts and facts
 		if !e.Loader.GatherFacts(f, n) {
 			return world, false
 		}
@@ -107,8 +106,7 @@ func (e *Evaluator) facts() map[string]any {
 	return e.world.Facts
 }
 
-// Condition evaluates a condition in CCM's language. It returns false in ok after
-// reporting a mistake.
+// Condition evaluates a condition in CCM's language. ok is false after an error was reported.
 func (e *Evaluator) Condition(f Place, n *yaml.Node, text string) (holds, ok bool) {
 	v, ok := e.evaluate(f, n, text, false, func(p model.Advice) { e.refuse(f, n, p.Message, p.Suggestion) })
 	if !ok {
@@ -121,8 +119,8 @@ func (e *Evaluator) Condition(f Place, n *yaml.Node, text string) (holds, ok boo
 	return holds, isBool
 }
 
-// IsCondition reports whether a condition in a CCM manifest is in CCM's language.
-// Without a name of either language, control is CCM's and when is settle's.
+// IsCondition reports whether a condition in a CCM manifest uses CCM's language rather than settle's. If its identifiers do
+// not show which, `control` is taken as CCM's and `when` as settle's.
 func IsCondition(property, text string) bool {
 	return ccmNames().MatchString(text) || strings.HasPrefix(property, "control") && !ownNames().MatchString(text)
 }
@@ -135,16 +133,16 @@ var (
 // optional are the properties that CCM treats as not set when they are empty.
 var optional = []string{"alias", "provider", "cwd", "creates", "onlyif", "unless", "timeout", "returns", "source", "checksum", "username", "password", "extract_parent"}
 
-// LeavesUnset reports whether the expanded node of a property leaves it unset, as in
-// checksum: ${ lookup('data.sum', "") }.
+// LeavesUnset reports whether a property counts as unset because it evaluated to an empty value, as in `checksum: ${
+// lookup('data.sum', "") }`.
 func (e *Evaluator) LeavesUnset(p *model.Property, n *yaml.Node, fill *shape.Fill) bool {
 	if !slices.Contains(optional, p.Name) {
 		return false
 	}
 	if e.world.NoData && fill != nil && strings.Contains(strings.ToLower(strings.Join(fill.From, "")), "data") {
-		return false // a forgotten data file must not remove a guard or a checksum
+		return false // a forgotten data file must not disable a guard (`unless`) or a checksum
 	}
-	if n.Value == model.PlaceholderByte && fill != nil && fill.Placeholders != nil { // a command of one value
+	if n.Value == model.PlaceholderByte && fill != nil && fill.Placeholders != nil { // the command consists of a single expression
 		return fill.Placeholders.Items[0].Text == ""
 	}
 	return n.Value == "" && len(n.Content) == 0
