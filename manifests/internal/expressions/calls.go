@@ -13,25 +13,26 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Names are the names that exist at a place of a manifest.
+// Names describes the variables, facts and loop item that are in scope at some point of a manifest.
 type Names struct {
 	IsDeclared func(variable string) bool
 	Suggest    func(variable string) string // returns a declared variable with a similar name, or ""
 	Budget     *budget.Budget               // may be nil
 	HasItem    bool
-	Facts      []string // with those that the manifest declares
+	Facts      []string // built-in and declared facts
 }
 
 func (n Names) namesOurs(x *value.Expr) bool {
 	return x.NamesOurs() || slices.ContainsFunc(x.Paths, func(p *value.Expr) bool { return p.Root == "host" && slices.Contains(n.Facts, p.Path[0]) })
 }
 
-// IsOurs reports whether a call is an expression, and not the text of another language.
+// IsOurs reports whether a ${…} function call is a settle expression, as opposed to code of another language.
 func (n Names) IsOurs(call *value.Expr) bool {
 	return n.namesOurs(call) && call.FindForeign(n.IsDeclared, n.HasItem) == nil && !n.needsRange(call)
 }
 
-// needsRange reports whether code names our values only at the end of a range. Edition 1 does not see a path there.
+// needsRange reports whether x uses settle values only as the end of a range, as in 1..var.n. Edition 1 does not recognize
+// those.
 func (n Names) needsRange(x *value.Expr) bool {
 	if !strings.Contains(x.Text, "..") || !n.namesOurs(x) {
 		return false
@@ -40,8 +41,8 @@ func (n Names) needsRange(x *value.Expr) bool {
 	return rest == nil || !n.namesOurs(rest)
 }
 
-// FindLookalike returns the offset of the first code in a text that stays as it is, although it may be
-// meant as an expression, and the reason. The offset is -1 without such code.
+// FindLookalike finds the first ${…} in text that looks like an expression but is left unevaluated. It returns the
+// offset, or -1, and an explanation.
 func FindLookalike(text string, names func() Names) (int, model.Advice) {
 	for start := 0; ; start += len("${") {
 		next := strings.Index(text[start:], "${")
@@ -67,7 +68,7 @@ func beginsWithPath(text string) bool {
 	return strings.HasPrefix(rest, ".") && !strings.Contains(strings.TrimSpace(text[:len(text)-len(rest)]), " ")
 }
 
-// explainUndeclared returns why a path leads to no item or variable.
+// explainUndeclared explains that a path refers to an undeclared variable, or to `each` outside of a loop.
 func (n Names) explainUndeclared(root string, path []string) (reason, suggestion string) {
 	if root == "each" {
 		return "there is no for_each", ""
@@ -75,8 +76,8 @@ func (n Names) explainUndeclared(root string, path []string) (reason, suggestion
 	return fmt.Sprintf("no variable %q is declared", path[0]), cmp.Or(entry.DidYouMean(n.Suggest(path[0])), "declare it under vars if settle is to compute this")
 }
 
-// explain returns why code is no expression. It returns "" for an expression, and for code that
-// is clearly that of another language.
+// explain returns why x is not treated as an expression. It returns "" if x is an expression, or clearly belongs to another
+// language.
 func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 	function, foreign := x.Function(), x.FindForeign(n.IsDeclared, n.HasItem)
 	isKnown := slices.Contains(value.Functions, function)

@@ -11,15 +11,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// doubleBraces matches an expression in the form of other tools.
+// doubleBraces matches {{ x }} and ${{ x }}, the expression syntax of Jinja and CI systems.
 var doubleBraces = model.Pattern(`\$*\{\{-? *(?:([A-Za-z]+)\.)?([A-Za-z0-9_][A-Za-z0-9_.-]*)[^{}\n]*\}\}`)
 
-// pipelineRoots maps the first names in expressions of CI systems to ours.
+// pipelineRoots maps expression prefixes of CI systems to their settle equivalents.
 var pipelineRoots = map[string]string{"vars": "var", "inputs": "var", "matrix": "var", "parameters": "var", "variables": "var", "secrets": "env"}
 
-// FindDoubleBraces returns the offset of the first ${{ var.x }}, or {{ x }} where var.x is declared, and -1 without one.
-// A text that is itself a pipeline keeps the expressions of its CI system, and one that has ${var.x} too
-// is a template of another tool.
+// FindDoubleBraces returns the offset of the first ${{ var.x }}, or {{ x }} with a declared x, that was probably meant as
+// ${var.x}, or -1. It ignores CI expressions if text is a pipeline definition, and {{ x }} if text also has ${var.x} and so
+// is a template for another tool.
 func (n Names) FindDoubleBraces(text string) (int, model.Advice) {
 	isPipeline := strings.Contains(text, "steps:") || strings.Contains(text, "jobs:")
 	for _, m := range doubleBraces().FindAllStringSubmatchIndex(text, -1) {
@@ -44,8 +44,8 @@ func (n Names) FindDoubleBraces(text string) (int, model.Advice) {
 	return -1, model.Advice{}
 }
 
-// FindShortForms returns the expressions that each ${port} may mean where var.port is declared, and ${item} in
-// a loop, with the offset of the first. A text that also has ${var.port} is a script with a variable of the same name.
+// FindShortForms finds likely typos: ${port} when var.port is declared, and ${item} in a loop. It returns the first offset
+// and the intended expressions. If text also has ${var.port}, ${port} is taken to be a script's own variable.
 func (n Names) FindShortForms(text string, isFileText bool) (first int, meant []string) {
 	next := -len("${")
 	for piece := range strings.SplitSeq(text, "${") {
@@ -66,14 +66,14 @@ func (n Names) FindShortForms(text string, isFileText bool) (first int, meant []
 	return first, meant
 }
 
-// hasText reports whether a text contains another one. It is true without a search when the
-// budget is exhausted: a long text may be searched once for each of its expressions.
+// hasText is strings.Contains, charged to the work budget because a long text may be searched once per expression. It
+// returns true if the budget is exhausted.
 func (n Names) hasText(text, part string) bool {
 	return !n.Budget.Spend(budget.TextBytes, len(text)) || strings.Contains(text, part)
 }
 
-// expressionOf returns the expression for a path as Jinja has it: a declared variable, or the
-// item of a loop. It returns "" for another path.
+// expressionOf translates a Jinja path to a settle expression. It returns "" unless the path refers to a declared variable
+// or the loop item.
 func (n Names) expressionOf(path string) string {
 	path = strings.TrimPrefix(path, "var.")
 	name, _, _ := strings.Cut(path, ".")
@@ -86,7 +86,7 @@ func (n Names) expressionOf(path string) string {
 	return ""
 }
 
-// FindVariable returns the first declared variable that a text names as ${var.NAME}, "" for none.
+// FindVariable returns the first declared variable that appears in text as ${var.NAME}, or "".
 func (n Names) FindVariable(text string) string {
 	for {
 		_, rest, ok := strings.Cut(text, "${var.")

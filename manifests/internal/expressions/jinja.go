@@ -18,18 +18,18 @@ var (
 	innerCall     = model.Pattern(`\$?\$\{[^${}\n]*\bjinja\.\w+\(`)
 )
 
-// HasLookup reports whether a text may call a lookup of Jinja, which can read values that the code does not name.
+// HasLookup reports whether text may call a Jinja lookup, which can read variables that the expression does not mention.
 func HasLookup(text string) bool {
 	return strings.Contains(text, value.JinjaPrefix) && lookupCall().MatchString(text)
 }
 
-// HasLookupIn is HasLookup for a node and its children.
+// HasLookupIn reports whether HasLookup is true for n or any node below it.
 func HasLookupIn(n *yaml.Node) bool {
 	n = parse.Target(n)
 	return HasLookup(n.Value) || slices.ContainsFunc(n.Content, HasLookupIn)
 }
 
-// FindIdleCall returns the offset of the first ${…} that stays text although it calls jinja.NAME or a lookup, and -1 without one.
+// FindIdleCall returns the offset of the first ${…} that calls jinja.NAME or a lookup but is left unevaluated, or -1.
 func FindIdleCall(text string) (int, model.Advice) {
 	if !strings.Contains(text, value.JinjaPrefix) {
 		return findBareLookup(text)
@@ -45,7 +45,7 @@ func FindIdleCall(text string) (int, model.Advice) {
 	return findBareLookup(text)
 }
 
-// findBareLookup is FindIdleCall for a lookup without its prefix.
+// findBareLookup finds a ${lookup(…)} that lacks the "jinja." prefix.
 func findBareLookup(text string) (int, model.Advice) {
 	if !strings.Contains(text, "(") {
 		return -1, model.Advice{}

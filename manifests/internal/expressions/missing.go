@@ -7,9 +7,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// DescribeMissing returns the message and the suggestion for a path that leads to nothing: how far it led in
-// whole, which is the value of its first name, and the names that exist there. give says how a
-// variable gets a value, and usual suggests a default.
+// DescribeMissing formats the error for a path that has no value, including how far it resolved and which keys exist there.
+// whole is the value of the path's first name. give is advice on setting the variable, and usual on adding a default.
 func DescribeMissing(x *value.Expr, whole any, give, usual string, suggest func(word string, known []string) string) (message, suggestion string) {
 	suggestion = usual
 	last, steps := value.At(whole, x.Path[1:])
@@ -36,7 +35,7 @@ func DescribeMissing(x *value.Expr, whole any, give, usual string, suggest func(
 	return message, suggestion
 }
 
-// describeKeys says which keys a map has in place of a missing one: the first twenty of many.
+// describeKeys lists up to 20 keys of m for an error about a missing key.
 func describeKeys(m value.Map, missing string, suggest func(string, []string) string) string {
 	const most = 20
 	if len(m) == 0 {

@@ -1,4 +1,6 @@
-// Package expressions finds the expressions in the nodes and texts of a manifest, without evaluating them.
+// Package expressions finds ${…} expressions in the YAML nodes and strings of a manifest, without evaluating them. It
+// also detects text that only looks like an expression, and formats the errors. Package eval calls it. Start at Paths and
+// Names.
 package expressions
 
 import (
@@ -18,7 +20,8 @@ func AreIn(n *yaml.Node) bool {
 	return n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) || slices.ContainsFunc(n.Content, AreIn)
 }
 
-// Paths yields the paths in a node and its children, also those in brackets and in code.
+// Paths yields every path, such as var.a.b, in the expressions of n and its children, including paths in brackets and in
+// computed expressions.
 func Paths(n *yaml.Node) iter.Seq[*value.Expr] {
 	return func(yield func(*value.Expr) bool) { yieldPaths(n, yield) }
 }
@@ -46,8 +49,7 @@ func yieldPaths(n *yaml.Node, yield func(*value.Expr) bool) bool {
 	return true
 }
 
-// IsSingle reports whether a node is one expression and no more, so that its
-// value may have any type.
+// IsSingle reports whether n consists of exactly one expression, in which case its value may have any type.
 func IsSingle(n *yaml.Node) bool {
 	text := parse.Target(n).Value
 	if !strings.HasPrefix(text, "${") {

@@ -11,13 +11,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Placer finds the places of offsets in a text, in ascending order.
+// Placer converts byte offsets in Text to lines and columns. It is fastest if the offsets ascend.
 type Placer struct {
 	Text                 string
-	offset, line, column int // of the last call
+	offset, line, column int // position reached by the last call of At
 }
 
-// At returns a node at the place of an offset.
+// At returns an empty node with the line and column of offset.
 func (p *Placer) At(offset int) *yaml.Node {
 	if p.line == 0 || offset < p.offset { // the first call, or the next pass over the text
 		*p = Placer{Text: p.Text, line: 1, column: 1}
@@ -31,8 +31,8 @@ func (p *Placer) At(offset int) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
 }
 
-// PlaceInside returns the place of a character of a scalar, where the way in which
-// the scalar is written shows it, else the place of the scalar.
+// PlaceInside converts a line and column within a YAML scalar to a position in the file. If folding or escapes prevent
+// that, it returns the scalar's own position.
 func PlaceInside(f *parse.File, v model.Value, line, column int) model.Pos {
 	pos := v.Pos
 	lines := strings.Split(v.Text, "\n")

@@ -7,20 +7,20 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Result gives the value of an expression the spelling that evaluating it has lost. Code passes a
-// spelled string on, but its maps have plain keys, and sort and uniq work on plain strings.
+// Result restores how the strings in an expression's result were written (see value.Spelled), which decides their type in
+// Jinja. Evaluation loses that information for map keys, and in sort and uniq.
 type Result struct {
 	Expr       *value.Expr
 	Pos        model.Pos
-	Inputs     func() []any // returns the values that the code names
-	MarksWords bool         // a no, an off or a decimal number that the expression makes becomes value.Computed
+	Inputs     func() []any // returns the values that the expression reads
+	MarksWords bool         // mark a computed "no", "off" or "0.5" as value.Computed
 	Sorts      bool         // the code calls sort or uniq
 
-	keys    map[string]*value.Spelled // of the inputs; nil for a key that is a string somewhere
-	scalars map[string]any            // of the inputs, by text; a string wins
+	keys    map[string]*value.Spelled // map keys in the inputs; nil if the key is a plain string anywhere
+	scalars map[string]any            // scalars in the inputs, by text; a plain string takes precedence
 }
 
-// Spell returns the value of the expression with its spelling.
+// Spell returns v, the expression's result, with the value.Spelled information restored.
 func (r *Result) Spell(v any) any {
 	x := r.Expr
 	if x.Code != "" {
@@ -79,7 +79,7 @@ func (r *Result) spellString(text string) any {
 	return text
 }
 
-// read reads the inputs. Few results need that.
+// read fills r.keys and r.scalars on first use, since few results need them.
 func (r *Result) read() *Result {
 	if r.keys == nil {
 		r.keys, r.scalars = map[string]*value.Spelled{}, map[string]any{}
