@@ -1,6 +1,8 @@
-// Package inventory shows a manifest the hosts among which it runs: as the root inventory of
-// expressions, and under Ansible's names in Jinja. It asks for each value when it is read, so a
-// host learns of other hosts only what its manifest uses.
+// Package inventory exposes the host inventory to a manifest, as ${inventory.…} in expressions and under Ansible's names,
+// such as hostvars, in Jinja. Values are fetched on demand, so a host receives only the data about other hosts that its
+// manifest uses.
+//
+// Packages manifests, eval and templates call it. Start at Select and Jinja.Lookup.
 package inventory
 
 import (
@@ -14,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 )
 
-// Inventory is the hosts of a run.
+// Inventory describes the hosts of a run.
 type Inventory = outside.Inventory
 
 // Group is a group of an Inventory.
@@ -23,16 +25,16 @@ type Group = outside.Group
 // Value is a variable of one host of an Inventory.
 type Value = outside.HostValue
 
-// Address is the variable for the name by which ssh reaches a host. Unlike ansible_host, every host has it.
+// Address is the internal variable with the address that ssh connects to. Unlike ansible_host, it is set for every host.
 const Address = "@address"
 
-// of returns the value for a string or a list of strings.
+// of encodes a string or a list of strings as a Value.
 func of[T string | []string](v T) Value {
-	text, _ := json.Marshal(v) // every string has a JSON form
+	text, _ := json.Marshal(v) // cannot fail for strings
 	return Value{YAML: string(text)}
 }
 
-// Single returns the inventory of a machine that knows no other.
+// Single returns an inventory with only one host, which is in the given groups.
 func Single(name string, groups []string) *Inventory {
 	groups = append([]string{}, groups...)
 	slices.Sort(groups)

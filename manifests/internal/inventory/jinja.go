@@ -23,36 +23,36 @@ import (
 var (
 	loginNames = []string{"ansible_host", "ansible_port", "ansible_user", "ansible_ssh_host", "ansible_ssh_port", "ansible_ssh_user"}
 	hostNames  = []string{"inventory_hostname", "inventory_hostname_short", "group_names", "groups", "hostvars"}
-	dirNames   = []string{"inventory_dir", "playbook_dir"} // only a file of hosts gives them
+	dirNames   = []string{"inventory_dir", "playbook_dir"} // set only if there is an inventory file
 )
 
-// Defines reports whether a name of Jinja is one for the inventory.
+// Defines reports whether name is a built-in Ansible variable that the inventory provides, such as groups or ansible_host.
 func Defines(name string) bool {
 	return slices.Contains(hostNames, name) || slices.Contains(loginNames, name) || slices.Contains(dirNames, name)
 }
 
-// IsUserOrPort reports whether a name is one of Ansible's for the user or the port of a login.
+// IsUserOrPort reports whether name is an Ansible variable for the ssh user or port.
 func IsUserOrPort(name string) bool {
 	return slices.Contains(loginNames, name) && !strings.HasSuffix(name, "_host")
 }
 
-// isFact reports whether a variable that the inventory does not set would be a fact to Ansible.
+// isFact reports whether Ansible would treat name as a fact if the inventory does not set it.
 func isFact(name string) bool { return ansiblefacts.MayHave(name) && !Defines(name) }
 
-// Jinja gives templates the names for which Defines is true.
+// Jinja provides Ansible's built-in inventory variables (see Defines) to templates.
 type Jinja struct {
 	*Inventory
 	Facts Facts     // nil where facts are not known
 	Rules *py.Rules // may be nil
 }
 
-// Facts gives hostvars the facts of the hosts.
+// Facts provides the facts of hosts for Jinja's hostvars.
 type Facts interface {
 	Declared(host, name string) (v py.Value, isShared bool)
 	OfAnsible(host, name string) py.Value
 }
 
-// Lookup returns the value of a name, nil for none. It panics as operations of Jinja do.
+// Lookup returns the value of a variable, or nil. Like other Jinja operations, it panics with a *py.Error on failure.
 func (j Jinja) Lookup(name string) py.Value {
 	if (name == "groups" || name == "hostvars") && len(j.Groups()) == 0 {
 		panic(py.Errorf(noGroups))
@@ -84,7 +84,7 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 	}
 	found := j.Values(name, []string{host})[0]
 	n, err := parseValue(found)
-	isUnset := n == nil && (err == nil || found.IsClosed) // a timer cannot open the encrypted files of other hosts
+	isUnset := n == nil && (err == nil || found.IsClosed) // a host that applies from a timer cannot decrypt other hosts' files
 	if isUnset && j.Facts != nil && !Defines(name) {
 		if v, isShared := j.Facts.Declared(host, name); isShared {
 			return v
@@ -105,7 +105,7 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 	panic(py.Errorf("%s", describeFact(name, host)).Suggest(suggestValue))
 }
 
-// convert returns the value that Ansible reads for a node. text makes that of a string.
+// convert converts a YAML node to a Jinja value by Ansible's rules. It calls text to convert each string.
 func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
 	switch n = parse.Target(n); n.Tag {
 	case "!vault":
@@ -131,7 +131,7 @@ func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
 		return text(n)
 	}
 	switch v := formats.ReadWord(n.Value); {
-	case v == nil && strings.Count(n.Value, "-") < 2: // a date prints as it is written
+	case v == nil && strings.Count(n.Value, "-") < 2: // a date is fine, since it prints as written
 		panic(py.Errorf("Ansible reads %s as a number", n.Value).Suggest("quote it"))
 	case v == nil || py.Is[py.Str](v):
 		return text(n)
@@ -140,11 +140,10 @@ func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
 	}
 }
 
-// Undefined is the error of Render for a name that no variable has.
+// Undefined is the error that Render returns for an undefined variable.
 type Undefined struct{ error }
 
-// Render returns a variable of an Ansible inventory with its {{ … }} rendered. The names in them are
-// variables of the same host.
+// Render renders the {{ … }} in the value of an Ansible inventory variable, using the variables of the same host.
 func Render(n *yaml.Node, inv *Inventory, version outside.Ansible) (rendered Value, err error) {
 	isMissing := false
 	defer func() {
@@ -166,7 +165,7 @@ func Render(n *yaml.Node, inv *Inventory, version outside.Ansible) (rendered Val
 			if Defines(name) {
 				return j.Lookup(name)
 			}
-			if name == "lookup" { // no closed vault has to be searched for it
+			if name == "lookup" { // not a variable, so do not search encrypted vaults for it
 				return nil
 			}
 			return j.lookupFor(inv.Name, name)
@@ -180,7 +179,7 @@ func Render(n *yaml.Node, inv *Inventory, version outside.Ansible) (rendered Val
 		}
 		v, native, failure := jinja.NewFile("", n.Value).EvaluateBoth(context)
 		natives[n] = cmp.Or(native, v)
-		if failure != nil && strings.Contains(failure.Suggestion, "under with") { // an inventory has no with
+		if failure != nil && strings.Contains(failure.Suggestion, "under with") { // `with` does not exist in an inventory
 			failure.Suggestion = suggestPlain
 		}
 		if failure != nil {
@@ -200,7 +199,7 @@ func describe(message, suggestion string) error {
 	return fmt.Errorf("%s; %s", message, suggestion)
 }
 
-// write returns a value as YAML on one line. Unlike JSON it keeps keys that are numbers.
+// write formats v as single-line YAML, which unlike JSON preserves numeric keys.
 func write(v py.Value) string {
 	var parts []string
 	switch v := v.(type) {

@@ -10,7 +10,8 @@ import (
 
 const suggestPlain = "write the value itself into the inventory"
 
-// defineQuery returns jinja.Context.Query for a value that is rendered for a login, or for hostvars.
+// defineQuery returns the implementation of lookup() and query() for inventory values, which support only env, file and
+// vars.
 func defineQuery(inv *Inventory, variable func(name string) py.Value) func(string, py.Args) py.Value {
 	return func(function string, a py.Args) py.Value {
 		kind := ""
@@ -26,7 +27,7 @@ func defineQuery(inv *Inventory, variable func(name string) py.Value) func(strin
 			panic(py.Errorf("a value that is read through the inventory can have only the lookups file and vars, and env in a login").Suggest(suggestPlain))
 		}
 		search := lookups.Search{Root: inv.Dir, Dirs: []string{inv.Dir}, Alias: func() string { return inv.Dir }, Read: inv.ReadShared}
-		note := func(string, string) {} // the host that has the value gets the notes
+		note := func(string, string) {} // notes are reported for the host that owns the value
 		return lookups.Lookups{Search: search, Rules: a.Rules, Open: openClear, Variable: variable, Note: note, Doubt: note}.Call(function, a)
 	}
 }
@@ -38,7 +39,7 @@ func openClear(f lookups.File) string {
 	return string(f.Data)
 }
 
-// readEnv is the lookup env.
+// readEnv implements lookup('env', …).
 func readEnv(inv *Inventory, a py.Args) py.Value {
 	p := a.Bind("plugin", "name", "default")
 	text, isSet := inv.Env(py.String(p.At(1)))

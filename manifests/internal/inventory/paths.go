@@ -13,14 +13,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Keys are the names under inventory.
+// Keys are the valid names after "inventory." in an expression.
 var Keys = []string{"name", "group_names", "groups", "hosts"}
 
-// hostKeys are the names under a host beside vars, with their variables.
+// hostKeys maps the keys under inventory.hosts.HOST to the inventory variables that provide them.
 var hostKeys = [][2]string{{"name", "inventory_hostname"}, {"address", Address}, {"user", "ansible_user"}, {"port", "ansible_port"}, {"group_names", "group_names"}}
 
-// Select returns the part of the root inventory that a path may lead to, from that root on. A step that
-// is computed is "". Where the path names no variable, vars has those that the text names.
+// Select returns the part of the inventory that an ${inventory.…} path may refer to, as a map that starts at the root. A
+// computed path element is "". If the path selects whole hosts, their `vars` contain only the variables that text, the
+// source file, mentions.
 func Select(inv *Inventory, path []string, text string) (value.Map, *model.Advice) {
 	path = append(path[:len(path):len(path)], "", "", "")
 	s := selection{Inventory: inv}
@@ -42,11 +43,11 @@ func Select(inv *Inventory, path []string, text string) (value.Map, *model.Advic
 	return value.Map{{Key: path[0], Value: v}}, s.mistake
 }
 
-// selection keeps the first mistake of Select.
+// selection is the state of one Select call. It keeps the first error.
 type selection struct {
 	*Inventory
 	mistake    *model.Advice
-	isTolerant bool // a value that is not known is left out, because the expression may not come to it
+	isTolerant bool // skip a host's unknown address, since the expression may not use it
 }
 
 func (s *selection) listGroups() []Group {
@@ -77,7 +78,7 @@ func (s *selection) selectGroups(name string) value.Map {
 
 var namedVariable = model.Pattern(`\bvars(?:\??\.|\[["'])(\w+)`)
 
-// selectHosts returns the hosts for the steps after inventory.hosts.
+// selectHosts returns the hosts for the path elements after inventory.hosts.
 func (s *selection) selectHosts(path []string, text string) value.Map {
 	hosts := s.listGroups()[0].Hosts
 	switch {
@@ -85,7 +86,7 @@ func (s *selection) selectHosts(path []string, text string) value.Map {
 		s.isTolerant = true
 	case slices.Contains(hosts, path[0]):
 		hosts = path[:1]
-	default: // the names are for the message
+	default: // unknown host: select all host names, for the error message
 		path = []string{"", "name", ""}
 	}
 	entries, vars := make([]value.Map, len(hosts)), make([]value.Map, len(hosts))
@@ -112,7 +113,7 @@ func (s *selection) selectHosts(path []string, text string) value.Map {
 	return m
 }
 
-// listWanted returns the variables that a path below inventory.hosts may lead to.
+// listWanted returns the host variables that a path below inventory.hosts may refer to.
 func (s *selection) listWanted(path []string, text string) (names []string) {
 	switch {
 	case path[1] == "vars" && path[2] != "":
@@ -131,7 +132,7 @@ func (s *selection) listWanted(path []string, text string) (names []string) {
 	return slices.Compact(names)
 }
 
-// readAll returns a variable of some hosts, nil for each that does not have it.
+// readAll returns the named variable for each host, with nil where it is not set.
 func (s *selection) readAll(name string, hosts []string) []any {
 	values := make([]any, len(hosts))
 	for i, v := range s.Values(name, hosts) {

@@ -13,15 +13,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Peers holds what one load has read of other hosts. The zero value is ready for use.
+// Peers records the facts of other hosts that one load has read. The zero value is ready for use.
 type Peers struct {
 	Reads       []Read    // each fact once, in the order of their first use
-	FirstUse    model.Pos // of a fact under inventory.hosts; zero for none
-	HasMissing  bool      // one of Reads has no value
+	FirstUse    model.Pos // first use of a fact under inventory.hosts, or zero
+	HasMissing  bool      // some entry of Reads has no value
 	ReadsGroups bool
 
-	hosts   map[string]int     // their places in the group all
-	columns map[string][]Value // the values of all hosts, by the name of the fact
+	hosts   map[string]int     // index of each host in the group "all"
+	columns map[string][]Value // values for all hosts, by fact name
 	values  map[outside.PeerFact]any
 }
 
@@ -32,15 +32,15 @@ type Read struct {
 	JSON string // "" for a missing value
 }
 
-// IsOwnFact reports whether the fact of a host comes from this machine, and not from the file of facts.
+// IsOwnFact reports whether a host's fact is read from this machine, rather than from the file of gathered facts.
 func IsOwnFact(inv *Inventory, host, name string) bool {
 	return host == inv.Name && (!inv.IsPreview || inv.Gathered[name] == "")
 }
 
-// NoteUse notes a place that needs the file of facts.
+// NoteUse records the first source position that needs the file of gathered facts.
 func (p *Peers) NoteUse(pos model.Pos) { p.FirstUse = cmp.Or(p.FirstUse, pos) }
 
-// Read returns a gathered value, and nil if it is missing.
+// Read returns a gathered fact of another host, or nil if it is missing.
 func (p *Peers) Read(inv *Inventory, fact outside.PeerFact, pos model.Pos, spend *budget.Budget) (any, *model.Advice) {
 	if v, isRead := p.values[fact]; isRead {
 		return v, nil
@@ -63,7 +63,8 @@ func (p *Peers) Read(inv *Inventory, fact outside.PeerFact, pos model.Pos, spend
 	return v, nil
 }
 
-// find asks for a fact of all hosts at once: over ssh, a loop would otherwise take a round trip for each.
+// find returns a fact as JSON. It fetches the fact for all hosts at once, because over ssh a loop would otherwise need one
+// round trip per host.
 func (p *Peers) find(inv *Inventory, fact outside.PeerFact) (string, *model.Advice) {
 	groups := inv.Groups()
 	if len(groups) == 0 {
@@ -89,7 +90,8 @@ func (p *Peers) find(inv *Inventory, fact outside.PeerFact) (string, *model.Advi
 	return v.YAML, nil
 }
 
-// MarkAsData marks the strings with braces in a value, so that no template takes them for Jinja. It changes lists and maps in place.
+// MarkAsData marks strings that contain "{" as !unsafe, so that Jinja does not render them. It modifies lists and maps in
+// place.
 func MarkAsData(v any) any {
 	switch v := v.(type) {
 	case string:

@@ -7,15 +7,16 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 )
 
-// NewRules returns the rules for a value of the manifest's key ansible.
+// NewRules returns the Jinja rules for the ansible-core version that the manifest's `ansible` key selects.
 func NewRules(version outside.Ansible) *py.Rules {
 	return &py.Rules{IsNative: version == outside.Ansible219, Compares: version == ""}
 }
 
-// notCompared is the Value.Native of a value that the comparison does not know. It is no valid YAML.
+// notCompared is the Value.Native for a value that could not be computed under ansible-core 2.19. It is deliberately
+// invalid YAML.
 const notCompared = "]"
 
-// describeBoth returns a rendered variable, with the value of 2.19 if that differs.
+// describeBoth encodes a rendered variable as a Value, and includes the ansible-core 2.19 result if that differs.
 func describeBoth(v, native py.Value) Value {
 	v, native = py.Export(v), py.Export(native)
 	both := Value{YAML: write(v)}
@@ -28,18 +29,18 @@ func describeBoth(v, native py.Value) Value {
 
 func writeNative(v py.Value) (text string) {
 	text = notCompared
-	_ = py.Try(func() { text = write(v) }) // a mistake under the other rules is none of the manifest
+	_ = py.Try(func() { text = write(v) }) // a failure under the 2.19 rules is not the manifest's error
 	return text
 }
 
-// readNative returns the value that 2.19 has for a variable, nil for the same as in 2.14.
+// readNative returns a variable's value under ansible-core 2.19, or nil if it is the same as under 2.14.
 func readNative(found Value) (v py.Value) {
 	if found.Native == "" {
 		return nil
 	}
 	v = py.NotCompared()
 	if n, _ := parseValue(Value{YAML: found.Native}); n != nil {
-		_ = py.Try(func() { v = convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) }) }) // as in writeNative
+		_ = py.Try(func() { v = convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) }) }) // on failure, v remains NotCompared
 	}
 	return v
 }
