@@ -18,20 +18,20 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Dir is a directory that overrides_from names.
+// Dir is an `overrides_from` directory, which has one variable file per hierarchy level.
 type Dir struct {
-	shape.Reader // of the key overrides_from
+	shape.Reader // reports errors under `overrides_from`
 	Hierarchy    *Hierarchy
 	ReadFile     func(path string) ([]byte, error)  // may be nil
 	List         func(dir string) ([]string, error) // may be nil
 
 	at   model.Pos
 	path string          // absolute
-	show string          // as messages show it
+	show string          // the path as shown in messages
 	read map[string]bool // the files that were read
 }
 
-// Open reads the path of the directory, which is relative to base. It returns false after reporting a mistake.
+// Open reads the directory's path from n, and resolves it against base. It returns false after reporting an error.
 func (d *Dir) Open(n *yaml.Node, base string) bool {
 	v, ok := d.ReadLine(n)
 	if d.at = d.File.Pos(n); ok && value.MayHaveExpression(v.Text) {
@@ -45,7 +45,8 @@ func (d *Dir) Open(n *yaml.Node, base string) bool {
 	return ok
 }
 
-// ReadLevel yields the plain and the encrypted file of a level, with their absolute paths. n is its entry in the hierarchy.
+// ReadLevel yields a level's files, LEVEL.yaml and LEVEL.yaml.age, with their absolute paths. n is the level's entry in
+// `hierarchy`.
 func (d *Dir) ReadLevel(level string, n *yaml.Node) iter.Seq2[outside.File, string] {
 	return func(yield func(outside.File, string) bool) {
 		plain := filepath.FromSlash(level) + ".yaml"
@@ -71,7 +72,8 @@ func (d *Dir) ReadLevel(level string, n *yaml.Node) iter.Seq2[outside.File, stri
 	}
 }
 
-// readFile returns false without a file, and after reporting that it cannot be read.
+// readFile reads a file in the directory. It returns false if the file is missing or unreadable, and reports only the
+// latter.
 func (d *Dir) readFile(name string) (outside.File, bool) {
 	data, err := d.ReadFile(filepath.Join(d.path, name))
 	if d.read[name] = !errors.Is(err, fs.ErrNotExist); d.read[name] && err != nil {
@@ -80,9 +82,8 @@ func (d *Dir) readFile(name string) (outside.File, bool) {
 	return outside.File{Path: filepath.Join(d.show, name), Bytes: data}, err == nil
 }
 
-// Check passes the files of all other levels to check, so that a mistake shows before a machine
-// needs the file. It refuses a directory that does not exist: a misspelled one would be a
-// directory without levels.
+// Check calls check for the files of the levels that this host does not use, so that errors show up before another host
+// needs the file. It also rejects a missing directory, since a misspelled path would silently provide no overrides.
 func (d *Dir) Check(check func(file outside.File, abs, level string)) {
 	if d.ReadFile == nil {
 		return
@@ -99,22 +100,22 @@ func (d *Dir) Check(check func(file outside.File, abs, level string)) {
 		d.Refuse(d.at, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
 	}
 	for _, name := range names {
-		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors keep their locks in hidden links
+		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors create hidden symlinks as lock files
 			d.checkFile(name, check)
 		}
 	}
 }
 
-// checkFile checks a file of a directory that is no level of this machine.
+// checkFile checks one file that is not among this host's levels.
 func (d *Dir) checkFile(name string, check func(file outside.File, abs, level string)) {
 	shown := parse.Quote(filepath.Join(d.show, name))
 	plain, isEncrypted := strings.CutSuffix(name, outside.EncryptedExtension)
 	ext, exists := filepath.Ext(plain), true
-	if isEncrypted && ext != ".yaml" && ext != ".yml" { // .yaml was left out
+	if isEncrypted && ext != ".yaml" && ext != ".yml" { // the name lacks .yaml before .age
 		ext = ""
 	}
 	switch level := strings.TrimSuffix(plain, ext); {
-	case d.Hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && d.Hierarchy.mayHold(level): // a link in the place of a directory; the secrets of other machines
+	case d.Hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && d.Hierarchy.mayHold(level): // a symlinked directory or another host's secrets: must only exist
 		_, err := d.ReadFile(filepath.Join(d.path, name))
 		exists = !errors.Is(err, fs.ErrNotExist)
 	case ext == ".yaml" && d.Hierarchy.mayHold(level):
@@ -130,7 +131,7 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 	}
 }
 
-// warnOfName warns of a file that is not read, if its name is close to that of a level.
+// warnOfName warns about an ignored file whose name resembles a level.
 func (d *Dir) warnOfName(shown, level, suffix string) {
 	if !d.Hierarchy.mayHold(level) {
 		level = d.Hierarchy.suggestLevel(level)

@@ -1,4 +1,6 @@
-// Package levels reads the hierarchy of a manifest, and the directories that hold a file for each of its levels.
+// Package levels reads a manifest's `hierarchy` and `overrides_from` directories. As in Puppet's Hiera, a hierarchy is an
+// ordered list of levels, such as "family:${host.family}", each of which can override variables. Package eval calls it.
+// Start at Read and Dir.ReadLevel.
 package levels
 
 import (
@@ -23,9 +25,9 @@ import (
 // Hierarchy is the order in which levels override variables.
 type Hierarchy struct {
 	File  *parse.File
-	Order []*yaml.Node     // texts, mostly with expressions
-	Merge string           // how the levels combine
-	forms []*regexp.Regexp // match the names of all levels that may hold on some machine
+	Order []*yaml.Node     // level names, usually with expressions
+	Merge string           // First, Variable or Deep
+	forms []*regexp.Regexp // per entry of Order: matches every name that it can expand to
 }
 
 // The ways to combine levels.
@@ -35,8 +37,7 @@ const (
 	Deep     = "deep"     // all levels are merged into the default
 )
 
-// Read reads the key hierarchy of a file. It returns nil when the file has
-// none or after reporting why it cannot be used.
+// Read parses a file's `hierarchy` key. It returns nil if there is none, or after reporting an error.
 func Read(file *parse.File, isCCM bool, sink *entry.Sink) *Hierarchy {
 	order := parse.Lookup(file.Root, "hierarchy")
 	if order == nil {
@@ -66,15 +67,15 @@ func Read(file *parse.File, isCCM bool, sink *entry.Sink) *Hierarchy {
 			continue
 		}
 		h.Order = append(h.Order, item)
-		if p, err := regexp.Compile(levelPattern(item.Value)); err == nil { // a name that is not UTF-8 is no level
+		if p, err := regexp.Compile(levelPattern(item.Value)); err == nil { // compiling fails only for invalid UTF-8
 			h.forms = append(h.forms, p)
 		}
 	}
 	return h
 }
 
-// readOrder reads a hierarchy that is a map: its list of levels, and how they combine.
-// The list is nil after reporting that it is missing.
+// readOrder parses the map form of `hierarchy`, with `order` and `merge`. If `order` is missing, it reports an error and
+// returns nil.
 func readOrder(r shape.Reader, n *yaml.Node, isCCM bool) (order *yaml.Node, merge string) {
 	merge = First
 	for key, under := range parse.Pairs(n) {
@@ -102,8 +103,7 @@ func readOrder(r shape.Reader, n *yaml.Node, isCCM bool) (order *yaml.Node, merg
 	return order, merge
 }
 
-// levelPattern returns a pattern for the names that an entry of the hierarchy can have on any
-// machine: its expressions stand for any text.
+// levelPattern returns a regexp for all names that a hierarchy entry can expand to. Each expression matches any string.
 func levelPattern(written string) string {
 	var pattern strings.Builder
 	parts, _ := value.Widest().Parse(written)
@@ -117,13 +117,13 @@ func levelPattern(written string) string {
 	return "^" + pattern.String() + "$"
 }
 
-// mayHold reports whether a level has the form of an entry.
+// mayHold reports whether some hierarchy entry can expand to level.
 func (h *Hierarchy) mayHold(level string) bool {
 	return slices.ContainsFunc(h.forms, func(p *regexp.Regexp) bool { return p.MatchString(level) })
 }
 
-// suggestLevel returns the level that a misspelled name stands for, such as common for comon, or
-// family:debian for famly:debian and family/debian. It returns "" for other names.
+// suggestLevel returns the level that a misspelled name probably means, such as "common" for "comon", or "family:debian"
+// for "family/debian". It returns "" if there is none.
 func (h *Hierarchy) suggestLevel(name string) string {
 	end := strings.IndexAny(name, ":/-_.")
 	for _, n := range h.Order {
@@ -143,7 +143,7 @@ func (h *Hierarchy) hasDirectory(name string) bool {
 	return slices.ContainsFunc(h.Order, func(n *yaml.Node) bool { return strings.HasPrefix(n.Value, name+"/") })
 }
 
-// WarnOfLevel warns of a level under overrides that no entry of the hierarchy can name. h may be nil.
+// WarnOfLevel warns about a level under `overrides` that no hierarchy entry can expand to. h may be nil.
 func (h *Hierarchy) WarnOfLevel(r shape.Reader, level *yaml.Node) {
 	if h == nil || len(h.Order) == 0 || !r.Sink.Spend(r.File.Pos(level), budget.Steps, len(h.forms)*len(level.Value)) || h.mayHold(level.Value) {
 		return
