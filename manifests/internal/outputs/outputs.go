@@ -1,9 +1,10 @@
-// Package outputs holds the outputs of instances while a manifest is loaded.
+// Package outputs resolves ${output.…} while a manifest is loaded. An output is a value that an instance (one use of a
+// role) exports, like a Terraform module output. Packages manifests, eval and lower call it. Start at Rounds.Read and
+// Rounds.Close.
 //
-// An output needs the properties from all declarations of its instance, and these may come after its
-// reader. So a manifest that reads outputs is loaded in rounds. Each round reads the values that the one
-// before has found, and an output without one is missed like an unread fact. The last round finds the
-// values that it has read.
+// An output depends on all declarations of its instance, which may come after the expression that reads it. So the manifest
+// is loaded repeatedly, in rounds, until the outputs stop changing. Each round uses the values from the previous round, and
+// treats an output without a value like a fact that has not been read yet.
 package outputs
 
 import (
@@ -21,72 +22,72 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// maxRounds bounds the rounds. A chain of outputs takes one for each link.
+// maxRounds limits the number of rounds. Each output that depends on another output adds a round.
 const maxRounds = 50
 
 // Key names an output of an instance.
 type Key struct {
 	Instance model.Ref
 	Name     string
-	Reader   string // the id of the instance whose type reads it, and may have a private instance of that name; "" for none
+	Reader   string // id of the reading instance, which may have a private instance of that name; or ""
 }
 
-// String returns the path of the output.
+// String returns the output's path as written in expressions.
 func (k Key) String() string {
 	return strings.Join([]string{value.OutputRoot, k.Instance.Type, k.Instance.Name, k.Name}, ".")
 }
 
 // Output is the result of evaluating an output.
 type Output struct {
-	Value    any    // nil for none
-	Absence  string // why there is none, if that is no mistake
-	IsWrong  bool   // it waits for a fact, or its mistake is in Missing or was reported
+	Value    any    // nil if there is no value
+	Absence  string // why Value is nil, if that is not an error
+	IsWrong  bool   // it depends on an unread fact, or has an error (reported, or in Missing)
 	Missing  model.Problems
-	After    []model.Value // references to the resources that it requires
+	After    []model.Value // the resources that a reader of the output must run after
 	Settings []string
 
-	IsUndeclared bool   // the manifest lacks the instance
-	Meant        string // the id of an instance with nearly that name
+	IsUndeclared bool   // the manifest has no such instance
+	Meant        string // id of an instance with a similar name
 
-	IsLocked bool // it is wrong because a value of another machine, or an encrypted one, is not known
+	IsLocked bool // IsWrong is caused by an unknown encrypted value or value of another host
 }
 
-// Waiting returns the output of an instance that waits for unread facts, or for other outputs.
+// Waiting returns a placeholder for an output that depends on the given unread facts or unresolved outputs.
 func Waiting(ids []string) Output {
 	return Output{IsWrong: true, Missing: ownfacts.Unread(ids...)}
 }
 
-// Rounds is what the rounds of one load know of the outputs. The zero value is that of the first round.
+// Rounds holds the outputs across the repeated passes (rounds) of one load. The zero value is ready for the first round.
 type Rounds struct {
 	IsPending bool     // the load needs another round
-	Secrets   []string // that the last round has found
+	Secrets   []string // secrets found by the previous round
 
-	declared  map[string][]string // the names of the outputs of each type that the manifest uses
-	listTypes func() []string     // the names of all folders
+	declared  map[string][]string // output names of each type that the manifest uses
+	listTypes func() []string     // returns the names of all types that are defined in folders
 	isPartial bool                // a type could not be read
 	known     map[Key]Output
-	wanted    []Key // in the present round
+	wanted    []Key // outputs read in the current round
 	places    map[Key]model.Pos
-	missed    map[string]Key      // by the ids under which values wait for them
-	settings  map[string][]string // of the known outputs, by type
+	missed    map[string]Key      // unresolved outputs, by their placeholder id
+	settings  map[string][]string // external inputs that the known outputs depend on, by type
 	sink      *entry.Sink
 	rounds    int
 }
 
-// Open begins a round, once the types are read. declared has the names of their outputs.
+// Open starts a round, after the types are read. declared maps each type to its output names.
 func (o *Rounds) Open(declared map[string][]string, listTypes func() []string, sink *entry.Sink) {
 	o.listTypes = sync.OnceValue(listTypes)
 	o.sink, o.declared, o.isPartial, o.wanted, o.places = sink, declared, sink.Count() > 0, nil, nil
 }
 
-// Close ends a round by evaluating the outputs that it has read. It returns false when the
-// resources of the round are of no use: another one is needed, or a circle was reported.
+// Close ends a round by evaluating the outputs that were read in it. It returns false if the round's resources must be
+// discarded, because another round is needed or a cycle was reported.
 func (o *Rounds) Close(evaluate func(Key) Output, secrets *entry.Secrets) bool {
 	if len(o.wanted) == 0 {
 		return true
 	}
 	next, waits := map[Key]Output{}, map[Key]Key{}
-	for len(next)+len(waits) < len(o.wanted) { // an output may want further ones
+	for len(next)+len(waits) < len(o.wanted) { // evaluating an output may append to o.wanted
 		key := o.wanted[len(next)+len(waits)]
 		out := evaluate(key)
 		if awaited, isWaiting := o.findAwaited(out.Missing); isWaiting {
@@ -119,7 +120,8 @@ func (o *Rounds) Close(evaluate func(Key) Output, secrets *entry.Secrets) bool {
 	return moved < 0 && len(waits) == 0
 }
 
-// reportUndeclared keeps a reader's default from hiding a misspelled instance: an empty for_each prunes.
+// reportUndeclared reports outputs of instances that do not exist. Otherwise a default could mask a misspelled name, and an
+// empty `for_each` would prune resources.
 func (o *Rounds) reportUndeclared() {
 	const advice = "declare it with when: false if it is meant to be absent"
 	for _, key := range o.wanted {
@@ -132,7 +134,7 @@ func (o *Rounds) reportUndeclared() {
 	}
 }
 
-// findAwaited returns an output that an evaluation has missed.
+// findAwaited returns the first unresolved output among the missing values.
 func (o *Rounds) findAwaited(missing model.Problems) (Key, bool) {
 	for _, id := range ownfacts.ListUnread(missing) {
 		if key, isOutput := o.missed[id]; isOutput {
@@ -142,7 +144,7 @@ func (o *Rounds) findAwaited(missing model.Problems) (Key, bool) {
 	return Key{}, false
 }
 
-// refuseCircle reports a circle among outputs of which each waits for another one.
+// refuseCircle reports a dependency cycle among outputs.
 func (o *Rounds) refuseCircle(waits map[Key]Key) {
 	var chain []Key
 	key := o.wanted[slices.IndexFunc(o.wanted, func(key Key) bool { return waits[key] != Key{} })]
@@ -160,7 +162,7 @@ func (o *Rounds) refuse(key Key, message, suggestion string) {
 	o.sink.Refuse(entry.Subject{ID: key.Instance.String()}.Problem(o.places[key], message, suggestion))
 }
 
-// Check returns the mistake in reading an output, whatever the instances are. It returns nil for none.
+// Check returns an error if key names an unknown type or output. It does not check that the instance exists.
 func (o *Rounds) Check(key Key, suggest func(word string, known []string) string) *model.Advice {
 	names, isUsed := o.declared[key.Instance.Type]
 	switch {
@@ -176,7 +178,8 @@ func (o *Rounds) Check(key Key, suggest func(word string, known []string) string
 	return &model.Advice{Message: fmt.Sprintf("the type %s has no output %q", key.Instance.Type, key.Name), Suggestion: suggestion}
 }
 
-// Read returns an output that Check accepts, for a reader at a place.
+// Read returns an output that passed Check, or a placeholder if it is not resolved yet. pos is the position of the reading
+// expression.
 func (o *Rounds) Read(key Key, pos model.Pos) Output {
 	if _, isUsed := o.declared[key.Instance.Type]; !isUsed {
 		return Output{Absence: "the manifest uses no type " + key.Instance.Type + " with outputs", IsWrong: o.isPartial}
@@ -192,7 +195,8 @@ func (o *Rounds) Read(key Key, pos model.Pos) Output {
 	return out
 }
 
-// ListSettings returns the settings of the known outputs of a type. A text does not always tell the instance.
+// ListSettings returns the external inputs (see package settings) of all known outputs of a type. It works per type,
+// because an expression may compute the instance name.
 func (o *Rounds) ListSettings(typ string) []string {
 	if o == nil {
 		return nil
