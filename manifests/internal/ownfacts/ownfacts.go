@@ -1,8 +1,9 @@
-// Package ownfacts holds the values of the facts that a manifest declares.
+// Package ownfacts holds the values of the custom facts that a manifest declares under `facts`. Packages eval, decode,
+// lower and outputs call it. Start at Values.Read.
 //
-// The loader reads no such fact. Its caller reads those that a load has missed, and loads again.
-// Until then a fact is a missing value that is never reported: it travels among the problems of
-// an evaluation, through variables and templates, to the resources that use it.
+// The loader never reads such a fact from the host. Its caller reads the facts that a load needed, and loads again. Until
+// then the fact is "unread": a placeholder in the list of missing values, which is never shown to the user, and propagates
+// through variables and templates to the resources that use the fact.
 package ownfacts
 
 import (
@@ -19,10 +20,10 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// unread marks a missing value as a fact that was not read. The ID of the problem is that of the fact.
+// unread marks a model.Problem as the placeholder for a fact that has not been read yet. The problem's ID is the fact's id.
 var unread = model.Advice{Message: "the fact was not read"}
 
-// Unread returns the missing values that stand for the facts with these ids.
+// Unread returns a placeholder error for each of the facts, marking it as not read yet.
 func Unread(ids ...string) (missing model.Problems) {
 	for _, id := range ids {
 		missing = append(missing, model.Problem{ID: id, Advice: unread})
@@ -30,10 +31,10 @@ func Unread(ids ...string) (missing model.Problems) {
 	return missing
 }
 
-// IsUnread reports whether a missing value stands for a fact that was not read.
+// IsUnread reports whether p is the placeholder for a fact that has not been read yet.
 func IsUnread(p model.Problem) bool { return p.Advice == unread }
 
-// ListUnread returns the ids of the facts among missing values.
+// ListUnread returns the ids of the unread facts in missing, without duplicates.
 func ListUnread(missing model.Problems) (ids []string) {
 	for i := range missing {
 		if p := &missing[i]; IsUnread(*p) && !slices.Contains(ids, p.ID) {
@@ -43,7 +44,8 @@ func ListUnread(missing model.Problems) (ids []string) {
 	return ids
 }
 
-// SelectSecret returns the part of the value of a secret fact that is hidden. Of a result, that is only its output.
+// SelectSecret returns the part of a secret fact's value to redact: stdout and stderr for `format: result`, and otherwise
+// everything.
 func SelectSecret(properties *yaml.Node, v any) any {
 	result, isMap := v.(value.Map)
 	if format := parse.Lookup(properties, "format"); !isMap || format == nil || format.Value != "result" {
@@ -70,19 +72,20 @@ func IsShared(properties *yaml.Node) bool {
 	return share != nil && strings.EqualFold(share.Value, "true") && !IsSecret(properties)
 }
 
-// Values are the facts that one load knows.
+// Values holds the values of the declared facts for one load.
 type Values struct {
-	Readings map[string]model.Reading // by id
-	Given    *value.Map               // from outside, by name
+	Readings map[string]model.Reading // raw results read from the host, by fact id
+	Given    *value.Map               // values supplied by the user, such as with --fact, by name
 	Sink     *entry.Sink
 
-	failures map[string]error // by id
+	failures map[string]error // by fact id
 }
 
 // Failure returns why a fact that was read has no value, or nil.
 func (vs *Values) Failure(id string) error { return vs.failures[id] }
 
-// Read returns the value that a fact is given or was read with, nil without one. evaluate evaluates one of its properties.
+// Read returns a fact's value, as supplied by the user or parsed from its reading, or nil if there is none. It calls
+// evaluate for the fact's `format` and `default`.
 func (vs *Values) Read(id, name string, properties *yaml.Node, evaluate func(*yaml.Node) (any, bool)) any {
 	reading, isRead := vs.Readings[id]
 	if given, ok := vs.Given.At(strings.TrimPrefix(id, model.FactType+"#")); ok {
@@ -121,7 +124,7 @@ func readFormat(properties *yaml.Node, evaluate func(*yaml.Node) (any, bool)) st
 	return format
 }
 
-// RefuseUnknown refuses a given value for the fact of an instance that is not among ids.
+// RefuseUnknown reports an error for each user-supplied instance fact (TYPE#NAME/FACT) that is not in ids.
 func RefuseUnknown(given value.Map, ids []string, sink *entry.Sink) {
 	for _, name := range given.Keys() {
 		if strings.Contains(name, "#") && !slices.Contains(ids, model.FactType+"#"+name) {
