@@ -1,4 +1,5 @@
-// Package patterns turns references such as file#site-* into references to single resources.
+// Package patterns expands wildcard references such as file#site-* into references to individual resources. Packages
+// resolve, lower and render call it. Start at Expand.
 package patterns
 
 import (
@@ -11,9 +12,9 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// Expand replaces each reference with a * by references to the resources that it matches,
-// such as those of a loop. A name that has a * itself comes first. A pattern that can match
-// on no machine stays, and is reported as any reference to nothing is.
+// Expand replaces each reference that contains * with references to the matching resources. A resource whose name literally
+// equals the reference takes precedence. A pattern that cannot match on any host is kept, and later reported as an unknown
+// reference.
 func Expand(in *entry.Entries, exists func(model.Ref) bool, sink *entry.Sink) {
 	p := patterns{in: in, exists: exists, sink: sink}
 	for kind := range in.Links {
@@ -45,7 +46,7 @@ func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Re
 		found := p.match(ref, links.Link(i).Pos)
 		if len(found) == 0 && !slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) }) {
 			items = append(items, item)
-		} else if by == model.BySubscribe { // a loop without items is no reason for a warning
+		} else if by == model.BySubscribe { // do not warn just because a loop has no items
 			p.in.RefreshOnly = slices.DeleteFunc(p.in.RefreshOnly, func(l entry.Link) bool { return l.From == links.From })
 		}
 		if !p.sink.Spend(links.Link(i).Pos, budget.References, len(found)+len(p.in.Omitted)+len(p.in.RefreshOnly)) {
@@ -76,8 +77,8 @@ func (p *patterns) match(pattern model.Ref, at model.Pos) []int {
 	return found
 }
 
-// Find returns the resources that a pattern matches, or that a reference may name once the facts are read.
-// isKnown is false when it can name nothing, on any machine.
+// Find returns the resources that a pattern matches, and those whose names may match once the facts are read. isKnown is
+// false if ref cannot match on any host.
 func Find(in *entry.Entries, ref model.Ref, at model.Pos, sink *entry.Sink) (found []int, isKnown bool) {
 	found = listMeant(in, slices.Sorted(maps.Values(in.Unnamed)), ref, -1)
 	if !strings.Contains(ref.Name, "*") {
@@ -119,7 +120,7 @@ func hasPieces(name string, pieces []string) bool {
 	return ok && strings.HasSuffix(name, pieces[len(pieces)-1])
 }
 
-// mayOverlap reports whether a pattern may match a name that has * for its unknown parts.
+// mayOverlap reports whether pattern may match omitted, a name with * in place of its unknown parts.
 func mayOverlap(pattern, omitted model.Ref) bool {
 	a, b := strings.Split(pattern.Name, "*"), strings.Split(omitted.Name, "*")
 	if pattern.Type != omitted.Type || len(b) == 1 {

@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// AddUnnamed leads each reference that may name a resource whose name waits for a fact to that resource.
+// AddUnnamed handles resources whose names depend on a fact that has not been read yet. It points each unresolved reference
+// at all such resources that the reference may turn out to match.
 func AddUnnamed(in *entry.Entries, exists func(model.Ref) bool, sink *entry.Sink) {
 	if len(in.Unnamed) == 0 {
 		return
@@ -41,7 +42,7 @@ func AddUnnamed(in *entry.Entries, exists func(model.Ref) bool, sink *entry.Sink
 	}
 }
 
-// listMeant returns the unnamed resources that a reference of another resource may mean.
+// listMeant returns the resources in unnamed, other than from, whose final name may match ref.
 func listMeant(in *entry.Entries, unnamed []int, ref model.Ref, from int) (found []int) {
 	for _, n := range unnamed {
 		r := &in.Resources[n]
