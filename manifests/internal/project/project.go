@@ -1,4 +1,5 @@
-// Package project reads the files that a manifest names: files of values, encrypted sources, and the templates of types.
+// Package project reads the files that a manifest refers to: variable files, encrypted `source` files, and the templates of
+// types. Packages eval and folders call it. Start at Files.
 package project
 
 import (
@@ -14,27 +15,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Shipped is the directory that stands for the library in paths. No machine has it.
+// Shipped is the virtual directory of the types that are built into settle. It does not exist on disk.
 const Shipped = "/(settle)/types"
 
 var errNoDecrypting = errors.New("decrypting is not possible here")
 
-// Files gives one load its files. Each function may be nil.
+// Files provides file access for one load of a manifest. Each function may be nil.
 type Files struct {
-	Read    func(path string) ([]byte, error)  // by the absolute path
-	List    func(dir string) ([]string, error) // returns the files below a directory, by their paths in it
+	Read    func(path string) ([]byte, error)  // takes an absolute path
+	List    func(dir string) ([]string, error) // returns the relative paths of the files below dir
 	Peek    func(path string) []byte           // reads the beginning of a file
 	Decrypt func(path string, data []byte) ([]byte, error)
-	MaySkip func(error) bool // reports that loading goes on after this error of Decrypt
+	MaySkip func(error) bool // reports whether loading may continue after this Decrypt error
 	Sink    *entry.Sink
 
 	Sources [][]byte // the ciphertexts that DecryptSource has read
 
-	located map[string]string // where the templates that types name are
+	located map[string]string // cached results of FindInFolder
 }
 
-// DecryptSource returns the clear text of the encrypted file that a resource copies. It returns
-// false after reporting why it cannot; without a key that is only a note where MaySkip allows it.
+// DecryptSource returns the plaintext of an encrypted `source` file. On failure it reports an error, or only a note if
+// MaySkip accepts the error, and returns false.
 func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path model.Value) (string, bool) {
 	abs, show := templates.Locate(by, dir, path.Text)
 	data, err := []byte(nil), errNoDecrypting
@@ -59,7 +60,8 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 	return "", false
 }
 
-// Open decrypts the data of a file. FILE.age takes the place of a vault, so it also returns the ciphertext that it has used.
+// Open decrypts a file's data. If the data is an Ansible vault and FILE.age exists, it decrypts that file instead, so it
+// also returns the ciphertext that it used.
 func (p *Files) Open(abs string, data []byte) (ciphertext, text []byte, err error) {
 	if p.Decrypt == nil {
 		return data, nil, errNoDecrypting
@@ -73,7 +75,7 @@ func (p *Files) Open(abs string, data []byte) (ciphertext, text []byte, err erro
 	return data, text, err
 }
 
-// FindInFolder returns the path of a template in the folder of a type, "" when it is not there.
+// FindInFolder looks for a template in dir and in dir/templates. It returns the path relative to dir, or "".
 func (p *Files) FindInFolder(dir, path string) string {
 	found, known := p.located[dir+"\x00"+path]
 	for _, inside := range []string{path, filepath.Join("templates", path)} {

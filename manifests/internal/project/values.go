@@ -18,10 +18,10 @@ import (
 
 var varsFrom = entry.Subject{Property: "vars_from"}
 
-// SuggestHierarchy is the advice for a manifest that chooses a file under vars_from.
+// SuggestHierarchy is the suggestion for a manifest that tries to select a `vars_from` file dynamically.
 const SuggestHierarchy = "choose files by a value with hierarchy and overrides_from"
 
-// ReadValues reads a file under the vars_from of a file in dir, and returns it with its absolute path.
+// ReadValues reads a `vars_from` file, whose path is relative to dir, and also returns its absolute path.
 func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file outside.File, abs string, ok bool) {
 	file.Path, abs = path.Text, filepath.Clean(path.Text)
 	if !filepath.IsAbs(abs) {
@@ -53,11 +53,11 @@ func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file o
 	return file, abs, false
 }
 
-// reference matches the beginning of an expression, ours or Jinja's, up to the name of a variable.
+// reference matches ${var.NAME or {{ NAME, and captures the name.
 var reference = model.Pattern(`(?:\$\{var\.|\{\{ *)([\w-]+)`)
 
-// NoteUnevaluated notes the strings in a file of values that refer to a variable, as the defaults of
-// an Ansible role do.
+// NoteUnevaluated adds a note for each string in a variable file that refers to a variable, as is common in Ansible role
+// defaults. Such references are not evaluated.
 func (p *Files) NoteUnevaluated(file *parse.File, n *yaml.Node, isDeclared func(variable string) bool) {
 	for _, child := range n.Content {
 		p.NoteUnevaluated(file, child, isDeclared)
