@@ -1,5 +1,5 @@
-// Package rolevars holds Ansible's rules for the values of roles: which file of a role has which rank,
-// and whose value a role sees when several roles of a play have one name.
+// Package rolevars implements Ansible's variable precedence for roles: the rank of each of a role's files, and which value
+// wins if several roles in a play define the same name. Packages eval and varsfrom call it. Start at Join and Role.Find.
 package rolevars
 
 import (
@@ -8,17 +8,17 @@ import (
 	"strings"
 )
 
-// Rank is the precedence of a file of a role. The inventory stands between Default and Vars.
+// Rank is the precedence of a role's variable file. The inventory ranks between Default and Vars.
 type Rank int
 
 // The ranks, the lowest first.
 const (
 	Default  Rank = iota
 	Vars          // vars/main.yml
-	Included      // another file in vars, or one that a fact chooses: a task reads it with include_vars
+	Included      // loaded with include_vars: another file in vars/, or one selected by a fact
 )
 
-// split cuts a path at its last directory that is called defaults or vars. kind is "" without one.
+// split splits path at its last directory named "defaults" or "vars". kind is that name, or "" if there is none.
 func split(path string) (role, kind string, isMain bool) {
 	parts := strings.Split(filepath.ToSlash(path), "/")
 	for i := len(parts) - 2; i >= 0; i-- {
@@ -49,15 +49,15 @@ func VarsOf(path string) string {
 	return ""
 }
 
-// Role holds the values of a role. The zero value is a role on its own, without values.
+// Role holds the variables of a role. The zero value is an empty role that is in no play.
 type Role[V any] struct {
-	Uses []*Role[V] // its dependencies, in order
+	Uses []*Role[V] // role dependencies, in order
 
 	values [Included + 1]map[string]V
-	others [Included + 1][]*Role[V] // whose values it sees; the first wins
+	others [Included + 1][]*Role[V] // per rank: the roles whose variables are visible; the first wins
 }
 
-// Set gives the role a value.
+// Set defines a variable of the role at the given rank.
 func (r *Role[V]) Set(rank Rank, name string, v V) {
 	if r.values[rank] == nil {
 		r.values[rank] = map[string]V{}
@@ -65,7 +65,7 @@ func (r *Role[V]) Set(rank Rank, name string, v V) {
 	r.values[rank][name] = v
 }
 
-// Own returns the role's values of a name.
+// Own returns the role's own values for name, lowest rank first.
 func (r *Role[V]) Own(name string) (list []V) {
 	for _, values := range r.values {
 		if v, ok := values[name]; ok {
@@ -75,7 +75,8 @@ func (r *Role[V]) Own(name string) (list []V) {
 	return list
 }
 
-// Find returns the value of the highest rank that the role sees under a name. The owner is nil for none.
+// Find returns the highest-ranking value for name that is visible to the role, and the role that defines it. owner is nil
+// if there is no such value.
 func (r *Role[V]) Find(name string) (v V, owner *Role[V], rank Rank) {
 	for rank = Included; rank >= Default; rank-- {
 		if v, ok := r.values[rank][name]; ok {
@@ -90,7 +91,7 @@ func (r *Role[V]) Find(name string) (v V, owner *Role[V], rank Rank) {
 	return v, nil, Default
 }
 
-// List returns the values of a rank that the role sees under a name. The last one wins.
+// List returns all values for name at one rank that are visible to the role. The last value takes precedence.
 func (r *Role[V]) List(rank Rank, name string) (list []V) {
 	for _, other := range slices.Backward(append([]*Role[V]{r}, r.others[rank]...)) {
 		if v, ok := other.values[rank][name]; ok {
@@ -100,11 +101,11 @@ func (r *Role[V]) List(rank Rank, name string) (list []V) {
 	return list
 }
 
-// Join makes a play of roles, so that they and their dependencies see each other's values. running lists the roles
-// that no condition turns off. Only they and their dependencies pass on values of the rank Included.
+// Join puts roles into one play, so that they and their dependencies can read each other's variables. running lists the
+// roles that no condition disables. Only those roles and their dependencies pass on variables of rank Included.
 func Join[V any](roles, running []*Role[V]) {
 	all, seen := lastFirst(roles), map[*Role[V]]bool{}
-	var ran []*Role[V] // the last first
+	var ran []*Role[V] // roles visited so far, most recent first
 	var run func(r *Role[V], parents []*Role[V])
 	run = func(r *Role[V], parents []*Role[V]) {
 		if seen[r] {
@@ -120,7 +121,7 @@ func Join[V any](roles, running []*Role[V]) {
 		}
 		ran = slices.Insert(ran, 0, r)
 	}
-	for _, r := range slices.Concat(running, roles) { // no role that runs comes after one that does not
+	for _, r := range slices.Concat(running, roles) { // running roles first, so that they inherit nothing from disabled roles
 		run(r, nil)
 	}
 }
@@ -141,8 +142,8 @@ func lastFirst[V any](roles []*Role[V]) (list []*Role[V]) {
 	return list
 }
 
-// JoinCopies is Join for copies of a role and of its dependencies, so that another play can have the same roles.
-// It returns the copy of each.
+// JoinCopies copies top and its dependencies and calls Join on the copies, so that several plays can use the same roles. It
+// returns a map from each original to its copy.
 func JoinCopies[V any](top *Role[V]) map[*Role[V]]*Role[V] {
 	copies := map[*Role[V]]*Role[V]{}
 	var copyOf func(r *Role[V]) *Role[V]
