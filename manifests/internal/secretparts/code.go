@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model/condition"
 )
 
-// Run evaluates code, and makes secrets of the results that come from one.
+// Run evaluates an expression, and adds to secrets the parts of the result that derive from a secret.
 func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets) (any, error) {
 	result, err := c.ValueOf(c.Inputs())
 	if err != nil {
@@ -18,10 +18,10 @@ func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets)
 	if !hasSecret {
 		return result, nil
 	}
-	other, _ := c.ValueOf(masked) // without one, all of the result is secret
+	other, _ := c.ValueOf(masked) // if this fails, the whole result counts as secret
 	for _, text := range Secrets(result, other, code, masked) {
 		parts := []string{text}
-		if lines := ListLines(text); c.CallsJinja() && len(lines) > 0 { // it may be all of a file
+		if lines := ListLines(text); c.CallsJinja() && len(lines) > 0 { // a lookup may return a whole file, so redact by line
 			parts = lines
 		}
 		for _, part := range parts {
@@ -31,12 +31,12 @@ func (k *Known) Run(c *condition.Condition, code string, secrets *entry.Secrets)
 	return result, nil
 }
 
-// maskInputs returns the inputs of code with other values in place of the secrets, and whether there are any.
 func (k *Known) maskInputs(c *condition.Condition, secrets *entry.Secrets) (map[string]any, bool) {
 	return k.Mask(c.Inputs(), k.List(secrets.Values()))
 }
 
-// HideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.
+// HideCause replaces an evaluation error with a generic one if its message depends on a secret, and so may quote part of
+// it.
 func (k *Known) HideCause(c *condition.Condition, err error, secrets *entry.Secrets) error {
 	wrong, ok := errors.AsType[*condition.Error](err)
 	if !ok || wrong.Message == "" { // without a message, the cause was reported elsewhere

@@ -6,8 +6,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Hide passes to add the texts and numbers of a value. A bool is not redacted: its two
-// values are everywhere.
+// Hide calls add for each string and number in v. Booleans are skipped, since redacting "true" and "false" would garble all
+// output.
 func Hide(v any, add func(string)) {
 	value.EachScalar(v, func(scalar any) {
 		if _, isWord := scalar.(value.Word); isWord || scalar == nil || scalar == (value.Null{}) || value.TypeOf(scalar) == value.Bool {
@@ -18,8 +18,8 @@ func Hide(v any, add func(string)) {
 	})
 }
 
-// HideDefault is Hide for the default of a secret before its expressions are
-// evaluated: every text in it, and the text after ":-" or "??" in an expression.
+// HideDefault is like Hide for the unevaluated default of a secret variable. It passes on literal strings, and the fallback
+// after ":-" or "??" in an expression.
 func HideDefault(v any, add func(string)) {
 	value.EachScalar(v, func(scalar any) {
 		text, isText := scalar.(string)
@@ -28,7 +28,7 @@ func HideDefault(v any, add func(string)) {
 			return
 		}
 		parts, problems := value.Widest().Parse(text)
-		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // a password with ${ in it
+		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // probably a password that contains "${"
 			Hide(text[problems[0].At:], add)
 		}
 		for _, p := range parts {

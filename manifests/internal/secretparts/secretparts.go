@@ -1,5 +1,6 @@
-// Package secretparts finds the parts of a computed value that come from a secret. A redactor knows a
-// secret only as it is, and not in upper case or cut into pieces.
+// Package secretparts finds the parts of a computed value that derive from a secret. The redactor only matches exact
+// strings, so it would miss a secret that an expression has upper-cased or split. To find such parts, the expression runs
+// again with dummy values for the secrets, and the results are compared. Package eval calls it. Start at Known.Run.
 package secretparts
 
 import (
@@ -11,17 +12,17 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// shortest is the length in bytes below which a redactor hides nothing.
+// shortest is the minimum length, in bytes, of a string that the redactor hides.
 const shortest = 4
 
-// Finder searches values for secrets. It remembers its answers, because a loop gives the same
-// values to many computations. The zero value is ready for use.
+// Finder searches values for secrets. It caches its results, because a loop passes the same values to many expressions. The
+// zero value is ready for use.
 type Finder struct {
-	compared map[string]int // by text: how many of the secrets it does not contain, -1 when it contains one
+	compared map[string]int // per string: number of secrets checked so far, or -1 if it contains one
 }
 
-// Mask returns inputs with other values of the same types in place of those that contain a secret,
-// and whether there is any. The list of secrets may only grow from call to call.
+// Mask returns a copy of inputs in which each scalar that contains a secret is replaced by a dummy of the same type, and
+// whether it found any. Between calls, secrets may only be appended to.
 func (f *Finder) Mask(inputs map[string]any, secrets []string) (masked map[string]any, found bool) {
 	if len(secrets) == 0 {
 		return inputs, false
@@ -33,7 +34,7 @@ func (f *Finder) Mask(inputs map[string]any, secrets []string) (masked map[strin
 			return convertMap(v, mask)
 		case map[string]string:
 			return convertMap(v, func(text string) string { masked, _ := mask(text).(string); return masked })
-		case condition.JinjaCaller: // a lookup may read a secret that is no input
+		case condition.JinjaCaller: // a lookup may read a secret that is not in inputs
 			found = found || v != nil
 			return condition.JinjaCaller(func(call condition.JinjaCall) (any, *model.Advice) {
 				call.IsTrial = true
@@ -64,7 +65,7 @@ func convertMap[V any](m map[string]V, convert func(V) V) map[string]V {
 	return converted
 }
 
-// replace returns a value of the same type that has nothing in common with a scalar.
+// replace returns a dummy value of the same type as scalar.
 func replace(scalar any) any {
 	switch v := scalar.(type) {
 	case int:
@@ -90,9 +91,8 @@ func (f *Finder) containsSecret(text string, secrets []string) bool {
 	return f.compared[text] < 0
 }
 
-// Secrets returns the scalars of a result that depend on a secret. other is the result of the same code
-// over masked inputs, nil when it has none. Strings in the code itself are public, and so are the
-// inputs that are no secrets.
+// Secrets returns the scalars in result that depend on a secret. other is the result of the same code with masked inputs,
+// or nil if that failed. Literals in the code and non-secret inputs count as public.
 func Secrets(result, other any, code string, masked map[string]any) []string {
 	public := map[string]bool{}
 	for _, v := range []any{other, value.FromNative(masked)} {
@@ -111,20 +111,20 @@ func Secrets(result, other any, code string, masked map[string]any) []string {
 	return secrets
 }
 
-// Known are the secrets that code may read.
+// Known holds the secrets that expressions may read.
 type Known struct {
 	Finder
-	All   []string // those of the environment, and then those of variables
-	taken int      // how many of the latter
+	All   []string // secrets from the environment, followed by those from variables
+	taken int      // number of variable secrets already in All
 }
 
-// List returns all secrets, given those of the variables so far.
+// List adds the new entries of ofVariables to All, and returns All.
 func (k *Known) List(ofVariables []string) []string {
 	k.All, k.taken = append(k.All, ofVariables[k.taken:]...), len(ofVariables)
 	return k.All
 }
 
-// ListLines returns the lines of a text that a redactor can hide. A bracket of JSON is not among them.
+// ListLines returns the trimmed lines of text that are long enough to redact, which excludes lines such as "}".
 func ListLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if line = strings.TrimSpace(line); len(line) >= shortest {
