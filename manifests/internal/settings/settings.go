@@ -1,5 +1,6 @@
-// Package settings finds the values from outside that a text depends on: see model.Manifest.Settings.
-// It reads names and evaluates nothing, so it also finds those in a branch that is not taken.
+// Package settings finds the external inputs ("settings") that an expression depends on, such as --var values, environment
+// variables and declared facts; see model.Manifest.Settings. It only scans for names, so it also finds inputs in branches
+// that are not taken. Packages eval and outputs call it. Start at Finder.AddNodes.
 package settings
 
 import (
@@ -13,19 +14,19 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Scope is a part of a manifest in which a name has one meaning.
+// Scope is a variable scope of a manifest.
 type Scope interface {
 	comparable
-	IsClosed() bool // it is that of a type or an instance
+	IsClosed() bool // reports whether this is the scope of a type or an instance
 }
 
-// Finder searches the texts of one manifest.
+// Finder finds the external inputs that the expressions of one manifest depend on.
 type Finder[S Scope] struct {
-	Follow func(s S, root, name string) []string // returns the settings of a value, sorted
+	Follow func(s S, root, name string) []string // returns the sorted inputs that root.name depends on
 	Sink   *entry.Sink
 
 	byText  map[scopedText[S]][]string
-	matches map[string][][]string // of settingName, by the texts of types
+	matches map[string][][]string // cached matches of settingName, for strings in types
 }
 
 type scopedText[S Scope] struct {
@@ -33,11 +34,11 @@ type scopedText[S Scope] struct {
 	text  string
 }
 
-// settingName matches a variable, an environment variable or a fact in an expression or a condition.
+// settingName matches a reference such as var.NAME, env.NAME or host.NAME in an expression or a condition.
 var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host|inventory|output)(?:\??\.|\[["'])([\w-]+)`)
 
-// AddNodes returns names with the settings of the expressions in nodes, which may be nil.
-// It does not write to names.
+// AddNodes returns names plus the external inputs that the expressions in nodes depend on. Nodes may be nil. It does not
+// modify names.
 func (f *Finder[S]) AddNodes(names []string, s S, nodes []*yaml.Node) []string {
 	for _, n := range nodes {
 		if n == nil || f.Sink.Count() > 0 {
@@ -52,19 +53,19 @@ func (f *Finder[S]) AddNodes(names []string, s S, nodes []*yaml.Node) []string {
 	return names
 }
 
-// AddText is AddNodes for the text of a condition.
+// AddText is like AddNodes for one string, such as a condition.
 func (f *Finder[S]) AddText(names []string, s S, text string) []string {
 	if text == "" || f.Sink.Count() > 0 {
 		return names
 	}
-	if s.IsClosed() { // each instance has the same texts, and meets them once
+	if s.IsClosed() { // all instances share the type's strings, so cache only the regexp matches
 		matches, known := f.matches[text]
 		if !known {
 			matches = settingName().FindAllStringSubmatch(text, -1)
 			f.matches = entry.Put(f.matches, text, matches)
 		}
 		for _, m := range matches {
-			if m[1] != "var" || m[2] != "name" { // the instance has the settings of its name
+			if m[1] != "var" || m[2] != "name" { // the instance already has the inputs of its name
 				names = Unite(names, f.Follow(s, m[1], m[2]))
 			}
 		}
@@ -81,7 +82,7 @@ func (f *Finder[S]) AddText(names []string, s S, text string) []string {
 	return Unite(names, own)
 }
 
-// Unite returns the union of two sorted lists, and writes to neither.
+// Unite returns the union of two sorted lists without modifying them.
 func Unite(a, b []string) []string {
 	switch {
 	case len(b) == 0:
