@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// CheckCall is condition.Names.CheckJinja.
+// CheckCall returns an error unless jinja.NAME is a supported lookup or filter.
 func CheckCall(name string) *model.Advice {
 	if jinja.IsLookup(name) {
 		return nil
@@ -20,8 +20,8 @@ func CheckCall(name string) *model.Advice {
 	return filters.Check(name)
 }
 
-// Call answers a call of jinja.NAME in an expression. The mistake is one in the call itself, and the
-// output has those in the files that it reads. With of the resource is not used.
+// Call evaluates a jinja.NAME(…) call in a ${…} expression. mistake is an error in the call itself, while out has the
+// errors in the files that it reads. res.With is ignored.
 func (s *Set) Call(res Resource, call condition.JinjaCall) (v any, mistake *model.Advice, out Output) {
 	if len(call.Arguments) == 0 {
 		return nil, &model.Advice{Message: value.JinjaPrefix + call.Name + " lacks its first argument"}, out
@@ -38,42 +38,43 @@ func (s *Set) Call(res Resource, call condition.JinjaCall) (v any, mistake *mode
 	return result, nil, r.finish(failure)
 }
 
-// runCall returns the result of a call, null for an undefined one, and whether that of 2.19 may be another.
+// runCall returns the result of a call, or null if it is undefined, and whether the result may differ under ansible-core
+// 2.19.
 func (r *rendering) runCall(call condition.JinjaCall) (v any, mayDiffer bool, failure *jinja.Error) {
-	var results []any // the first one counts, and the others come from the comparison of the versions
+	var results []any // the first is the result; the rest come from comparing Ansible versions
 	operands, code := r.writeCall(call)
 	operands["keep"] = &py.Func{Name: "keep", Call: func(a py.Args) py.Value {
-		py.Defined(py.Find(a.List[0], py.Is[*py.Undefined])) // a missing part must not become null
+		py.Defined(py.Find(a.List[0], py.Is[*py.Undefined])) // fail on an undefined element, rather than return null
 		results = append(results, toValue(a.List[0]))
 		return py.None{}
 	}}
 	context := jinja.Context{Rules: r.set.Rules, Lookup: func(name string) py.Value { return operands[name] }, Query: r.queryInCall, Budget: r.Sink.Budget}
 	_, difference, failure := jinja.NewFile("", "{% do keep("+code+" | default(none)) %}").RenderBoth(context)
-	if len(results) == 0 { // in 2.19, an undefined part makes all of the call undefined
+	if len(results) == 0 { // in ansible-core 2.19, an undefined element makes the whole result undefined
 		return value.Null{}, false, failure
 	}
 	return results[0], difference != nil || !reflect.DeepEqual(results[0], results[len(results)-1]), failure
 }
 
-// writeCall returns a call as Jinja, so that a filter has exactly the rules that it has in a template. The
-// arguments stay values, and CheckCall has accepted the name.
+// writeCall translates a call to Jinja source, so that the filter behaves exactly as in a template. The arguments are
+// passed as values, and CheckCall has validated the name.
 func (r *rendering) writeCall(call condition.JinjaCall) (operands map[string]py.Value, code string) {
 	c := converter{words: r.set.Words, sink: r.Sink}
 	operands = map[string]py.Value{"all": c.convert(call.Arguments), "named": c.convert(call.Named)}
 	switch {
 	case jinja.IsLookup(call.Name):
 		return operands, call.Name + "(*all, **named)"
-	case call.Name == "default" || call.Name == "d": // an expression does not tell null from a missing value
+	case call.Name == "default" || call.Name == "d": // expressions do not distinguish null from undefined
 		return operands, "(missing if all[0] is none else all[0]) | default(*all[1:], **named)"
 	}
 	return operands, "all[0] | " + call.Name + "(*all[1:], **named)"
 }
 
-// queryInCall is query for a lookup that an expression calls itself.
+// queryInCall runs a lookup that a ${…} expression calls directly.
 func (r *rendering) queryInCall(function string, a py.Args) py.Value {
 	l := r.newLookups(len(a.List))
 	l.IsInExpression = true
-	l.HidesTerms = len(r.Secrets()) > 0 // no tracker follows a secret through the code around the call
+	l.HidesTerms = len(r.Secrets()) > 0 // secrets are not tracked through the enclosing expression
 	l.Suggest = func(name string) string {
 		if r.unknown || r.Values.Declares(name) {
 			return ""

@@ -20,19 +20,19 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Deferred is a value in a file of Ansible that is rendered when it is used.
+// Deferred is a value in an Ansible file that is rendered lazily, when it is used.
 type Deferred struct {
 	Name string
 	File *parse.File
 	Node *yaml.Node
 
-	IsOfTask bool // it stands in a resource, and is no variable
+	IsOfTask bool // it is a property of a task, not a variable
 
 	parsed map[*yaml.Node]*jinja.File
 }
 
-// NewDeferred returns nil for a value without Jinja, which is data. A value with a tag that
-// settle cannot read is deferred too, so that only its use is an error.
+// NewDeferred returns a Deferred for n, or nil if n is plain data. Encrypted values and values with an unsupported YAML tag
+// are deferred too, so that they fail only when used.
 func NewDeferred(name string, file *parse.File, n *yaml.Node) *Deferred {
 	if !file.IsAnsible || !needsRendering(n) {
 		return nil
@@ -51,11 +51,11 @@ func hasForeignTag(n *yaml.Node) bool {
 
 var (
 	identifier = model.Pattern(`[A-Za-z_]\w*`)
-	// singleName matches a value that only names a variable. 2.14 passes a number or null on then.
+	// singleName matches a value that is just {{ name }}. In that case ansible-core 2.14 preserves a number or null.
 	singleName = model.Pattern(`^\{\{\s*(\w+)\s*\}\}\n?$`)
 )
 
-// Names returns the words of the value that may be the names of variables. d may be nil.
+// Names returns the identifiers in the value that may be variable names. d may be nil.
 func (d *Deferred) Names() (names []string) {
 	if d != nil {
 		outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
@@ -68,23 +68,23 @@ func (d *Deferred) Names() (names []string) {
 	return names
 }
 
-// result is a deferred value after rendering.
+// result is a rendered Deferred.
 type result struct {
 	forJinja py.Value
-	native   py.Value        // under the rules of 2.19, where they are compared; nil for the same
-	value    any             // for expressions; nil when the value is undefined
-	reads    map[string]bool // the names that it depends on, also through other values
-	isShort  bool            // it has made a secret that is too short to be redacted
+	native   py.Value        // value under ansible-core 2.19; nil if equal or not compared
+	value    any             // value for ${…} expressions; nil if undefined
+	reads    map[string]bool // names that it depends on, directly or indirectly
+	isShort  bool            // it derived a secret that is too short to redact
 }
 
-// usage is a deferred value in a part of a manifest in which names have the same values.
+// usage is the cache key for a rendered Deferred. scope is Resource.Scope.
 type usage struct {
 	*Deferred
 	scope any
 }
 
-// Evaluate returns a deferred value for an expression. The value is nil when it is
-// undefined, and undefined says why. Path and With of the resource are not used.
+// Evaluate renders d for use in a ${…} expression. If the result is undefined, v is nil and undefined gives the reason.
+// res.Path and res.With are ignored.
 func (s *Set) Evaluate(res Resource, d *Deferred) (v any, undefined string, out Output) {
 	r := s.start(res)
 	var got *result
@@ -103,7 +103,7 @@ func (s *Set) Evaluate(res Resource, d *Deferred) (v any, undefined string, out 
 	return got.value, "", out
 }
 
-// resolve renders a deferred value. Many resources share the result, unless it depends on the resource.
+// resolve renders d. The result is cached unless it depends on the current resource.
 func (r *rendering) resolve(d *Deferred) *result {
 	key := usage{d, r.Scope}
 	got := r.set.results[key]
@@ -127,7 +127,7 @@ func (r *rendering) variesByResource(got *result) bool {
 	return got.reads["each"] || got.reads["self"]
 }
 
-// render renders each string of a deferred value. It panics with a *jinja.Error at any mistake but an undefined name.
+// render renders each string in d. It panics with a *jinja.Error on any error other than an undefined name.
 func (r *rendering) render(d *Deferred) *result {
 	fail := func(n *yaml.Node, advice model.Advice) { panic(&jinja.Error{Pos: d.File.Pos(n), Advice: advice}) }
 	if r.rendering[d] {
@@ -150,7 +150,7 @@ func (r *rendering) render(d *Deferred) *result {
 			return rendered{py.Str(text)}, true
 		}
 		if hasForeignTag(n) {
-			// The tag may be a password, so it is not quoted.
+			// Do not quote the tag, which may be a password that starts with "!".
 			fail(n, model.Advice{Message: d.Name + ": the ! before the value makes a tag, which is not supported", Suggestion: "put the value in quotes, or write it without the tag"})
 		}
 		if got.forJinja != nil || !jinja.IsTemplate(n.Value) {
@@ -159,7 +159,7 @@ func (r *rendering) render(d *Deferred) *result {
 		v, native, failure := r.renderString(d, n)
 		if failure != nil {
 			v = r.undefinedBy(d, n, failure)
-			if !r.set.Rules.IsNative || n == parse.Target(d.Node) { // in 2.19 the other parts of a list or a map stay usable
+			if !r.set.Rules.IsNative || n == parse.Target(d.Node) { // in ansible-core 2.19, the other elements of a list or map remain usable
 				got.forJinja = v
 			}
 		}
@@ -173,7 +173,7 @@ func (r *rendering) render(d *Deferred) *result {
 	return got
 }
 
-// enter notes that a value is being rendered, and returns the function that notes the end.
+// enter marks d as being rendered, and returns a function that restores the previous state.
 func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
 	reads, wasShort, file := r.reads, r.tracker.Short, r.valueFile
 	r.valueFile = d.File
@@ -186,7 +186,8 @@ func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
 	}
 }
 
-// findPassedOn returns the number or the null of a text that only names a variable, and nil for any other text.
+// findPassedOn returns the variable's value if text is just {{ name }} and that value is a number or null. Otherwise it
+// returns nil.
 func (r *rendering) findPassedOn(text string) py.Value {
 	m := singleName().FindStringSubmatch(text)
 	if m == nil {
@@ -210,7 +211,7 @@ func (r *rendering) renderString(d *Deferred, n *yaml.Node) (v, native py.Value,
 	return d.parsed[n].EvaluateBoth(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
 }
 
-// peek is lookup outside of a template. It leaves a mistake to the template, which gives it a place.
+// peek is like lookup, but ignores errors. Rendering the template reports them later, with a position.
 func (r *rendering) peek(name string) py.Value {
 	defer func() {
 		switch p := recover().(type) {
@@ -222,10 +223,10 @@ func (r *rendering) peek(name string) py.Value {
 	return r.lookup(name)
 }
 
-// undefinedBy returns the value of a variable whose Jinja uses something undefined: as in Ansible, the
-// variable is undefined itself. It panics with any other failure.
+// undefinedBy handles a failure to render d. If d uses an undefined name, it returns an undefined value, as Ansible does.
+// It panics on any other failure.
 func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error) py.Value {
-	if failure.File != "" { // of another value
+	if failure.File != "" { // the error already has a position in another file or value
 		panic(failure)
 	}
 	if !failure.IsMissing {
@@ -250,7 +251,7 @@ func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error)
 	return &py.Undefined{Name: py.Str(d.Name), Hint: hint}
 }
 
-// unwrap returns a value with its rendered parts converted for expressions. The other parts keep their text.
+// unwrap converts the rendered parts of v to manifest values, in place.
 func unwrap(v any) any {
 	switch v := v.(type) {
 	case rendered:
@@ -267,7 +268,7 @@ func unwrap(v any) any {
 	return v
 }
 
-// DescribeCircle describes the variables from one of Chain to its end, where that one is needed again.
+// DescribeCircle formats the error for a cycle of variables, from name to the end of Chain.
 func (s *Set) DescribeCircle(name string) model.Advice {
 	from := len(s.Chain) - 1
 	for from > 0 && s.Chain[from] != name {

@@ -9,15 +9,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// NameMachine returns the name that a machine with these facts has for itself.
+// NameMachine derives a machine's inventory_hostname from its facts.
 func (s *Set) NameMachine(all, given value.Map) string {
 	s.Machine.Host, s.Machine.Given = all, given
 	name, _ := s.Machine.Lookup("inventory_hostname").(py.Str)
 	return string(name)
 }
 
-// lookupInventory returns the value of a name that the manifest does not declare, and whether the inventory decides it.
-// A variable that the inventory sets never falls back to a default: that would be another file than Ansible's.
+// lookupInventory resolves an undeclared name through the inventory. isDecided is true if the search must stop here. A
+// variable that the inventory sets never falls back to a default, because the output would differ from Ansible's.
 func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 	if !model.ShowsInventory.In(r.Edition) && !inventory.IsUserOrPort(name) || r.Values.Declares(name) {
 		return nil, false
@@ -38,7 +38,7 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 		return nil, false
 	case model.ReadsInventoryValues.In(r.Edition):
 		panic(py.Errorf("the inventory sets %s, and the manifest does not declare it", name).Suggest("declare it under vars"))
-	case r.login == refuseLogin || r.reads != nil: // other renderings share the result of a deferred value
+	case r.login == refuseLogin || r.reads != nil: // a Deferred's result is cached, so it must not read the login
 		panic(py.Errorf("the inventory sets %s, and edition 1 does not read it", name).Suggest("write edition: 2 to get the value of the inventory, or give " + name + " under with"))
 	case r.login == hideLogin:
 		return nil, true
@@ -47,7 +47,8 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 	return inventory.Jinja{Inventory: inv}.Lookup(name), true
 }
 
-// loginRule says what a template of edition 1 gets for the user or the port that the inventory sets.
+// loginRule controls whether an edition 1 template gets the inventory's ssh user and port: reading them is an error,
+// succeeds, or yields undefined.
 type loginRule int
 
 const (
@@ -56,8 +57,9 @@ const (
 	hideLogin
 )
 
-// compareWithoutLogin accepts the output of a template of edition 1 that has read the login, if it is the same without the login.
-// Otherwise neither is safe: a default is not what Ansible writes, and the login would change a file that edition 1 has written.
+// compareWithoutLogin handles an edition 1 template that read the inventory's ssh user or port. It renders the template
+// again without them, and fails if the output differs. Neither output is safe then: one differs from Ansible's, and the
+// other would change a file that edition 1 wrote earlier.
 func (s *Set) compareWithoutLogin(res Resource, with Output) Output {
 	r := s.start(res)
 	r.login = hideLogin

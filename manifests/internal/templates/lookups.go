@@ -19,34 +19,36 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// Project gives a rendering the files of the project. All its paths are absolute.
+// Project gives templates access to the project's files. All paths are absolute.
 type Project interface {
-	// Search returns the search for files outside of roles, and the folders of the types around the resource, the innermost first.
+	// Search returns the file search path outside of roles, and the folders of the types that enclose the resource,
+	// innermost first.
 	Search() (s lookups.Search, roles []string)
 	DirOf(f *parse.File) string
 	Show(path string) string // returns the path for messages
-	Hide(text string)        // has the clear text of a file redacted
-	// Decrypt returns the clear text of a file. Without the text and without an error, the key is missing and loading goes on.
+	Hide(text string)        // marks the plaintext of a decrypted file for redaction
+	// Decrypt returns a file's plaintext. If ok is false and err is nil, the key is missing and loading continues.
 	Decrypt(f lookups.File) (text string, ok bool, err error)
 }
 
 // lookupState is the part of a rendering that its lookups need.
 type lookupState struct {
-	valueFile *parse.File // of the deferred value that is being rendered
-	hasPaths  bool        // it may have got a path in the project
-	isTrial   bool        // see condition.JinjaCall
-	nesting   int         // of templates that lookups render
+	valueFile *parse.File // file of the Deferred being rendered
+	hasPaths  bool        // the template may have obtained a project path
+	isTrial   bool        // a rerun with dummy secrets, which reports nothing
+	nesting   int         // depth of nested lookup('template', …) calls
 }
 
-// query is jinja.Context.Query.
+// query implements Jinja's lookup() and query().
 func (r *rendering) query(function string, a py.Args) py.Value {
 	return r.newLookups(len(a.List)).Call(function, a)
 }
 
-// newLookups returns the lookups of the present place, and spends the budget for a number of terms.
+// newLookups sets up Ansible's lookups for the current template or value, and charges the work budget for the given number
+// of arguments.
 func (r *rendering) newLookups(terms int) lookups.Lookups {
 	search, _ := r.findSearch()
-	const steps = 200 // for each term: it is tried in several directories
+	const steps = 200 // per argument, since each is searched in several directories
 	if !r.Sink.Budget.Spend(budget.Steps, steps*terms) {
 		panic(py.Errorf("the template takes too long"))
 	}
@@ -59,7 +61,8 @@ func (r *rendering) noteLookup(message, suggestion string) {
 	}
 }
 
-// doubtLookup gives a warning for a variable that the manifest reads, because pruning then keeps what a loop over it has made.
+// doubtLookup reports a lookup result that may be empty by accident. Under `vars`, `for_each` and `when` it is a warning
+// instead of a note, because a warning keeps pruning from removing what a loop created earlier.
 func (r *rendering) doubtLookup(message, suggestion string) {
 	if r.isTrial || !slices.Contains([]string{"vars", "for_each", "when"}, r.Property) {
 		r.noteLookup(message, suggestion)
@@ -68,15 +71,15 @@ func (r *rendering) doubtLookup(message, suggestion string) {
 	r.Sink.Warn(r.Problem(r.Path.Pos, message, suggestion))
 }
 
-// lookupByName is lookup for the lookup vars, whose name may stand in no file.
+// lookupByName implements lookup('vars', name). It records the name, which may be computed and so appear in no file.
 func (r *rendering) lookupByName(name string) py.Value {
 	r.set.AskedNames = entry.Put(r.set.AskedNames, name, true)
 	return r.lookup(name)
 }
 
-// findSearch returns Ansible's search for the present place, and the folder of the role, "" for none.
+// findSearch returns Ansible's file search path for the current template or value, and the role's folder, or "".
 func (r *rendering) findSearch() (s lookups.Search, role string) {
-	if r.reads != nil { // another resource may search elsewhere, so it cannot share the value
+	if r.reads != nil { // the search path varies by resource, so prevent caching
 		r.reads["self"] = true
 	}
 	r.hasPaths = true
@@ -96,7 +99,8 @@ func (r *rendering) findSearch() (s lookups.Search, role string) {
 	return s, role
 }
 
-// findRoleByLayout returns the role whose template or file of values a manifest uses without a type.
+// findRoleByLayout infers the role's folder from the directory layout, for a manifest that uses a role's template or
+// variable file directly.
 func (r *rendering) findRoleByLayout() []string {
 	if dirs := listRoleDirs(filepath.Dir(r.Path.Text)); dirs != nil && dirs[1] != "." {
 		abs, _ := Locate(r.File, r.Dir, dirs[1])
@@ -111,7 +115,7 @@ func (r *rendering) findRoleByLayout() []string {
 	return nil
 }
 
-// readPlaybookDir returns the manifest's directory on the operator's machine, "" without a file of hosts.
+// readPlaybookDir returns the manifest's directory on the controller, or "" without an inventory file.
 func (r *rendering) readPlaybookDir() string {
 	inv := r.Values.Inventory(false)
 	if inv == nil {
@@ -121,7 +125,7 @@ func (r *rendering) readPlaybookDir() string {
 	return string(dir)
 }
 
-// lookupDir returns role_path, and playbook_dir where no inventory has it. It returns nil for any other name.
+// lookupDir resolves Ansible's role_path and playbook_dir. It returns nil for any other name.
 func (r *rendering) lookupDir(name string) py.Value {
 	if name != "role_path" && name != "playbook_dir" || r.Values.Declares(name) {
 		return nil
@@ -139,7 +143,8 @@ func (r *rendering) lookupDir(name string) py.Value {
 	return py.Str(dir)
 }
 
-// notePaths notes an output with a path in a host's copy of the project, where Ansible has a path of the operator.
+// notePaths adds a note if the output contains a path in the host's copy of the project, where Ansible would write the
+// controller's path.
 func (r *rendering) notePaths(output string) {
 	if !r.hasPaths || r.unknown {
 		return
@@ -150,7 +155,7 @@ func (r *rendering) notePaths(output string) {
 	}
 }
 
-// openFound returns the clear text of a file that a lookup has found.
+// openFound returns the content of a file that a lookup found, decrypted if needed.
 func (r *rendering) openFound(f lookups.File) (text string, isSecret bool) {
 	if !r.Sink.Budget.Spend(budget.TextBytes, len(f.Data)) {
 		panic(py.Errorf("the template reads too much"))
@@ -174,7 +179,7 @@ func (r *rendering) openAsValue(f lookups.File) string {
 	return text
 }
 
-// hide makes secrets of all texts in a value.
+// hide marks all scalars in v as secrets.
 func (r *rendering) hide(v py.Value) {
 	for _, text := range py.Scalars(v) {
 		r.Project.Hide(text)
@@ -182,7 +187,7 @@ func (r *rendering) hide(v py.Value) {
 	}
 }
 
-// renderFound is the lookup template.
+// renderFound implements lookup('template', …).
 func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.Value {
 	const deepest = 50
 	if r.nesting >= deepest {
@@ -206,7 +211,8 @@ func (r *rendering) renderFound(f lookups.File, vars *py.Dict, asData bool) py.V
 	return r.set.Rules.Offer(v, native)
 }
 
-// renderText is jinja.File.LookUp with the two kinds of text that Ansible does not give to Jinja.
+// renderText renders a template for lookup('template', …). Like Ansible, it bypasses Jinja for plain text and for a lone
+// {{ name }} whose value is a number or null.
 func (r *rendering) renderText(path, text string, asData bool) (v, native py.Value, failure *jinja.Error) {
 	if !jinja.IsTemplate(text) && !strings.HasPrefix(text, "#jinja2:") {
 		v = py.Str(text)
@@ -224,8 +230,8 @@ func (r *rendering) renderText(path, text string, asData bool) (v, native py.Val
 	return r.parseFound(path, text, true).LookUp(jinja.Context{Rules: r.set.Rules, Lookup: r.lookup, Query: r.query, Open: open, Secrets: r.tracker, Budget: r.Sink.Budget}, asData)
 }
 
-// parseFound returns a template that a lookup has found, or that was encrypted. Set.files must not have
-// it, because each resource has to report its use of an encrypted file.
+// parseFound parses and caches a looked-up or decrypted template. It must not use Set.files, because every resource has to
+// record its own use of an encrypted file.
 func (r *rendering) parseFound(path, text string, isLookedUp bool) *jinja.File {
 	if r.set.opened[path] == nil {
 		r.set.opened = entry.Put(r.set.opened, path, r.parse(r.Project.Show(path), text, isLookedUp))
@@ -233,7 +239,7 @@ func (r *rendering) parseFound(path, text string, isLookedUp bool) *jinja.File {
 	return r.set.opened[path]
 }
 
-// openBeside returns a template that the template of a lookup includes.
+// openBeside opens a template that is included by a looked-up template.
 func (r *rendering) openBeside(template, name string) (*jinja.File, error) {
 	if !filepath.IsLocal(name) {
 		return nil, errors.New("the path leaves the directory")
@@ -257,7 +263,8 @@ func (r *rendering) openBeside(template, name string) (*jinja.File, error) {
 	return nil, fs.ErrNotExist
 }
 
-// Find returns the absolute path of a file that a task names, "" if Ansible would not find it in the project.
+// Find returns the absolute path of a file that an Ansible-style task refers to, or "" if Ansible would not find it in the
+// project.
 func (s *Set) Find(res Resource, subdir, path string, exists func(path string) bool) string {
 	search, _ := s.start(res).findSearch()
 	return search.Locate(subdir, path, exists)

@@ -14,9 +14,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// This file finds the values of the names in a template.
+// This file resolves the names that a template uses.
 
-// lookup returns the value of a name in a template, nil for none.
+// lookup returns the value of a name in a template, or nil if it is undefined.
 func (r *rendering) lookup(name string) py.Value {
 	if r.wasDeferred = false; r.reads != nil {
 		r.reads[name] = true
@@ -33,7 +33,7 @@ func (r *rendering) lookup(name string) py.Value {
 	switch {
 	case name == "var":
 		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(name, r.Values.Variable) }}
-	case name == "host" && r.Values.HasOwnFacts(): // they are read only when they are used
+	case name == "host" && r.Values.HasOwnFacts(): // declared facts are read lazily
 		return &py.Object{What: "the set of facts", IsMap: true, Get: r.factOfHost}
 	case name == "host":
 		return r.fact(name)
@@ -41,7 +41,7 @@ func (r *rendering) lookup(name string) py.Value {
 	return r.lookupOfAnsible(name)
 }
 
-// lookupOfAnsible returns the value of a name that Ansible defines, nil for none.
+// lookupOfAnsible returns the value of a built-in Ansible variable or fact, or nil.
 func (r *rendering) lookupOfAnsible(name string) py.Value {
 	if dir := r.lookupDir(name); dir != nil {
 		return dir
@@ -53,7 +53,7 @@ func (r *rendering) lookupOfAnsible(name string) py.Value {
 		return r.findManaged()
 	case ansiblefacts.MayHave(name):
 		return r.fact(name)
-	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
+	case r.Values.Declares(name): // an unset manifest variable shadows Ansible's
 		return nil
 	case name == "ansible_role_name" || name == "role_name":
 		if _, role := r.findSearch(); role != "" {
@@ -63,7 +63,8 @@ func (r *rendering) lookupOfAnsible(name string) py.Value {
 	return ansiblefacts.OfThisRun(name, r.set.Rules.IsNative)
 }
 
-// take finds the value of a name, which may be missing, unknown or deferred, and converts it.
+// take resolves name with find, renders the value if it is deferred, and converts it for Jinja. It returns nil if there is
+// no value.
 func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
 	v, ok := find(name)
 	if r.unknown = r.unknown || !ok; v == nil {
@@ -78,10 +79,10 @@ func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
 		r.unknown = !r.Values.Use(d, got.value)
 	}
 	r.wasDeferred = true
-	return r.set.Rules.Offer(py.Copy(got.forJinja), got.native) // a template may change a list
+	return r.set.Rules.Offer(py.Copy(got.forJinja), got.native) // copy, because a template may modify a list
 }
 
-// convert converts the value of a name.
+// convert converts a variable's value for Jinja, and reports unrendered Jinja in its strings.
 func (r *rendering) convert(name string, v any) py.Value {
 	return converter{r.set.Words, r.Sink, func(text string) { r.checkBraces(name, text) }}.convert(v)
 }
@@ -106,7 +107,7 @@ func (r *rendering) fact(name string) py.Value {
 		return nil
 	}
 	if name == "host" {
-		return converter{}.convert(all) // no fact was written in the manifest
+		return converter{}.convert(all) // facts need no warnings about YAML quoting
 	}
 	r.set.Machine.Host, r.set.Machine.Given = all, given
 	r.set.Machine.Interpreter = r.findInterpreter
@@ -126,7 +127,7 @@ func (r *rendering) findInterpreter() string {
 	return py.Text(v)
 }
 
-// readWith evaluates the property with.
+// readWith evaluates the resource's `with` property, which gives the template extra variables.
 func (r *rendering) readWith() {
 	if r.With == nil {
 		return
@@ -156,7 +157,7 @@ func (r *rendering) readWith() {
 	r.Sink.Refuse(entry.Subject{ID: r.ID, Property: "with"}.Problem(r.File.Pos(n), "want a map of values, got "+got, "write with: {NAME: VALUE}"))
 }
 
-// readGiven evaluates the expressions in a value under with.
+// readGiven evaluates the expressions in a value under `with`.
 func (r *rendering) readGiven(n *yaml.Node) any {
 	return outside.WrittenWith(r.File, n, func(n *yaml.Node) (any, bool) {
 		if !r.Values.HasExpression(n.Value) {

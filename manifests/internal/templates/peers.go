@@ -12,7 +12,8 @@ import (
 
 var harmlessHostVars = model.Pattern(`(?s)\{#.*?#\}|hostvars\[\s*inventory_hostname\s*\]`)
 
-// noteHostVars searches the text of a template, because its loop over other hosts evaluates nothing in a run that knows none.
+// noteHostVars records the first template that uses hostvars for another host. It searches the source, because a loop over
+// other hosts never runs if the inventory has none.
 func (r *rendering) noteHostVars(path, text string) {
 	if strings.Contains(text, "hostvars") && strings.Contains(harmlessHostVars().ReplaceAllString(text, ""), "hostvars") {
 		r.set.HostVars = cmp.Or(r.set.HostVars, model.Pos{File: path})
@@ -47,7 +48,8 @@ func (h hostFacts) OfAnsible(host, name string) py.Value {
 	return h.read(host, name, func(v any) py.Value { return ansiblefacts.Import(name, v) })
 }
 
-// read returns nil for a missing value. The output of the template is then of no use, whatever it makes of that.
+// read returns a fact of another host. If the fact is missing, read returns nil and marks the template's output as
+// unusable.
 func (h hostFacts) read(host, name string, convert func(any) py.Value) py.Value {
 	h.r.readsPeers = true
 	v, mistake, ok := h.r.Values.PeerFact(host, name)

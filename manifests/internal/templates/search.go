@@ -15,13 +15,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// search is a name that a template includes.
+// search is the cache key for the path of an included template.
 type search struct {
 	dir, template, name string
 	edition             int
 }
 
-// open returns a template that another one names. Edition 2 searches in Ansible's order.
+// open opens an included template. From edition 2 on, it uses Ansible's search order.
 func (r *rendering) open(name string) (*jinja.File, error) {
 	if !filepath.IsLocal(name) {
 		return nil, errors.New("the path leaves the directory")
@@ -33,7 +33,7 @@ func (r *rendering) open(name string) (*jinja.File, error) {
 	return r.read(r.set.found[key])
 }
 
-// choose returns the path of an included template, or a path that does not exist.
+// choose returns the path of an included template. If none is found, the returned path does not exist.
 func (r *rendering) choose(name string) string {
 	own := filepath.Dir(r.Path.Text)
 	ofAnsible, _ := r.find(name, append(listRoleDirs(own), "templates", ".", filepath.Join(own, "templates"), own))
@@ -48,7 +48,7 @@ func (r *rendering) choose(name string) string {
 	return path
 }
 
-// listRoleDirs returns the directory templates that a directory lies in, and its parent, which is the role.
+// listRoleDirs returns the nearest "templates" directory at or above dir, and its parent, which is the role's folder.
 func listRoleDirs(dir string) []string {
 	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if filepath.Base(dir) == "templates" {
@@ -58,7 +58,7 @@ func listRoleDirs(dir string) []string {
 	return nil
 }
 
-// find returns the path of a name in the first directory that has it, else in the last one.
+// find returns the path of name in the first directory that contains it, or else in the last directory.
 func (r *rendering) find(name string, dirs []string) (path string, exists bool) {
 	for _, dir := range dirs {
 		path = filepath.Join(dir, name)
@@ -70,7 +70,7 @@ func (r *rendering) find(name string, dirs []string) (path string, exists bool) 
 	return path, false
 }
 
-// NamedIn yields the properties and paths of the templates that a file names.
+// NamedIn yields the key and the path of each `template` and `jinja` property below n.
 func NamedIn(n *yaml.Node) iter.Seq2[string, string] {
 	return func(yield func(property, path string) bool) {
 		var visit func(n *yaml.Node) bool

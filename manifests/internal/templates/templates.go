@@ -1,5 +1,8 @@
-// Package templates renders the Jinja templates of a manifest. It gives them its values,
-// facts and files, and reports their mistakes as its problems.
+// Package templates renders a manifest's Jinja templates. It connects the Jinja engine to the manifest's variables, facts
+// and files, and turns Jinja errors into validation errors. Package eval is the main caller. Start at Set.Render.
+//
+// A "deferred" value is a variable that contains Jinja and, as in Ansible, is rendered on use. "Native" refers to the
+// result under ansible-core 2.19, as opposed to 2.14.
 package templates
 
 import (
@@ -26,66 +29,66 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Set holds what the templates of one manifest share. It is ready for use once it has Rules.
+// Set holds the state that all templates of one manifest share. Rules must be set before use.
 type Set struct {
 	Machine ansiblefacts.Machine
 	Words   Words
-	files   map[string]*jinja.File // by absolute path
-	opened  map[string]*jinja.File // see parseFound
-	found   map[search]string      // the paths of included templates
+	files   map[string]*jinja.File // unencrypted templates, by absolute path
+	opened  map[string]*jinja.File // decrypted and looked-up templates; see parseFound
+	found   map[search]string      // cached paths of included templates
 	results map[usage]*result
 
-	Rules           *py.Rules              // of the key ansible
+	Rules           *py.Rules              // selected by the manifest's `ansible` key
 	Managed         func() outside.Managed // may be nil
 	hasNotedManaged bool
 	hasNotedLimit   bool
-	differing       map[*jinja.File]bool // the templates that have their note on 2.19
+	differing       map[*jinja.File]bool // templates already reported as differing under ansible-core 2.19
 
-	encrypted  map[string]bool // by the path in messages
-	AskedNames map[string]bool // by the lookup vars
+	encrypted  map[string]bool // encrypted files, by the path shown in messages
+	AskedNames map[string]bool // names requested through lookup('vars', …)
 
-	LacksValues bool // an undefined value may be one that the load was not given
+	LacksValues bool // inputs are incomplete, so an undefined variable is not an error
 
 	Chain []string // the variables that are being evaluated, the outermost first
 
-	HostVars model.Pos // the first template that names hostvars for another host; zero for none
+	HostVars model.Pos // first template that uses hostvars for another host, or zero
 }
 
-// Values gives a template the values of the manifest. A method that returns false has
-// reported why, or knows that the value is unknown.
+// Values gives a template access to the manifest's variables and facts. If a method returns ok == false, the error was
+// already reported or the value is unknown.
 type Values interface {
-	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none, and it may be a *Deferred
+	Lookup(name string) (v any, ok bool) // a variable, `self` or `each`; v may be nil or a *Deferred
 	Variable(name string) (v any, ok bool)
-	Undeclared(name string, isInValue bool) (v any, ok bool) // a value that only a role, or Jinja in a value, may read
-	Use(d *Deferred, v any) (ok bool)                        // reports the result of a deferred value
-	// Open returns the clear text of an encrypted value of a variable.
+	Undeclared(name string, isInValue bool) (v any, ok bool) // a variable visible only to roles and to Jinja in values
+	Use(d *Deferred, v any) (ok bool)                        // records the use of a rendered Deferred
+	// Open decrypts an encrypted value of a variable.
 	Open(name string, f *parse.File, n *yaml.Node) (text string, mistake *model.Advice, ok bool)
 	Facts() (all, given value.Map, ok bool)
-	Inventory(isNeeded bool) *inventory.Inventory // nil for none; one that is needed has at least this machine
-	NoteGroups()                                  // reports that the template reads the groups
-	// Shares reports whether a name is that of a shared fact. The note is for a declared fact that is not shared.
+	Inventory(isNeeded bool) *inventory.Inventory // nil if there is none; isNeeded falls back to this host alone
+	NoteGroups()                                  // records that the template reads the inventory groups
+	// Shares reports whether the named fact is shared with other hosts. note is set if the fact is declared but not shared.
 	Shares(name string) (isShared bool, note *model.Advice)
 	PeerFact(host, name string) (v any, mistake *model.Advice, ok bool)
 	HasOwnFacts() bool
 	OwnFact(name string) (v any, isOwn, ok bool) // a fact that the manifest declares
-	Evaluate(n *yaml.Node) (v any, ok bool)      // a scalar with expressions
+	Evaluate(n *yaml.Node) (v any, ok bool)      // evaluates the ${…} expressions in a scalar
 	HasExpression(text string) bool
 	Declares(name string) bool
-	// MayBeEncrypted reports whether Undeclared might find a name in a file that was not opened.
+	// MayBeEncrypted reports whether an undeclared name might be defined in a file that could not be decrypted.
 	MayBeEncrypted(name string, isInValue bool) bool
-	Suggest(name string, more []string) string // for a name that is undefined
+	Suggest(name string, more []string) string // returns a suggestion for an undefined name
 }
 
-// Resource is a resource with a template.
+// Resource describes the resource for which a template is rendered.
 type Resource struct {
 	entry.Subject
-	File *parse.File // that declares it
-	Dir  string      // of that file; absolute
-	Path model.Value // of the template
-	With *yaml.Node  // nil for none
+	File *parse.File // the file that declares the resource
+	Dir  string      // absolute directory of File
+	Path model.Value // path of the template
+	With *yaml.Node  // the `with` property, or nil
 
 	Edition int
-	Scope   any // comparable: variables have the same values for all resources with the same scope
+	Scope   any // cache key: resources with an equal Scope get the same variable values
 
 	Values   Values
 	Project  Project
@@ -98,12 +101,12 @@ type Resource struct {
 type Output struct {
 	Text      string
 	OK        bool
-	Missing   model.Problems // mistakes that do not count in a resource that is off
-	Secrets   []string       // that the template has made of others
-	Sensitive bool           // it has made one that is too short to be redacted
+	Missing   model.Problems // errors that are ignored if the resource is disabled
+	Secrets   []string       // new secrets that the template derived from known secrets
+	Sensitive bool           // the text may contain a secret that cannot be redacted
 	IsOfVault bool           // the template is encrypted
 
-	Difference *Difference // of a deferred value; nil for none
+	Difference *Difference // set if a Deferred differs under ansible-core 2.19
 }
 
 // Render renders the template of a resource.
@@ -123,7 +126,7 @@ func (r *rendering) run() (out Output) {
 		return Output{Missing: problems}
 	}
 	context := jinja.Context{Lookup: r.lookup, Query: r.query, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
-	// A plan names all facts that the template waits for.
+	// Keep rendering after an unknown fact, so that a plan can list all facts that the template needs.
 	context.IsUnknown = func() bool { return r.unknown && (r.readsPeers || r.Values.HasOwnFacts()) }
 	text, failure := r.renderFile(file, context)
 	r.notePaths(text)
@@ -132,7 +135,7 @@ func (r *rendering) run() (out Output) {
 	return out
 }
 
-// finish returns the output of a rendering without its text. failure may be nil.
+// finish builds the Output, except for its Text. failure may be nil.
 func (r *rendering) finish(failure *jinja.Error) Output {
 	if failure != nil && failure.Undefined != "" && r.Values.MayBeEncrypted(failure.Undefined, false) {
 		r.unknown = true
@@ -141,7 +144,7 @@ func (r *rendering) finish(failure *jinja.Error) Output {
 	out := Output{OK: failure == nil && !r.unknown && r.mistakes == nil, Missing: r.mistakes, Secrets: r.tracker.Derived, Sensitive: r.tracker.Short}
 	switch {
 	case failure == nil:
-	case !r.Sink.Spend(failure.Pos, budget.Steps, 0): // reports that the budget has run out there
+	case !r.Sink.Spend(failure.Pos, budget.Steps, 0): // spending 0 reports an exhausted budget at this position
 	case failure.IsSyntax:
 		r.Sink.Refuse(r.describe(failure, r.tracker.Short))
 	case !r.unknown:
@@ -150,23 +153,23 @@ func (r *rendering) finish(failure *jinja.Error) Output {
 	return out
 }
 
-// rendering is one run of a template.
+// rendering is the state of a single template evaluation.
 type rendering struct {
 	Resource
 	lookupState
 	tracker  *secrets.Tracker
 	set      *Set
 	with     map[string]func() py.Value
-	unknown  bool // a value could not be evaluated, so the output means nothing
+	unknown  bool // a value could not be evaluated, so the output must be discarded
 	mistakes model.Problems
 
 	login        loginRule
 	hasReadLogin bool
-	readsPeers   bool // it has read a fact through hostvars
+	readsPeers   bool // a fact was read through hostvars
 
 	rendering   map[*Deferred]bool
-	reads       map[string]bool // of the deferred value that is being rendered; nil in the template itself
-	wasDeferred bool            // the last name that was looked up
+	reads       map[string]bool // names read by the current Deferred; nil in the template itself
+	wasDeferred bool            // the last name looked up was a Deferred
 }
 
 var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
@@ -174,7 +177,7 @@ var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
 func (r *rendering) describe(failure *jinja.Error, mayShowSecret bool) model.Problem {
 	p := r.Problem(failure.Pos, failure.Message, failure.Suggestion)
 	p.Variable = failure.Variable
-	if name := failure.Undefined; name != "" && r.set.encrypted[failure.File] { // it may be a part of a password
+	if name := failure.Undefined; name != "" && r.set.encrypted[failure.File] { // do not quote the name, which may be part of a password
 		p.Message, p.Suggestion = "the name at this place of the encrypted template is undefined", "declare it under vars, or keep the text between {% raw %} and {% endraw %}"
 	} else if name != "" {
 		p.Suggestion = r.suggest(name)
@@ -201,8 +204,8 @@ func (r *rendering) suggest(name string) string {
 	return "declare it under vars, give it under with, or add | default(…)"
 }
 
-// Locate returns the absolute path of a file that a file of the manifest names, and its
-// path for messages. dir is the directory of that file.
+// Locate resolves a path that appears in the file by, whose directory is dir. It returns the absolute path and the path to
+// show in messages.
 func Locate(by *parse.File, dir, path string) (abs, show string) {
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path), path
@@ -210,24 +213,24 @@ func Locate(by *parse.File, dir, path string) (abs, show string) {
 	return filepath.Join(dir, path), by.Show(path)
 }
 
-// Unread returns the problem about a template that cannot be read.
+// Unread returns the validation error for a template that cannot be read.
 func Unread(s entry.Subject, path model.Value, err error, exists func(path string) bool) model.Problem {
 	suggestion, below := "", filepath.Join("templates", path.Text)
 	switch {
 	case strings.HasPrefix(path.Text, "~"):
 		suggestion = "write the whole path: nothing expands ~ here"
-	case errors.Is(err, fs.ErrNotExist) && filepath.IsLocal(path.Text) && exists(below): // only a type looks there
+	case errors.Is(err, fs.ErrNotExist) && filepath.IsLocal(path.Text) && exists(below): // templates/ is searched automatically only for types
 		suggestion = entry.DidYouMean(below)
-	case errors.Is(err, fs.ErrNotExist): // a resource may be meant to bring it
+	case errors.Is(err, fs.ErrNotExist): // the user may expect another resource to create the file
 		suggestion = "a template is read before anything runs: keep it with the manifest"
 	}
 	return s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), suggestion)
 }
 
-// FindPlain returns the template at an absolute path if it has been read and is not encrypted, and else nil.
+// FindPlain returns the cached, unencrypted template at an absolute path, or nil.
 func (s *Set) FindPlain(abs string) *jinja.File { return s.files[abs] }
 
-// read returns the template at a path. A file is read once.
+// read reads, parses and caches the template at path.
 func (r *rendering) read(path string) (*jinja.File, error) {
 	abs, show := Locate(r.File, r.Dir, path)
 	if file := r.set.files[abs]; file != nil {
@@ -247,8 +250,8 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 	return r.set.files[abs], nil
 }
 
-// parse returns the template with a text, and reports what is doubtful in it. The template
-// of a lookup gets only notes, because a lookup must not fail a manifest in which its resource is off.
+// parse parses a template and reports suspicious content. If isLookedUp is set, it reports only notes, because a lookup in
+// a disabled resource must not fail the manifest.
 func (r *rendering) parse(show, text string, isLookedUp bool) *jinja.File {
 	warn := r.Sink.Warn
 	if isLookedUp {
@@ -257,7 +260,7 @@ func (r *rendering) parse(show, text string, isLookedUp bool) *jinja.File {
 	if strings.HasPrefix(text, "\ufeff") {
 		warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
 	}
-	if at := strings.Index("\n"+text, "\n<<<<<<< your edit"); at >= 0 && !isLookedUp { // of settle type update --merge
+	if at := strings.Index("\n"+text, "\n<<<<<<< your edit"); at >= 0 && !isLookedUp { // conflict marker from `settle type update --merge`
 		r.Sink.Refuse(r.Problem(model.Pos{File: show, Line: 1 + strings.Count(text[:at], "\n"), Column: 1}, "a merge has left a conflict", "resolve it, and delete the lines with the markers"))
 	}
 	r.checkExpressions(show, text, isLookedUp)

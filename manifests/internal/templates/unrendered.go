@@ -10,19 +10,21 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Text that seems to be meant for rendering, and stays as it is, is an error in edition 2 and gets a note in edition 1.
+// This file detects template syntax that will not be rendered: Jinja in plain values, and ${…} in Jinja templates. That
+// is an error from edition 2 on, and a note in edition 1.
 
 var (
 	jinjaTag = model.Pattern(`(?s)\{\{(.*?)\}\}|\{%-?\s*(?:if|for|set)\s`)
-	// freeName matches a string, which is skipped, or a name with the mark before it that makes it a key, a filter or a variable of Go's templates.
+	// freeName matches a string literal, which is skipped, or an identifier with the prefix, if any, that makes it a key
+	// (.), a filter (|) or a Go template variable ($).
 	freeName = model.Pattern(`"[^"]*"|'[^']*'|([.$]|\|\s*)?([A-Za-z_]\w*)`)
-	// notOutput matches the parts of a template that do not reach the file as they are, and those that are marked as text.
+	// notOutput matches Jinja's raw blocks, comments, expressions and statements.
 	notOutput = model.Pattern(`(?s)\{%[-+]?\s*raw\s*-?%\}.*?endraw\s*[-+]?%\}|\{#.*?#\}|\{\{.*?\}\}|\{%.*?%\}`)
 	ownPath   = model.Pattern(`\$\{(?:var\.[\w-]+|each\.(?:key|value)|host\.(\w+))`)
 )
 
-// checkBraces reports Jinja in a string of the value of a name, which Ansible would render. Braces
-// with other names are left alone: many programs have templates of their own.
+// checkBraces reports unrendered Jinja in a variable's value, which Ansible would have rendered. Braces that mention no
+// known variable are accepted, because many programs have their own template syntax.
 func (r *rendering) checkBraces(name, text string) {
 	isCertain := r.namesVariable(text)
 	if !isCertain && !singleName().MatchString(text) {

@@ -11,14 +11,14 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// converter turns values of a manifest into those of a template.
+// converter converts manifest values to Jinja values.
 type converter struct {
 	words    Words
 	sink     *entry.Sink       // may be nil
-	onBraces func(text string) // is called for a string that may hold Jinja by mistake; may be nil
+	onBraces func(text string) // called for each string that contains "{"; may be nil
 }
 
-// rendered is the result of Jinja in a value, which needs no conversion.
+// rendered wraps a value that already is a Jinja value.
 type rendered struct{ py.Value }
 
 func (c converter) convert(v any) py.Value {
@@ -83,8 +83,8 @@ func (c converter) convertSpelled(s value.Spelled) py.Value {
 	return c.readWord(s)
 }
 
-// readWord returns the value of a word without quotes. Outside of a file of Ansible, a number that
-// Ansible would print in another form, such as 0644 or 1.10, stays a string and gets a warning.
+// readWord converts an unquoted YAML scalar by Ansible's rules. Outside of Ansible files, a number that would print
+// differently, such as 0644 or 1.10, remains a string and gets a warning.
 func (c converter) readWord(s value.Spelled) py.Value {
 	v, isOurs := formats.ReadWord(s.Text), s.How == value.Unquoted
 	if v == nil {
@@ -96,7 +96,7 @@ func (c converter) readWord(s value.Spelled) py.Value {
 	switch {
 	case v != nil && (!isOurs || py.Is[py.None](v) || strings.EqualFold(py.Text(v), s.Text)):
 		return v
-	case py.Is[py.Bool](v): // as a string, no would count as true
+	case py.Is[py.Bool](v): // the string "no" would be true in Jinja
 		meaning := strings.ToLower(py.Text(v))
 		c.report(s.Pos, true, s.Text+" is "+meaning+" in a Jinja template, as in Ansible", "write "+meaning+", or quote it")
 		return v
@@ -104,7 +104,7 @@ func (c converter) readWord(s value.Spelled) py.Value {
 		c.report(s.Pos, true, s.Text+" is a time in a Jinja template, and prints in another form, as in Ansible", "quote it to keep its form")
 		return v
 	}
-	// The number is not shown, because it is another form of what may be a secret.
+	// The message omits the parsed number, which would escape redaction if the value is a secret.
 	c.report(s.Pos, false, s.Text+" is a string in a Jinja template, but Ansible reads it as a number", "quote it, or write the number in its usual form")
 	return py.Str(s.Text)
 }
@@ -119,8 +119,7 @@ func (c converter) report(pos model.Pos, isNote bool, message, suggestion string
 	}
 }
 
-// toValue converts a value of a template into one of a manifest. Converted back, it is the same
-// value, except that a tuple becomes a list.
+// toValue converts a Jinja value to a manifest value. The conversion is lossless, except that a tuple becomes a list.
 func toValue(v py.Value) any {
 	switch v := v.(type) {
 	case *py.List:
@@ -141,7 +140,7 @@ func toValue(v py.Value) any {
 		return int(v)
 	case py.Bool:
 		return bool(v)
-	case py.None, py.Omit, *py.Undefined: // only a template gets a value with one of the last two
+	case py.None, py.Omit, *py.Undefined: // Omit and Undefined are meaningful only in templates
 		return value.Null{}
 	}
 	switch text := py.Text(v); {
@@ -154,7 +153,7 @@ func toValue(v py.Value) any {
 	}
 }
 
-// WriteJSON returns a value of a manifest as Python writes it in JSON.
+// WriteJSON formats a manifest value like Python's json.dumps.
 func WriteJSON(v any) string {
 	return formats.JSON{Comma: ", ", Colon: ": ", ASCII: true}.Write(converter{}.convert(v))
 }

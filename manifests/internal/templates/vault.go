@@ -11,12 +11,13 @@ import (
 )
 
 var (
-	// errEncrypted is for include, import and extends, with which Ansible would take the ciphertext.
+	// errEncrypted rejects an encrypted file in include, import and extends, where Ansible would use the ciphertext.
 	errEncrypted = errors.New("an included template cannot be encrypted: read it with lookup('template', …)")
 	errLocked    = errors.New("its key is missing")
 )
 
-// decrypt returns the clear text of a file. After errLocked, the rendering reports nothing.
+// decrypt returns a file's plaintext. If the key is missing, it returns errLocked and suppresses further errors of this
+// rendering.
 func (r *rendering) decrypt(f lookups.File) (string, error) {
 	r.set.encrypted = entry.Put(r.set.encrypted, r.Project.Show(f.Path), true)
 	text, ok, err := r.Project.Decrypt(f)
@@ -27,7 +28,8 @@ func (r *rendering) decrypt(f lookups.File) (string, error) {
 	return text, err
 }
 
-// readOwn returns the template of the resource, which may be a vault. It returns nil with the problems, if there are any.
+// readOwn reads the resource's own template, and decrypts it if it is an Ansible vault. On failure it returns a nil file
+// and any errors.
 func (r *rendering) readOwn() (file *jinja.File, isVault bool, problems model.Problems) {
 	file, err := r.read(r.Path.Text)
 	if err == nil {
@@ -41,11 +43,11 @@ func (r *rendering) readOwn() (file *jinja.File, isVault bool, problems model.Pr
 		})}
 	}
 	abs, _ := Locate(r.File, r.Dir, r.Path.Text)
-	data, _ := r.ReadFile(abs) // it has just been read
+	data, _ := r.ReadFile(abs) // r.read just read this file successfully
 	text, err := r.decrypt(lookups.File{Path: abs, Data: data})
 	switch {
 	case err == nil:
-		r.tracker.Short = true // any part of it may be a secret
+		r.tracker.Short = true // any part of the output may be a secret, so mark it sensitive
 		return r.parseFound(abs, text, false), true, nil
 	case errors.Is(err, errLocked):
 		return nil, true, nil

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// renderFile renders a template, and notes where ansible-core 2.19 would give another result.
+// renderFile renders a template, and adds a note if ansible-core 2.19 would give a different result.
 func (r *rendering) renderFile(file *jinja.File, c jinja.Context) (string, *jinja.Error) {
 	c.Rules = r.set.Rules
 	if r.set.differing[file] {
@@ -56,8 +56,8 @@ func listLines(lines []int) string {
 	return " and in lines " + strings.Join(numbers, ", ")
 }
 
-// compareTypes describes the types that a value has in the two versions. It returns "" unless they are known to differ.
-// The values are not shown, because those of 2.19 may be unknown forms of a secret.
+// compareTypes describes a value's types under ansible-core 2.14 and 2.19, or returns "" unless they are known to differ.
+// It omits the values, because the 2.19 value may be a form of a secret that is not redacted.
 func compareTypes(former, native py.Value) string {
 	if native == nil || py.Identical(native, py.NotCompared()) || former.Describe() == native.Describe() {
 		return ""
@@ -65,19 +65,19 @@ func compareTypes(former, native py.Value) string {
 	return fmt.Sprintf("%s in 2.14 and %s in 2.19", former.Describe(), native.Describe())
 }
 
-// leaves holds the values that 2.19 has for the rendered strings of a deferred value.
+// leaves holds the ansible-core 2.19 result for each rendered string in a Deferred.
 type leaves struct {
 	byNode map[*yaml.Node]py.Value
 	differ bool
 }
 
-// add records the value of a string. native is nil where both versions have the same.
+// add records the 2.14 and 2.19 results for one string. native is nil if they are equal.
 func (l *leaves) add(n *yaml.Node, former, native py.Value) {
 	l.byNode = entry.Put(l.byNode, n, cmp.Or(native, former))
 	l.differ = l.differ || native != nil
 }
 
-// assemble returns the value that 2.19 has for a deferred value, nil for the same as in 2.14.
+// assemble builds the value of d under ansible-core 2.19, or returns nil if it is the same as under 2.14.
 func (r *rendering) assemble(d *Deferred, former py.Value, l leaves) py.Value {
 	if !r.set.Rules.Compares || !l.differ && !py.Is[*py.Undefined](former) {
 		return nil
@@ -86,7 +86,7 @@ func (r *rendering) assemble(d *Deferred, former py.Value, l leaves) py.Value {
 		if v := l.byNode[n]; v != nil {
 			return rendered{v}, true
 		}
-		return rendered{py.NotCompared()}, jinja.IsTemplate(n.Value) // 2.14 stops at the first undefined string
+		return rendered{py.NotCompared()}, jinja.IsTemplate(n.Value) // not rendered, since 2.14 stops at the first undefined string
 	}))
 	if py.Identical(former, native) {
 		return nil
@@ -94,14 +94,14 @@ func (r *rendering) assemble(d *Deferred, former py.Value, l leaves) py.Value {
 	return native
 }
 
-// Difference says that an expression would get another value from a file of Ansible under the rules of 2.19.
+// Difference reports that a variable from an Ansible file would have a different value under ansible-core 2.19.
 type Difference struct {
 	model.Pos
 	model.Advice
-	HasSameText bool // as 8 and "8" have
+	HasSameText bool // only the type differs, as with 8 and "8"
 }
 
-// describeDifference returns nil where an expression gets the same value under both rules.
+// describeDifference compares a rendered value under ansible-core 2.14 and 2.19, and returns nil if there is no difference.
 func describeDifference(of *Deferred, got *result) *Difference {
 	name, former, native := of.Name, got.forJinja, py.Export(got.native)
 	if native == nil || py.Identical(former, native) {
@@ -121,7 +121,7 @@ func describeDifference(of *Deferred, got *result) *Difference {
 	return d
 }
 
-// findManaged returns ansible_managed where no variable has that name.
+// findManaged returns the value of ansible_managed when no variable overrides it.
 func (r *rendering) findManaged() py.Value {
 	const own = py.Str("Managed by settle")
 	var s outside.Managed

@@ -7,15 +7,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Words keeps the meaning that a computed no, off or 0.5 has in a template of edition 1. It is false, or a
-// number, if the manifest's values have that word without quotes and never in quotes, and else a string.
-// Manifests rely on both results: {% if tls %} on the first, {% if x %}Login {{ x }}{% endif %} on the second.
+// Words records which scalars the manifest writes with and without quotes, for compatibility with edition 1. There, a
+// computed "no", "off" or "0.5" is false or a number in a template if the manifest has that word only unquoted, and a
+// string otherwise. Manifests rely on both: {% if tls %} on the first, {% if x %}Login {{ x }}{% endif %} on the second.
 type Words struct {
-	unquoted map[string]model.Pos // the first place of each word
+	unquoted map[string]model.Pos // first position of each unquoted word
 	quoted   map[string]bool
 }
 
-// Add records the words in a value as it was written, and returns the value.
+// Add records the quoted and unquoted scalars in v, and returns v.
 func (w *Words) Add(v any) any {
 	switch v := v.(type) {
 	case []any:
@@ -38,7 +38,7 @@ func (w *Words) Add(v any) any {
 	return v
 }
 
-// convertComputed returns the value of a no, an off or a decimal number that an expression has made.
+// convertComputed converts a "no", "off" or decimal number that an expression produced. See Words for the rule.
 func (c converter) convertComputed(s value.Spelled) py.Value {
 	at, isUnquoted := c.words.unquoted[s.Text]
 	if !isUnquoted || c.words.quoted[s.Text] {
