@@ -9,23 +9,23 @@ import (
 	"strings"
 )
 
-// Hash hashes the values that are put into a manifest.
+// Hash hashes the values that expressions insert into a manifest.
 type Hash struct {
 	sum    hash.Hash // nil before the first value
-	buffer []byte    // of Add
+	buffer []byte    // reused by Add
 	dirs   []namedDir
 }
 
 type namedDir struct{ path, name string }
 
-// NameDir has a name hashed in place of the path of a directory from now on.
+// NameDir makes later calls of Add hash name in place of the directory path.
 func (t *Hash) NameDir(path, name string) {
 	if dir := (namedDir{path, "\x00" + name}); !slices.Contains(t.dirs, dir) {
 		t.dirs = append(t.dirs, dir)
 	}
 }
 
-// ReplaceDirs returns a string with the names from NameDir in place of their paths.
+// ReplaceDirs replaces the paths registered with NameDir by their names.
 func (t *Hash) ReplaceDirs(text string) string {
 	for _, dir := range t.dirs {
 		text = strings.ReplaceAll(text, dir.path, dir.name)
@@ -33,7 +33,7 @@ func (t *Hash) ReplaceDirs(text string) string {
 	return text
 }
 
-// Add adds texts to the hash.
+// Add adds strings to the hash.
 func (t *Hash) Add(texts ...string) {
 	if t.sum == nil {
 		t.sum = sha256.New()
@@ -43,15 +43,14 @@ func (t *Hash) Add(texts ...string) {
 		text = t.ReplaceDirs(text)
 		t.buffer = append(binary.BigEndian.AppendUint64(t.buffer, uint64(len(text))), text...)
 	}
-	_, _ = t.sum.Write(t.buffer) // a hash accepts every write
+	_, _ = t.sum.Write(t.buffer) // never fails
 }
 
-// Sum returns the hash of the files and of all values, that of the files alone
-// when there were no values.
+// Sum combines files, the hash of the manifest's files, with the added values. If nothing was added, it returns files.
 func (t *Hash) Sum(files string) string {
 	if t.sum == nil {
 		return files
 	}
-	_, _ = t.sum.Write([]byte(files)) // a hash accepts every write
+	_, _ = t.sum.Write([]byte(files)) // never fails
 	return hex.EncodeToString(t.sum.Sum(nil))
 }

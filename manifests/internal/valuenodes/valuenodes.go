@@ -1,4 +1,5 @@
-// Package valuenodes makes YAML nodes of the values that expressions insert into a manifest.
+// Package valuenodes converts the results of ${…} expressions to YAML nodes, and hashes the values that are inserted into
+// a manifest. Packages eval and folders call it. Start at Nodes.Add.
 package valuenodes
 
 import (
@@ -12,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Nodes makes nodes, and notes in Fills which expressions each node comes from.
+// Nodes creates YAML nodes, and records in Fills which expressions each node came from.
 type Nodes struct{ Fills *shape.Fills }
 
 // IsCommand reports whether the values of a kind are commands.
@@ -20,8 +21,8 @@ func IsCommand(kind model.Kind) bool {
 	return kind == model.CommandLine || kind == model.CommandLines
 }
 
-// AddText makes one text of parts and their values. The text of a command gets a
-// placeholder byte for each value: how it is quoted is up to the provider.
+// AddText creates a string node from literal parts and the values of expressions. In a command, each value becomes a
+// placeholder byte, so that the exec provider can quote it later.
 func (g Nodes) AddText(n *yaml.Node, parts []value.Part, values []any, kind model.Kind) *yaml.Node {
 	var template, text strings.Builder
 	fill, placeholders := &shape.Fill{}, &model.Placeholders{}
@@ -48,8 +49,8 @@ func (g Nodes) AddText(n *yaml.Node, parts []value.Part, values []any, kind mode
 	return g.Add(n, made, kind, fill)
 }
 
-// isTyped reports whether values of a kind are not texts. For such a kind a text
-// from the environment counts as the number or bool that it looks like.
+// isTyped reports whether kind is boolean or numeric. For such a kind, a string, such as an environment variable, is parsed
+// as a bool or a number.
 func isTyped(kind model.Kind) bool {
 	switch kind {
 	case model.Bool, model.Int, model.Count, model.Codes, model.CodesOrTrue:
@@ -58,7 +59,7 @@ func isTyped(kind model.Kind) bool {
 	return false
 }
 
-// Add returns a value as nodes at the place of another node.
+// Add converts v to a YAML tree that has the source position of n.
 func (g Nodes) Add(n *yaml.Node, v any, kind model.Kind, fill *shape.Fill) *yaml.Node {
 	if text, ok := value.Text(v); ok && isTyped(kind) {
 		if truth, isSwitch := value.Truth(v); isSwitch && kind != model.Int && kind != model.Count {
@@ -99,8 +100,7 @@ func (g Nodes) Add(n *yaml.Node, v any, kind model.Kind, fill *shape.Fill) *yaml
 	return g.AddScalar(n, text, 0, tag, fill)
 }
 
-// addItem is Add for an item of a list. In a list of commands the item is a
-// command that consists of the value alone.
+// addItem is like Add for a list item. In a list of commands, the item becomes a command that consists of one placeholder.
 func (g Nodes) addItem(n *yaml.Node, item any, kind model.Kind, fill *shape.Fill) *yaml.Node {
 	text, isText := value.Text(item)
 	if kind != model.CommandLines || !isText || strings.Contains(text, model.PlaceholderByte) {
@@ -113,7 +113,7 @@ func (g Nodes) addItem(n *yaml.Node, item any, kind model.Kind, fill *shape.Fill
 	return g.Add(n, model.PlaceholderByte, kind, &shape.Fill{From: fill.From, Template: model.PlaceholderByte, Placeholders: placeholders})
 }
 
-// AddScalar makes a scalar at the place of another node.
+// AddScalar creates a scalar node that has the source position of n.
 func (g Nodes) AddScalar(n *yaml.Node, text string, style yaml.Style, tag string, fill *shape.Fill) *yaml.Node {
 	made := &yaml.Node{Kind: yaml.ScalarNode, Value: text, Style: style, Tag: tag, Line: n.Line, Column: n.Column}
 	g.Fills.Add(made, fill)
