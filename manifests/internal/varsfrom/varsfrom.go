@@ -1,4 +1,5 @@
-// Package varsfrom finds the files of values that a type has on this machine.
+// Package varsfrom selects the variable files that a type's `vars_from` refers to on this host, which may depend on facts.
+// Package eval calls it. Start at Folder.Choose.
 package varsfrom
 
 import (
@@ -21,30 +22,30 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Folder is the folder of a type.
+// Folder is the directory that defines a type, such as a role.
 type Folder struct {
-	shape.Reader        // of the key vars_from
+	shape.Reader        // reports errors under `vars_from`
 	Dir          string // absolute
-	Edition      int    // of the manifest
+	Edition      int    // the manifest's edition
 
 	ReadFile func(path string) ([]byte, error)
 	List     func(dir string) ([]string, error)                   // may be nil
-	Evaluate func(path *yaml.Node, isAnsible bool) (string, bool) // puts facts into a path; false when that is not possible
+	Evaluate func(path *yaml.Node, isAnsible bool) (string, bool) // substitutes facts into a path; false on failure
 }
 
-// File is the result of an entry of vars_from.
+// File is the file selected for one `vars_from` entry.
 type File struct {
-	Path      model.Value // without a text where no file was chosen
+	Path      model.Value // empty if no file was selected
 	IsAnsible bool
 	Rank      rolevars.Rank
-	IsImplied bool // it is the vars/main.yml of a role, and no entry names it
+	IsImplied bool // a role's vars/main.yml, read although no entry lists it
 
-	Alternatives []outside.Parsed // the files that some machine may choose
-	IsUnknown    bool             // the facts that choose are not known
-	Missing      model.Problems   // says that none of the files exists
+	Alternatives []outside.Parsed // the files that any host might select
+	IsUnknown    bool             // the facts in the path are unknown
+	Missing      model.Problems   // the error if none of the candidate files exists
 }
 
-// Choose returns the files that vars_from stands for, in the order in which they are read. It returns false after reporting a mistake.
+// Choose returns the files that `vars_from` selects, in reading order. It returns false after reporting an error.
 func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 	named, ok := outside.ListNamedFiles(f.Reader, n)
 	for _, e := range named {
@@ -68,7 +69,7 @@ func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 	return files, ok
 }
 
-// order puts the files of Ansible first, because they declare variables.
+// order returns a file's sort key. Ansible files come first, because they declare variables.
 func (f Folder) order(file File) int {
 	switch {
 	case !file.IsAnsible:
@@ -106,7 +107,8 @@ func (f Folder) list(dir string) (paths []string) {
 	return paths
 }
 
-// addImplied adds the files of a role's vars/main that no entry names. As in Ansible, it is a file or a directory.
+// addImplied adds a role's vars/main, unless an entry already lists it. As in Ansible, it may be a file or a directory of
+// files.
 func (f Folder) addImplied(files []File, main string, pos model.Pos) []File {
 	paths := []string{main + ".yml", main + ".yaml", main + ".json"}
 	if first := slices.IndexFunc(paths, f.exists); first >= 0 {
@@ -124,12 +126,12 @@ func (f Folder) addImplied(files []File, main string, pos model.Pos) []File {
 	return files
 }
 
-// chooseFirst returns the first file of an entry that exists.
+// chooseFirst selects the first existing file among an entry's candidates.
 func (f Folder) chooseFirst(e outside.NamedFile) File {
 	file := File{IsAnsible: e.IsAnsible, Rank: rolevars.RankOf(e.Path.Text)}
 	var tried []string
 	for _, path := range append([]model.Value{e.Path}, e.Fallbacks...) {
-		if e.IsAnsible && hasFact(path.Text, true) { // only include_vars chooses by a fact, in any directory
+		if e.IsAnsible && hasFact(path.Text, true) { // in Ansible, only include_vars can select a file by a fact
 			file.Rank = rolevars.Included
 		}
 		for _, other := range f.listMatches(path.Text) {
@@ -150,13 +152,13 @@ func (f Folder) chooseFirst(e outside.NamedFile) File {
 		return file
 	}
 	p := f.Problem(e.Path.Pos, "none of these files exists: "+strings.Join(tried, ", "), "add one for this machine, or write optional: true")
-	if file.Missing = (model.Problems{p}); len(file.Alternatives) == 0 { // no machine has one
+	if file.Missing = (model.Problems{p}); len(file.Alternatives) == 0 { // no host can have a matching file
 		f.Sink.Refuse(p)
 	}
 	return file
 }
 
-// listMatches returns the files that a path may stand for, with any facts.
+// listMatches returns the existing files that path can match for any values of its facts.
 func (f Folder) listMatches(path string) []string {
 	fixed := inserted().Split(filepath.Clean(path), -1)
 	if len(fixed) == 1 {
@@ -170,7 +172,7 @@ func (f Folder) listMatches(path string) []string {
 	return slices.DeleteFunc(f.list(dir), func(path string) bool { return !pattern.MatchString(path) })
 }
 
-// Peek parses a file that this machine does not use, so its mistakes do not count. The result has no pairs then.
+// Peek parses a file that this host may not use, and ignores its errors. After an error, the result is empty.
 func (f Folder) Peek(path string) outside.Parsed {
 	abs, show := templates.Locate(f.File, f.Dir, path)
 	data, _ := f.ReadFile(abs)
