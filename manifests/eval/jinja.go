@@ -136,8 +136,8 @@ func (j *jinjaValues) put(name string, v any) bool {
 		Expression: "${var." + name + "}", Pos: j.frame.File.Pos(j.at),
 		From: j.env.originOf(j.frame, &value.Expr{Root: "var", Path: []string{name}}),
 	}
-	text, ok := j.env.use(use, v, &j.found) // an outside.Withheld placeholder may reach a disabled loop
-	if ok && !j.env.reads.isOn {            // so hash no values while tracking secrets
+	text, ok := j.env.use(use, v, &j.found) // v may be the placeholder for a secret that was not sent
+	if ok && !j.env.reads.isOn {            // with Inputs.ListsEncrypted, hash only the rendered output
 		j.env.valueHash.Add(use.Expression, text)
 	}
 	return ok

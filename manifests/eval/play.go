@@ -40,7 +40,7 @@ type role struct {
 
 	mayBeOn, isOn bool // whether any instance may be, or certainly is, enabled
 
-	hasDefaults bool // before edition 3, a type without them is not treated as a role
+	hasDefaults bool // before edition 3, only a type with Ansible defaults is treated as a role
 }
 
 // RoleNames returns the variable names in the defaults of all roles declared so far.

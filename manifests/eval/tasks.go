@@ -60,7 +60,7 @@ func (e *Env) evaluateTask(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	if v == omitted {
 		v = value.Null{}
 	}
-	if !e.reads.isOn { // values may be placeholders while tracking secrets
+	if !e.reads.isOn { // values are not hashed if Inputs.ListsEncrypted is set
 		e.valueHash.Add("task", value.JSON(v))
 	}
 	return v, true
