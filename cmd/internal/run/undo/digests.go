@@ -132,6 +132,22 @@ func (d Digester) digestManifest(whole *model.Manifest) Digest {
 	return Digest{Values: d.hashDigest(whole.Digests.Text), Inputs: d.hashDigest(whole.Digests.Inputs)}
 }
 
+// listInstanceInputs returns the set of Digest.Inputs of the resources and checks that belong to role instances.
+func (d Digester) listInstanceInputs(whole *model.Manifest) map[string]bool {
+	inputs := map[string]bool{}
+	for i := range whole.Resources {
+		if r := &whole.Resources[i]; r.Off == "" && len(r.Instances) > 0 {
+			inputs[d.hashDigest(r.Digests.Inputs)] = true
+		}
+	}
+	for i := range whole.Checks {
+		if c := &whole.Checks[i]; isOfType(c) {
+			inputs[d.hashDigest(c.Digests.Inputs)] = true
+		}
+	}
+	return inputs
+}
+
 func isOfType(c *model.Check) bool { return c.Digests.Properties != nil }
 
 func (d Digester) digestCheck(c *model.Check) Digest {

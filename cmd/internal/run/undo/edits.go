@@ -14,11 +14,13 @@ type Edits struct {
 
 	before, now Digests
 	knownInputs map[string]bool // of the resources in before
+	// instanceInputs is the set of Digest.Inputs of all resources and checks that role instances declare now.
+	instanceInputs map[string]bool
 }
 
 // FindEdits compares a manifest with the hold.
 func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
-	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}}
+	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instanceInputs: digester.listInstanceInputs(whole)}
 	e.now = digester.digest(whole, h.Select(whole).ListIDs(), h.followsLockOut())
 	e.IsUnknown = h.Digests.Manifest.Values == "" && whole.Hash != h.Hash
 	if e.before.ByID == nil {
@@ -88,16 +90,16 @@ func (e *Edits) isCheckEdited(id string) bool {
 	return e.isChangedByManifest(id)
 }
 
-// isCheckDeletedByManifest reports whether an edit of the manifest has deleted a missing check of a role.
-// If the check's instance has the same properties as before, an update of the role has deleted or renamed the check.
-func (e *Edits) isCheckDeletedByManifest(id string) bool {
-	inputs := e.before.ByID[id].Inputs
-	for _, now := range e.now.ByID {
-		if inputs != "" && now.Inputs == inputs {
-			return false
-		}
+// isDeletedByManifest reports whether a resource or a role's check is missing because the manifest was edited.
+// If its role instance still exists with the same properties, an update of the role deleted or renamed it instead.
+// A hold without digests cannot distinguish the two cases, unless the manifest has no role instances.
+func (e *Edits) isDeletedByManifest(id string) bool {
+	if e.IsUnknown {
+		return len(e.instanceInputs) == 0
 	}
-	return e.isManifestEdited()
+	inputs := e.before.ByID[id].Inputs
+	isInstanceUnchanged := inputs != "" && e.instanceInputs[inputs]
+	return !isInstanceUnchanged && e.isManifestEdited()
 }
 
 // acceptEdits stores the present digests in a hold that stays. Otherwise an edit that has changed nothing

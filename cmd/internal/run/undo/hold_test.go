@@ -90,6 +90,18 @@ var endings = []struct {
 		undone: []change{inRole(motd, "a"), conf}, next: []change{conf},
 	},
 	{
+		name: "an update of a role deletes one of the held resources, beside an edit elsewhere", isUpgraded: true, isEdited: true,
+		undone: []change{inRole(motd, "a"), conf, idle(inRole(tuning, "a"))}, next: []change{conf, inRole(tuning, "a")},
+	},
+	{
+		name: "an edit of the instance deletes one of the held resources", isEdited: true, want: true,
+		undone: []change{inRole(motd, "a"), conf, idle(inRole(tuning, "a"))}, next: []change{conf, inRole(tuning, "b")},
+	},
+	{
+		name: "an edit deletes a held resource beside an instance", isEdited: true, want: true,
+		undone: []change{motd, conf, idle(inRole(tuning, "a"))}, next: []change{conf, inRole(tuning, "a")},
+	},
+	{
 		name: "an edit of the instance changes a connected resource", isEdited: true, want: true,
 		undone: []change{idle(inRole(tuning, "a")), tunedRelease}, next: []change{inRole(with(tuning, "16MB"), "b"), tunedRelease},
 	},
@@ -130,6 +142,10 @@ var endings = []struct {
 	{name: "a lock-out of 0.7 survives the upgrade", isOld: true, isUpgraded: true, undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
 	{name: "a correction ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf}, next: []change{corrected}, want: true},
 	{name: "a deletion ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf, motd}, next: []change{motd}, want: true},
+	{
+		name: "a hold of 0.7 stays if an update of a role may have deleted a held resource", isOld: true, isUpgraded: true,
+		undone: []change{inRole(motd, "a"), conf, idle(inRole(tuning, "a"))}, next: []change{conf, inRole(tuning, "a")},
+	},
 
 	// A new user leaves a home, so the next plan differs although the manifest does not.
 	{name: "another diff of an object that is not back exactly says nothing", undone: []change{newUser}, next: []change{userWithHome}},

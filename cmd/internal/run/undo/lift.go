@@ -86,7 +86,7 @@ func (h *Hold) endByCause(o Outlook) string {
 
 const (
 	wasAdded   = " is now connected to a held resource"
-	wasChanged = " is now declared differently" // by an edit, or by a value from a flag, the environment or a fact
+	wasChanged = " has a changed value or source file" // the value can also come from a flag, the environment or a fact
 	wasDeleted = " was deleted or turned off"
 )
 
@@ -94,7 +94,7 @@ const (
 func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 	check, before := findCheck(o.Whole, id), h.Cause.Checks[id]
 	if check == nil {
-		isRoleUpdate := isCheckOfRole(id) && !o.Edits.isCheckDeletedByManifest(id)
+		isRoleUpdate := isCheckOfRole(id) && !o.Edits.isDeletedByManifest(id)
 		if isRoleUpdate || !o.IsComplete { // a fact may yet give a check this name
 			return ""
 		}
@@ -105,7 +105,7 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 		isChanged = o.Edits.isCheckEdited(id)
 	}
 	if isChanged {
-		return wasChanged
+		return " is now declared differently"
 	}
 	return ""
 }
@@ -114,7 +114,7 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 // of a role has deleted, or that only the earlier of two undone runs had.
 func (h *Hold) endByDeletion(o Outlook) string {
 	for _, id := range h.listUndeclared(o) {
-		if !h.IsOlder && o.Edits.isManifestEditedOrUnknown() {
+		if !h.IsOlder && o.Edits.isDeletedByManifest(id) {
 			return id + wasDeleted
 		}
 		delete(h.Changes, id)

@@ -177,7 +177,7 @@ func declare(hash string, changes []change) *model.Manifest {
 		ref, _ := model.ParseRef(c.id)
 		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval, Pins: strings.Fields(c.pins)}
 		values := digestOf(c.id + c.to + c.part)
-		if ref.Type == model.ObjectCommand { // its values stand for its effect
+		if ref.Type == model.ObjectCommand { // c.to is the effect of the command, not a declared value
 			values = digestOf(c.id)
 		}
 		r.Digests = model.ResourceDigests{Values: values, Inputs: values}
