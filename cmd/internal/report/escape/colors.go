@@ -6,14 +6,14 @@ import (
 	"sync"
 )
 
-// colorCode matches an escape sequence that sets a colour or a style; the group is the sequence itself.
-// tput writes "select ASCII" before it, and grep and gcc write "erase the rest of the line" after it.
-// These two are part of the match, so that they are dropped instead of being spelled out.
+// colorCode matches an ANSI colour or style sequence, captured as group 1. The match also includes the "select ASCII" code
+// that tput writes before it, and the "erase to end of line" code that grep and gcc write after it, so that both are
+// dropped instead of escaped.
 var colorCode = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?:\x1b\(B)?(\x1b\[[0-9;:]*m)(?:\x1b\[K)?`)
 })
 
-// StripColors returns a text without its colour codes.
+// StripColors removes ANSI colour codes from text.
 func StripColors(text string) string { return colorCode().ReplaceAllString(text, "") }
 
 // AppendColoredLine is AppendLine, but keeps the colour codes. It resets the colour at the end
