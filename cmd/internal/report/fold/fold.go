@@ -1,7 +1,9 @@
-// Package fold decides which rows of a report for people are counted in the row of a role: what the
-// role only adds. That is a new file, a new package, a service that starts for the first time,
-// and the refresh of a service that follows from these. Each other resource keeps its row, also one that
-// settle has created before and now repairs.
+// Package fold decides which resources a human-readable report folds into one summary row per role instance. Package render
+// calls it; start with [Find].
+//
+// An "addition" is a file or package that a role creates for the first time, and is folded. A "follower" is folded only
+// along with an addition: a service's first start, a refresh caused by additions, or the new object of the role's own
+// script. All other resources keep their rows, including drift corrections.
 package fold
 
 import (
@@ -11,23 +13,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Role is what one instance only adds. Its lists have indexes of the resources of the report.
+// Role lists the folded resources of one role instance, as indexes into the report's resources.
 type Role struct {
 	model.RoleInstance
 	Packages, Files, Services []int
-	Refreshed                 []int // services that run already
-	Itself                    []int // the object of the role's own program, if that is new
+	Refreshed                 []int // already running services that additions refresh
+	Itself                    []int // the resource of the role's own script, if newly created
 
-	parts []int // all of its resources that are not stable, also those with a row
+	parts []int // all of the instance's resources, folded or not
 }
 
-// Members returns the indexes of all resources that the role counts, in the order of the report.
+// Members returns the indexes of all resources folded into r, in report order.
 func (r *Role) Members() []int {
 	return slices.Sorted(slices.Values(slices.Concat(r.Packages, r.Files, r.Services, r.Refreshed, r.Itself)))
 }
 
-// Find returns for each resource the role that counts it, or nil. It leaves out the resources
-// whose row is written already; written may be shorter than resources.
+// Find returns, for each resource, the role it is folded into, or nil. It skips resource n if written[n] is true, meaning
+// that its row is already printed. written may be shorter than resources.
 func Find(resources []model.ResourceReport, written []bool) []*Role {
 	f := finder{counted: make([]*Role, len(resources)), roles: map[string]*Role{}, adders: map[string]*Role{}}
 	isOpen := func(n int) bool { return n >= len(written) || !written[n] }
@@ -48,9 +50,9 @@ func Find(resources []model.ResourceReport, written []bool) []*Role {
 }
 
 type finder struct {
-	counted []*Role          // the result
-	roles   map[string]*Role // those that add a file or a package, by id
-	adders  map[string]*Role // by the id of such a file or package
+	counted []*Role          // the result of Find
+	roles   map[string]*Role // instances with an addition, by instance id
+	adders  map[string]*Role // the same instances, by resource id of each addition
 }
 
 func (f *finder) addNew(n int, o *model.ResourceReport) {
@@ -80,13 +82,14 @@ func (f *finder) addFollower(n int, o *model.ResourceReport) {
 	case own != nil && isFirstStart(o):
 		own.Services = append(own.Services, n)
 		f.counted[n] = own
-	case refresher != nil && !slices.ContainsFunc(o.Causes, isOwnReason): // a shared service follows the role that has refreshed it
+	case refresher != nil && !slices.ContainsFunc(o.Causes, isOwnReason): // fold a shared service into the role that refreshed it
 		refresher.Refreshed = append(refresher.Refreshed, n)
 		f.counted[n] = refresher
 	}
 }
 
-// findRefresher returns the role of the first publisher of a service, or nil unless each of them is counted.
+// findRefresher returns the role of the first resource that refreshed service o. It returns nil unless only additions
+// refreshed o.
 func (f *finder) findRefresher(o *model.ResourceReport) *Role {
 	hasRow := func(id string) bool { return f.adders[id] == nil }
 	if len(o.RefreshedBy) == 0 || slices.ContainsFunc(o.RefreshedBy, hasRow) {
@@ -106,13 +109,14 @@ func IsAddition(o *model.ResourceReport) bool {
 	return o.Type == "package" && !o.Brief.Alters
 }
 
-// MayFollow reports whether a resource can be counted beside some additions, which are given by their ids.
+// MayFollow reports whether o may be folded along with additions, the ids of new files and packages.
 func MayFollow(o *model.ResourceReport, additions map[string]bool) bool {
 	isAddition := func(id string) bool { return additions[id] }
 	return isFollower(o) && (creates(o) || slices.ContainsFunc(o.RefreshedBy, isAddition))
 }
 
-// isFollower reports whether a resource is of a kind that is counted only beside an addition.
+// isFollower reports whether o is a changed service or the new object of a role's script. These are folded only along with
+// an addition.
 func isFollower(o *model.ResourceReport) bool {
 	if !isPlainPart(o) {
 		return false
@@ -123,16 +127,16 @@ func isFollower(o *model.ResourceReport) bool {
 	return o.ID == o.Brief.Role.ID && creates(o) && hasOnlyProperties(o)
 }
 
-// hasOnlyProperties reports whether the row of a new object would say no more than the row of its role.
+// hasOnlyProperties reports whether a new object's row would show only its properties, with no diff or remark.
 func hasOnlyProperties(o *model.ResourceReport) bool {
 	isRemark := func(c model.Cause) bool { return c.Kind == model.CauseInitial && c.Property == "" }
 	return o.Diff == "" && !slices.ContainsFunc(o.Causes, isRemark)
 }
 
-// IsLoginFile reports whether a resource is about a file of sudo, sshd or PAM.
+// IsLoginFile reports whether o manages a configuration file of sudo, sshd or PAM.
 func IsLoginFile(o *model.ResourceReport) bool { return slices.ContainsFunc(o.Causes, isAboutLogins) }
 
-// isPlainPart reports whether only roles declare a resource, and it has nothing else to tell.
+// isPlainPart reports whether o is declared only by roles, has no warnings, and was not changed outside settle.
 func isPlainPart(o *model.ResourceReport) bool {
 	return o.Brief.Role.ID != "" && len(o.Warnings) == 0 && !o.Has(model.CauseChangedOutside)
 }
@@ -141,7 +145,7 @@ func isDue(o *model.ResourceReport) bool {
 	return o.Status == model.WouldRun || o.Status == model.WouldRefresh || o.Status == model.MayRun
 }
 
-// creates reports whether a resource has created its object for the first time, or is certain to.
+// creates reports whether o created its object for the first time, or is certain to do so.
 func creates(o *model.ResourceReport) bool {
 	isCertain := o.Status == model.Changed || o.Status == model.WouldRefresh || o.IsCertain()
 	return isCertain && o.Action == model.ActionCreate && !o.Brief.IsKnown
@@ -152,12 +156,12 @@ func isFirstStart(o *model.ResourceReport) bool {
 	return creates(o) && !slices.ContainsFunc(o.Causes, hasFailed)
 }
 
-// isOwnReason reports whether a cause says that something which exists is changed.
+// isOwnReason reports whether c is a change to an object that already exists.
 func isOwnReason(c model.Cause) bool {
 	return c.Kind == model.CauseDiffers || c.Kind == model.CauseUnwanted || c.Kind == model.CauseUnfinished
 }
 
-// loginName matches the name of a file or a directory that sudo, sshd or PAM reads, or that changes the unit of sshd.
+// loginName matches the names of files and directories that configure sudo, sshd (including its systemd unit) or PAM.
 var loginName = model.Pattern(`^(sudo.*|\.?sshd?([._@].*)?|authorized_keys.*|pam[.-].*|security)$`)
 
 func isAboutLogins(c model.Cause) bool {

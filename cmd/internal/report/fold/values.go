@@ -9,11 +9,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Hidden stands for a value that the row of a role leaves out.
+// Hidden is the placeholder for a property value that a role's summary row omits.
 const Hidden = "…"
 
-// ListGiven returns the properties for the row of a role. A property may hold a password that its type does not
-// call secret. So the row has a value only if the resources of the role disclose each of its words anyway.
+// ListGiven returns the instance's properties for its summary row. A property may contain a password without being marked
+// secret. A value is therefore replaced by Hidden unless every word of it already appears in the output of the instance's
+// resources.
 func (r *Role) ListGiven(resources []model.ResourceReport) []model.Given {
 	disclosed := map[string]bool{"true": true, "false": true}
 	for _, n := range r.parts {
@@ -33,17 +34,17 @@ func (r *Role) ListGiven(resources []model.ResourceReport) []model.Given {
 	return given
 }
 
-// escapes are what a file may have for the blanks of a value.
+// escapes matches escaped whitespace, such as \n.
 var escapes = model.Pattern(`\\+[nrt]`)
 
-// splitWords returns the runs of letters and digits, so that a value is found in a file that quotes or escapes it.
+// splitWords splits text into runs of letters and digits, so that a value still matches when a file quotes or escapes it.
 func splitWords(text string) []string {
 	endsWord := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
 	return strings.FieldsFunc(escapes().ReplaceAllString(text, " "), endsWord)
 }
 
-// listDisclosed returns the texts that the row of a resource shows. The row of an apply has no diff, but the content
-// of a new file that every user may read counts as disclosed.
+// listDisclosed returns the strings that a resource's report row reveals. An apply shows no diff, but the content of a new
+// world-readable file counts as revealed.
 func listDisclosed(o *model.ResourceReport) []string {
 	texts := []string{o.ID}
 	for _, c := range o.Causes {
