@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// keptBytes is how much of the start, and how much of the end, of a failed command's output is printed.
+// keptBytes is how many bytes are printed from each end of a failed command's output.
 const keptBytes = 512 << 10
 
-// headAndTail keeps both ends of a stream.
+// headAndTail buffers the start and the end of a stream.
 type headAndTail struct {
 	head  []byte
-	tail  []byte // a ring of up to keptBytes
-	next  int    // where the ring is overwritten next, once it is full
+	tail  []byte // ring buffer of up to keptBytes
+	next  int    // next write position in tail, once it is full
 	total int64
 }
 
@@ -31,15 +31,15 @@ func (h *headAndTail) write(chunk []byte, _ bool) {
 	}
 }
 
-// join returns the kept output. If the middle was dropped, a line in its place says how many bytes
-// are missing, and the incomplete lines on both sides of it are dropped too.
+// join returns the buffered output. If the middle was dropped, it is replaced by a line with the number of missing bytes,
+// and the partial lines on both sides are dropped too.
 func (h *headAndTail) join() []byte {
 	head, tail := h.head, slices.Concat(h.tail[h.next:], h.tail[:h.next])
 	if h.total == int64(len(head)+len(tail)) {
 		return slices.Concat(head, tail)
 	}
 	separator := "\n"
-	if end := bytes.LastIndexByte(head, '\n') + 1; end > keptBytes/2 { // a very long line is cut instead
+	if end := bytes.LastIndexByte(head, '\n') + 1; end > keptBytes/2 { // keep a very long partial line
 		head, separator = head[:end], ""
 	}
 	if end := bytes.IndexByte(tail, '\n') + 1; end < keptBytes/2 {

@@ -12,16 +12,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Printer writes the entries of commands to the console. Its methods may be called from any goroutine.
-// They take the name of the host, which is "" for this machine.
+// Printer writes the log entries of commands to the console. It is safe for concurrent use. The host argument of its
+// methods is "" for the local machine.
 type Printer struct {
 	Console     *terminal.Console
 	Options     runinfo.LogOptions
 	IsGitHub    bool
 	StripColors bool
-	Sections    *Sections // nil unless the log is GitLab's
+	Sections    *Sections // nil except on GitLab
 
-	mu       sync.Mutex // held while an entry is printed, so that other commands do not interrupt the output of a failure
+	mu       sync.Mutex // locked while printing, so that entries do not interleave
 	commands map[commandKey]commandState
 }
 
@@ -44,7 +44,7 @@ func (p *Printer) Print(host string, e runinfo.LogEntry) {
 	}
 }
 
-// announcesCommands reports whether the log has a line for the start and the result of each command.
+// announcesCommands reports whether the start and the result of each command are logged.
 func (p *Printer) announcesCommands() bool { return p.Options.InCI && !p.Options.Quiet }
 
 func (p *Printer) announce(host string, e runinfo.LogEntry) {
@@ -65,7 +65,7 @@ func (p *Printer) printLines(host string, e runinfo.LogEntry) {
 	if p.StripColors {
 		text = escape.StripColors(text)
 	}
-	// A host must not annotate the files of the repository, so only the annotations of local commands are passed on.
+	// Pass on GitHub annotations only from local commands: a remote host must not annotate the repository's files.
 	passesAnnotations := p.IsGitHub && p.Options.Stream && host == ""
 	prefix := p.Console.LinePrefix(withHost(host, e.ID))
 	var line []byte
@@ -85,7 +85,7 @@ func (p *Printer) printLines(host string, e runinfo.LogEntry) {
 	}
 }
 
-// Finish records that a resource has ended, and reports whether the log has announced its command.
+// Finish records that a resource has finished, and reports whether the start of its command was logged.
 func (p *Printer) Finish(host, id string) (wasAnnounced bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -99,14 +99,14 @@ func (p *Printer) Finish(host, id string) (wasAnnounced bool) {
 	return p.announcesCommands()
 }
 
-// PrintResult writes the line that says how a command has ended.
+// PrintResult writes the line with a command's result.
 func (p *Printer) PrintResult(host string, result *model.ResourceReport) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.Console.PrintText(withHost(escape.Text(host), render.CommandResult(result)))
 }
 
-// HasOutput reports whether the log has the output of the last attempt of a finished command.
+// HasOutput reports whether a command has finished and the output of its last attempt was logged.
 func (p *Printer) HasOutput(host, id string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -1,9 +1,9 @@
-// Package joblog writes the part of a CI job's log that is about the commands of exec resources: a line when a
-// command starts, and its output, either live or at once when the command fails. --stream uses it outside CI too.
+// Package joblog logs the commands of `exec` resources in a CI job: a line when a command starts, and its output, either
+// live or all at once if the command fails. --stream uses it outside CI too.
 //
-// A [Recorder] runs on the machine that runs the commands. It decides which output is shown, and turns it into
-// runinfo.LogEntry values. A [Printer] writes these entries to standard error. Package publish connects the two,
-// directly or over ssh.
+// A [Recorder] runs on the same machine as the commands. It decides which output is shown, and turns it into
+// runinfo.LogEntry values. A [Printer] writes these entries to standard error. Package publish connects the two, directly
+// or over ssh.
 package joblog
 
 import (
@@ -23,10 +23,10 @@ const activityInterval = time.Second
 // liveEntryBytes is the size at which live output starts a new entry. A host queues up to 1,024 entries for a slow connection.
 const liveEntryBytes = 4 << 10
 
-// Recorder turns the output of commands into entries of the log. Its methods may be called from any goroutine.
+// Recorder turns command output into log entries. It is safe for concurrent use.
 type Recorder struct {
 	Options runinfo.LogOptions
-	Secrets *redact.Set // hidden in the log, in addition to what the runner has redacted
+	Secrets *redact.Set // extra secrets to redact; the output arrives with declared secrets redacted
 
 	mu      sync.Mutex
 	running map[string]*attempt // the last attempt of each command, by id
@@ -38,7 +38,7 @@ type attempt struct {
 	number int
 	emit   func(runinfo.LogEntry)
 
-	kept       *headAndTail // nil unless the output is to be printed after a failure
+	kept       *headAndTail // output to print if the command fails; may be nil
 	lastActive time.Time
 }
 
@@ -63,14 +63,14 @@ func (r *Recorder) Start(id string, mode model.OutputMode, emit func(runinfo.Log
 	default:
 		return a.noteActivity
 	}
-	filter := r.Secrets.Stream() // before the output is cut anywhere, which could leave half of a secret
+	filter := r.Secrets.Stream() // redact before truncating, which could split a secret
 	return func(chunk []byte, end bool) {
 		a.noteActivity(chunk, end)
 		write(filter(chunk, end), end)
 	}
 }
 
-// register makes an attempt the last one of its command, and numbers it.
+// register numbers a and records it as its command's latest attempt.
 func (r *Recorder) register(a *attempt) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -83,8 +83,8 @@ func (r *Recorder) register(a *attempt) {
 	r.running[a.id] = a
 }
 
-// Finish is called when a resource has ended. If its command has failed or was interrupted, Finish emits the
-// kept output of the last attempt. A command that succeeds in a later attempt prints nothing.
+// Finish is called when a resource has finished. If its command failed or was interrupted, Finish emits the buffered output
+// of the last attempt. Nothing is printed if a retry succeeded.
 func (r *Recorder) Finish(result *model.ResourceReport) {
 	r.mu.Lock()
 	a := r.running[result.ID]
@@ -93,13 +93,14 @@ func (r *Recorder) Finish(result *model.ResourceReport) {
 	if a == nil || a.kept == nil {
 		return
 	}
-	// Output is empty if the command itself has succeeded, and --strict has failed the resource for a warning.
+	// Output is empty if the command succeeded but --strict failed the resource because of a warning.
 	if result.Output != "" && (result.Status == model.Failed || result.Status == model.Interrupted) {
 		a.newLineWriter(math.MaxInt)(a.kept.join(), true) // one entry, so that it is printed in one piece
 	}
 }
 
-// noteActivity emits that the command is not silent. The last call of a stream has no output of its own.
+// noteActivity emits a rate-limited LogActivity entry, to show that the command is producing output. The final call (end)
+// does not count.
 func (a *attempt) noteActivity(_ []byte, end bool) {
 	if !end && time.Since(a.lastActive) >= activityInterval {
 		a.lastActive = time.Now()
@@ -107,8 +108,8 @@ func (a *attempt) noteActivity(_ []byte, end bool) {
 	}
 }
 
-// newLineWriter returns a function that emits the lines that each chunk completes. An entry ends with
-// the chunk, or with the line that makes it entryBytes long.
+// newLineWriter returns a function that emits complete output lines as log entries. An entry is flushed after each chunk,
+// or once it reaches entryBytes.
 func (a *attempt) newLineWriter(entryBytes int) func(chunk []byte, end bool) {
 	var lines []byte
 	flush := func() {

@@ -16,10 +16,10 @@ type Sections struct {
 	mu         sync.Mutex
 	isParallel bool
 	current    string // the id of the resource whose section is open, or ""
-	count      int    // of the sections so far; it makes their names unique
+	count      int    // sections opened so far; makes their names unique
 }
 
-// SetParallel says whether the resources of the next manifest may run at the same time.
+// SetParallel sets whether the resources of the next manifest may run in parallel.
 func (s *Sections) SetParallel(isParallel bool) {
 	if s == nil {
 		return
