@@ -6,7 +6,8 @@ import (
 	"path/filepath"
 )
 
-// CheckDistinct refuses reports and other files to write that are named twice, or that are among reads.
+// CheckDistinct returns an error if an output file (in reports or writes) is named twice, or is also one of the input files
+// in reads.
 func CheckDistinct(reads []string, reports []File, writes ...string) error {
 	for _, r := range reports {
 		writes = append(writes, r.Path)
@@ -26,14 +27,13 @@ func CheckDistinct(reads []string, reports []File, writes ...string) error {
 	return nil
 }
 
-// isSameFile reports whether two paths lead to the same regular file, also when it does
-// not exist yet.
+// isSameFile reports whether two paths refer to the same regular file, which need not exist yet.
 func isSameFile(a, b string) bool {
 	if a == "" || b == "" {
 		return false
 	}
 	to, err := os.Stat(a)
-	if err == nil && !IsReplaced(to) { // nothing is replaced there
+	if err == nil && !IsReplaced(to) { // pipes, devices and stdout are not overwritten
 		return false
 	}
 	if other, fault := os.Stat(b); err == nil && fault == nil {

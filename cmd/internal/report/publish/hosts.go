@@ -12,36 +12,36 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// Hosts publishes a run over ssh. Its hosts have numbers, and the methods for one host are
-// called by one goroutine at a time.
+// Hosts publishes the progress and reports of a run over ssh. Hosts are identified by index. Calls for the same host must
+// not be concurrent.
 type Hosts struct {
 	p       *Publisher
 	names   []string
-	isHeard []bool   // by host: its events are published as they come
-	lines   []string // by host: its text in the progress, without a check
+	isHeard []bool   // per host: its run-started event has arrived
+	lines   []string // per host: progress label to restore after a health check
 }
 
-// NewHosts returns a publisher for some hosts, and publishes the first event.
+// NewHosts returns a publisher for the named hosts, and publishes the first event.
 func NewHosts(o Options, names []string) *Hosts {
 	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names)), lines: slices.Clone(names)}
 }
 
-// Begin starts to show the progress of so many hosts.
+// Begin starts the progress display for total hosts.
 func (h *Hosts) Begin(total int) { h.p.progress.BeginSome(total, len(h.names)) }
 
-// End removes the progress.
+// End removes the progress display.
 func (h *Hosts) End() { h.p.progress.End() }
 
-// Hide removes the progress until the returned function is called. One caller at a time has the terminal.
+// Hide removes the progress display until show is called. Other callers block until then.
 func (h *Hosts) Hide() (show func()) { return h.p.progress.Hide() }
 
-// Started adds a host to the progress.
+// Started adds host n to the progress display.
 func (h *Hosts) Started(n int) { h.p.progress.Started(n, h.names[n]) }
 
-// Finished removes a host from the progress.
+// Finished removes host n from the progress display.
 func (h *Hosts) Finished(n int, failed bool) { h.p.progress.Finished(n, failed) }
 
-// Event publishes an event that a host has sent. The first and the last come from Report.
+// Event publishes an event from host n. The run's start and finish events are left to Report.
 func (h *Hosts) Event(n int, e runinfo.Event) {
 	host := h.names[n]
 	switch {
@@ -81,17 +81,17 @@ func (h *Hosts) PrintJobLog(n int, e runinfo.LogEntry) {
 	h.p.printEntry(n, h.names[n], e)
 }
 
-// AddSecrets adds secrets that a host has found. They are hidden in the texts of all hosts.
+// AddSecrets adds secrets that one host found. They are redacted from the output of all hosts.
 func (h *Hosts) AddSecrets(masks, environSecrets []string) {
 	h.p.Masks.Add(masks...)
 	h.p.EnvironSecrets.Add(environSecrets...)
 }
 
-// RedactMasks hides the values that the commands of any host have masked so far.
+// RedactMasks redacts the values that commands on any host have declared with ::add-mask::.
 func (h *Hosts) RedactMasks(text string) string { return h.p.Masks.Redact(text) }
 
-// completeRuns returns copies of the runs as all reports show them: without the values that any host
-// has masked, and with a mark on each resource whose output is in the job log.
+// completeRuns returns copies of runs that are ready for reporting: the ::add-mask:: values of all hosts are redacted, and
+// resources whose output is already in the job log are marked.
 func (h *Hosts) completeRuns(runs []runinfo.HostRun) []runinfo.HostRun {
 	runs = redactRuns(runs, h.p.Masks)
 	for i := range runs {
@@ -104,7 +104,6 @@ func (h *Hosts) completeRuns(runs []runinfo.HostRun) []runinfo.HostRun {
 	return runs
 }
 
-// redactRuns returns copies of the runs in which the values of a set are redacted.
 func redactRuns(runs []runinfo.HostRun, secrets *redact.Set) []runinfo.HostRun {
 	runs = slices.Clone(runs)
 	for i := range runs {
@@ -114,7 +113,7 @@ func redactRuns(runs []runinfo.HostRun, secrets *redact.Set) []runinfo.HostRun {
 	return runs
 }
 
-// Report publishes the last event of a host, and those before it when none has come.
+// Report publishes the final event of host n. If the host sent no live events, Report first reconstructs them from run.
 func (h *Hosts) Report(n int, run runinfo.HostRun) {
 	r := &run.Report
 	if !h.isHeard[n] {
@@ -126,7 +125,7 @@ func (h *Hosts) Report(n int, run runinfo.HostRun) {
 	h.p.writeEvent(runinfo.Event{Type: runinfo.EventRunFinished, Host: r.Host, Run: r.Run, Report: r})
 }
 
-// PrintText writes the reports for people, if standard output is for them.
+// PrintText prints the text report of the hosts, if the output format is text.
 func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	if p := h.p; p.Output == "text" {
 		runs = redactRuns(h.completeRuns(runs), p.secretsForLog())
@@ -134,8 +133,8 @@ func (h *Hosts) PrintText(runs []runinfo.HostRun) {
 	}
 }
 
-// Close writes what covers all hosts, except for the text. An error names every file that could
-// not be written.
+// Close writes the report files, JSON output and CI summary for all hosts; PrintText writes the text report. The error
+// names every file that could not be written.
 func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	p := h.p
 	runs = h.completeRuns(runs)
@@ -161,9 +160,10 @@ func (h *Hosts) Close(runs []runinfo.HostRun) error {
 	return errors.Join(all...)
 }
 
-// renderHosts returns the content of a report file. forPeople are the runs without the secrets of the environment.
+// renderHosts returns the content of a report file. forPeople is runs with secret environment values redacted, for
+// human-readable formats.
 func renderHosts(file File, runs, forPeople []runinfo.HostRun) []byte {
-	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
+	format, _ := render.FindFormat(file.Format) // validated by File.UnmarshalText
 	if format.ForPeople {
 		runs = forPeople
 	}
@@ -175,7 +175,7 @@ func renderHosts(file File, runs, forPeople []runinfo.HostRun) []byte {
 	}
 	o := render.Options{ByHost: true}
 	if format.Follows {
-		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // without the file there are no earlier runs to count
+		o.Previous, _ = bounded.ReadFile(file.Path, bounded.Data) // a missing file means no earlier runs
 	}
 	return format.Render(render.HostReports(runs, file.Format), o)
 }

@@ -10,11 +10,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// openJobLog creates the recorder and the printer for the commands of exec resources.
 func (p *Publisher) openJobLog() {
 	if p.JobLog.InCI {
-		// Some runners give a job a terminal. The codes that erase the status area would
-		// keep them from recognizing a workflow command such as ::add-mask::.
+		// Some CI runners give a job a terminal. Disable the live status area, because its escape codes would stop the
+		// runner from recognizing workflow commands such as ::add-mask::.
 		p.Err.StatusArea = nil
 	}
 	p.recorder = &joblog.Recorder{Options: p.JobLog, Secrets: p.secretsForLog()}
@@ -24,7 +23,7 @@ func (p *Publisher) openJobLog() {
 	}
 }
 
-// secretsForLog returns what the log hides in addition to the declared secrets and the masks.
+// secretsForLog returns the secret environment values to redact from the log. It returns nil except for plan and apply.
 func (p *Publisher) secretsForLog() *redact.Set {
 	if p.Mode != mode.Plan && p.Mode != mode.Apply {
 		return nil
@@ -34,12 +33,13 @@ func (p *Publisher) secretsForLog() *redact.Set {
 
 func isExec(id string) bool { return strings.HasPrefix(id, "exec#") }
 
-// startCommand is called before each attempt of the command of resource n. It logs the start, and returns the receiver of the output.
+// startCommand is called before each attempt to run resource n's command. It logs the start, and returns the function that
+// receives the output.
 func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []byte, end bool) {
 	p.EnvironSecrets.Add(redact.ListEnvironSecrets(start.Environ)...)
 	return p.recorder.Start(p.run.Manifest.Resources[n].ID(), start.Output, func(e runinfo.LogEntry) {
-		// The runner has redacted whole secrets. This also finds a path that ends inside a
-		// secret, and a value that a failed command has masked after it had printed the value.
+		// Whole secrets are already redacted. This second pass catches a path that ends inside a secret, and a value that a
+		// failed command printed before masking it.
 		e.Lines = p.redact(e.Lines)
 		if p.SendLog != nil {
 			p.SendLog(e)
@@ -49,7 +49,7 @@ func (p *Publisher) startCommand(n int, start model.CommandStart) func(chunk []b
 	})
 }
 
-// printEntry prints an entry of the job log. n is the number of the resource, or over ssh of the host.
+// printEntry prints a job log entry. n is the index of the resource, or of the host in a run over ssh.
 func (p *Publisher) printEntry(n int, host string, e runinfo.LogEntry) {
 	switch e.Kind {
 	case runinfo.LogActivity:
@@ -61,7 +61,8 @@ func (p *Publisher) printEntry(n int, host string, e runinfo.LogEntry) {
 	p.printer.Print(host, e)
 }
 
-// openSection is called before each line of a resource that is no exec, such as a helper's.
+// openSection opens the GitLab log section of resource n. It is called before each output line of a resource other than
+// `exec`.
 func (p *Publisher) openSection(n int) {
 	if p.printer.Sections != nil {
 		p.hasLines[n] = true
@@ -70,9 +71,9 @@ func (p *Publisher) openSection(n int) {
 	}
 }
 
-// finishInJobLog prints the output of a failed command, and closes the section of a resource. Unless the text
-// report is about to show the row of a command, it also prints the result, and then returns true.
-// shown is the redacted report of the resource.
+// finishInJobLog prints a failed command's output, and closes the resource's GitLab section. If the command's start was
+// logged and no text report is about to show its row, it also prints the result and returns true. shown is the resource's
+// redacted report.
 func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResult bool) {
 	p.recorder.Finish(shown)
 	if !isExec(shown.ID) {
@@ -88,8 +89,8 @@ func (p *Publisher) finishInJobLog(n int, shown *model.ResourceReport) (hasResul
 	return true
 }
 
-// printStoredOutput prints the output that the report has of a resource without live output. It does
-// so only on GitLab, which has no job summary.
+// printStoredOutput prints the output stored in a resource's report, if none was printed live. It does so only on GitLab,
+// which has no job summary.
 func (p *Publisher) printStoredOutput(n int, shown *model.ResourceReport) {
 	if p.printer.Sections == nil || p.hasLines[n] || shown.Quiet {
 		return
@@ -101,7 +102,7 @@ func (p *Publisher) printStoredOutput(n int, shown *model.ResourceReport) {
 	}
 }
 
-// markLogged records in a resource whether the job log has its output, so that reports need not repeat it.
+// markLogged sets r.IsOutputLogged, so that reports do not repeat output that is already in the job log.
 func (p *Publisher) markLogged(host string, r *model.ResourceReport) {
 	r.IsOutputLogged = r.Output != "" && p.printer.HasOutput(host, r.ID)
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// showsOutput reports whether people get a line of a resource's output while it runs. What a service
-// manager says stands in the details of a failure, and otherwise only repeats the row.
+// showsOutput reports whether a line of a resource's output is printed live. Without -v, the output of services is hidden:
+// it only repeats the report row, and a failure shows it anyway.
 func (p *Publisher) showsOutput(id string, line []byte) bool {
 	if p.JobLog.IsOn() && isExec(id) { // the job log prints the line, with its colours
 		return false

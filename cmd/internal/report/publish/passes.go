@@ -9,14 +9,14 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Progress shows the run of one manifest between Begin and End.
+// Progress displays the run of one manifest, between Publisher.Begin and End.
 type Progress struct {
 	*Publisher
-	Current func() Run // a run may load its manifest again, and find further secrets
+	Current func() Run // a func, since reloading the manifest may add secrets
 }
 
-// Watch returns the functions by which the engine reports the progress of a pass over some resources. done has the
-// results of earlier passes, by id. They are redacted again, because the manifest may have further secrets now.
+// Watch returns the callbacks through which the engine reports the progress of one pass over resources. done maps ids to
+// the results of earlier passes. These are redacted again, because the reloaded manifest may have more secrets.
 func (p Progress) Watch(resources []model.Resource, done map[string]model.Result) engine.Watch {
 	before, m := p.pass, &model.Manifest{Resources: resources}
 	p.pass = pass{
@@ -50,7 +50,7 @@ func (p *Publisher) beginWalk(m *model.Manifest) {
 	}
 }
 
-// continueWalk gives the resources that an earlier pass has published their new indexes.
+// continueWalk carries the results published in earlier passes over to their indexes in m.
 func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string]model.Result) {
 	former, moved := map[string]int{}, map[int]int{}
 	for n := range before.resources {
@@ -71,7 +71,7 @@ func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string
 	}
 }
 
-// Await shows that the run waits for a check, until the returned function is called.
+// Await shows that the run is waiting for a health check, until done is called.
 func (p Progress) Await(check string) (done func()) {
 	check = p.run.Redact(check)
 	hide := p.progress.Await(check)
@@ -89,7 +89,7 @@ func (p Progress) Inform(message string) {
 	}
 }
 
-// Insist prints a warning that a quiet report would leave out.
+// Insist prints a warning immediately under --quiet, where the report would omit it.
 func (p Progress) Insist(warning model.Problem) {
 	if p.Quiet {
 		warning.Message = p.secretsForLog().Redact(p.Masks.Redact(warning.Message))

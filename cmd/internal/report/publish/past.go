@@ -7,13 +7,13 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// PastRuns returns runs with their reports, as far as these are kept.
+// PastRuns pairs each run with its stored report, if there is one.
 func PastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]runinfo.PastRun, error) {
 	past := make([]runinfo.PastRun, len(runs))
 	for i, r := range runs {
 		past[i].RunRecord = r
 		if r.ExitCode == nil || r.Converged() {
-			continue // neither leaves a report
+			continue // unfinished and no-change runs store no report
 		}
 		_, report, err := snap.Report(r.Run)
 		if err != nil {
@@ -24,8 +24,7 @@ func PastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]runinfo.PastRun
 	return past, nil
 }
 
-// ReportFromRecord returns a report with the summary of a run, when its whole report is
-// not stored.
+// ReportFromRecord builds a summary-only report from a history record, for a run whose full report was not stored.
 func ReportFromRecord(past *model.RunRecord, of *model.Report) *model.Report {
 	r := *of
 	r.Mode, r.Run, r.Started, r.DurationMS, r.Summary = past.Mode, past.Run, past.Started, past.DurationMS, past.Summary
@@ -35,7 +34,7 @@ func ReportFromRecord(past *model.RunRecord, of *model.Report) *model.Report {
 	case past.ExitCode != nil:
 		r.ExitCode = *past.ExitCode
 	case past.Running:
-		r.Error, r.Causes = "the run goes on", []model.Cause{{Kind: model.CauseRunning}} // agents of earlier releases compare the text
+		r.Error, r.Causes = "the run goes on", []model.Cause{{Kind: model.CauseRunning}} // older fleet agents match this exact text
 	default:
 		r.Error, r.ExitCode = "the run was killed and left no report", exit.Failed
 	}
