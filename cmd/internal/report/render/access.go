@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Access returns the text of settle access.
+// Access returns the text output of `settle access`.
 func Access(rows model.AccessRows, violations model.Openings, columns int) []byte {
 	var cells [][]string
 	for _, r := range rows {
@@ -19,12 +19,12 @@ func Access(rows model.AccessRows, violations model.Openings, columns int) []byt
 		if v.IsOpen() {
 			word = "violation: "
 		}
-		text = append(text, escape.Text(strings.TrimSuffix(word+v.Reason+"; "+v.Suggestion, "; "))+"\n"...) // in one line, so that its advice can be copied
+		text = append(text, escape.Text(strings.TrimSuffix(word+v.Reason+"; "+v.Suggestion, "; "))+"\n"...) // not wrapped, so that the advice can be copied
 	}
 	return text
 }
 
-// AccessJSON returns the document of settle access.
+// AccessJSON returns the JSON output of `settle access`.
 func AccessJSON(rows model.AccessRows, violations model.Openings) []byte {
 	return Document(struct {
 		Access     model.AccessRows `json:"access"`

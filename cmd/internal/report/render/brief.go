@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// abridge returns a resource as its row shows it without -v: without defaults, with one line for the
-// dependencies of a package, and with only the first resource that it waits for.
+// abridge returns a copy of o shortened for output without -v: default properties are omitted, a package's dependencies
+// take one line, and only the first resource it waits for is named.
 func abridge(o *model.ResourceReport) *model.ResourceReport {
 	short := *o
 	short.Diff = cmp.Or(o.Brief.Diff, o.Diff)
@@ -22,13 +22,13 @@ func abridge(o *model.ResourceReport) *model.ResourceReport {
 	return &short
 }
 
-// awaits reports whether a plan cannot check a resource until an earlier one has run.
+// awaits reports whether a plan cannot evaluate o until an earlier resource has run.
 func awaits(o *model.ResourceReport) bool { return o.Status == model.MayRun && o.Brief.Reason != "" }
 
-// searchPath matches the directories in which a program was looked for.
+// searchPath matches the PATH directories in a "not found in" error.
 var searchPath = model.Pattern(` not found in /[^\s:;]*(:[^\s:;]+)+`)
 
-// withoutSearchPath returns a text without those directories, which take several lines.
+// withoutSearchPath replaces the long directory list in a "not found in" error with "PATH".
 func withoutSearchPath(text string) string {
 	return searchPath().ReplaceAllString(text, " not found in PATH")
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// checkRows returns the rows of the checks that have failed, and with isVerbose those of all.
-// Without it, one row counts the early checks.
+// checkRows returns a table row for each failed health check, or for every check if isVerbose. Otherwise, the early checks
+// (see earlyStyle) share one row.
 func checkRows(r *model.Report, isVerbose bool) (rows []row) {
 	for i := range r.Checks {
 		c := &r.Checks[i]
@@ -33,13 +33,13 @@ func checkRows(r *model.Report, isVerbose bool) (rows []row) {
 	return rows
 }
 
-// earlyStyle is that of a check whose instance does not exist yet.
+// earlyStyle marks an early health check: one that fails in a plan while the role instance it tests does not exist yet.
 var earlyStyle = style{Marker: maySymbol, Word: "too early"}
 
-// showsFailure reports whether people are told that a check has failed.
+// showsFailure reports whether a health check is displayed as failed.
 func showsFailure(c *model.CheckReport) bool { return c.Status == model.CheckFailed && !c.IsEarly }
 
-// countFailures returns how many checks show a failure.
+// countFailures counts the failed health checks, except early ones.
 func countFailures(r *model.Report) int { return r.CountFailedChecks() - len(r.ListEarlyChecks()) }
 
 func styleOfCheck(s model.CheckStatus) style {
@@ -52,7 +52,7 @@ func styleOfCheck(s model.CheckStatus) style {
 	return style{Marker: skippedSymbol, Word: "not asked"}
 }
 
-// checkReason returns how a check has changed with the run, and why it fails. It is not escaped.
+// checkReason describes a health check's result before the run, and why it fails. The text is not escaped.
 func checkReason(c *model.CheckReport) string {
 	before := ""
 	switch {
@@ -82,7 +82,8 @@ func countChecks(r *model.Report, s model.CheckStatus) (n int) {
 	return n
 }
 
-// checkCounts returns the end of a summary: the counts of the checks, and what an undo has done or holds.
+// checkCounts returns the end of the summary line: health check counts, the rollback result, and the number of resources
+// blocked by an undo hold.
 func checkCounts(r *model.Report) (text string) {
 	for _, s := range checkStatuses {
 		isOutdated := s == model.CheckPassed && r.IsUndone()
@@ -109,7 +110,8 @@ func checkCounts(r *model.Report) (text string) {
 	return text
 }
 
-// describeAlarm says in a few words how the checks or an undo have failed a run, "" when they have not.
+// describeAlarm briefly describes a rollback, failed health checks, an undo hold, or a refresh blocked by a guard. It
+// returns "" if r has none of these.
 func describeAlarm(r *model.Report) string {
 	switch {
 	case r.IsUndone():
@@ -124,7 +126,7 @@ func describeAlarm(r *model.Report) string {
 	return ""
 }
 
-// isQuiet reports whether --quiet leaves a report out.
+// isQuiet reports whether --quiet omits the report.
 func isQuiet(r *model.Report) bool {
 	if len(listQuietNotes(r, Options{})) > 0 {
 		return false
@@ -132,7 +134,7 @@ func isQuiet(r *model.Report) bool {
 	return (r.ExitCode == 0 || r.ExitCode == 2) && r.Undo == nil && describeAlarm(r) == ""
 }
 
-// checkCases returns a case for each check, and one for an undo and for what it holds.
+// checkCases returns a JUnit test case for each health check, and one for any rollback or undo hold.
 func checkCases(r *model.Report) (cases []junitCase) {
 	for i := range r.Checks {
 		c := &r.Checks[i]
@@ -154,7 +156,7 @@ func checkCases(r *model.Report) (cases []junitCase) {
 	return cases
 }
 
-// checkFamilies are the metrics of checks and undo. A file has them only with a sample.
+// checkFamilies collects the Prometheus samples for health checks and rollbacks. Empty families are omitted.
 type checkFamilies struct{ checks, passed, undone, held []Sample }
 
 func (f *checkFamilies) add(r *model.Report, labels []Label) {
@@ -163,7 +165,7 @@ func (f *checkFamilies) add(r *model.Report, labels []Label) {
 	}
 	with := func(name, value string) []Label { return append(slices.Clip(labels), Label{name, value}) }
 	number := map[bool]float64{true: 1}
-	// After an undo or held changes, a run without checks has settle_checks 0 for each status.
+	// After a rollback or undo hold, settle_checks is written (as 0) even without health checks.
 	for _, s := range checkStatuses {
 		f.checks = append(f.checks, Sample{Labels: with("status", string(s)), Value: float64(countChecks(r, s))})
 	}
@@ -186,14 +188,14 @@ func (f *checkFamilies) list() []Family {
 	}, func(family Family) bool { return len(family.Samples) == 0 })
 }
 
-// pageCard is a titled list of lines on the page.
+// pageCard is a titled list of lines in the HTML report.
 type pageCard struct {
 	Title, Tone string
 	Lines       []string
 }
 
 func listCards(r *model.Report) []pageCard {
-	listsAll := len(r.ListEarlyChecks()) == 0 // the errors of early checks would stand above the changes
+	listsAll := len(r.ListEarlyChecks()) == 0 // errors of early health checks would push the changes down
 	cards := []pageCard{{Title: "Checks", Lines: rowLines(checkRows(r, listsAll))}, {Title: "Undo", Tone: "may", Lines: describeUndo(r)}}
 	if countFailures(r) > 0 {
 		cards[0].Tone = "bad"

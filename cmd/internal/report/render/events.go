@@ -12,10 +12,10 @@ import (
 // reportHead is a report without its resources, which were sent one by one.
 type reportHead struct {
 	model.Report
-	Resources *struct{} `json:"resources,omitempty"` // hides the field of the report
+	Resources *struct{} `json:"resources,omitempty"` // shadows Report.Resources
 }
 
-// Line returns an event as one line of JSON, with the line end.
+// Line encodes an event as one line of JSON, including the newline.
 func Line(e runinfo.Event) []byte {
 	var value any = e
 	switch {
@@ -35,13 +35,13 @@ func Line(e runinfo.Event) []byte {
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
 	if err := enc.Encode(value); err != nil {
-		panic(err) // only a mistake in the declaration of our own types can fail
+		panic(err) // only a bug in our own types can cause this
 	}
 	return b.Bytes()
 }
 
-// Events returns finished reports as the events of their runs, as far as they are
-// still known: the times of resources and their lines of output are not.
+// Events converts finished reports into a JSON Lines event stream. It lacks the real timestamps and the output lines of
+// resources, which reports do not store.
 func Events(reports []model.Report, _ Options) []byte {
 	var b bytes.Buffer
 	seq := 0

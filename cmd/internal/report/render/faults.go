@@ -13,7 +13,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// FaultsText returns a line for each host, and below it one for each fault. Quiet leaves out all that is no fault.
+// FaultsText returns the text output of `settle check`: a line per host, followed by a line per fault. With o.Quiet, only
+// faults are shown.
 func FaultsText(hosts []health.Faults, o Options) (text []byte) {
 	width := 0
 	for i := range hosts {
@@ -81,7 +82,7 @@ func padCell(text string, width int) string {
 	return text + strings.Repeat(" ", width-columns.Cells(text))
 }
 
-// describeSpan says for how long a fault is known.
+// describeSpan formats a fault's age as "for 5m", or "new".
 func describeSpan(age time.Duration) string {
 	if span, isPast := strings.CutSuffix(describeAge(age), " ago"); isPast {
 		return "for " + span
@@ -89,7 +90,7 @@ func describeSpan(age time.Duration) string {
 	return "new"
 }
 
-// FaultMetrics returns the hosts for the textfile collector of node_exporter. byHost adds the label host.
+// FaultMetrics formats the hosts' faults for node_exporter's textfile collector. byHost adds a "host" label.
 func FaultMetrics(hosts []health.Faults, manifest string, byHost bool) []byte {
 	code := Family{Name: "settle_check_exit_code", Type: "gauge", Help: "Exit code of the last settle check."}
 	asked := Family{Name: "settle_check_timestamp_seconds", Type: "gauge", Help: "When settle check has last asked, in seconds since 1970."}
@@ -101,7 +102,7 @@ func FaultMetrics(hosts []health.Faults, manifest string, byHost bool) []byte {
 			labels = append(labels, Label{"host", h.Host})
 		}
 		code.Samples = append(code.Samples, Sample{Labels: labels, Value: float64(h.ExitCode)})
-		if h.Error != "" { // no count would be true
+		if h.Error != "" { // the number of faults is unknown
 			continue
 		}
 		asked.Samples = append(asked.Samples, Sample{Labels: labels, Value: float64(h.Time.Unix())})

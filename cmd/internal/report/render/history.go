@@ -12,8 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// History returns a list of runs for people, in the order given. It wraps the lines at
-// the columns of a terminal, and not at all with 0.
+// History formats runs as a text table, in the order given. Lines wrap at columns; 0 disables wrapping.
 func History(records []model.RunRecord, columns int) []byte {
 	return listHistory(records, nil, columns, func(r *model.RunRecord) string {
 		if r.Timer != "" {
@@ -23,7 +22,8 @@ func History(records []model.RunRecord, columns int) []byte {
 	})
 }
 
-// VerboseHistory is History with operators, and with the runs that AddRefused adds.
+// VerboseHistory is like History, but also names who started each run over ssh, and lists refused runs (see
+// runinfo.AddRefused).
 func VerboseHistory(records []model.RunRecord, refused []model.RefusedRun, columns int) []byte {
 	return listHistory(records, refused, columns, describeRunUser)
 }
@@ -42,7 +42,7 @@ func listHistory(records []model.RunRecord, refused []model.RefusedRun, columns 
 		p := &runs[i].RunRecord
 		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), nameUser(p), endOfRun(p)}
 		if runs[i].Refusal != "" {
-			row[0] = "(not started)" // settle show does not know its id
+			row[0] = "(not started)" // `settle show` cannot show a refused run
 			row = append(row, runs[i].Refusal)
 		} else if p.ExitCode != nil {
 			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS})+outcomeText(p.Outcome))
@@ -52,7 +52,7 @@ func listHistory(records []model.RunRecord, refused []model.RefusedRun, columns 
 	return wrapLines(AlignColumns(rows), columns)
 }
 
-// describeRunUser names the user of a run, and the timer or the person behind that user.
+// describeRunUser names a run's user account, and the timer or person that used the account.
 func describeRunUser(r *model.RunRecord) string {
 	isSharedLogin := r.User == "root" && r.Admin == ""
 	if starter := nameStarter(r); starter != r.User && (r.Timer != "" || isSharedLogin) {
@@ -61,7 +61,7 @@ func describeRunUser(r *model.RunRecord) string {
 	return model.DescribeUser(r.User, r.Admin)
 }
 
-// outcomeText returns the end of the summary of a run in the history.
+// outcomeText returns the suffix of a run's history line: failed health checks, rollbacks, reboot and undo holds.
 func outcomeText(o model.RunOutcome) (text string) {
 	if o.FailedChecks > 0 {
 		text += ", " + model.CountNoun(o.FailedChecks, "check") + " failed"
@@ -84,7 +84,7 @@ func outcomeText(o model.RunOutcome) (text string) {
 	return text
 }
 
-// endOfRun returns in words how a run of the history ended.
+// endOfRun describes how a recorded run ended, such as "exit 0".
 func endOfRun(p *model.RunRecord) string {
 	switch {
 	case p.Running:
@@ -106,7 +106,7 @@ func RunHeader(p *model.RunRecord) []byte {
 	return []byte(escape.Text(line+": "+endOfRun(p)) + "\n")
 }
 
-// AlignColumns returns rows as lines whose columns are aligned.
+// AlignColumns formats rows as a table with aligned columns.
 func AlignColumns(rows [][]string) []byte {
 	var b, out bytes.Buffer
 	w := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
@@ -116,8 +116,8 @@ func AlignColumns(rows [][]string) []byte {
 		}
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}
-	_ = w.Flush()                              // a bytes.Buffer takes every write
-	for line := range bytes.Lines(b.Bytes()) { // an empty last column leaves blanks at the end
+	_ = w.Flush()                              // cannot fail on a bytes.Buffer
+	for line := range bytes.Lines(b.Bytes()) { // trim the padding left by an empty last column
 		out.Write(append(bytes.TrimRight(line, " \n"), '\n'))
 	}
 	return out.Bytes()

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// HostsJSON returns {"runs": […]}, also for one host.
+// HostsJSON returns {"runs": […]}, even for a single host.
 func HostsJSON(runs []runinfo.HostRun) []byte {
 	whole := struct {
 		Runs []runinfo.HostRun `json:"runs"`
@@ -23,9 +23,8 @@ func HostsJSON(runs []runinfo.HostRun) []byte {
 	return Document(whole)
 }
 
-// HostReports returns the reports of hosts for a format that knows only manifests. Their names
-// begin with the host, except in metrics, which have a label for it. The format "" is that
-// of a pipeline.
+// HostReports converts host runs to plain reports, for formats that have no notion of hosts. Each report's name is prefixed
+// with its host, except in "metrics", which has a host label. The format "" means CI output.
 func HostReports(runs []runinfo.HostRun, format string) []model.Report {
 	reports := make([]model.Report, len(runs))
 	for i := range runs {
@@ -33,18 +32,17 @@ func HostReports(runs []runinfo.HostRun, format string) []model.Report {
 		if format != "metrics" {
 			r.Name, r.Manifest = r.Host+": "+displayName(&r), r.Host+":"+r.Manifest
 		}
-		if format == "" && r.Error != "" { // an annotation shows the error alone
+		if format == "" && r.Error != "" { // a CI annotation shows only the error
 			r.Error = r.Host + ": " + r.Error
 		}
-		r.State.Dir = "" // settle show finds nothing on this machine
+		r.State.Dir = "" // the state is remote, so do not suggest `settle show`
 		reports[i] = r
 	}
 	return reports
 }
 
-// HostsText returns the reports of hosts for people: each distinct change once, under the hosts
-// that have it; then warnings and failures in the same way; then a line for each host, and with
-// JoinsConverged one for the converged hosts together, which names up to five of them.
+// HostsText returns the text report of a run over ssh. Each distinct change, warning and failure appears once, under the
+// hosts that share it, followed by a summary line per host. With o.JoinsConverged, hosts without changes share one line.
 func HostsText(runs []runinfo.HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
@@ -66,16 +64,16 @@ func HostsText(runs []runinfo.HostRun, o Options) []byte {
 type hostsText struct {
 	textReport
 	runs  []runinfo.HostRun
-	hosts int // also those that --quiet leaves out
+	hosts int // total, including hosts that --quiet omits
 }
 
-// alike is what some hosts have in common.
+// alike is a group of hosts and the items that they share.
 type alike[T any] struct {
 	hosts []string
 	items []T
 }
 
-// groupByHosts returns each distinct item once, together with the others that the same hosts have.
+// groupByHosts deduplicates the items that list returns, and groups them by the set of hosts that have them.
 func groupByHosts[T any](runs []runinfo.HostRun, list func(*runinfo.HostRun) []T) []alike[T] {
 	var distinct []alike[T]
 	byText := map[string]int{}
@@ -123,8 +121,8 @@ func (t *hostsText) changes() {
 	}
 }
 
-// listChanges returns the rows of a host, without the times in which hosts differ, and without
-// what its failures tell.
+// listChanges returns a host's table rows. It omits durations, so that rows compare equal across hosts, and failures, which
+// are listed separately.
 func (t *hostsText) listChanges(r *runinfo.HostRun) []row {
 	var rows []row
 	counted := findCounted(&r.Report, t.Options, nil)
@@ -149,7 +147,8 @@ func (t *hostsText) listUndo(r *runinfo.HostRun) []string {
 	return []string{block.b.String()}
 }
 
-// texts writes what list returns for the hosts. Of many failures, only the first keep their details.
+// texts writes the strings that list returns, grouped by host. If isCut, only the first maxBlocks keep their details,
+// except with -v.
 func (t *hostsText) texts(list func(*runinfo.HostRun) []string, isCut bool) {
 	n := 0
 	for _, group := range groupByHosts(t.runs, list) {
@@ -189,7 +188,7 @@ func (t *hostsText) listFailures(r *runinfo.HostRun) []string {
 		block.failureDetails(&r.Report, o)
 		texts = append(texts, block.b.String())
 	}
-	if lines := splitLines(r.Said); len(lines) > 1 { // the last one is in the line of the host
+	if lines := splitLines(r.Said); len(lines) > 1 { // a single line already appears in the host's summary
 		for i := range lines {
 			lines[i] = escape.Line(lines[i])
 		}

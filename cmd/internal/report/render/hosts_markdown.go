@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// HostsMarkdown returns the reports of hosts as one comment: the result of each host, then each
-// distinct failure, change and warning once, below the hosts that have it.
+// HostsMarkdown returns a Markdown report of a run over ssh: each host's result, then each distinct failure, change and
+// warning once, under the hosts that share it.
 func HostsMarkdown(runs []runinfo.HostRun) []byte {
 	titled := HostReports(runs, "markdown")
 	if len(runs) < 2 {
@@ -21,7 +21,7 @@ func HostsMarkdown(runs []runinfo.HostRun) []byte {
 	m := markdownReport{left: markdownLimit - len(cutNotice(1<<32))}
 	converged, others := splitConverged(runs)
 	m.block("<!-- settle:"+markerText(&titled[0])+" -->\n### "+hostsHeadline(runs, len(converged))+"\n\n"+code(runs[0].Manifest)+"\n\n", 0)
-	half := m.left / 2 // reserved for the changes: the lines of many hosts must not use all the room
+	half := m.left / 2 // reserve half of the size limit for the changes
 	for _, group := range groupByHosts(others, func(r *runinfo.HostRun) []string { return []string{hostResult(&r.Report)} }) {
 		m.block("- "+hostNames(group.hosts, len(runs))+": "+group.items[0]+"\n", half)
 	}
@@ -59,7 +59,7 @@ func hostsHeadline(runs []runinfo.HostRun, converged int) string {
 	return text
 }
 
-// hostResult sums a host up, without the time in which hosts differ.
+// hostResult summarizes a host's run. It omits the duration, so that equal results can be grouped.
 func hostResult(r *model.Report) string {
 	parts := []string{"✅"}
 	if outcomeColor(r) == red {
@@ -81,13 +81,13 @@ func hostNames(hosts []string, total int) string {
 	return code(strings.Join(hosts, ", "))
 }
 
-// markdownPart is a block of its own, or a row of a table. With both, the row stands in for a block that does not fit.
+// markdownPart is a Markdown block or a table row. If both are set, row is the fallback when block exceeds the size limit.
 type markdownPart struct{ block, row string }
 
-// parts adds what some hosts have in common.
+// parts writes a heading for hosts, and the parts that they share.
 func (m *markdownReport) parts(hosts string, parts []markdownPart) {
 	if !m.block("#### "+hosts+"\n\n", 0) {
-		m.cut += len(parts) // so that no part stands below other hosts
+		m.cut += len(parts) // without their heading, they would appear under other hosts
 		return
 	}
 	var rows []string
@@ -123,7 +123,7 @@ func listFailureParts(r *runinfo.HostRun) (parts []markdownPart) {
 
 func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 	counted := findCounted(&r.Report, Options{}, nil)
-	var roles []markdownPart // last, so that their diffs take no room from the others
+	var roles []markdownPart // added last, so that other diffs get space first
 	for n, o := range r.Resources {
 		o.Attempts = 0
 		if role := counted.begin(n); role != nil {
@@ -155,10 +155,10 @@ func listWarningParts(r *runinfo.HostRun) (parts []markdownPart) {
 	return parts
 }
 
-// hostsListed is how many hosts are named where a count says enough.
+// hostsListed is the most hosts to name before showing a count instead.
 const hostsListed = 5
 
-// splitConverged separates the hosts on which every resource was as declared.
+// splitConverged separates the hosts that needed no change from the others.
 func splitConverged(runs []runinfo.HostRun) (converged, others []runinfo.HostRun) {
 	for i := range runs {
 		r := &runs[i].Report
@@ -171,7 +171,7 @@ func splitConverged(runs []runinfo.HostRun) (converged, others []runinfo.HostRun
 	return converged, others
 }
 
-// convergedLine sums converged hosts up.
+// convergedLine returns the shared summary line of hosts that needed no change.
 func convergedLine(runs []runinfo.HostRun) string {
 	names, totals := make([]string, len(runs)), make([]int, len(runs))
 	for i := range runs {

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CommandResult returns the line of a job log that says how the command of an exec has ended, and how long it took.
+// CommandResult returns the job log line with the result and duration of an `exec` command.
 func CommandResult(o *model.ResourceReport) string {
 	note := noteText(o)
 	if !isUnresolved(o) {
@@ -16,7 +16,7 @@ func CommandResult(o *model.ResourceReport) string {
 	return escape.Text(o.ID) + " " + joinReason(statusText(o.Status), note)
 }
 
-// showsDuration reports whether Options.Durations applies to a resource. The reason of a failure has the duration already.
+// showsDuration reports whether to append the duration to o's row. A failure message already includes it.
 func showsDuration(o *model.ResourceReport, opts Options) bool {
 	return opts.Durations && o.Type == "exec" && o.Attempts > 0 && !isUnresolved(o)
 }
@@ -25,7 +25,7 @@ func appendDuration(note string, o *model.ResourceReport) string {
 	return strings.TrimPrefix(note+", took "+Duration(o.DurationMS), ", ")
 }
 
-// pointToLog returns the end of a sentence about output that a report leaves out.
+// pointToLog returns a suffix that refers the reader to the job log, if o's output was logged there.
 func pointToLog(o *model.ResourceReport) string {
 	if o.IsOutputLogged {
 		return ": the job log has the rest"
@@ -33,10 +33,10 @@ func pointToLog(o *model.ResourceReport) string {
 	return ""
 }
 
-// PassAnnotation returns the workflow command for a line of output that is an ::error, ::warning or ::notice.
-// It returns false for any other line. GitHub looks for no further command in a line that it has recognized.
+// PassAnnotation returns the GitHub workflow command for an output line that is an ::error, ::warning or ::notice, and
+// false for any other line. Passing it on is safe, because GitHub recognizes at most one command per line.
 func PassAnnotation(line string) (command []byte, ok bool) {
-	if !strings.Contains(line, "::") { // nearly every line
+	if !strings.Contains(line, "::") { // fast path
 		return nil, false
 	}
 	line = strings.TrimLeft(escape.StripColors(line), " \t")

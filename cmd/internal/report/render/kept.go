@@ -5,7 +5,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listQuietNotes returns the notes that --quiet prints too: alerts, and the notes of the objects that are marked as new.
+// listQuietNotes returns the notes that are printed even with --quiet: alerts, and notes about newly orphaned objects.
 func listQuietNotes(r *model.Report, o Options) (texts []string) {
 	texts = listAlerts(r, o)
 	var news model.Report

@@ -9,24 +9,24 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// leftReason is what the objects of one note have in common.
+// leftReason is the key that groups orphaned objects into one note.
 type leftReason struct {
-	model.LeftBehind // without id and object
+	model.LeftBehind // ID and Object are unset
 	isOfAccess       bool
 }
 
-// leftBehindNotes returns one note for the objects that a run has left behind, and one more for
-// each reason to keep some of them. The last note names the backup.
+// leftBehindNotes returns the notes about orphaned objects (no longer declared, but still on the host), one for each reason
+// they were not removed. A final note names the run's backup, if any.
 func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 	var reasons []leftReason
 	byReason := map[leftReason][]model.LeftBehind{}
-	givesAccess := map[string]bool{} // by id, because settle forget takes all objects of a resource
+	givesAccess := map[string]bool{} // per resource, since `settle forget` covers all its objects
 	for _, l := range r.LeftBehind {
 		givesAccess[l.ID] = givesAccess[l.ID] || isAccess(l.Object)
 	}
 	for _, l := range r.LeftBehind {
 		key := leftReason{LeftBehind: model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}}
-		key.isOfAccess = givesAccess[l.ID] && l.WaitsFor == "" // a removal that waits has one advice for all
+		key.isOfAccess = givesAccess[l.ID] && l.WaitsFor == "" // postponed removals all get the same advice
 		if byReason[key] == nil {
 			reasons = append(reasons, key)
 		}
@@ -46,7 +46,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		if key.isOfAccess {
 			advice.Suggestion = adviseOnAccess(list, reason == "")
 		}
-		if key.Moved { // a resource that is in use and forgotten would act again
+		if key.Moved { // no `settle forget`: a still declared resource would apply again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
 		}
 		if key.InvalidType {
@@ -66,7 +66,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 
 const objectAuthorizedKey = "authorized_key"
 
-// isAccess reports whether an object may let a leaver in, or give one root.
+// isAccess reports whether an object may let an offboarded user log in or become root.
 func isAccess(o model.Object) bool {
 	if o.Kind == model.ObjectPath {
 		return model.FindGrantor(o.Name) != "" || strings.Contains(o.Name, "/authorized_keys")
@@ -76,7 +76,8 @@ func isAccess(o model.Object) bool {
 
 func mayBeLeaver(o model.Object) bool { return o.Kind == model.ObjectUser && o.Name != "root" }
 
-// adviseOnAccess never names settle forget, after which a leaver would keep the access for good.
+// adviseOnAccess returns advice for orphaned objects that grant access. It never suggests `settle forget`, which would
+// leave the access in place permanently.
 func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	hasLeaver := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return mayBeLeaver(l.Object) })
 	hasRoot := slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Name == "root" })
@@ -97,7 +98,7 @@ func adviseOnAccess(list []model.LeftBehind, canPrune bool) string {
 	return cmp.Or(strings.Join(phrases, "; "), "if it lets a leaver in, remove it by hand; otherwise declare it again")
 }
 
-// nameLeftBehind names each resource once, with those of its objects that its name does not tell.
+// nameLeftBehind lists each resource id once, followed by its objects unless the id already names them.
 func nameLeftBehind(list []model.LeftBehind) (names []string) {
 	objects := map[string][]string{}
 	for _, l := range list {

@@ -12,26 +12,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// pageSite is the table of hosts on the page of settle status.
+// pageSite is the host table on the HTML page of `settle status`.
 type pageSite struct {
 	Heading, Line string
 	Counts        []stateCount
 	Hosts         []pageHost
 }
 
-// stateCount says how many hosts are in one state.
+// stateCount is a label such as "3 ok", with its colour.
 type stateCount struct{ Tone, Text string }
 
-// pageHost is a row of that table, and the runs to which it leads.
+// pageHost is a row of the HTML host table, with the runs it links to.
 type pageHost struct {
 	statusLine
 	Key, Tone string
-	LastHref  string // of the report of the last apply, "" without one
+	LastHref  string // link to the last apply's report, or ""
 	Index     pageIndex
 	Runs      []pageRun
 }
 
-// StatusPage returns the hosts of a site as one page. Each host leads to its runs, and each run to its report.
+// StatusPage returns the HTML output of `settle status`. Each host links to its runs, and each run to its report.
 func StatusPage(name string, now time.Time, hosts []health.Status) []byte {
 	site := &pageSite{
 		Heading: escape.Text(name), Counts: countStates(hosts),

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listAlerts returns the notes that --quiet prints too.
+// listAlerts returns the warnings marked IsAlert, which are printed even with --quiet.
 func listAlerts(r *model.Report, o Options) (texts []string) {
 	for _, w := range allWarnings(r) {
 		if w.IsAlert {
@@ -17,7 +17,7 @@ func listAlerts(r *model.Report, o Options) (texts []string) {
 	return texts
 }
 
-// gaugeFamilies has the samples that the types of resources have read, by the name that their type gives them.
+// gaugeFamilies collects the Prometheus gauges that resources report, by gauge name.
 type gaugeFamilies map[string][]Sample
 
 func (g gaugeFamilies) add(r *model.Report, labels []Label) {

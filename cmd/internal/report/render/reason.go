@@ -9,27 +9,28 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file only words a reason, and may get it from a stored report. Such a report has causes for few
-// of its phrases, so the phrases that are named here have to stay as releases have stored them.
+// This file formats a resource's reason, the text that explains its status. The reason may come from a stored report, which
+// has structured causes for only a few phrases. The phrases matched here must therefore stay exactly as earlier releases
+// stored them.
 
 // phraseEnd separates the phrases of a reason.
 const phraseEnd = "; "
 
-// wordRemoves begins the phrase that names a directory with the number of its entries.
+// wordRemoves starts the phrase that describes a directory to be removed, with its number of entries.
 const wordRemoves = "removes "
 
-// missingProgram matches the error of a guard whose program an earlier resource may bring.
+// missingProgram matches the error for an `onlyif` or `unless` command that is not installed yet.
 var missingProgram = model.Pattern(`now: (onlyif|unless): (\S+) not found in /[^;\s]*`)
 
 func nameMissingProgram(text string) string {
 	return missingProgram().ReplaceAllString(text, "$1 needs $2, which is not there yet")
 }
 
-// reasonText returns the escaped reason of a resource for a place beside its verb. It leaves out
-// what the verb and the diff say already, and begins with the properties of a new object.
+// reasonText returns the escaped explanation that follows the verb in a resource's row. It omits what the verb and diff
+// already show, and starts with the properties of a new object.
 func reasonText(o *model.ResourceReport) string {
 	reason := o.Retell()
-	if o.Status == model.MayRun { // the search path would read as an error
+	if o.Status == model.MayRun { // "not found in PATH" would look like an error
 		reason = nameMissingProgram(reason)
 	}
 	phrases := strings.Split(reason, phraseEnd)
@@ -37,9 +38,9 @@ func reasonText(o *model.ResourceReport) string {
 	switch action := shownAction(o); {
 	case acts && action == model.ActionCreate:
 		phrases = describeNew(o, phrases)
-	case o.Status == model.Changed && action == model.ActionRemove: // the reason is the state after the change
+	case o.Status == model.Changed && action == model.ActionRemove: // after a removal, "is not installed" is redundant
 		phrases, _ = cutPackages(o, phrases, model.CauseUnwanted)
-	case isDue(o) && action == model.NoAction: // the properties are all that is known
+	case isDue(o) && action == model.NoAction: // only the declared properties are known
 		phrases = append([]string{model.DescribeInitial(o.Causes)}, phrases...)
 	case isDue(o):
 		phrases = append(phrases, model.DescribeInitial(o.Causes))
@@ -55,7 +56,7 @@ func reasonText(o *model.ResourceReport) string {
 	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
 }
 
-// describeNew replaces the phrases that only call an object missing by its path and properties.
+// describeNew replaces a bare "missing" phrase with the new object's path and properties.
 func describeNew(o *model.ResourceReport, phrases []string) []string {
 	subject, initial := "", model.DescribeInitial(o.Causes)
 	switch phrases[0] {
@@ -64,7 +65,7 @@ func describeNew(o *model.ResourceReport, phrases []string) []string {
 	case "was missing":
 		phrases = phrases[1:]
 	}
-	if o.Status != model.Changed && o.Diff != "" { // it has the versions
+	if o.Status != model.Changed && o.Diff != "" { // the diff already shows the package versions
 		if rest, names := cutPackages(o, phrases, model.CauseMissing); len(names) > 0 {
 			subject, phrases = strings.Join(names, ", "), rest
 		}
@@ -78,8 +79,8 @@ func describeNew(o *model.ResourceReport, phrases []string) []string {
 	return append([]string{subject}, phrases...)
 }
 
-// cutPackages removes the phrases that call a package with this kind of cause not installed,
-// and returns the names of these packages.
+// cutPackages removes the "NAME is not installed" phrases of packages that have a cause of the given kind, and returns
+// those package names.
 func cutPackages(o *model.ResourceReport, phrases []string, kind model.CauseKind) (rest, names []string) {
 	for _, phrase := range phrases {
 		name, _, _ := strings.Cut(phrase, " ")
@@ -92,7 +93,7 @@ func cutPackages(o *model.ResourceReport, phrases []string, kind model.CauseKind
 	return rest, names
 }
 
-// pathOf returns the path that all causes of a resource are about, "" without exactly one.
+// pathOf returns the file path in a resource's causes, or "" unless there is exactly one.
 func pathOf(o *model.ResourceReport) (path string) {
 	for _, c := range o.Causes {
 		switch {
@@ -106,7 +107,8 @@ func pathOf(o *model.ResourceReport) (path string) {
 	return path
 }
 
-// DescribeInstances names the outermost instances that the resource with an id belongs to, unless the id does.
+// DescribeInstances returns "in INSTANCE" for the outermost role instances that contain the resource with id of. It omits
+// instances that the id already names.
 func DescribeInstances(of string, instances []string) string {
 	outer := slices.DeleteFunc(slices.Clone(instances), func(id string) bool {
 		isInner := strings.Contains(id, "/") && slices.ContainsFunc(instances, func(other string) bool { return strings.Contains(id, other+"/") })
@@ -121,7 +123,7 @@ func DescribeInstances(of string, instances []string) string {
 	return fmt.Sprintf("in %s and %d more", outer[0], len(outer)-1)
 }
 
-// possibleAction returns the verb of a resource whose status only says that it may run, "" for none.
+// possibleAction returns the verb for a resource that a plan shows as "may run", or "".
 func possibleAction(o *model.ResourceReport) string {
 	if o.Status != model.MayRun || o.IsCertain() || o.Action == model.ActionCheck {
 		return ""

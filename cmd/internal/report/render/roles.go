@@ -10,14 +10,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// countedRows tells the resources that the row of a role counts from those that have their own.
+// countedRows tracks which resources are folded into a role's summary row; see package fold.
 type countedRows struct {
 	report *model.Report
-	roles  []*fold.Role          // by resource
+	roles  []*fold.Role          // per resource; nil if it keeps its own row
 	unseen map[string]*fold.Role // the roles that begin has not returned yet, by id
 }
 
-// findCounted returns what the roles of a report count. With -v that is nothing. written is as in fold.Find.
+// findCounted determines the folded resources of a report. Nothing is folded with -v or --quiet. written is as in
+// fold.Find.
 func findCounted(r *model.Report, opts Options, written []bool) *countedRows {
 	c := &countedRows{report: r, unseen: map[string]*fold.Role{}}
 	if opts.Verbose || opts.Quiet {
@@ -33,10 +34,10 @@ func findCounted(r *model.Report, opts Options, written []bool) *countedRows {
 	return c
 }
 
-// has reports whether the row of a role counts resource n.
+// has reports whether resource n is folded into a role's summary row.
 func (c *countedRows) has(n int) bool { return c.roles[n] != nil }
 
-// begin returns the role whose row comes before resource n, or nil. It returns each role once.
+// begin returns the role whose summary row goes before resource n, or nil. It returns each role once.
 func (c *countedRows) begin(n int) *fold.Role {
 	id := c.report.Resources[n].Brief.Role.ID
 	role := c.unseen[id]
@@ -44,7 +45,7 @@ func (c *countedRows) begin(n int) *fold.Role {
 	return role
 }
 
-// beginRow is begin for a table: it returns the row of the role, or none.
+// beginRow returns the role summary row that goes before resource n, if any.
 func (c *countedRows) beginRow(n int) []row {
 	if role := c.begin(n); role != nil {
 		return []row{roleRow(c.report, role)}
@@ -52,7 +53,7 @@ func (c *countedRows) beginRow(n int) []row {
 	return nil
 }
 
-// roleRow returns the row that counts what a role only adds.
+// roleRow returns the summary row for the resources that a role instance adds.
 func roleRow(r *model.Report, role *fold.Role) row {
 	isDone := r.Resources[role.Members()[0]].Status == model.Changed
 	word := func(future, past string) string {
@@ -80,7 +81,7 @@ func roleRow(r *model.Report, role *fold.Role) row {
 		phrases = append(phrases, given)
 	}
 	line.note = escape.Text(strings.Join(phrases, phraseEnd))
-	if !isDone { // an apply shows no diffs and commands either
+	if !isDone { // like diffs and commands, long values appear only in a plan
 		line.below = long
 	}
 	return line
@@ -104,10 +105,11 @@ func nameMembers(r *model.Report, role *fold.Role, members []int) string {
 	return strings.Join(names, ", ")
 }
 
-// longValue is the length from which a value has lines of its own.
+// longValue is the length at which a property value moves to separate lines.
 const longValue = 60
 
-// describeGiven returns the properties for the row of a role, and the escaped lines of those with a long value.
+// describeGiven formats a role instance's properties: short for its summary row, and long as escaped lines for the long
+// values.
 func describeGiven(given []model.Given) (short string, long []string) {
 	var texts []string
 	for _, g := range given {
@@ -136,23 +138,23 @@ func describeRefresh(o *model.ResourceReport) string {
 	return "may " + verb.Future + " " + o.Name
 }
 
-// roles adds a block that opens for each role that the table counts, with the diffs where they fit.
+// roles writes a collapsible block for each folded role, with diffs if they fit the size limit.
 func (m *markdownReport) roles(counted *countedRows) {
-	const spare = 4_000 // for the warnings
+	const spare = 4_000 // bytes reserved for warnings
 	for n := range counted.roles {
 		role := counted.begin(n)
 		if role == nil {
 			continue
 		}
 		block := roleBlock(counted.report, role, true)
-		if len(block) > (m.left-spare)/2 { // the roles after it need room too
+		if len(block) > (m.left-spare)/2 { // leave room for later roles
 			block = roleBlock(counted.report, role, false)
 		}
 		m.block(block, spare)
 	}
 }
 
-// roleBlock returns Markdown that opens to show what the row of a role counts.
+// roleBlock returns a collapsible Markdown block that lists a role's folded resources.
 func roleBlock(r *model.Report, role *fold.Role, hasDiffs bool) string {
 	var rows, diffs strings.Builder
 	for _, n := range role.Members() {
@@ -170,7 +172,7 @@ func roleBlock(r *model.Report, role *fold.Role, hasDiffs bool) string {
 	return "<details><summary>" + summary + "</summary>\n\n" + body + "</details>\n\n"
 }
 
-// foldRoles moves the resources that a role counts into its row. They must still have the order of the report.
+// foldRoles nests folded resources under their role's row. p.Resources must still be in report order.
 func (p *pageRun) foldRoles(counted *countedRows) {
 	var rows []pageResource
 	for n := range p.Resources {

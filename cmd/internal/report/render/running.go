@@ -6,16 +6,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// RunningText writes the text report of an apply while it runs: the row of a resource
-// as soon as its result is known. What was written is not repeated at the end.
+// RunningText writes the text report of an apply incrementally: each resource's row appears as soon as its result is known,
+// and is not repeated at the end.
 type RunningText struct {
 	text   textReport
 	report *model.Report
 
-	additions map[string]bool // the ids of the new files and packages that the row of a role is going to count
+	additions map[string]bool // ids of new files and packages deferred to a role's summary row
 }
 
-// NewRunningText begins the report of a run of these resources.
+// NewRunningText starts the report for a run of the given resources.
 func NewRunningText(r *model.Report, resources []model.Resource, o Options) *RunningText {
 	t := &RunningText{text: textReport{Options: o}, report: r, additions: map[string]bool{}}
 	t.Renumber(resources, nil)
@@ -24,7 +24,8 @@ func NewRunningText(r *model.Report, resources []model.Resource, o Options) *Run
 	return t
 }
 
-// Renumber goes on with other resources. moved has the new index of each one that was added.
+// Renumber switches to a new resource list. moved maps the old index of each resource already passed to Add to its new
+// index.
 func (t *RunningText) Renumber(resources []model.Resource, moved map[int]int) {
 	ids, listed := make([]string, len(resources)), make([]bool, len(resources))
 	for i := range resources {
@@ -36,8 +37,8 @@ func (t *RunningText) Renumber(resources []model.Resource, moved map[int]int) {
 	t.text.listed, t.text.idColumn = listed, max(t.text.idColumn, t.text.fitIDs(ids))
 }
 
-// Add writes the row of resource n. Skipped resources wait for the end, where many with
-// one cause are one row.
+// Add writes the row of resource n. Skipped resources are deferred to End, which merges those with the same cause into one
+// row.
 func (t *RunningText) Add(n int, o *model.ResourceReport) {
 	if isListed(o, t.text.Options) && foldKey(o) == "" && !t.holdsBack(o) {
 		t.text.listed[n] = true
@@ -45,7 +46,7 @@ func (t *RunningText) Add(n int, o *model.ResourceReport) {
 	}
 }
 
-// holdsBack reports whether a resource waits for the end, where the row of a role may count it.
+// holdsBack reports whether o's row is deferred to End, because it may be folded into a role's summary row.
 func (t *RunningText) holdsBack(o *model.ResourceReport) bool {
 	if t.text.Verbose {
 		return false
@@ -64,7 +65,7 @@ func (t *RunningText) End(r *model.Report) {
 	t.text.results(t.report)
 }
 
-// Take returns what was written since it was called last.
+// Take returns the text written since the last call.
 func (t *RunningText) Take() []byte {
 	text := append([]byte(nil), t.text.b.Bytes()...)
 	t.text.b.Reset()

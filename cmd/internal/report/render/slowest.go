@@ -31,7 +31,7 @@ func listSlowest(r *model.Report) (list []*model.ResourceReport) {
 	return list[:min(len(list), maxSlowest)]
 }
 
-// slowest writes where the time of a run went.
+// slowest lists a slow run's slowest resources, if -v is set.
 func (t *textReport) slowest(r *model.Report) {
 	if !t.Verbose {
 		return

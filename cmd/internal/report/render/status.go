@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// statusLine has the texts of a host, for the terminal and for the page.
+// statusLine is one host's row in `settle status`, for both text and HTML.
 type statusLine struct {
 	Host, State, Age, By, Commit string
 	Remarks                      []string
@@ -67,7 +67,7 @@ func StatusText(hosts []health.Status, o Options) (text []byte) {
 	return text
 }
 
-// stateStyle is the colour of a state on a terminal, and its tone on the page.
+// stateStyle is a host state's colour on the terminal (color) and in HTML (tone).
 type stateStyle struct{ color, tone string }
 
 func styleState(s health.HostState) stateStyle {
@@ -80,7 +80,7 @@ func styleState(s health.HostState) stateStyle {
 	return stateStyle{yellow, "change"}
 }
 
-// nameStarter returns "timer", or the person who has started a run.
+// nameStarter returns "timer", or the person who started a run.
 func nameStarter(r *model.RunRecord) string {
 	if r.Timer != "" {
 		return "timer"

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
+// remarks produce the notes at the end of a host's status line, in order. Each returns "" if it does not apply.
 var remarks = []func(*health.Status) string{
 	remarkOnName, remarkOnTwin, remarkOnFailure, remarkOnHold, remarkOnFaults, remarkOnUnits, remarkOnRejected, remarkOnPartial, remarkOnRunning, remarkOnPause,
 	remarkOnService, remarkOnFacts, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
@@ -62,7 +62,7 @@ func remarkOnFaults(h *health.Status) string {
 	return strings.Join(texts, "; ")
 }
 
-// remarkOnUnits leaves the service of the manifest's own timer to remarkOnTimer.
+// remarkOnUnits lists failed systemd units, except the service of settle's own timer, which remarkOnTimer reports.
 func remarkOnUnits(h *health.Status) string {
 	units := slices.DeleteFunc(slices.Clone(h.FailedUnits), func(unit string) bool {
 		return h.Timer != nil && h.Timer.State == health.TimerFailed && unit == h.Timer.Service
@@ -76,7 +76,7 @@ func remarkOnRejected(h *health.Status) string {
 		return ""
 	}
 	origin := fmt.Sprintf("(%s, %s)", nameStarter(&r.RunRecord), describeAge(h.Time.Sub(r.Ended())))
-	if !r.WaitsSince.IsZero() { // its error says that the pull waits
+	if !r.WaitsSince.IsZero() { // a postponed pull, not a refusal; Error explains it
 		return r.Error + " " + origin
 	}
 	return "an apply was refused " + origin + ": " + r.Error

@@ -15,12 +15,13 @@ import (
 
 func countHeld(n int) string { return fmt.Sprintf("%d held", n) }
 
-// hasUndoBlock reports whether an undo has a heading: it is automatic, or an apply has continued it.
+// hasUndoBlock reports whether the report has a separate rollback section: the rollback was automatic, or an apply resumed
+// an interrupted one.
 func hasUndoBlock(r *model.Report) bool {
 	return r.IsUndone() || r.Undo != nil && len(r.Undo.Resources) > 0
 }
 
-// listSteps returns the steps of the undo of a report. Those of settle undo, which asks no check, are its resources.
+// listSteps returns the rollback steps in a report. For `settle undo`, which runs no health checks, they are r.Resources.
 func listSteps(r *model.Report) []model.ResourceReport {
 	if len(r.Undo.Resources)+len(r.Checks) > 0 {
 		return r.Undo.Resources
@@ -28,7 +29,7 @@ func listSteps(r *model.Report) []model.ResourceReport {
 	return r.Resources
 }
 
-// listUndone returns the ids of the resources that an undo has changed, and whether all of its steps have succeeded.
+// listUndone returns the ids of the resources that were rolled back, and whether every rollback step succeeded.
 func listUndone(r *model.Report) (ids []string, isComplete bool) {
 	steps, seen := listSteps(r), map[string]bool{}
 	isComplete = true
@@ -42,7 +43,7 @@ func listUndone(r *model.Report) (ids []string, isComplete bool) {
 	return ids, isComplete
 }
 
-// undoVerb says how far an undo has come.
+// undoVerb returns "undone", "partly undone" or "not undone".
 func undoVerb(r *model.Report) string {
 	ids, isComplete := listUndone(r)
 	switch {
@@ -54,7 +55,7 @@ func undoVerb(r *model.Report) string {
 	return "partly undone"
 }
 
-// nameLeft returns what follows undoVerb in a summary.
+// nameLeft returns the summary suffix that lists what a partial rollback left in place.
 func nameLeft(r *model.Report) string {
 	left := r.Undo.ListLeft()
 	if len(left) == 0 || undoVerb(r) != "partly undone" {
@@ -67,15 +68,15 @@ func nameLeft(r *model.Report) string {
 			continue
 		}
 		left[at] = nameAsWritten(r, s.ID)
-		if slices.Contains(undone, s.ID) { // the name alone would deny that the rest has gone back
+		if slices.Contains(undone, s.ID) { // part of this resource was rolled back, so say which part was not
 			left[at] += ": " + s.Reason
 		}
 	}
 	return " (not undone: " + escape.Text(model.ListPaths(left)) + ")"
 }
 
-// nameAsWritten returns the id of a resource, or that of the user's instance if its role has only handed its name on
-// to an inner type, as app#shop does to app_version#shop.
+// nameAsWritten returns the id that the user wrote in the manifest. That is id itself, unless a role passed its name on to
+// an inner type: then app_version#shop becomes app#shop.
 func nameAsWritten(r *model.Report, id string) string {
 	at := slices.IndexFunc(r.Resources, func(o model.ResourceReport) bool { return o.ID == id })
 	if at < 0 || !slices.Contains(r.Resources[at].Instances, id) {
@@ -89,7 +90,7 @@ func nameAsWritten(r *model.Report, id string) string {
 	return id
 }
 
-// introduceNotUndone begins a line that names what an undo leaves.
+// introduceNotUndone returns the prefix for a line about changes that are not rolled back.
 func introduceNotUndone(r *model.Report) string {
 	if mode.Parse(r.Mode) == mode.Plan {
 		return "would not undo: "
@@ -97,7 +98,7 @@ func introduceNotUndone(r *model.Report) string {
 	return "not undone: "
 }
 
-// undoHeading returns the line above the steps of an undo within an apply.
+// undoHeading returns the heading of the rollback section in an apply's report.
 func undoHeading(r *model.Report) string {
 	run := "this run"
 	if r.Undo.Run != r.Run {
@@ -109,7 +110,7 @@ func undoHeading(r *model.Report) string {
 	return escape.Text("undo of " + run + ":")
 }
 
-// undoRows returns the steps of an undo within an apply, with their warnings and the last output of a failure.
+// undoRows returns a row for each rollback step of an apply, with its warnings and, on failure, its last output line.
 func undoRows(r *model.Report, opts Options) (rows []row) {
 	if r.Undo == nil {
 		return nil
@@ -131,7 +132,7 @@ func undoRows(r *model.Report, opts Options) (rows []row) {
 	return rows
 }
 
-// undoLines returns the result of an undo, what it has left, and what the run has held because of an earlier one.
+// undoLines describes the result of a rollback, the changes it left in place, and any undo holds from earlier rollbacks.
 func undoLines(r *model.Report) (lines []string) {
 	if u := r.Undo; u != nil {
 		lines = append(lines, undoResult(r))
@@ -170,7 +171,7 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
-// describeHold says what a run has skipped, and how that ends.
+// describeHold describes the resources that an undo hold blocked, and how to lift the hold.
 func describeHold(h *model.SingleHold) string {
 	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
 	advice := fmt.Sprintf("%s. A timer repeats it after you write again: %d in the manifest", health.HoldAdvice, h.Again)
@@ -183,7 +184,7 @@ func describeHold(h *model.SingleHold) string {
 	return fmt.Sprintf("%s, which made %s fail; %s", held, model.ListPaths(h.Worse), advice)
 }
 
-// listWaysOn says what can be done when an undo has not been enough.
+// listWaysOn suggests next steps after a rollback that did not fix everything.
 func listWaysOn(r *model.Report) (lines []string) {
 	var pinned []string
 	for _, s := range r.Undo.Stayed {
@@ -192,7 +193,7 @@ func listWaysOn(r *model.Report) (lines []string) {
 		}
 	}
 	worse := listFailingAfterUndo(r, func(c *model.CheckReport) bool {
-		return c.Before == model.CheckPassed && c.ID != model.CheckAccess // that has a warning of its own
+		return c.Before == model.CheckPassed && c.ID != model.CheckAccess // the login check has its own warning
 	})
 	broken := listFailingAfterUndo(r, isBrokenByUndo)
 	isMended := r.IsUndone() && len(worse) == 0
@@ -209,12 +210,13 @@ func listWaysOn(r *model.Report) (lines []string) {
 	return lines
 }
 
-// isBrokenByUndo reports whether a check that fails after an undo had passed before the run and at its end.
+// isBrokenByUndo reports whether a health check passed both before and after the run, so that only the rollback can have
+// broken it.
 func isBrokenByUndo(c *model.CheckReport) bool {
 	return c.Before == model.CheckPassed && c.Status == model.CheckPassed
 }
 
-// listFailingAfterUndo returns the ids of the chosen checks that fail after an undo.
+// listFailingAfterUndo returns the ids of the health checks that fail after the rollback and match isChosen.
 func listFailingAfterUndo(r *model.Report, isChosen func(*model.CheckReport) bool) (ids []string) {
 	for i := range r.Checks {
 		c := &r.Checks[i]
@@ -225,7 +227,7 @@ func listFailingAfterUndo(r *model.Report, isChosen func(*model.CheckReport) boo
 	return ids
 }
 
-// describeChecksNow says how the checks stand after an automatic undo.
+// describeChecksNow summarizes the health checks after an automatic rollback.
 func describeChecksNow(r *model.Report) string {
 	if failing := listFailingAfterUndo(r, func(*model.CheckReport) bool { return true }); len(failing) > 0 {
 		return "failing now: " + escape.Text(model.ListPaths(failing))
@@ -239,7 +241,7 @@ func describeChecksNow(r *model.Report) string {
 	return "no check fails now"
 }
 
-// hasUndoneNothing reports whether settle undo has no step, or would have none.
+// hasUndoneNothing reports whether a `settle undo`, or its plan, has no steps.
 func hasUndoneNothing(r *model.Report) bool {
 	return r.Undo != nil && !r.IsUndone() && len(listSteps(r)) == 0
 }
@@ -266,12 +268,13 @@ func undoResult(r *model.Report) string {
 	return strings.Join(phrases, phraseEnd)
 }
 
-// afterLockOut describes the test of access after the undo of a lock-out, which a part of an undo may have caused.
+// afterLockOut describes the login check's result after rolling back an admin lockout. A partial rollback may itself have
+// caused the lockout.
 var afterLockOut = map[model.CheckStatus]string{
 	model.CheckPassed: "passes again", model.CheckFailed: "still fails", model.CheckUnasked: "cannot tell whether an admin gets in",
 }
 
-// describeAfterUndo says what an undo has made of a check, or "".
+// describeAfterUndo describes how the rollback affected a health check, or returns "".
 func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	failed := c.Status == model.CheckFailed
 	switch {
@@ -293,7 +296,8 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	return ""
 }
 
-// listStayed returns a line for each reason for which changes are not undone. It names all of them: no other list has them.
+// listStayed lists the changes that were not rolled back, one line per reason. It never truncates, because they are listed
+// nowhere else.
 func listStayed(r *model.Report) (lines []string) {
 	var reasons []string
 	byReason := map[string][]model.LeftBehind{}
@@ -313,7 +317,7 @@ func listStayed(r *model.Report) (lines []string) {
 	return lines
 }
 
-// describeUndo returns the heading, the steps and the result of an undo as lines without columns.
+// describeUndo returns the heading, steps and result of a rollback as plain lines.
 func describeUndo(r *model.Report) []string {
 	if !hasUndoBlock(r) {
 		return undoLines(r)
@@ -334,7 +338,7 @@ func rowLines(rows []row) (lines []string) {
 
 func joinLines(lines []string) string { return strings.Join(lines, "\n") }
 
-// undo writes the steps of an undo within an apply, and the lines of any.
+// undo writes the rollback section, if any, followed by undoLines.
 func (t *textReport) undo(r *model.Report) {
 	if hasUndoBlock(r) {
 		if t.b.Len() > 0 && !strings.HasSuffix(t.b.String(), "\n\n") {
@@ -348,7 +352,7 @@ func (t *textReport) undo(r *model.Report) {
 	}
 }
 
-// undo adds the lines of an undo.
+// undo writes the rollback heading and result as Markdown.
 func (m *markdownReport) undo(r *model.Report, spare int) {
 	if hasUndoBlock(r) {
 		m.block(code(undoHeading(r))+"\n\n", 0)

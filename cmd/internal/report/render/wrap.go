@@ -7,7 +7,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// wrapLines wraps each line of a text.
 func wrapLines(text []byte, width int) (wrapped []byte) {
 	for _, line := range splitLines(string(text)) {
 		wrapped = append(wrapped, columns.Wrap(line, 0, detailIndent, width)+"\n"...)
@@ -15,17 +14,17 @@ func wrapLines(text []byte, width int) (wrapped []byte) {
 	return wrapped
 }
 
-// countedWords matches a count of a summary, such as "2 may run".
+// countedWords matches one count in a summary line, such as "2 may run".
 var countedWords = model.Pattern(`\d+( [a-z]+){1,2}(,|$)`)
 
-// wrapCounts wraps a summary, and keeps each count with its words.
+// wrapCounts wraps a summary line without separating a number from its label.
 func wrapCounts(summary string, width int) string {
 	const glue = "\u00a0"
 	glued := countedWords().ReplaceAllStringFunc(summary, func(count string) string { return strings.ReplaceAll(count, " ", glue) })
 	return strings.ReplaceAll(columns.Wrap(glued, 0, 2, width), glue, " ")
 }
 
-// WrapMessage wraps each line of a message that is printed after a prefix of so many columns.
+// WrapMessage wraps each line of message, leaving room for a prefix that is prefix columns wide.
 func WrapMessage(message string, prefix, width int) string {
 	lines := splitLines(message)
 	for i, line := range lines {
