@@ -11,8 +11,7 @@ import (
 	"golang.org/x/term"
 )
 
-// AskToApply asks a question, and reports whether the answer is yes. The end of the input or
-// of the context is no.
+// AskToApply prompts with question, and reports whether the answer is yes. EOF or a cancelled ctx counts as no.
 func (c *Console) AskToApply(ctx context.Context, in io.Reader, question string) bool {
 	answer, _ := c.Ask(ctx, in, question+" [y/N] ")
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
@@ -22,14 +21,14 @@ func (c *Console) AskToApply(ctx context.Context, in io.Reader, question string)
 	return false
 }
 
-// Ask prints a question, and returns the line that answers it.
+// Ask prints question and reads one line as the answer.
 func (c *Console) Ask(ctx context.Context, in io.Reader, question string) (string, error) {
 	c.PrintMark(question)
 	c.Flush()
 	return await(ctx, func() (string, error) { return readLine(in) })
 }
 
-// AskPassword asks on a terminal, without its echo. From another input it only reads a line.
+// AskPassword prompts for a password with echo turned off. If in is not a terminal, it reads a line without prompting.
 func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string) (string, error) {
 	file, ok := in.(*os.File)
 	if !ok || !IsTerminal(file) {
@@ -41,7 +40,7 @@ func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string
 		return "", err
 	}
 	defer c.PrintText("")
-	defer func() { _ = term.Restore(fd, before) }() // after Ctrl-C the read goes on, without its echo
+	defer func() { _ = term.Restore(fd, before) }() // after Ctrl-C, ReadPassword still blocks with echo off
 	c.PrintMark(question)
 	c.Flush()
 	return await(ctx, func() (string, error) {
@@ -50,19 +49,19 @@ func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string
 	})
 }
 
-// DiscardInput drops the rest of a pasted secret from a terminal: the shell would run those lines, and keep them
-// in its history. The read goes on until the process ends, so no question may follow.
+// DiscardInput drains the rest of a pasted multi-line secret from the terminal, so that the shell does not run those lines
+// or save them in its history. It keeps reading until the process exits, so no prompt may follow.
 func DiscardInput(ctx context.Context, in io.Reader) {
 	file, ok := in.(*os.File)
 	if !ok {
 		return
 	}
 	fd := int(file.Fd())
-	before, err := term.MakeRaw(fd) // the last line may have no end
+	before, err := term.MakeRaw(fd) // the last line may lack a newline
 	if err != nil {
 		return
 	}
-	defer func() { _ = term.Restore(fd, before) }() // fails only for a terminal that is gone
+	defer func() { _ = term.Restore(fd, before) }() // fails only if the terminal is gone
 	go func() { _, _ = io.Copy(io.Discard, in) }()
 	select {
 	case <-ctx.Done():
@@ -70,7 +69,7 @@ func DiscardInput(ctx context.Context, in io.Reader) {
 	}
 }
 
-// byteByByte leaves the next line in the input, for the next question.
+// byteByByte reads one byte at a time, so that buffering does not consume the answer to the next prompt.
 type byteByByte struct{ io.Reader }
 
 func (b byteByByte) Read(p []byte) (int, error) { return b.Reader.Read(p[:min(1, len(p))]) }

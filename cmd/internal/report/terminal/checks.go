@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// noResource is the number of a check among the running resources.
+// noResource is the resource index used for health checks in the progress display.
 const noResource = -1
 
-// Await shows a check in place of the resources, which wait for it, until the returned function is called.
+// Await shows a health check instead of the resources that wait for it, until done is called.
 func (p *Progress) Await(id string) (done func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -18,7 +18,7 @@ func (p *Progress) Await(id string) (done func()) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.checks = slices.DeleteFunc(p.checks, func(c runningResource) bool { return c.id == id })
-		for i := range p.running { // the time of the check is not theirs
+		for i := range p.running { // exclude the health check's duration from each resource's timer
 			r := &p.running[i]
 			if r.since.After(began) {
 				continue
@@ -29,7 +29,7 @@ func (p *Progress) Await(id string) (done func()) {
 	}
 }
 
-// listAwaited returns what the run waits for. The caller holds the lock.
+// listAwaited returns the running health checks, or else the running resources. The caller holds p.mu.
 func (p *Progress) listAwaited() []runningResource {
 	if len(p.checks) > 0 {
 		return p.checks

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// BeginSome is Begin for some of several things, which keep the numbers that they have among all.
+// BeginSome is like Begin for a subset of hosts: some is the number to run, and host indexes range up to all.
 func (p *Progress) BeginSome(some, all int) {
 	p.Begin(some)
 	p.mu.Lock()
@@ -13,7 +13,7 @@ func (p *Progress) BeginSome(some, all int) {
 	p.hadOutput = make([]atomic.Bool, all)
 }
 
-// Rename changes the text of a running host, and counts its time anew.
+// Rename changes the label of running host n, and restarts its timer.
 func (p *Progress) Rename(n int, id string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -24,8 +24,8 @@ func (p *Progress) Rename(n int, id string) {
 	}
 }
 
-// Hide removes the status area, so that a question can be asked on the terminal. It waits until
-// an earlier caller has called the function that it returns.
+// Hide removes the status area until show is called, so that the terminal is free for a prompt. Other callers block until
+// then.
 func (p *Progress) Hide() (show func()) {
 	p.announcing.Lock()
 	if p.stop == nil {
