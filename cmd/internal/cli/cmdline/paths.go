@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CheckPaths refuses a flag whose path begins with ~ or $HOME. A shell leaves them as they
-// are in quotes, and ~ also after "=": the path would lie below the working directory.
+// CheckPaths rejects a path flag that begins with an unexpanded ~ or $HOME, which would be taken as relative to the working
+// directory. Shells leave these unexpanded in quotes, and ~ also after "=".
 func CheckPaths(ctx *kong.Context) error {
 	for _, flag := range ctx.Flags() {
 		if flag.PlaceHolder != "DIR" && !strings.HasSuffix(flag.PlaceHolder, "FILE") {
