@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// describedGroups is how many groups of the index a new reader needs: the start, and the guides for whole jobs.
+// describedGroups is how many index groups Overview shows with summaries: getting started, and the main guides.
 const describedGroups = 2
 
 // Index lists each topic with its summary.
@@ -29,7 +29,7 @@ func (m *Manual) Overview() string {
 	return text.String()
 }
 
-// listGroups returns the topics of each table of the index.
+// listGroups returns the topics, grouped as in the index page's tables.
 func (m *Manual) listGroups() (groups [][]Topic) {
 	for _, t := range m.ListTopics() {
 		if len(groups) == 0 || groups[len(groups)-1][0].Group != t.Group {

@@ -27,7 +27,7 @@ func (m *Manual) layOut(blocks []block) string {
 	return text.String()
 }
 
-// wordLink puts the topic, the address or the file of a link after its text.
+// wordLink formats a Markdown link as its text followed by the help topic, URL or source file.
 func (m *Manual) wordLink(text, target string) string {
 	file, _, _ := strings.Cut(target, "#")
 	switch topic := m.findTopic(file); {
@@ -42,7 +42,7 @@ func (m *Manual) wordLink(text, target string) string {
 	return text + " [" + target + "]"
 }
 
-// hang wraps a text into lines that begin below the end of its head.
+// hang wraps text after head, with a hanging indent as wide as head.
 func (m *Manual) hang(head, text string) string {
 	indent := columns.Cells(head)
 	return strings.TrimRight(head+columns.Wrap(text, indent, indent, m.Columns), " ") + "\n"

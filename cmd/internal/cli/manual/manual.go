@@ -1,4 +1,5 @@
-// Package manual finds, lists and searches the pages of the manual, and lays them out for a terminal.
+// Package manual implements `settle help` for cmd/settle: it finds, lists and searches the manual's Markdown pages, and
+// formats them for a terminal. A "topic" is the name of a page. Start with [Manual.Show].
 package manual
 
 import (
@@ -15,11 +16,11 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// Manual is the pages, and how they are shown.
+// Manual holds the manual's pages and the display settings.
 type Manual struct {
-	Folders  []fs.FS // no two have a page of the same name
+	Folders  []fs.FS // page names must be unique across folders
 	Commands []string
-	Moved    map[string]string // where the text of a former PAGE or PAGE#SECTION is
+	Moved    map[string]string // old PAGE or PAGE#SECTION -> current location
 	Columns  int
 	Color    bool
 }
@@ -30,7 +31,7 @@ type Topic struct{ Name, Group, Summary string }
 // index is the topic of the page that lists the others.
 const index = "index"
 
-// guideSuffix ends the topic of a page that has the name of a command.
+// guideSuffix is appended to the topic of a page that has the same name as a command.
 const guideSuffix = "-guide"
 
 // read returns the text of a topic's page, or "".
@@ -47,7 +48,7 @@ func (m *Manual) read(topic string) string {
 	return ""
 }
 
-// findTopic returns the topic that a link leads to, or "" for a file that is no page.
+// findTopic returns the topic for a link target, or "" if the file is not a manual page.
 func (m *Manual) findTopic(file string) string {
 	name, isPage := strings.CutSuffix(path.Base(file), ".md")
 	switch {
@@ -82,7 +83,8 @@ func (m *Manual) ListTopics() (topics []Topic) {
 	return topics
 }
 
-// Show returns a page, or one section for TOPIC#SECTION. A type without a page has its section of the properties.
+// Show formats a page, or one section for TOPIC#SECTION. For a resource type without its own page, it shows the type's
+// section of properties.md.
 func (m *Manual) Show(topic string) (string, error) {
 	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
 	name, section = m.follow(strings.TrimSuffix(name, ".md"), section)
@@ -102,7 +104,8 @@ func (m *Manual) Show(topic string) (string, error) {
 	return m.layOut(blocks), nil
 }
 
-// follow returns the present place of a page or section. A section that Moved lacks has moved with its page.
+// follow returns the current location of a page or section. A section that is not in m.Moved is assumed to have moved with
+// its page.
 func (m *Manual) follow(name, section string) (newName, newSection string) {
 	page := strings.TrimSuffix(name, guideSuffix)
 	if place := m.Moved[page+"#"+section]; place != "" {
@@ -139,7 +142,7 @@ func (m *Manual) refuse(topic string) error {
 	return errors.New(strings.Join(append(advice, next), "\n"))
 }
 
-// selectSection returns the blocks from a heading up to the next one of its level.
+// selectSection returns the blocks from the heading with this anchor up to the next heading of the same or a higher level.
 func selectSection(blocks []block, anchor string) []block {
 	first := slices.IndexFunc(blocks, func(b block) bool { return b.level > 0 && anchorOf(b.section) == anchor })
 	if first < 0 {

@@ -6,23 +6,24 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// block is a heading, a paragraph, an item of a list, an example or a table. The pages use no other Markdown.
+// block is a Markdown heading, paragraph, list item, code block or table. The manual uses no other block types.
 type block struct {
-	section string // the last heading, or this one
-	level   int    // of a heading
-	marker  string // of an item, with its indentation
+	section string // heading of the section that contains the block
+	level   int    // heading level; 0 for other blocks
+	marker  string // list marker, including indentation
 	text    string
 	code    []string
-	rows    [][]string // the first has the titles
+	rows    [][]string // table rows, header first
 }
 
-// toTop begins a link to a file of the repository.
+// toTop is the relative path from a page to the repository root.
 const toTop = "../../../"
 
 var (
 	headingMark = model.Pattern(`^#+ `)
 	itemMark    = model.Pattern(`^ *(-|\d+\.) `)
-	// linkOrCode has the text and the target of a link. Code comes first, because nothing in it is markup.
+	// linkOrCode matches a code span, a link (capturing text and target) or a bold marker. Code spans match first, so that
+	// their content is not treated as markup.
 	linkOrCode = model.Pattern("`[^`]*`" + `|!?\[([^\[\]]+)\]\(([^)\s]+)\)|\*\*`)
 )
 
@@ -84,14 +85,14 @@ func parseTable(lines []string) (rows [][]string) {
 		for n := range cells {
 			cells[n] = strings.ReplaceAll(strings.TrimSpace(cells[n]), escapedBar, "|")
 		}
-		if i != 1 { // the rule below the titles
+		if i != 1 { // skip the separator below the header
 			rows = append(rows, cells)
 		}
 	}
 	return rows
 }
 
-// replaceMarkup drops the marks of bold text, and lets a function word each link.
+// replaceMarkup removes bold markers, and replaces each link with the result of word.
 func replaceMarkup(text string, word func(text, target string) string) string {
 	return linkOrCode().ReplaceAllStringFunc(text, func(found string) string {
 		switch found[0] {
@@ -105,12 +106,12 @@ func replaceMarkup(text string, word func(text, target string) string) string {
 	})
 }
 
-// removeMarkup returns only the words of a text.
+// removeMarkup converts inline Markdown to plain text.
 func removeMarkup(text string) string {
 	return strings.ReplaceAll(replaceMarkup(text, func(text, _ string) string { return text }), "`", "")
 }
 
-// listTexts returns what a search looks at.
+// listTexts returns the block's searchable strings.
 func (b *block) listTexts() []string {
 	texts := []string{b.text}
 	for _, row := range b.rows {

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// RunPager shows a text through $PAGER or less, and reports whether it has.
+// RunPager shows text in $PAGER or less, and reports whether that worked.
 func RunPager(ctx context.Context, text string) bool {
 	pager, isSet := os.LookupEnv("PAGER")
 	cmd := exec.CommandContext(ctx, "less")
@@ -21,7 +21,7 @@ func RunPager(ctx context.Context, text string) bool {
 	if isSet && strings.TrimSpace(pager) == "" {
 		return false
 	}
-	cmd.Env = append(os.Environ(), "LESS=-FRX "+os.Getenv("LESS")) // keep bold text, and end at once if one screen is enough
+	cmd.Env = append(os.Environ(), "LESS=-FRX "+os.Getenv("LESS")) // keep bold text, and exit if it fits on one screen
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(text), os.Stdout, os.Stderr
 	cmd.Cancel = func() error {
 		by, _ := errors.AsType[*proc.Signalled](context.Cause(ctx))

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
 )
 
-// position says where a text stands. An earlier position says more about the subject of its page.
+// position is where on a page a search match occurs. Lower values rank higher.
 type position int
 
 const (
@@ -21,18 +21,18 @@ const (
 	inBody
 )
 
-// passage is a text in which a search looks for all words together.
+// passage is the unit of search: all search words must occur in the same passage.
 type passage struct {
-	place    string // the topic, with the section
+	place    string // TOPIC or TOPIC#SECTION
 	position position
 	text     string
-	shown    string // what a hit shows of it
+	shown    string // source of the excerpt in search results
 }
 
-// hit is a section, with the best of its passages that have the wanted words.
+// hit is a search result: a section, and an excerpt of its best matching passage.
 type hit struct{ place, excerpt string }
 
-// Search lists the sections in which a paragraph, a row or a line of an example has all words, in any case.
+// Search lists the sections in which one paragraph, table row or code line contains all the words, ignoring case.
 func (m *Manual) Search(words string) string {
 	var found strings.Builder
 	for _, h := range m.listHits(words) {
@@ -42,8 +42,8 @@ func (m *Manual) Search(words string) string {
 	return found.String()
 }
 
-// listHits orders the sections by the position of the words, and then as the index does.
-// Sections that have a word only inside a longer word follow all others.
+// listHits returns the matching sections, ordered by position and then by index order. Substring matches come after
+// whole-word matches.
 func (m *Manual) listHits(words string) (hits []hit) {
 	wanted := strings.Fields(strings.ToLower(words))
 	if len(wanted) == 0 {
@@ -63,7 +63,7 @@ func (m *Manual) listHits(words string) (hits []hit) {
 	return hits
 }
 
-// listPassages returns the texts of all pages, in the order of the index.
+// listPassages returns the passages of all pages, in index order.
 func (m *Manual) listPassages() (all []passage) {
 	for _, t := range m.ListTopics() {
 		place := t.Name
@@ -112,7 +112,7 @@ func hasAll(text string, wanted []string, find finder) bool {
 	return !slices.ContainsFunc(wanted, func(word string) bool { return find(lower, word) < 0 })
 }
 
-// cutExcerpt returns a text from shortly before a word, or all of a text that lacks the word.
+// cutExcerpt returns text starting shortly before word, or all of text if word does not occur.
 func cutExcerpt(text, word string, find finder) string {
 	const wordsBefore = 4
 	lower := strings.ToLower(text)

@@ -9,17 +9,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// gap stands before each column.
+// gap is the padding before each column.
 const gap = "  "
 
-// column has the measures of a table's column, in bytes as model.Wrap counts.
+// column holds a table column's sizes, in bytes, which is how model.Wrap measures.
 type column struct {
 	width  int
-	least  int // its longest word, and more for a long text
-	volume int // of all its cells
+	least  int // minimum width: the longest word, or more for long cells
+	volume int // total length of all cells
 }
 
-// layOutTable wraps the cells in columns. Where these do not fit, each row becomes a list.
+// layOutTable formats a table, wrapping its cells. If the columns do not fit, each row becomes a list item.
 func (m *Manual) layOutTable(source [][]string) string {
 	rows := make([][]string, len(source))
 	for i, row := range source {
@@ -62,7 +62,8 @@ func measureColumns(rows [][]string) []column {
 	return all
 }
 
-// fitColumns narrows the column where that adds the fewest lines, until all fit. It returns nil if they do not.
+// fitColumns repeatedly narrows the column that gains the fewest lines, until the table fits in room. It returns nil if
+// that is impossible.
 func fitColumns(all []column, room int) []column {
 	var loose []*column
 	for n := range all {
