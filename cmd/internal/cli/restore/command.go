@@ -1,4 +1,4 @@
-// Package restore is the command settle restore.
+// Package restore implements `settle restore`, which restores files from the backup that a run made. cmd/settle calls [Do].
 package restore
 
 import (
@@ -16,15 +16,15 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// Request is the command line of settle restore.
+// Request holds the arguments of `settle restore`.
 type Request struct {
 	StateDir string
-	Backups  string // the directory that has a backup for each run
-	Run      string // "" lists them
+	Backups  string // directory with one backup per run
+	Run      string // run id or "last"; "" lists the backups
 	Paths    []string
 	List     bool
 	Force    bool
-	Own      string // an id of a run, for the backup of what Force replaces
+	Own      string // new run id, under which Force backs up the files it replaces
 }
 
 // Do carries out a request, and returns its output.

@@ -10,10 +10,10 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// listDumps returns the paths of the complete dumps in a backup, and their size.
+// listDumps returns the paths and total size of the complete database dumps in a backup.
 func listDumps(dir string) (paths []string, bytes int64) {
 	dir = filepath.Join(dir, files.BackupDumps)
-	entries, _ := os.ReadDir(dir) // most backups have none
+	entries, _ := os.ReadDir(dir) // most backups have no dumps
 	for _, entry := range entries {
 		if info, err := entry.Info(); err == nil && filepath.Ext(entry.Name()) == ".dump" {
 			paths = append(paths, filepath.Join(dir, entry.Name()))

@@ -10,7 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// restoreRecords gives the items that are back their creation records, so that a later pruning knows them as settle's.
+// restoreRecords adds the restored items' creation records back to the journal, so that a later prune recognizes them as
+// created by settle.
 func (r Request) restoreRecords(dir string, items []backup.Item) error {
 	identity, saved := backup.ListRecords(dir, items)
 	if len(saved) == 0 {
@@ -30,7 +31,7 @@ func (r Request) restoreRecords(dir string, items []backup.Item) error {
 	}
 	var records []model.Record
 	for _, c := range saved {
-		if j.Found && !isKnown[c.Key()] { // a record in a new journal would hide that the state is lost
+		if j.Found && !isKnown[c.Key()] { // writing to a new journal would hide that the state was lost
 			records = append(records, c.Record())
 		}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// describeItems returns a line for each item. It leaves out the directories that were only passed.
+// describeItems returns a line for each item, omitting unchanged parent directories.
 func describeItems(items []backup.Item) string {
 	var b strings.Builder
 	for _, item := range items {
@@ -53,12 +53,12 @@ func describeItem(item *backup.Item) string {
 	}
 }
 
-// lacksAttributes reports whether the items are of a backup that settle 0.2 has made.
+// lacksAttributes reports whether the backup has no file metadata, as written by settle 0.2.
 func lacksAttributes(items []backup.Item) bool {
 	return slices.ContainsFunc(items, func(item backup.Item) bool { return item.Attributes == nil && !item.IsAbove })
 }
 
-// countLeft returns how many items are not back.
+// countLeft returns how many items were not restored.
 func countLeft(items []backup.Item) (n int) {
 	for _, item := range items {
 		if item.Status == backup.Exists || item.Status == backup.Failed {
@@ -74,7 +74,7 @@ func listRuns(parent string) (runs []string, err error) {
 	if os.IsNotExist(err) {
 		return nil, nil
 	}
-	changed := map[string]int64{} // ids tell only the second
+	changed := map[string]int64{} // tie-breaker: run ids have one-second resolution
 	for _, entry := range entries {
 		if info, err := os.Stat(filepath.Join(parent, entry.Name(), files.BackupIndex)); err == nil {
 			changed[entry.Name()] = info.ModTime().UnixNano()
@@ -89,7 +89,7 @@ func listRuns(parent string) (runs []string, err error) {
 	return runs, err
 }
 
-// nameManifests returns the words that name the manifest of each run, by run. It returns nil unless the runs are of several.
+// nameManifests maps each run to the suffix ", of MANIFEST". It returns nil unless the runs belong to several manifests.
 func nameManifests(stateDir string, runs []string) map[string]string {
 	words, manifests := map[string]string{}, map[string]bool{}
 	for _, run := range runs {
