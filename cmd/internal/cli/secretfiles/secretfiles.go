@@ -1,5 +1,5 @@
-// Package secretfiles is the work of settle secret: it edits files of encrypted values with a
-// person, and encrypts them again.
+// Package secretfiles implements `settle secret edit`, `set` and `rekey`, which change age-encrypted files. cmd/settle
+// calls the methods of [Editor]. A "file of values" defines variables in YAML, JSON or dotenv format.
 package secretfiles
 
 import (
@@ -28,12 +28,12 @@ type Editor struct {
 	Keys   *encrypted.Keys
 	In     io.Reader
 	Err    *terminal.Console
-	CanAsk bool              // a person can read a question and answer it
+	CanAsk bool              // a terminal is available for prompts
 	Say    func(line string) // prints a result
-	IsRaw  bool              // the file that is edited holds no values, whatever its name is
+	IsRaw  bool              // --raw: do not validate the content as variables
 }
 
-// Edit opens the values of a file in the editor of the user, until they are valid, and saves them.
+// Edit opens a decrypted file in the user's editor, offers to reopen it while it is invalid, and then saves it.
 func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 	f, err := e.Keys.Open(path, true)
 	if err != nil {
@@ -53,7 +53,7 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 		case bytes.Equal(f.Text, before):
 			e.Say(f.Path + ": unchanged")
 			return exit.Ending{}
-		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
+		case len(bytes.TrimSpace(f.Text)) == 0: // as in git commit, empty means abort; or the disk was full
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
 		case e.IsRaw || !isForValues(f, before) || e.checkValues(f):
 			return e.save(ctx, f)
@@ -63,7 +63,7 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 	}
 }
 
-// Rekey encrypts files, and those below directories, for their current recipients.
+// Rekey re-encrypts files for their current recipients. Directories are searched recursively.
 func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 	var endings []exit.Ending
 	for _, path := range paths {
@@ -91,7 +91,8 @@ func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 	return endings
 }
 
-// isForValues reports whether a file is meant to hold values. Without an extension, as in crontab.age, its former text tells.
+// isForValues reports whether a file is meant to define variables. If its name has no inner extension, as in crontab.age,
+// its previous content decides.
 func isForValues(f *encrypted.File, before []byte) bool {
 	extension := filepath.Ext(strings.TrimSuffix(f.Path, encrypted.Extension))
 	if extension != "" {
@@ -108,11 +109,11 @@ func parseValues(path string, text []byte) *entry.Sink {
 	return sink
 }
 
-// checkValues prints the mistakes in the text of a file of values, and reports whether it has none.
+// checkValues validates a file of variables, prints any errors, and reports whether it is valid.
 func (e *Editor) checkValues(f *encrypted.File) bool {
 	sink := parseValues(f.Path, f.Text)
 	for _, p := range sink.Problems() {
-		if !e.CanAsk { // the message may quote a value, and a log would keep it
+		if !e.CanAsk { // the original message may quote a secret, which would end up in a log
 			p.Advice = model.Advice{Message: "not a valid map of values", Suggestion: "write NAME: VALUE, with the value in single quotes"}
 		}
 		e.Err.PrintText(render.ProblemLine(p))
@@ -140,7 +141,7 @@ func (e *Editor) askAgain(ctx context.Context) bool {
 	}
 }
 
-// save saves a file, and says for which keys.
+// save encrypts and writes f, and prints the number of recipients.
 func (e *Editor) save(ctx context.Context, f *encrypted.File) exit.Ending {
 	fits, err := e.Keys.Save(f)
 	if err != nil {

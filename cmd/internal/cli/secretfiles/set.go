@@ -18,16 +18,16 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// Setting is what settle secret set asks for.
+// Setting holds the arguments of `settle secret set`.
 type Setting struct {
 	Path, Name string
-	Generate   bool // make a random value, and read none
-	Force      bool // replace a value that the file has
+	Generate   bool // generate a random value instead of reading one
+	Force      bool // overwrite an existing value
 }
 
 // Set stores one value in a file of encrypted values. It never prints the value.
 func (e *Editor) Set(ctx context.Context, s Setting) exit.Ending {
-	if _, refused := e.openValues(s); refused != nil { // before a person types anything
+	if _, refused := e.openValues(s); refused != nil { // fail before the user types the value
 		return e.refuse(ctx, refused.Code, s.Path, refused.Err)
 	}
 	text, err := e.obtainValue(ctx, s)
@@ -37,7 +37,7 @@ func (e *Editor) Set(ctx context.Context, s Setting) exit.Ending {
 	if unlock, err := replace.LockDir(filepath.Dir(s.Path)); err == nil { // some file systems have no locks
 		defer unlock()
 	}
-	v, refused := e.openValues(s) // another settle may have added a value meanwhile
+	v, refused := e.openValues(s) // reread: another process may have changed the file
 	if refused != nil {
 		return e.refuse(ctx, refused.Code, s.Path, refused.Err)
 	}
@@ -50,7 +50,7 @@ func (e *Editor) Set(ctx context.Context, s Setting) exit.Ending {
 	return e.save(ctx, v.file)
 }
 
-// openValues opens the file of a setting, and refuses one in which the value must not be set.
+// openValues decrypts and parses s.Path, and returns an error if the variable must not be set there.
 func (e *Editor) openValues(s Setting) (*values, *exit.Refusal) {
 	f, err := e.Keys.Open(s.Path, true)
 	if err != nil {
@@ -80,7 +80,7 @@ func (e *Editor) obtainValue(ctx context.Context, s Setting) (string, error) {
 	switch {
 	case err != nil:
 		return "", err
-	case strings.TrimSpace(text) == "": // as after a command that has failed before the pipe
+	case strings.TrimSpace(text) == "": // e.g. the command piped into settle failed
 		return "", model.NewAdvice("standard input has no value, so nothing was changed", "pipe the value into settle, or give --generate")
 	case !utf8.ValidString(text) || strings.Contains(text, "\x00"):
 		return "", model.NewAdvice("the value is not text in UTF-8", "convert it, or encode it with base64")
@@ -88,8 +88,8 @@ func (e *Editor) obtainValue(ctx context.Context, s Setting) (string, error) {
 	return text, nil
 }
 
-// readValue reads standard input. A single line loses its line end, which echo and editors add. Several lines keep theirs,
-// because programs expect it after a key in PEM.
+// readValue reads the secret from standard input. It strips the newline that echo and editors add to a single line.
+// Multi-line input keeps its final newline, which programs expect after a PEM key.
 func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
 	if in, ok := e.In.(io.Writer); ok && terminal.IsTerminal(in) {
 		return e.askValue(ctx, name)
@@ -102,7 +102,7 @@ func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
 	return text, err
 }
 
-// askValue asks twice, because the person does not see the answer.
+// askValue prompts twice, because the input is not echoed.
 func (e *Editor) askValue(ctx context.Context, name string) (string, error) {
 	text, err := e.Err.AskPassword(ctx, e.In, "value of "+name+": ")
 	if err != nil {
@@ -126,7 +126,7 @@ func generatePassword() string {
 	var password []byte
 	for b := make([]byte, 1); len(password) < length; {
 		_, _ = rand.Read(b)            // never fails: crypto/rand ends the program instead
-		if int(b[0]) < len(alphabet) { // a remainder would favour some letters
+		if int(b[0]) < len(alphabet) { // rejection sampling avoids modulo bias
 			password = append(password, alphabet[b[0]])
 		}
 	}

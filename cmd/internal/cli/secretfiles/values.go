@@ -19,20 +19,20 @@ import (
 
 const byteOrderMark = "\uFEFF"
 
-// values is the clear text of a file of values: YAML, JSON, or lines of NAME=VALUE.
+// values is a decrypted and parsed file of variables: YAML, JSON, or NAME=VALUE lines.
 type values struct {
 	file   *encrypted.File
 	keys   []key // in the order of the file
 	byName map[string]any
 }
 
-// key is a name with its place, counted from 0.
+// key is a variable name with its zero-based line and column.
 type key struct {
 	name         string
 	line, column int
 }
 
-// readValues parses a file. Its error quotes nothing, because a log would keep that.
+// readValues parses a decrypted file. Its error never quotes the content, which could end up in a log.
 func readValues(f *encrypted.File) (*values, error) {
 	sink := entry.NewSink(f.Path)
 	parsed, ok := outside.Parse(outside.File{Path: f.Path, Bytes: f.Text}, sink)
@@ -47,8 +47,8 @@ func readValues(f *encrypted.File) (*values, error) {
 	return v, nil
 }
 
-// with returns the text with one value set. It changes only the entry of that name, so comments and spellings stay.
-// It reads the result again, and fails unless exactly that value has changed.
+// with returns the file's text with one variable set, preserving comments and formatting. It parses the result, and fails
+// if any other value changed.
 func (v *values) with(name, value string) ([]byte, error) {
 	changed := &encrypted.File{Path: v.file.Path, Text: []byte(v.splice(name, value))}
 	want := maps.Clone(v.byName)
@@ -64,7 +64,8 @@ var (
 	dotenvEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`", "\n", `\n`, "\r", `\r`)
 )
 
-// splice writes the entry in the format that the file has. The name of the file decides for one without values.
+// splice sets the variable in the file's existing format. If the file has no variables yet, its extension selects the
+// format.
 func (v *values) splice(name, value string) string {
 	text := strings.TrimPrefix(string(v.file.Text), byteOrderMark)
 	extension := filepath.Ext(strings.TrimSuffix(v.file.Path, encrypted.Extension))
@@ -75,7 +76,7 @@ func (v *values) splice(name, value string) string {
 		return spliceJSON(text, name, value)
 	}
 	lines := slices.Collect(strings.Lines(text))
-	if slices.ContainsFunc(v.keys, func(k key) bool { return k.line >= len(lines) }) { // its lines end otherwise
+	if slices.ContainsFunc(v.keys, func(k key) bool { return k.line >= len(lines) }) { // unsupported line endings; the caller reports the failure
 		return text
 	}
 	isDotenv := extension == ".env"
@@ -85,10 +86,10 @@ func (v *values) splice(name, value string) string {
 	if isDotenv {
 		return v.spliceLines(lines, name, name+`="`+dotenvEscapes.Replace(value)+`"`)
 	}
-	return v.spliceLines(lines, name, name+": "+strconv.Quote(value)) // YAML knows each escape of Go
+	return v.spliceLines(lines, name, name+": "+strconv.Quote(value)) // YAML accepts all of Go's escapes
 }
 
-// spliceLines puts an entry in place of the lines of a name, or at the end.
+// spliceLines replaces the lines that define name with line, or appends line.
 func (v *values) spliceLines(lines []string, name, line string) string {
 	end := "\n"
 	if len(lines) > 0 && strings.HasSuffix(lines[0], "\r\n") {
@@ -98,7 +99,7 @@ func (v *values) spliceLines(lines []string, name, line string) string {
 		lines[last] += end
 	}
 	at := slices.IndexFunc(v.keys, func(k key) bool { return k.name == name })
-	if len(v.keys) > 0 { // keep the indentation, or the word export
+	if len(v.keys) > 0 { // keep the indentation or "export" prefix
 		k := v.keys[max(at, 0)]
 		line = lines[k.line][:min(k.column, len(lines[k.line]))] + line
 	}
@@ -109,7 +110,7 @@ func (v *values) spliceLines(lines []string, name, line string) string {
 	return strings.Join(slices.Replace(lines, from, to, line+end), "")
 }
 
-// findLines returns the lines of an entry, without the empty lines and the comments before the next entry.
+// findLines returns the line range that defines k, excluding trailing blank lines and comments.
 func (v *values) findLines(lines []string, k key) (from, to int) {
 	to = len(lines)
 	for _, other := range v.keys {
@@ -119,7 +120,7 @@ func (v *values) findLines(lines []string, k key) (from, to int) {
 	}
 	for ; to > k.line+1; to-- {
 		before, _, isComment := strings.Cut(lines[to-1], "#")
-		isInBlock := isComment && len(before) > k.column // there it is a part of the value
+		isInBlock := isComment && len(before) > k.column // an indented # is part of a YAML block scalar
 		if strings.TrimSpace(before) != "" || isInBlock {
 			break
 		}
@@ -129,9 +130,9 @@ func (v *values) findLines(lines []string, k key) (from, to int) {
 
 // spliceJSON sets a member of a valid JSON object.
 func spliceJSON(text, name, value string) string {
-	quoted, _ := json.Marshal(value) // every string can be written
+	quoted, _ := json.Marshal(value) // cannot fail for a string
 	d := json.NewDecoder(strings.NewReader(text))
-	_, _ = d.Token() // the text is valid, here and below
+	_, _ = d.Token() // text is valid JSON, so decoding cannot fail
 	end, comma := int(d.InputOffset()), ""
 	for d.More() {
 		var old json.RawMessage
