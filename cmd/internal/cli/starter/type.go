@@ -23,8 +23,8 @@ var firstType embed.FS
 
 var typeName = model.Pattern(`^[a-z][a-z0-9_]*$`)
 
-// ChooseType returns the files of a new type: those of the shipped type from, or else an example.
-// builtIn are the types that no folder can replace.
+// ChooseType returns the files for a new resource type: a copy of the library type named from, or an example if from is
+// empty. The name must not be in builtIn.
 func ChooseType(name, from string, library fs.FS, builtIn []model.Type) (fs.FS, error) {
 	switch {
 	case !typeName().MatchString(name):
@@ -43,7 +43,7 @@ func ChooseType(name, from string, library fs.FS, builtIn []model.Type) (fs.FS, 
 
 var sharedFile = model.Pattern(`\.\./(shared/([\w.-]+))`)
 
-// copyShipped returns the files of a shipped type with those that it shares, so that the copy works alone.
+// copyShipped returns a library type's files, plus the shared files it references, so that the copy is self-contained.
 func copyShipped(library fs.FS, name string) (fs.FS, error) {
 	files := fstest.MapFS{}
 	add := func(from, to string) error {
@@ -68,7 +68,7 @@ func copyShipped(library fs.FS, name string) (fs.FS, error) {
 	return files, err
 }
 
-// ListShipped returns the names of the folders in the library.
+// ListShipped returns the names of the types in settle's library.
 func ListShipped(library fs.FS) []string {
 	names, _ := fs.Glob(library, "*/type.yaml") // the pattern is valid
 	for i := range names {
@@ -77,8 +77,8 @@ func ListShipped(library fs.FS) []string {
 	return names
 }
 
-// MakeType writes the folder types/NAME in the working directory, whole or not at all. It returns
-// the paths of its files. Its cases use the new name in place of from.
+// MakeType writes files to types/NAME in the working directory, and returns their paths. On error it removes the folder. In
+// cases.yaml, the type name from is replaced by name.
 func MakeType(name, from string, files fs.FS) (made []string, err error) {
 	dir := filepath.Join("types", name)
 	if err = os.MkdirAll("types", 0o755); err == nil {
@@ -95,7 +95,7 @@ func MakeType(name, from string, files fs.FS) (made []string, err error) {
 		if err != nil || d.IsDir() {
 			return errors.Join(err, os.MkdirAll(target, 0o755))
 		}
-		text, _ := fs.ReadFile(files, file) // it is embedded
+		text, _ := fs.ReadFile(files, file) // embedded, so it cannot fail
 		if file == "cases.yaml" {
 			text = renameType(text, cmp.Or(from, "example"), name)
 		}
@@ -108,7 +108,7 @@ func MakeType(name, from string, files fs.FS) (made []string, err error) {
 	return made, nil
 }
 
-// renameType replaces the name of a type where it begins an entry or an id.
+// renameType renames a type in cases.yaml, in both "- TYPE:" and "TYPE#".
 func renameType(cases []byte, from, to string) []byte {
 	return regexp.MustCompile(`(- )`+from+`(:)|\b`+from+`(#)`).ReplaceAll(cases, []byte("${1}"+to+"${2}${3}"))
 }
