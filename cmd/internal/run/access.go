@@ -17,10 +17,11 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// accessTopic is the page of the key access.
+// accessTopic is the help page for the manifest's `access` key.
 const accessTopic = "logins"
 
-// TestAccess makes the tests of the key access for a manifest of Prepare. It returns no rows after refusing the manifest.
+// TestAccess tests that the admins under the manifest's `access` key can log in, and finds forbidden login methods. l must
+// have been passed to Prepare. If the manifest is refused, there are no rows.
 func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model.AccessRows, violations model.Openings) {
 	switch {
 	case l.Refused != nil:
@@ -39,7 +40,8 @@ func (j *Request) TestAccess(ctx context.Context, l *project.Loaded) (rows model
 	return rows, violations
 }
 
-// findViolations reads from the state which keys and addresses have gone.
+// findViolations finds the login methods that `access` forbids. It reads previously removed keys and addresses from the
+// state.
 func (j *Request) findViolations(ctx context.Context, l *project.Loaded) model.Openings {
 	var former tested.Memory
 	if store, err := l.LocateState(j.StateDir); err == nil && l.Whole.Identity != "" {
@@ -82,7 +84,7 @@ func (r *run) describeLogins() lockout.Machine {
 	return machine
 }
 
-// admitAccess reads the last test of the key access, and refuses a list that cannot be right on this machine.
+// admitAccess loads the result of the last login test, and refuses an `access` list that cannot be right on this machine.
 func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	list := r.l.Whole.Access
 	switch {
@@ -99,7 +101,8 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	return refuseAccess(r.l, append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
 }
 
-// listUnknownAdmins looks up the new admins that no resource declares. A former admin who is gone must not stop each run.
+// listUnknownAdmins returns an error for each newly listed admin who does not exist and whom no resource creates. Admins
+// listed before are skipped, so that a deleted account does not block every run.
 func (r *run) listUnknownAdmins(ctx context.Context, list *model.Access) (problems []model.Problem) {
 	for _, name := range list.Admins {
 		mayCreate := func(resource model.Resource) bool { return mayCreateUser(&resource, name) }
@@ -116,7 +119,7 @@ func (r *run) listUnknownAdmins(ctx context.Context, list *model.Access) (proble
 }
 
 func mayCreateUser(r *model.Resource, name string) bool {
-	if _, waits := r.Spec.(*model.Waiting); waits && len(r.Objects) == 0 { // a fact decides what it is
+	if _, waits := r.Spec.(*model.Waiting); waits && len(r.Objects) == 0 { // its name depends on an unread fact
 		return true
 	}
 	creates := func(c model.Claim) bool {
@@ -125,8 +128,8 @@ func mayCreateUser(r *model.Resource, name string) bool {
 	return r.Off == "" && slices.ContainsFunc(r.Objects, creates)
 }
 
-// findBlindMove refuses to replace all addresses in a run without a connection. The test believes the key from, so
-// it would pass with one typo both there and in the firewall.
+// findBlindMove returns an error if all addresses in `access.from` are replaced in a run without an ssh connection. The
+// login test trusts `from`, so it would miss a typo made both there and in the firewall.
 func (r *run) findBlindMove(list *model.Access) []model.Problem {
 	if !r.access.Moves(list) || r.l.Guest != nil || resources.HasConnection() {
 		return nil

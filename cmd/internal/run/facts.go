@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// lookAhead reads the declared facts for which nothing is due before the run, and loads the manifest with them.
-// It plans the resources that the facts require. It leaves all that to the run when the state says that the
-// run may have to wait, or is refused.
+// lookAhead reads facts before the run and reloads the manifest with them. It plans the resources that each fact requires,
+// and reads the fact only if none of them needs a change. It does nothing if the state shows that the run may have to wait
+// or will be refused.
 func (j *Request) lookAhead(ctx context.Context, l *project.Loaded) {
 	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
@@ -35,20 +35,21 @@ func (j *Request) lookAhead(ctx context.Context, l *project.Loaded) {
 			planned = walk.Foresee(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
 		goesOn = l.Facts.ReadSettled(ctx, readable, planned)
-		if goesOn || len(required) > 0 { // after a plan alone too: types keep what they have foreseen
+		if goesOn || len(required) > 0 { // reload even without a new fact: types cache planned state
 			l.Decode(ctx)
 		}
 	}
 }
 
-// peekState reads the state without its lock. ok is false when an apply cannot go on from it at once.
+// peekState reads the state without locking it. ok is false if the state is unreadable, or if an apply would find it locked
+// or paused.
 func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
 	store, err := l.LocateState(j.StateDir)
 	if err != nil || j.NoState || l.Manifest.Identity == "" {
 		return model.Replay(nil), true
 	}
 	snap, err := store.Read()
-	pause, _ := store.Paused(time.Now()) // the run reports an error
+	pause, _ := store.Paused(time.Now()) // the run itself reports an error later
 	if err != nil || j.Mode == mode.Apply && j.saved == nil && (snap.Active != nil || pause != nil) {
 		return memory, false
 	}
@@ -57,11 +58,11 @@ func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
 	return snap.Memory(), true
 }
 
-// readFacts reads the facts that are ready after a pass, and loads the manifest with them. Where that
-// does not help, the resources that wait fail in the next pass.
+// readFacts reads the facts that are ready after a pass, and reloads the manifest with them. If either step fails, the
+// resources that depend on unread facts fail in the next pass.
 func (r *run) readFacts(ctx context.Context, ready []string) {
 	l := r.l
-	if !l.Facts.Read(ctx, ready, r.done) { // another pass would end at the same resource
+	if !l.Facts.Read(ctx, ready, r.done) { // another pass would stop at the same resource
 		l.Facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
 		l.Facts.Abandon(l.Whole, err)
@@ -71,8 +72,8 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	r.err = errors.Join(unfollowed, unsaved)
 }
 
-// followFacts brings the state up to date with the names that resources have with the facts so far.
-// It returns the records for the journal.
+// followFacts updates the state for resources whose names contain a fact that has now been read. It returns the records to
+// append to the journal.
 func (m *memory) followFacts(l *project.Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)

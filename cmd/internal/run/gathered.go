@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// compareGathered warns of each fact of this host that other hosts know with another value. It
-// comes after the changes, which may have made a new key.
+// compareGathered warns about each shared fact of this host that differs from the value that settle gather stored for other
+// hosts. It runs after the changes, because they may have generated a new key.
 func (r *run) compareGathered(ctx context.Context) {
 	l, inv := r.l, r.l.Inventory()
 	readings := l.Facts.Readings

@@ -18,9 +18,10 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// This file gives package identity its facts, and does what its rules have decided.
+// This file collects the input for package identity and carries out its decisions.
 
-// admitIdentity compares a run with the earlier ones. An apply that is admitted is recorded before it changes anything.
+// admitIdentity checks that the manifest name, host name and git commit are consistent with earlier runs. An accepted apply
+// is recorded before it changes anything.
 func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 	if r.l.Report.State.Dir == "" {
 		return nil
@@ -57,7 +58,7 @@ func (r *run) tell(f *identity.Finding) {
 	case identity.Warns:
 		r.scope.Warn(f.Message, f.Suggestion)
 	case identity.WarnsOfRefusal:
-		if f.IsWaiting { // a pull is not refused, and no saved plan is rehearsed with --follow
+		if f.IsWaiting { // not a refusal: the pull only waits, and --follow never rehearses a saved plan
 			r.l.Warn(f.Message, f.Suggestion)
 			return
 		}
@@ -109,7 +110,7 @@ func (r *run) describeState() identity.State {
 
 func describeFormerName(s *identity.State, own, former journal.Store) {
 	if s.IsTwofold = former.MayGoTo(own.Identity); s.IsTwofold {
-		pause, _ := former.Paused(time.Now()) // a damaged one goes with its state
+		pause, _ := former.Paused(time.Now()) // a damaged pause file is dropped with its state
 		s.IsFormerPaused = pause != nil
 	}
 	if heir := former.FollowRenames(); heir.Identity != former.Identity && heir.HasState() && !own.HasState() {
@@ -131,13 +132,13 @@ func (r *run) describeHost() identity.Host {
 		h.IsOverSSH = true
 		h.Origin = guest.Origin()
 		h.FindMachine = guest.NewMachineFinder(r.StateDir, r.l.Whole.Identity)
-	} else if inv.FactsFile != "" { // with --as
+	} else if inv.FactsFile != "" { // a local run with --as
 		h.Name = inv.Name
 	}
 	return h
 }
 
-// listLacking is identity.Host.ListLacking. A file of values, or an inventory, stands for all of them.
+// listLacking implements identity.Host.ListLacking. A variable file or an inventory is assumed to set every variable.
 func listLacking(l *project.Loaded, names []string) []string {
 	in := &l.Source
 	if len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil {
@@ -154,7 +155,8 @@ func listLacking(l *project.Loaded, names []string) []string {
 	return slices.DeleteFunc(lacking, func(name string) bool { return !slices.Contains(declared, name) })
 }
 
-// describeCommit returns the checkout of the operator, or one on the host itself. Only a host of an inventory asks git for that.
+// describeCommit returns the git checkout being applied: the controller's over ssh, otherwise the local checkout. A local
+// run calls git only on a host that belongs to an inventory.
 func (r *run) describeCommit(ctx context.Context, described *identity.Run) *identity.Commit {
 	if guest := r.l.Guest; guest != nil {
 		_, visitor := guest.Visitor()
@@ -186,7 +188,7 @@ func (r *run) saveVisit() error {
 	return r.state.locked.SaveVisit(r.visit.Encode())
 }
 
-// finishVisit saves what is known only at the end of an apply.
+// finishVisit updates the stored identity.Visit with the outcome of the apply.
 func (r *run) finishVisit() error {
 	count := r.l.Report.Summary.Count
 	if r.otherName != "" && count[model.Changed] > 0 {
@@ -202,7 +204,7 @@ func (r *run) finishVisit() error {
 	return r.saveVisit()
 }
 
-// takeCommitBack is the part of finishVisit that settle undo needs.
+// takeCommitBack restores the host's previous git commit in the state after settle undo has rolled a run back.
 func (r *run) takeCommitBack(record *undo.Record) error {
 	if r.state.locked == nil || !record.IsTakenBack() {
 		return nil
@@ -212,8 +214,8 @@ func (r *run) takeCommitBack(record *undo.Record) error {
 	return r.saveVisit()
 }
 
-// DescribeNameConflict returns the warning of a command that only reads about another manifest with the same name, or "".
-// Such a command may be behind the checkout from which the state was last applied.
+// DescribeNameConflict returns a warning if the state belongs to another manifest file with the same name, or "". It is for
+// read-only commands, whose checkout may be older than the checkout last applied.
 func DescribeNameConflict(ctx context.Context, l *project.Loaded, store journal.Store, m *model.Memory) string {
 	rival := journal.FindRival(m.Manifest, l.AbsolutePath())
 	if rival == "" || store.Identity != l.Manifest.Identity {

@@ -6,8 +6,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// saveKeptGates marks in the report which kept rules of a firewall, and which objects of other manifests, are new, and saves them all. The history
-// cannot tell them, because a converged run stores no report.
+// saveKeptGates saves the orphaned objects that were kept because they are firewall rules or belong to another manifest,
+// and marks the new ones in the report. The history cannot show which are new, because a run without changes stores no
+// report.
 func (r *run) saveKeptGates() error {
 	if r.state.locked == nil {
 		return nil
@@ -21,7 +22,7 @@ func (r *run) saveKeptGates() error {
 		case l.IsGate || l.IsOfOther:
 			kept = append(kept, *l)
 			l.IsNew = at < 0
-		case at >= 0: // this run has not tried the removal, as with --only
+		case at >= 0: // this run did not try the removal, as with --only
 			kept = append(kept, known[at])
 		}
 	}

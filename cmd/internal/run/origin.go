@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// describeRun returns this process as the holder of the lock, with what the history keeps of its origin.
+// describeRun returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
+// history.
 func (j *Request) describeRun(ctx context.Context, l *project.Loaded) journal.Holder {
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
 	h.IsPartial = !j.Selection.SelectsAll()
@@ -21,14 +22,14 @@ func (j *Request) describeRun(ctx context.Context, l *project.Loaded) journal.Ho
 		h.Commit, h.Operator = visitor.Commit, visitor.By
 		return h
 	}
-	if h.Timer = timer.FindOwn(); h.Timer != "" || l.HasHosts() { // any other apply is spared the time for git
+	if h.Timer = timer.FindOwn(); h.Timer != "" || l.HasHosts() { // other applies skip git to save time
 		h.Commit = l.FindCheckout(ctx).Commit
 	}
 	return h
 }
 
-// recordRefusal stores an apply that has ended before its first resource, for settle status. The run has its
-// error already, so one of storing it is not reported.
+// recordRefusal stores an apply that was refused before its first resource, so that settle status can show it. Storage
+// errors are ignored, because the run has already failed.
 func (r *run) recordRefusal(ctx context.Context) {
 	if r.Mode != mode.Apply || r.NoState {
 		return
@@ -40,7 +41,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 	}
 	report, h := &r.l.Report, r.describeRun(ctx, r.l)
 	isByHand := h.Timer == "" && h.Operator == ""
-	if isByHand && !store.Exists() { // a first attempt with a typing error leaves nothing behind
+	if isByHand && !store.Exists() { // a typo in a first manual run must not create a state
 		return
 	}
 	refused := model.RefusedRun{Error: report.Error, RunRecord: model.RunRecord{
@@ -51,13 +52,14 @@ func (r *run) recordRefusal(ctx context.Context) {
 	if len(report.Problems) > 0 {
 		refused.Problem = &report.Problems[0].Pos
 	}
-	if at := r.findRefusedLine(); at != nil { // the message may quote a secret, and none is known yet
+	if at := r.findRefusedLine(); at != nil { // the message may quote a secret that cannot be redacted yet
 		refused.Problem, refused.Error = at, "a problem at "+at.String()
 	}
 	_ = store.SaveRefused(refused)
 }
 
-// findRefusedLine returns the line that has stopped a run before its load, as in a file of hosts, or nil.
+// findRefusedLine returns the source position of an error that occurred before the manifest was loaded, such as in the
+// inventory, or nil.
 func (r *run) findRefusedLine() *model.Pos {
 	if r.l.Refused == nil {
 		return nil

@@ -5,7 +5,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
-// saveQuestions saves what settle check has to ask after this apply.
+// saveQuestions stores the health checks that settle check runs after this apply.
 func (r *run) saveQuestions() error {
 	if r.state.locked == nil {
 		return nil

@@ -2,7 +2,7 @@ package run
 
 import "github.com/settle-cm/settle/cmd/internal/mode"
 
-// addEarlier makes the report, and so the history, cover the part before a reboot too.
+// addEarlier merges the part of the apply that ran before a reboot into the report, and so into the history.
 func (r *run) addEarlier() {
 	if r.Earlier != nil && r.Mode == mode.Apply {
 		r.Earlier.AddTo(&r.l.Report)

@@ -13,10 +13,10 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A rehearsal is a plan that is held to a saved plan. It finds what the apply would refuse at the
-// turn of a resource, so a run over ssh can stop before its first host changes.
+// A rehearsal is a dry run that is compared with a saved plan. It finds the differences that would stop the apply midway,
+// so that a run over ssh can stop before any host changes.
 
-// warnOfRefusal adds the warning of a plan about what keeps an apply from starting.
+// warnOfRefusal adds a warning to a plan that the apply will refuse to start.
 func (m *memory) warnOfRefusal(l *project.Loaded, message, suggestion string) {
 	l.Warn("apply will refuse: "+message, suggestion)
 	if m.refusal == nil {
@@ -24,20 +24,20 @@ func (m *memory) warnOfRefusal(l *project.Loaded, message, suggestion string) {
 	}
 }
 
-// Plan returns the plan that a request with KeepPlan has made, nil without a complete one.
+// Plan returns the plan made by a request with KeepPlan, or nil if the plan is incomplete.
 func (j *Request) Plan() *model.SavedPlan { return j.made }
 
-// HoldToRest makes a plan the rehearsal of what a reboot has left of a saved plan. The state and
-// the facts have moved since that was compared, so only its decisions count.
+// HoldToRest makes the request a dry run of the part of a saved plan that remains after a reboot. Only the per-resource
+// decisions are compared, because the state and the facts have changed since the plan was checked.
 func (j *Request) HoldToRest(saved *model.SavedPlan) {
 	j.HoldToSaved(saved)
-	j.saved, j.Refresh = nil, nil // the journal has these refreshes now
+	j.saved, j.Refresh = nil, nil // these refreshes are already in the journal
 	j.Prune, j.PruneNow = saved.Prune, saved.Removal == orderOf[true]
 }
 
 func (j *Request) isRehearsal() bool { return j.Mode == mode.Plan && j.planned != nil }
 
-// sumTerms returns the keyed sums of Terms.
+// sumTerms returns the HMAC of each entry in j.Terms.
 func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {
 	sums := map[string]string{}
 	for name, text := range j.Terms {
@@ -46,7 +46,7 @@ func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {
 	return sums
 }
 
-// describeOtherTerms says which of the terms of the saved plan have changed, "" when none has.
+// describeOtherTerms returns a message listing the Terms that changed since the plan was saved, or "".
 func (j *Request) describeOtherTerms(sum model.KeyedSum) string {
 	var changed []string
 	for _, name := range slices.Sorted(maps.Keys(j.PlannedTerms)) {
@@ -57,7 +57,8 @@ func (j *Request) describeOtherTerms(sum model.KeyedSum) string {
 	return strings.Join(changed, "; ")
 }
 
-// rehearse is the act of a rehearsal. Like the apply, it leaves optional work that the plan has not shown.
+// rehearse is the engine.Act for a dry run of a saved plan. Like the apply, it skips optional changes that the plan did not
+// show.
 func (r *run) rehearse(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 	o, rest := engine.Preview(ctx, t)
 	if o.Change.Optional && r.planned[t.ID].Status == model.Stable {
@@ -66,7 +67,7 @@ func (r *run) rehearse(ctx context.Context, t engine.Task) (model.Result, engine
 	return o, rest
 }
 
-// checkRehearsal refuses a saved plan that the apply would not carry out as it is.
+// checkRehearsal returns a refusal if the apply would not carry out the saved plan exactly.
 func (r *run) checkRehearsal() *exit.Refusal {
 	if r.state.refusal != nil {
 		return exit.Refuse(exit.Stale, "%s", r.state.refusal.String())
@@ -95,8 +96,8 @@ func (r *run) checkRehearsal() *exit.Refusal {
 	return nil
 }
 
-// describeDifference says how a decision departs from the saved one, "" when that allows it.
-// After a reboot, less work is no difference.
+// describeDifference describes how a resource's decision differs from the saved plan, or returns "" if the plan allows it.
+// After a reboot (isRest), a change that is no longer needed is allowed.
 func describeDifference(was, now model.SavedDecision, isRest bool) string {
 	switch {
 	case !isDue(was.Status) && isDue(now.Status):
@@ -121,7 +122,7 @@ func isDue(s model.Status) bool {
 	return s == model.WouldRun || s == model.WouldRefresh || s == model.MayRun
 }
 
-// allowsChange compares two decisions of a resource that is due in both.
+// allowsChange reports whether the saved decision covers the change in the current decision. Both must need a change.
 func allowsChange(was, now model.SavedDecision) bool {
 	if len(was.Steps) > 0 {
 		return !slices.ContainsFunc(now.Steps, func(step string) bool { return !slices.Contains(was.Steps, step) })

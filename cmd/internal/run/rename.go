@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// takeFormerName does what the key renamed_from says, for a run that has been admitted.
+// takeFormerName implements `renamed_from`: it moves the state from the manifest's previous name to its current name.
 func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
 	m := r.l.Whole
 	if m.FormerName == "" {
@@ -33,10 +33,11 @@ func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
 		}
 		return err
 	}
-	return former.GiveUp(m.Identity) // a host that never had the former name must not get it from an older checkout either
+	return former.GiveUp(m.Identity) // block the old name, so that an older checkout cannot introduce it
 }
 
-// adoptState gives the objects and the owed refreshes of another state to that of the run. A plan only pretends to.
+// adoptState moves the ownership records and pending refreshes of another state into this run's state. A plan does so only
+// in memory.
 func (r *run) adoptState(ctx context.Context, former journal.Store) error {
 	if r.state.locked == nil {
 		snap, err := former.Read()
@@ -55,8 +56,8 @@ func (r *run) adoptState(ctx context.Context, former journal.Store) error {
 	return errors.Join(err, locked.Close())
 }
 
-// countPrunedByAdopt returns how many objects a full run with --adopt would try to remove. It changes nothing.
-// With isTwofold, that run would also get the objects of the former name.
+// countPrunedByAdopt returns how many objects a full run with --adopt would try to remove. It changes nothing. If isTwofold
+// is set, the objects in the state of the manifest's previous name count too.
 func (r *run) countPrunedByAdopt(isTwofold bool) int {
 	adopting := *r
 	adopting.Request = new(*r.Request)
@@ -64,7 +65,7 @@ func (r *run) countPrunedByAdopt(isTwofold bool) int {
 	in := adopting.describe()
 	in.IsPartial = false // the next full run would prune them
 	if isTwofold {
-		if snap, err := r.l.Store.Named(r.l.Whole.FormerName).Read(); err == nil { // a state that cannot be read is not adopted either
+		if snap, err := r.l.Store.Named(r.l.Whole.FormerName).Read(); err == nil { // an unreadable state would not be adopted either
 			joined := model.Memory{Creations: in.Review.Creations}
 			joined.Adopt(snap.Memory())
 			in.Review.Creations = joined.Creations
@@ -77,7 +78,8 @@ func (r *run) countPrunedByAdopt(isTwofold bool) int {
 	return len(slices.DeleteFunc(schedule.New(in).Records.Leftovers, stays))
 }
 
-// isOfAdoptedName reports whether a list of claims is that of the former name, which a plan with --adopt still finds.
+// isOfAdoptedName reports whether manifest is the previous name whose state --adopt takes over. A plan still finds that
+// name's object list on disk.
 func (r *run) isOfAdoptedName(manifest string) bool {
 	return r.Adopt && manifest == r.l.Whole.FormerName
 }

@@ -1,11 +1,15 @@
-// Package run is one run of a manifest, from the request to the report. Request.Run has its stages in order.
-// Package project has loaded the manifest by then. The packages below run decide:
+// Package run plans or applies one manifest, from the request to the report. cmd/settle calls it after package project has
+// loaded the manifest. Start reading at [Request.Run], which lists the stages in order.
 //
-//	identity    whose state, machine and commit this is
-//	prune       which objects have left the manifest, and which of them stay
-//	schedule    what waits for what
-//	walk        what happens at the turn of a resource or a removal
-//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, undo and lockout
+// A run makes one pass over the resource graph, or several if a fact (a value read from the machine) requires a resource to
+// be applied first. The state is what settle stores on the machine between runs. A pending refresh is like a notified
+// Ansible handler, but survives a failed run. The subpackages make the decisions:
+//
+//	identity    whether the state, machine and git commit match earlier runs
+//	prune       which objects are no longer declared, and which of them are kept
+//	schedule    the order of resources and removals
+//	walk        the steps for each resource and removal
+//	supervisor  whether to roll back, and what an undo hold skips; uses verdict, undo and lockout
 //
 // The supervisor, its helpers and the walks share one [scope.Run].
 package run
@@ -36,14 +40,14 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// Progress shows a run while it goes on.
+// Progress displays the progress of a run.
 type Progress interface {
 	scope.Progress
 
-	// Watch is called before each pass, with the resources that the report is going to have. done
-	// has the results of the earlier passes.
+	// Watch is called before each pass with the resources that the report will list. done contains the results of earlier
+	// passes.
 	Watch(reported []model.Resource, done map[string]model.Result) engine.Watch
-	// ReportResources and Times return the parts of the report that the watch has collected.
+	// ReportResources and Times return the report data that Watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times
 }
@@ -58,23 +62,23 @@ type run struct {
 	began time.Time
 	end   exit.Ending
 
-	sources    model.PlannedFiles      // for a saved plan
-	done       map[string]model.Result // of earlier passes, by id
+	sources    model.PlannedFiles      // digests of the files that resources copy, for a saved plan
+	done       map[string]model.Result // results of earlier passes, by resource id
 	supervisor *supervisor.Supervisor
 	access     tested.Memory
 	visit      identity.Visit
 	jobs       prune.Jobs
 	last       *walk.Walk
-	results    []model.Result // of the last walk, with those of done
-	err        error          // that has stopped the run
+	results    []model.Result // results of the latest pass, including done
+	err        error          // the error that stopped the run
 
-	isSameProject bool      // as in identity.Admission
-	otherName     string    // the same
-	waitsSince    time.Time // as in model.RefusedRun
+	isSameProject bool      // see identity.Admission
+	otherName     string    // see identity.Admission
+	waitsSince    time.Time // see model.RefusedRun
 }
 
-// Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
-// leaves, and returns how it ended. The report is complete then.
+// Run plans or applies one manifest that was passed to Prepare, and returns how the run ended. When Run returns, l.Report
+// is complete.
 func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exit.Ending {
 	r := j.newRun(l, show)
 	r.end.Detailed = j.DetailedExitcode
@@ -87,7 +91,7 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 		j.Admitted()
 	}
 	r.supervisor = r.newSupervisor()
-	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
+	r.err = r.supervisor.Start(ctx) // may finish an interrupted rollback
 	for {
 		s := schedule.New(r.describe())
 		r.walk(ctx, s)
@@ -116,7 +120,7 @@ func (j *Request) newRun(l *project.Loaded, show Progress) *run {
 	return &run{Request: j, l: l, show: show, scope: shared, end: end}
 }
 
-// open opens the state, and reports whether the run may begin.
+// open opens the stored state and reports whether the run may start.
 func (r *run) open(ctx context.Context) bool {
 	l := r.l
 	if l.Refused == nil {
@@ -135,7 +139,7 @@ func (r *run) open(ctx context.Context) bool {
 	if l.Refused != nil {
 		return false
 	}
-	if r.lookedAt[l] != r.state.place { // another apply has run since the look-ahead
+	if r.lookedAt[l] != r.state.place { // another apply ran since lookAhead cached the guard results
 		l.Guards.Forget()
 	}
 	r.sumSources()
@@ -145,7 +149,7 @@ func (r *run) open(ctx context.Context) bool {
 	return true
 }
 
-// admit compares the request with the open state, and records what has to be there before anything acts.
+// admit checks the request against the open state, and writes the records that must exist before any change.
 func (r *run) admit(ctx context.Context) *exit.Refusal {
 	r.began = time.Now()
 	r.Prune = r.Prune || r.PruneNow
@@ -170,7 +174,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	return state.Refuse(r.state.oweRefreshes(r.l, r.Refresh))
 }
 
-// walk lets the engine walk a schedule.
+// walk runs one pass over the schedule and stores the results in r.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{
 		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, BackupDir: r.backupDir(), Supervisor: r.supervisor,
@@ -193,7 +197,7 @@ func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
 	}
 }
 
-// chooseAct returns how the engine treats each resource.
+// chooseAct returns the function that the engine calls for each resource: preview, apply, or apply within a saved plan.
 func (r *run) chooseAct(s *schedule.Schedule) engine.Act {
 	switch {
 	case r.isRehearsal():
@@ -210,7 +214,7 @@ func (r *run) chooseAct(s *schedule.Schedule) engine.Act {
 
 func (r *run) backupDir() string { return journal.BackupDir(r.l.Report.State.Dir, r.l.Report.Run) }
 
-// goesOn reports whether another pass follows, and then keeps the results of this one.
+// goesOn reports whether another pass is needed. If so, it saves the results of this pass in r.done.
 func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
 	if s.IsLast || r.err != nil || ctx.Err() != nil {
 		return false
@@ -230,7 +234,7 @@ func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
 	return true
 }
 
-// collect adds the results of the last walk to the report, and what that has left behind.
+// collect adds the results of the last pass and the orphaned objects to the report.
 func (r *run) collect(ctx context.Context) {
 	report := &r.l.Report
 	r.show.Inform(r.l.Manifest.PostMessage)
@@ -241,7 +245,7 @@ func (r *run) collect(ctx context.Context) {
 	report.Warnings = append(report.Warnings, r.last.Notes...)
 }
 
-// report completes the report, and notes how the run has ended.
+// report completes the report and sets r.end to how the run ended.
 func (r *run) report(ctx context.Context) {
 	report := &r.l.Report
 	if r.state.locked != nil {
@@ -274,7 +278,7 @@ func (r *run) report(ctx context.Context) {
 	}
 }
 
-// reportGate makes a closed gate the reason why the run has ended.
+// reportGate turns scope.ErrBarred (the rollout's `before` hook failed) into a refusal.
 func (r *run) reportGate() {
 	if errors.Is(r.err, scope.ErrBarred) {
 		r.end.Refused = &exit.Refusal{Code: exit.Failed, Err: scope.ErrBarred}
@@ -282,10 +286,10 @@ func (r *run) reportGate() {
 	}
 }
 
-// isComplete reports whether no error, signal or refusal has ended the run.
+// isComplete reports whether the run ended without an error, signal or refusal.
 func (r *run) isComplete() bool { return r.err == nil && r.end.Cause == nil && r.end.Refused == nil }
 
-// record saves a complete plan, or what an apply leaves for later runs, and closes the state.
+// record saves the state after an apply, or the plan if it is complete, and then closes the state.
 func (r *run) record() {
 	err := r.err
 	if r.Mode == mode.Apply {
@@ -305,7 +309,8 @@ func (r *run) closeState() {
 	r.state.close(&r.end)
 }
 
-// saveState saves all that it can of what an apply leaves for later runs. Its error includes that of the run.
+// saveState saves everything that later runs need from this apply, continuing after errors. The returned error includes
+// r.err.
 func (r *run) saveState() error {
 	history := r.saveHistory()
 	tally := r.count(r.l, r.results[:len(r.l.Manifest.Resources)])

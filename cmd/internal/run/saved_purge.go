@@ -11,8 +11,9 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// followJointPurges is engine.Hold for a saved plan of 0.2, which has one decision and one diff for a
-// directory and its purge. It compares both at the turn of the directory; the purge then finds no more entries.
+// followJointPurges is engine.Hold for plans saved by release 0.2, which have a single decision and diff for a directory
+// and its purge (the removal of undeclared entries). It compares both when the directory is processed; the purge later
+// finds no further entries.
 func followJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
 	apart := maps.Clone(planned)
 	for _, r := range s.Removals {
@@ -33,7 +34,7 @@ func followJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecis
 		if t.Resource.Removal || was.Status == apart[t.ID].Status || rest == nil && o.Status != model.Stable {
 			return o, rest
 		}
-		purge, _ := t.Resource.Footprint.Purge.Check(ctx, t.Ask) // the purge reports an error at its turn
+		purge, _ := t.Resource.Footprint.Purge.Check(ctx, t.Ask) // the purge reports any error when it runs
 		diffSum := o.Change.DiffSum
 		if purge.Act {
 			diffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(o.Diff+purge.Diff)))

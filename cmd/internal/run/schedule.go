@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// describe returns the input of the next schedule.
+// describe builds the input for scheduling the next pass.
 func (r *run) describe() schedule.Input {
 	l := r.l
 	opts := prune.Options{
@@ -47,27 +47,28 @@ func (r *run) describe() schedule.Input {
 	}
 }
 
-// lazySum returns a sum that reads its key on first use. Most runs need none.
+// lazySum returns an HMAC function that reads its key on first use, because most runs never need it.
 func (r *run) lazySum() model.KeyedSum {
 	sum := sync.OnceValue(func() model.KeyedSum { return r.sum(false) })
 	return func(text string) string { return sum()(text) }
 }
 
-// saveClaims tells the other manifests of the state directory which objects this one has.
+// saveClaims stores the list of objects that this manifest declares, so that other manifests on the machine do not prune
+// them.
 func (r *run) saveClaims() error {
 	if r.state.locked == nil {
 		return nil
 	}
 	if prune.HasObjects(r.l.Whole) {
-		journal.Key(r.l.Report.State.Dir)(true) // for the digests; without it, objects are kept
+		journal.Key(r.l.Report.State.Dir)(true) // create the HMAC key; if that fails, objects are kept
 	}
-	if len(r.l.Facts.Unread) > 0 { // the list of the last run knows more
+	if len(r.l.Facts.Unread) > 0 { // keep the last run's list, which is more complete
 		return nil
 	}
 	return r.state.locked.SaveObjects(prune.ListClaims(r.l.Whole, r.lazySum(), r.l.Redactor.Redact))
 }
 
-// saveHistory saves what the next pruning has to know of this apply.
+// saveHistory stores the results of this apply that the next run needs for pruning.
 func (r *run) saveHistory() error {
 	if r.state.locked == nil {
 		return nil
@@ -78,7 +79,7 @@ func (r *run) saveHistory() error {
 	return nil
 }
 
-// findSameName returns the other manifest file from which the state was last applied, or "".
+// findSameName returns the manifest file that last applied this state if it is a different file, or "".
 func findSameName(recorded string, l *project.Loaded) string {
 	if _, err := os.Stat(recorded); err == nil && l.Whole.Path == "-" {
 		return recorded
@@ -86,8 +87,8 @@ func findSameName(recorded string, l *project.Loaded) string {
 	return journal.FindRival(recorded, l.AbsolutePath())
 }
 
-// listOtherClaims returns the claims of the other manifests of the state directory, and of those
-// that this command is going to apply.
+// listOtherClaims returns the objects declared by the other manifests in the state directory and by the other manifests on
+// the command line.
 func (r *run) listOtherClaims(l *project.Loaded, sum model.KeyedSum) [][]byte {
 	lists := slices.DeleteFunc(l.Store.ReadOtherObjects(), func(list []byte) bool { return r.isOfAdoptedName(prune.NameManifest(list)) })
 	for _, other := range r.loaded {

@@ -16,21 +16,21 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// memory is the state of earlier runs, and where this run writes its own. A plan, and
-// a run without state, write nowhere.
+// memory is the state stored by earlier runs, plus the journal that this run writes to. Plans and runs without state write
+// nothing.
 type memory struct {
 	engine.Journal
 	model.Memory
-	locked *journal.Journal // nil when nothing is written
-	place  string           // the position in the journal at the start of the run
+	locked *journal.Journal // nil if the run writes nothing
+	place  string           // the journal position at the start of the run
 	keep   int
-	lost   bool // the journal is gone, and reports of its runs are there
-	isBusy bool // a plan has found an apply that is running
-	asked  int  // refreshes that --refresh added to Owed
+	lost   bool // the journal is missing, but reports of earlier runs exist
+	isBusy bool // a plan found a running apply
+	asked  int  // number of refreshes that --refresh added to Owed
 
-	lastChange string         // as in model.SavedPlan
-	followed   []model.Record // of followFacts; a run that is refused must not write them
-	refusal    *model.Problem // the first warning of a plan that the apply will refuse to start
+	lastChange string         // see model.SavedPlan
+	followed   []model.Record // records from followFacts; a refused run must not write them
+	refusal    *model.Problem // a plan's first "apply will refuse" warning
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -57,7 +57,7 @@ func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
 	} else {
 		m, refused = lockState(ctx, r.Request, l, store, true)
 	}
-	if now, _ := l.LocateState(r.StateDir); now.Identity != store.Identity { // the apply that had the lock has renamed the state
+	if now, _ := l.LocateState(r.StateDir); now.Identity != store.Identity { // the previous lock holder renamed the state
 		if m != nil {
 			_ = m.abandon() // nothing was written
 		}
@@ -100,7 +100,7 @@ func (r *run) readPlanState(store journal.Store) (*memory, *exit.Refusal) {
 	return m, nil
 }
 
-// lockState locks the state and reads it, for an apply or for settle undo. A pause does not stop an undo.
+// lockState locks and reads the state, for an apply or for settle undo. A pause (settle pause) blocks only an apply.
 func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal.Store, isApply bool) (*memory, *exit.Refusal) {
 	me := j.describeRun(ctx, l)
 	me.IsPartial = me.IsPartial || !isApply
@@ -115,7 +115,7 @@ func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal
 		return nil, state.Refuse(err)
 	}
 	var refused *exit.Refusal
-	if isApply { // under the lock, so that no pause can begin in between
+	if isApply { // checked under the lock, so that no pause can begin in between
 		refused = checkPaused(store, l)
 	}
 	if refused != nil {
@@ -137,8 +137,8 @@ func checkPaused(store journal.Store, l *project.Loaded) *exit.Refusal {
 	return state.Refuse(err)
 }
 
-// reportOwed reads the owed refreshes into the report of an apply that has to wait.
-// A monitor of that number must not see zero.
+// reportOwed adds the number of pending refreshes to the report of an apply that is locked out or paused, so that
+// monitoring does not read zero.
 func reportOwed(store journal.Store, l *project.Loaded) {
 	if snap, err := store.Read(); err == nil {
 		memory := snap.Memory()
@@ -147,13 +147,13 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 	}
 }
 
-// handleMissingState applies on_missing_state when there is no state, and warns of
-// owed refreshes whose resource is gone.
+// handleMissingState applies `on_missing_state` if there is no state. It also warns about pending refreshes for resources
+// that are no longer declared.
 func (r *run) handleMissingState(m *memory) *exit.Refusal {
 	l := r.l
 	m.followed = m.followFacts(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
-		if len(l.Facts.Unread) > 0 { // a resource that waits for a fact may get this name
+		if len(l.Facts.Unread) > 0 { // a resource may get this name once the facts are read
 			break
 		}
 		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
@@ -171,7 +171,7 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 		return nil
 	}
 	run := l.Report.Run
-	if r.Mode == mode.Plan { // no later run can find it
+	if r.Mode == mode.Plan { // a plan's run id is never stored
 		run = ""
 	}
 	owed := model.OweAll(l.Whole, run)
@@ -196,8 +196,8 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 	return nil
 }
 
-// recordProgress extends a watch so that the lock names the resources that run. A
-// process that waits for the lock reports them.
+// recordProgress wraps w so that the lock file lists the running resources. A process that waits for the lock shows that
+// list.
 func (m *memory) recordProgress(shown []model.Resource, w engine.Watch) engine.Watch {
 	if m.locked == nil {
 		return w
@@ -214,7 +214,7 @@ func (m *memory) recordProgress(shown []model.Resource, w engine.Watch) engine.W
 	return w
 }
 
-// abandon releases the lock of a run that does not take place.
+// abandon releases the lock when the run does not start after all.
 func (m *memory) abandon() error {
 	if m.locked == nil {
 		return nil
@@ -222,9 +222,8 @@ func (m *memory) abandon() error {
 	return m.locked.Close()
 }
 
-// RecordLateError adds an error to the history of a run that has ended already: a
-// report could not be written. If another run holds the lock by now, only the exit
-// code tells.
+// RecordLateError adds an error in writing a report to the history of a run that has already ended. If another run has
+// taken the lock since, only the exit code shows the error.
 func (j *Request) RecordLateError(ctx context.Context, l *project.Loaded, e exit.Ending) {
 	if j.NoState || l.Manifest.Identity == "" {
 		return
@@ -239,16 +238,16 @@ func (j *Request) RecordLateError(ctx context.Context, l *project.Loaded, e exit
 	}
 }
 
-// owed returns the owed refreshes now. A run that records nothing cannot leave the
-// refreshes of --refresh owed.
+// owed returns the refreshes that are currently pending. If the run writes no state, refreshes requested by --refresh are
+// left out, because they cannot remain pending.
 func (m *memory) owed() []model.OwedRefresh {
 	if m.locked == nil {
-		return m.Owed[:len(m.Owed)-m.asked] // those of --refresh are the last ones
+		return m.Owed[:len(m.Owed)-m.asked] // --refresh appends at the end
 	}
 	return m.locked.Memory().Owed
 }
 
-// replay returns the state as it is by now. A run that records nothing has none.
+// replay returns the current state from the journal, or an empty state if the run writes no journal.
 func (m *memory) replay() model.Memory {
 	if m.locked == nil {
 		return model.Replay(nil)
@@ -264,8 +263,8 @@ func (m *memory) saveInputs(l *project.Loaded) error {
 	return m.locked.SaveInputs(l.InputFiles.Encode(l.Whole.ListIDs()))
 }
 
-// close saves the report of an apply and releases the lock. A report that cannot be
-// saved changes how the run ended, in the history and in the exit code.
+// close saves the report of an apply and releases the lock. Errors are added to e, so they show in the history and in the
+// exit code.
 func (m *memory) close(e *exit.Ending) {
 	if m.locked == nil {
 		return

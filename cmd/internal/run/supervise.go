@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// newSupervisor completes the scope of a run whose state is open, and returns its supervisor.
+// newSupervisor fills in the fields of r.scope that need the open state, and returns the run's supervisor.
 func (r *run) newSupervisor() *supervisor.Supervisor {
 	r.scope.Journal = r.state.locked
 	r.scope.Memory = &r.state.Memory
@@ -27,7 +27,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	return supervisor.New(r.scope, logins)
 }
 
-// judgeAndUndo has the supervisor give its verdict on the changes. That takes back a run which has made the machine worse.
+// judgeAndUndo runs the post-apply verification, and rolls the run back if something regressed.
 func (r *run) judgeAndUndo(ctx context.Context) {
 	walked := scope.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
 	walked.WithFacts = r.readFactsOfChecks(ctx)
@@ -35,8 +35,8 @@ func (r *run) judgeAndUndo(ctx context.Context) {
 	r.err = cmp.Or(r.err, err)
 }
 
-// readFactsOfChecks reads the facts that only checks and alerts wait for. No pass has had a reason to. It returns the whole
-// manifest with these facts, or nil when it has read none.
+// readFactsOfChecks reads the facts that only health checks and alerts use, which no pass needed. It returns the whole
+// manifest reloaded with these facts, or nil if it read none.
 func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest) {
 	waits := func(c model.Check) bool { return c.Spec == nil }
 	if r.Mode == mode.Plan || !r.Selection.SelectsAll() || !slices.ContainsFunc(r.l.Whole.ListChecksAndAlerts(), waits) {
@@ -65,12 +65,12 @@ func (r *run) readFactsOfChecks(ctx context.Context) (withFacts *model.Manifest)
 	return withFacts
 }
 
-// hasUnfinishedUndo reports whether the next apply continues an undo that was killed. The layers after a lock-out
-// do not count, because nobody could log in to finish them.
+// hasUnfinishedUndo reports whether the next apply will continue an interrupted rollback. The staged rollback after an
+// admin lockout does not count, because nobody could log in to finish it by hand.
 func (r *run) hasUnfinishedUndo() bool {
 	if r.l.Report.State.Dir == "" {
 		return false
 	}
-	open, _ := undo.Locate(r.l.Store).FindOpen() // the apply reports an error
+	open, _ := undo.Locate(r.l.Store).FindOpen() // the apply reports any error
 	return open.Unfinished() != nil && open.Unfinished().Layer == 0
 }

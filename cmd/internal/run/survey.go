@@ -11,9 +11,11 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// Survey finds what an admin has made on this machine beside a manifest of Prepare.
+// Survey lists the objects on this machine that an admin created and that the manifest does not declare. l must have been
+// passed to Prepare.
 func (j *Request) Survey(ctx context.Context, l *project.Loaded, ask model.SurveyAsk) (model.Capture, error) {
-	// The types that have decoded the manifest know its objects. The others list too.
+	// Prefer the type instances that decoded the manifest, because they track its objects. Add the unused types so that
+	// they list objects too.
 	unused, problems := manifests.ReadTypes(typetable.ShareBudget(l.Source, j.World()))
 	ask.Manifest, ask.Secrets, ask.Types = l.Whole, l.Secrets, slices.Clone(l.Types)
 	for _, t := range unused {
@@ -23,7 +25,7 @@ func (j *Request) Survey(ctx context.Context, l *project.Loaded, ask model.Surve
 	}
 	if l.Whole != nil {
 		ask.Dir = l.Whole.Dir
-		ask.Memory, _ = j.peekState(l) // without the state, more is listed
+		ask.Memory, _ = j.peekState(l) // without the state, the survey only lists more
 	}
 	c, err := resources.Survey(ctx, j.World(), ask)
 	for _, p := range problems {

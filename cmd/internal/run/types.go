@@ -8,19 +8,20 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// addFirewalls returns the types of a manifest, and those of the firewalls on this machine that it does not use.
+// addFirewalls adds the resource types for this machine's firewalls to types, unless the manifest already uses them.
 func addFirewalls(src manifests.Source, types []model.Type) []model.Type {
-	src.Bytes = nil // of a large manifest, nothing is needed
+	src.Bytes = nil // avoid processing a large manifest
 	for _, name := range resources.ListFirewalls() {
 		if !slices.ContainsFunc(types, func(t model.Type) bool { return t.Name == name }) {
-			types, _ = manifests.ReadTypes(src, types, name) // an invalid folder says nothing
+			types, _ = manifests.ReadTypes(src, types, name) // an invalid type folder is ignored
 		}
 	}
 	return types
 }
 
-// addRecordedTypes returns the types of a manifest, and those that it no longer uses but that have
-// created an object. The objects of a folder that is gone or invalid stay; invalid has the first problem of each.
+// addRecordedTypes adds the resource types that the manifest no longer uses but that created an object, so that the object
+// can be pruned. If a type's folder is missing or invalid, its objects are kept, and invalid maps the type to its first
+// error.
 func addRecordedTypes(src manifests.Source, types []model.Type, creations []*model.Creation) (all []model.Type, invalid map[string]string) {
 	tried, invalid := map[string]bool{}, map[string]string{}
 	for _, t := range types {

@@ -20,13 +20,13 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// UndoRequest is what settle undo asks for.
+// UndoRequest contains the options of settle undo.
 type UndoRequest struct {
 	undo.Order
-	Run string // only this run, as after its plan was shown; "" for the next one
+	Run string // roll back only this run, whose plan was shown; "" for the next in line
 }
 
-// RunUndo takes back one run of a manifest of which only the name is loaded, or plans that.
+// RunUndo rolls back one run, or plans that rollback. Only the manifest's name has to be loaded.
 func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress, q UndoRequest) exit.Ending {
 	r := j.newRun(l, show)
 	var record *undo.Record
@@ -57,7 +57,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	l.Report.Undo = undone.Report
 	noteLockOut()
 	r.noteUnaskedChecks(results)
-	if !q.IsAutomatic { // that undo keeps revocations
+	if !q.IsAutomatic { // an automatic rollback never restores revoked access
 		r.scope.Journal = r.state.locked
 		err = errors.Join(err, lockout.ReportReentries(r.scope, undone.Reentries))
 	}
@@ -75,7 +75,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	return r.end
 }
 
-// noteUnaskedChecks says that nothing has judged what settle undo has changed. It has not loaded the checks.
+// noteUnaskedChecks adds a note that no health checks ran after the rollback, because settle undo does not load them.
 func (r *run) noteUnaskedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.Store.ReadChecks() != nil {
@@ -88,7 +88,7 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 	if r.Mode == mode.Plan {
 		return func() {}
 	}
-	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // an undo has not loaded the manifest
+	onlyTypes := &project.Loaded{Whole: &model.Manifest{}, Types: resources.Types(r.World())} // settle undo does not load the manifest
 	judge := verdict.New(&scope.Run{Project: onlyTypes, Progress: r.show}, verdict.Options{})
 	judge.Begin(ctx)
 	return func() {
@@ -100,7 +100,8 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 	}
 }
 
-// openRecord opens the state, also a paused one, and returns the record to undo. Without one the state is closed again.
+// openRecord opens the state, even if it is paused, and returns the undo record of the run to roll back. If there is no
+// record, it closes the state again.
 func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *exit.Refusal) {
 	l := r.l
 	refused := l.OpenState(r.StateDir)
@@ -133,7 +134,7 @@ func findRecord(records undo.Store, l *project.Loaded, q *UndoRequest) (*undo.Re
 	switch {
 	case err != nil:
 		return nil, state.Refuse(err)
-	case q.Login != "" && (!isMeant || record.Verdict != undo.VerdictNone): // the run has had its verdict
+	case q.Login != "" && (!isMeant || record.Verdict != undo.VerdictNone): // the run was already verified
 		return nil, nil
 	case record == nil:
 		return nil, exit.Refuse(exit.Failed, "%s: no run is left to undo in %s: runs are recorded with edition: 3 or undo: manual, and kept for 30 days", l.Report.Manifest, l.Report.State.Dir)
