@@ -1,4 +1,7 @@
-// Package backup puts back the files that a run has kept in its backup.
+// Package backup restores files from the backup directory of a run.
+//
+// The command settle restore calls [Select] and then [PutAll]; start reading there. Package walk calls [PutBack] to revert
+// a trial purge of a directory, and package run calls [Measure] for the report. An entry is a file, directory or symlink.
 package backup
 
 import (
@@ -15,15 +18,15 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// Status is the result for one entry.
+// Status is the result of restoring one file, directory or symlink.
 type Status string
 
 // The statuses of an entry.
 const (
 	Listed    Status = "listed"
 	Restored  Status = "restored"
-	Unchanged Status = "unchanged" // it is there as it was
-	Exists    Status = "exists"    // something else is in its place
+	Unchanged Status = "unchanged" // the path already has the saved content
+	Exists    Status = "exists"    // the path exists with other content
 	Failed    Status = "failed"
 )
 
@@ -32,19 +35,19 @@ type Item struct {
 	files.Saved
 	Status Status
 	Err    error
-	// Disowned says why it does not get its former owner or group.
+	// Disowned lists the reasons why the original owner or group cannot be restored.
 	Disowned []string
 }
 
-// Options describe a restoration.
+// Options configure a restore.
 type Options struct {
-	Dir   string   // the backup
-	Paths []string // absolute; none stands for all
-	Force bool     // replace files and links that exist
-	Aside string   // the backup for what Force replaces
+	Dir   string   // the backup directory
+	Paths []string // absolute paths to restore; empty means all
+	Force bool     // overwrite existing files and symlinks
+	Aside string   // backup directory for the files that Force overwrites
 }
 
-// Select returns the entries at and below the paths, and the directories above them.
+// Select returns the backup entries at or below opts.Paths, and their parent directories.
 func Select(opts Options) ([]Item, error) {
 	all, err := files.ReadBackup(opts.Dir)
 	if err != nil {
@@ -67,13 +70,13 @@ func Select(opts Options) ([]Item, error) {
 	return items, nil
 }
 
-// NotSavedError reports a path that a backup does not have.
+// NotSavedError reports a path that is not in the backup.
 type NotSavedError struct{ Path string }
 
-// Error names the path.
+// Error implements the error interface.
 func (e *NotSavedError) Error() string { return "the backup has no " + e.Path }
 
-// PutAll restores the items of Select, and sets their statuses.
+// PutAll restores the items returned by Select and sets the Status of each.
 func PutAll(items []Item, opts Options) {
 	blocked := "" // a directory that could not be restored
 	for i := range items {
@@ -89,7 +92,7 @@ func PutAll(items []Item, opts Options) {
 			blocked = item.Path
 		}
 	}
-	for i := range slices.Backward(items) { // a directory may be read-only, and its entries change its time
+	for i := range slices.Backward(items) { // children first: the parent may become read-only, and writes change its mtime
 		if item := &items[i]; item.Status == Restored {
 			if item.Err = finish(item); item.Err != nil {
 				item.Status = Failed
@@ -124,7 +127,8 @@ func put(item *Item, opts Options) (Status, error) {
 	return Restored, err
 }
 
-// describe returns the entry that a copy stands for. A backup has no extended attributes but the label.
+// describe returns the file to restore from the backup copy at saved. The only extended attribute in a backup is the
+// SELinux label.
 func describe(item *Item, saved string) (was disk.Former, err error) {
 	was.Kind = item.Kind
 	if a := item.Attributes; a != nil {
@@ -139,7 +143,7 @@ func describe(item *Item, saved string) (was disk.Former, err error) {
 		was.Target, err = os.Readlink(saved)
 	case disk.Directory:
 		if was.Mode != nil {
-			was.Mode = new(uint32(0o700)) // see finish
+			was.Mode = new(uint32(0o700)) // writable until finish sets the real mode
 		}
 	default:
 		was.Content = func(w io.Writer) error { return copyFile(w, saved) }
@@ -147,7 +151,7 @@ func describe(item *Item, saved string) (was disk.Former, err error) {
 	return was, err
 }
 
-// noteCaller makes an item name the caller as its owner, when the caller may not give it to the former one.
+// noteCaller makes the current user the owner of item if that user may not chown it to the original owner.
 func noteCaller(item *Item) {
 	a := item.Attributes
 	if a == nil || item.IsAbove || files.MayGive(&a.UID, &a.GID) == nil {
@@ -167,7 +171,8 @@ func copyFile(to io.Writer, path string) error {
 	return err
 }
 
-// isThere reports whether a path has the content of an item. A link may lead to a directory.
+// isThere reports whether the item's path already has the saved content. For a parent directory, a symlink to a directory
+// counts too.
 func isThere(item *Item, have *disk.State, was *disk.Former) bool {
 	switch {
 	case item.Kind == disk.Directory:
@@ -188,7 +193,7 @@ func isThere(item *Item, have *disk.State, was *disk.Former) bool {
 	return was.Content(comparer{file}) == nil
 }
 
-// comparer fails when it is given other bytes than its reader has.
+// comparer is an io.Writer that fails if the written bytes differ from the bytes of its Reader.
 type comparer struct{ io.Reader }
 
 func (c comparer) Write(p []byte) (int, error) {
@@ -199,7 +204,7 @@ func (c comparer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// finish gives a restored entry its time, and a directory its mode.
+// finish restores the modification time of an item and, for a directory, the mode.
 func finish(item *Item) error {
 	a := item.Attributes
 	if a == nil || item.Kind == disk.Link {
@@ -208,7 +213,7 @@ func finish(item *Item) error {
 	file, err := files.OpenThrough(item.Path, os.O_RDONLY)
 	if err == nil {
 		defer file.Close()
-		_ = os.Chtimes(fmt.Sprintf("/dev/fd/%d", file.Fd()), a.Modified, a.Modified) // the content matters more
+		_ = os.Chtimes(fmt.Sprintf("/dev/fd/%d", file.Fd()), a.Modified, a.Modified) // best effort
 	}
 	if item.Kind == disk.Directory {
 		return files.Adjust(item.Path, &a.Mode, nil, nil)
@@ -216,9 +221,9 @@ func finish(item *Item) error {
 	return nil
 }
 
-// Measure returns the backup in a directory, or nil when it has no entry.
+// Measure returns the size and number of entries of the backup in dir. backup is nil if there are no entries.
 func Measure(dir string) (backup *model.Backup, entries int) {
-	saved, _ := files.ReadBackup(dir) // most runs have none
+	saved, _ := files.ReadBackup(dir) // most runs have no backup
 	if len(saved) == 0 {
 		return nil, 0
 	}

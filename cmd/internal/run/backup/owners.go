@@ -6,14 +6,13 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// The bits of a mode that lend the owner's or the group's rights.
 const (
 	setUID = 0o4000
 	setGID = 0o2000
 )
 
-// followOwners gives the items the ids that their accounts have now. What has lost its account goes to the caller:
-// the next holder of the id must not get it.
+// followOwners updates each item's uid and gid to the ids that the saved user and group have now. If the account is gone,
+// the item goes to the current user, so that an account that reuses the id does not get the file.
 func followOwners(items []Item) {
 	type answer struct {
 		id        uint32

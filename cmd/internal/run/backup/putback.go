@@ -10,14 +10,14 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// The limits of CanPutBack. A run that fails copies the entries there and back each time.
+// The limits for CanPutBack. They are low because every failing run copies the files to the backup and back.
 const (
 	maxEntries = 1000
 	maxBytes   = 16 << 20
 )
 
-// CanPutBack reports whether the entries at and below some paths are few, and that a copy of each is as good as the entry.
-// The backup in dir may have nothing of them yet: PutBack would restore that too.
+// CanPutBack reports whether the trees at paths are small and can be restored exactly from a backup. It returns false if
+// the backup in dir already contains one of the paths, because PutBack would restore that older copy too.
 func CanPutBack(dir string, paths []string) bool {
 	var entries, bytes int64
 	count := func(path string, entry fs.DirEntry, err error) error {
@@ -42,7 +42,8 @@ func CanPutBack(dir string, paths []string) bool {
 	return true
 }
 
-// PutBack restores the paths that have a copy in the backup in dir. It returns those that something else has taken since.
+// PutBack restores paths from the backup in dir. It skips and returns the paths that have been created again in the
+// meantime.
 func PutBack(dir string, paths []string) (taken []string, err error) {
 	opts := Options{Dir: dir}
 	for _, path := range paths {
@@ -67,10 +68,10 @@ func PutBack(dir string, paths []string) (taken []string, err error) {
 	return taken, err
 }
 
-// Drop removes the copies of entries that are back in their places, and a backup that has no others.
+// Drop deletes the backup copies of restored paths, and the backup directory if it is then empty.
 func Drop(dir string, paths []string) {
 	for _, path := range paths {
-		_ = os.RemoveAll(filepath.Join(dir, path)) // a copy that stays does no harm
+		_ = os.RemoveAll(filepath.Join(dir, path)) // a leftover copy is harmless
 	}
 	if _, entries := Measure(dir); entries == 0 {
 		_ = os.RemoveAll(dir)

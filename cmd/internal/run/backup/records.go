@@ -11,13 +11,13 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// savedRecord is a line of files.BackupRecords.
+// savedRecord is one JSON line in the file files.BackupRecords.
 type savedRecord struct {
 	Identity string          `json:"identity"`
 	Creation *model.Creation `json:"creation"`
 }
 
-// SaveRecord adds the record of a path that has gone to the backup in dir, if that has a copy of the path.
+// SaveRecord stores the ownership record of a removed path in the backup in dir, if the backup has a copy of that path.
 func SaveRecord(dir, identity string, c *model.Creation) error {
 	if dir == "" || c.Kind != model.ObjectPath || c.IsForeign() || !files.Exists(filepath.Join(dir, c.Name)) {
 		return nil
@@ -29,16 +29,16 @@ func SaveRecord(dir, identity string, c *model.Creation) error {
 	return errors.Join(json.NewEncoder(file).Encode(savedRecord{identity, c}), file.Close())
 }
 
-// ListRecords returns the records of the items that are back, and the identity of their manifest.
+// ListRecords returns the saved ownership records of the restored items, and the identity of the manifest that owned them.
 func ListRecords(dir string, items []Item) (identity string, records []*model.Creation) {
-	text, _ := os.ReadFile(filepath.Join(dir, files.BackupRecords)) // most backups have none
+	text, _ := os.ReadFile(filepath.Join(dir, files.BackupRecords)) // most backups have no records
 	isBack := map[string]bool{}
 	for _, item := range items {
 		isBack[item.Path] = item.Status == Restored || item.Status == Unchanged && !item.IsAbove
 	}
 	for line := range bytes.Lines(text) {
 		var saved savedRecord
-		if json.Unmarshal(line, &saved) == nil && saved.Creation != nil && isBack[saved.Creation.Name] { // a crash may cut a line
+		if json.Unmarshal(line, &saved) == nil && saved.Creation != nil && isBack[saved.Creation.Name] { // a crash may truncate a line
 			saved.Creation.Left, saved.Creation.Restored = 0, true
 			identity, records = saved.Identity, append(records, saved.Creation)
 		}
