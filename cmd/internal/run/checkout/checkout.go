@@ -1,4 +1,7 @@
-// Package checkout asks git which commits a project has, and finds the checkout of a CI job.
+// Package checkout inspects the git checkout that contains a manifest, and detects the checkout of a CI job.
+//
+// Packages project, remote and health use it to compare the checkout with the commit last applied to a host. Start reading
+// at [Read] and [Dir.Has].
 package checkout
 
 import (
@@ -14,26 +17,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Dir is the directory of the manifest, as git sees it.
+// Dir is the git checkout that contains the manifest's directory.
 type Dir struct {
 	model.Checkout
 	repository git.Repository
 }
 
-// Read finds the commit of a directory.
+// Read returns the git checkout at dir, with its current commit.
 func Read(ctx context.Context, dir string) Dir {
 	c := open(ctx, dir)
-	host, _ := os.Hostname() // the user's name tells enough
+	host, _ := os.Hostname() // on error, the user name alone is enough
 	if me, err := user.Current(); err == nil {
 		c.By = me.Username
 	}
 	c.By += "@" + host
-	// A project that only lies below a repository, as in a home with dot files, has no commit.
+	// A directory without tracked files has no commit, even inside a repository such as a home directory with dotfiles.
 	if tracked, _ := c.ask(ctx, "ls-tree", "--name-only", "HEAD"); tracked == "" {
 		c.Doubt = "it is not in git, or git is not installed"
 		return c
 	}
-	text, _ := c.ask(ctx, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix") // without an answer it has no commit
+	text, _ := c.ask(ctx, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix") // on error, Commit stays empty
 	lines := append(strings.Split(text, "\n"), "", "")
 	c.Commit, c.Prefix = lines[0], lines[2]
 	if lines[1] == "true" {
@@ -51,7 +54,7 @@ func (c *Dir) ask(ctx context.Context, args ...string) (string, error) {
 
 var commitName = model.Pattern(`^[0-9a-f]{40,64}$`)
 
-// Has reports whether the checkout descends from a commit that a host has named.
+// Has reports whether commit is HEAD or an ancestor of HEAD. The commit name comes from a host, so it is validated first.
 func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	if c.Commit == "" || !commitName().MatchString(commit) {
 		return model.Maybe
@@ -66,12 +69,12 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	return model.No
 }
 
-// HasChanges is Has, but also accepts a copy of each commit that the checkout lacks, as after a rebase.
+// HasChanges is like Has, but also accepts an equivalent patch for each missing commit, as after a rebase.
 func (c *Dir) HasChanges(ctx context.Context, commit string) model.Certainty {
 	if has := c.Has(ctx, commit); has != model.No {
 		return has
 	}
-	// This is the test of git cherry. That command would pass over a merge, which may have changes of its own.
+	// This is the comparison of git cherry, except that git cherry skips merges, which may contain changes of their own.
 	lacking, _ := c.ask(ctx, "rev-list", "--count", "--cherry-pick", "--right-only", c.Commit+"..."+commit, "--") // empty for an unknown commit
 	if lacking == "0" {
 		return model.Yes
@@ -79,19 +82,19 @@ func (c *Dir) HasChanges(ctx context.Context, commit string) model.Certainty {
 	return model.No
 }
 
-// FindEdit returns the name of a file in the directory that differs from the commit, or "".
+// FindEdit returns the name of a modified or untracked file in the directory, or "".
 func (c *Dir) FindEdit(ctx context.Context) string {
-	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", "--untracked-files=normal", "--", ".") // without an answer none is known
+	out, _ := c.repository.Run(ctx, "--no-optional-locks", "status", "--porcelain", "-z", "--untracked-files=normal", "--", ".") // on error, report no edit
 	first, _, _ := strings.Cut(string(out), "\x00")
 	name := first[min(len(first), len("XY ")):]
 	return strings.TrimPrefix(name, c.Prefix)
 }
 
-// FindCommitTime returns when a file was committed as it is, or zero.
+// FindCommitTime returns when file was last committed, or the zero time if it has uncommitted changes.
 func FindCommitTime(ctx context.Context, file string) (at time.Time) {
 	c, name := open(ctx, filepath.Dir(file)), "./"+filepath.Base(file)
 	committed, err := c.ask(ctx, "rev-parse", "HEAD:"+name)
-	present, _ := c.ask(ctx, "hash-object", name) // after an error the two differ
+	present, _ := c.ask(ctx, "hash-object", name) // on error, the hashes differ
 	if err == nil && committed == present {
 		text, _ := c.ask(ctx, "log", "-1", "--format=%cI", "--", name)
 		at, _ = time.Parse(time.RFC3339, text) // zero after either error
@@ -99,8 +102,8 @@ func FindCommitTime(ctx context.Context, file string) (at time.Time) {
 	return at
 }
 
-// ListIgnored returns those of some files in a directory that git would not add.
+// ListIgnored returns the names in dir that git ignores.
 func ListIgnored(ctx context.Context, dir string, names []string) []string {
-	out, _ := git.OfProject(ctx, dir).Run(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
+	out, _ := git.OfProject(ctx, dir).Run(ctx, append([]string{"check-ignore", "--"}, names...)...) // also fails if nothing is ignored
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == '\n' })
 }

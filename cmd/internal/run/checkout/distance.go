@@ -7,11 +7,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/git"
 )
 
-// MayBeInGit reports whether a directory lies in a work tree. It starts no program.
+// MayBeInGit reports whether dir is inside a git work tree. It does not run git.
 func MayBeInGit(dir string) bool { return git.FindTop(dir) != "" }
 
-// CountBehind returns how many commits of the checkout follow a commit that a host has named. It returns
-// false if the checkout does not descend from that commit.
+// CountBehind returns how many commits a host's commit is behind HEAD. descends is false if that commit is not an ancestor
+// of HEAD.
 func (c *Dir) CountBehind(ctx context.Context, commit string) (behind int, descends bool) {
 	if commit == c.Commit {
 		return 0, true

@@ -12,15 +12,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// submodule is a repository inside that of the project.
+// submodule is a git submodule of the project.
 type submodule struct {
 	name     string // its path from the top of the repository
-	dir      string // absolute, without links
+	dir      string // absolute path, with symlinks resolved
 	recorded string // the commit that git submodule update checks out
 }
 
-// listSubmodules returns the submodules of the repository around a directory that lie above or below
-// one of some paths. It starts git only if the repository has submodules.
+// listSubmodules returns the submodules of dir's repository that contain, or are inside, one of paths. It runs git only if
+// the repository has submodules.
 func listSubmodules(ctx context.Context, dir string, paths []string) (found []submodule) {
 	top := git.FindTop(dir)
 	if _, err := os.Stat(filepath.Join(top, ".gitmodules")); top == "" || err != nil {
@@ -30,7 +30,7 @@ func listSubmodules(ctx context.Context, dir string, paths []string) (found []su
 	for i, path := range paths {
 		resolved[i] = git.Resolve(path)
 	}
-	index, _ := git.OfProject(ctx, top).Run(ctx, "ls-files", "--stage", "-z") // without git nothing is known
+	index, _ := git.OfProject(ctx, top).Run(ctx, "ls-files", "--stage", "-z") // on error, the list is empty
 	for line := range strings.SplitSeq(string(index), "\x00") {
 		rest, isSubmodule := strings.CutPrefix(line, "160000 ")
 		commit, name, isMerged := strings.Cut(rest, " 0\t")
@@ -49,25 +49,25 @@ func (s submodule) overlaps(path string) bool {
 	return strings.HasPrefix(path+slash, s.dir+slash) || strings.HasPrefix(s.dir, path+slash)
 }
 
-// ListEmptySubmodules returns the submodules that are not checked out, and that some directories of the project in dir need.
+// ListEmptySubmodules returns the submodules that overlap one of the needed directories but are not checked out.
 func ListEmptySubmodules(ctx context.Context, dir string, needed []string) (names []string) {
 	for _, s := range listSubmodules(ctx, dir, needed) {
-		if entries, _ := os.ReadDir(s.dir); len(entries) == 0 { // a missing directory needs the same command
+		if entries, _ := os.ReadDir(s.dir); len(entries) == 0 { // a missing directory counts as empty
 			names = append(names, s.name)
 		}
 	}
 	return names
 }
 
-// NoteSubmodules returns a note for each submodule that a manifest reads from, and that lacks the commit
-// that the project records. A plain git pull leaves a submodule like that.
+// NoteSubmodules returns a note for each submodule that the manifest reads from and that is behind the commit recorded in
+// the project, as happens after a plain git pull.
 func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes model.Problems) {
 	for _, s := range listSubmodules(ctx, filepath.Dir(manifest), read) {
-		if git.FindTop(s.dir) != s.dir { // git would answer for the project
+		if git.FindTop(s.dir) != s.dir { // not checked out, so git would use the parent repository
 			continue
 		}
 		own := Dir{repository: git.In(s.dir)}
-		own.Commit, _ = own.ask(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // without a commit, Has says maybe
+		own.Commit, _ = own.ask(ctx, "rev-parse", "--verify", "--quiet", "HEAD") // if Commit is empty, Has returns Maybe
 		if own.Commit == s.recorded || !own.lacks(ctx, s.recorded) {
 			continue
 		}
@@ -79,7 +79,7 @@ func NoteSubmodules(ctx context.Context, manifest string, read []string) (notes 
 	return notes
 }
 
-// lacks reports whether the checkout is known not to descend from a commit.
+// lacks reports whether commit is definitely not an ancestor of HEAD.
 func (c *Dir) lacks(ctx context.Context, commit string) bool {
 	if isShallow, _ := c.ask(ctx, "rev-parse", "--is-shallow-repository"); isShallow == "true" { // the commit may be in the history that was cut off
 		_, err := c.ask(ctx, "merge-base", "--is-ancestor", "HEAD", commit)
@@ -97,6 +97,6 @@ func (s submodule) mayDiffer(ctx context.Context, read []string) bool {
 			args = append(args, filepath.Dir(path))
 		}
 	}
-	_, err := git.In(s.dir).Run(ctx, args...) // it also fails without the commit, and for a folder above the submodule
+	_, err := git.In(s.dir).Run(ctx, args...) // also fails if the commit is missing or a path is outside the submodule
 	return err != nil
 }
