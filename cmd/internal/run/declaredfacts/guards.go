@@ -8,17 +8,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Check is the decoded onlyif and unless of an instance.
+// Check evaluates the `onlyif` and `unless` guards of a role instance.
 type Check = func(context.Context, model.Ask) (model.Decision, error)
 
-// Guards keeps the answers of guards through the loads of one run, so that facts do not make it ask twice.
+// Guards caches the results of `onlyif` and `unless` commands, so that they do not run again each time the manifest is
+// reloaded with new facts.
 type Guards struct {
 	instances sync.Map // model.Decision by model.Ref
-	exits     sync.Map // see Recall
+	exits     sync.Map // cached exit codes, by the key passed to Recall
 	isExpired atomic.Bool
 }
 
-// Recall is model.Ask.Recall. The answers hold until a resource acts, also one that reports no change.
+// Recall implements model.Ask.Recall: it returns the cached exit code for key, or calls run. The cache expires when any
+// resource is applied, even if it reports no change.
 func (g *Guards) Recall(key string, run func() (int, error)) (int, error) {
 	known, _ := g.exits.Load(key)
 	if exit, ok := known.(int); ok && !g.isExpired.Load() {
@@ -31,18 +33,18 @@ func (g *Guards) Recall(key string, run func() (int, error)) (int, error) {
 	return exit, err
 }
 
-// Forget drops the answers of Recall.
+// Forget clears the exit codes cached by Recall.
 func (g *Guards) Forget() { g.exits.Clear() }
 
-// Expire is called before a resource acts. g may be nil.
+// Expire disables the cache of Recall. It is called before a resource is applied. g may be nil.
 func (g *Guards) Expire() {
 	if g != nil {
 		g.isExpired.Store(true)
 	}
 }
 
-// Remember returns a decoder for the guards of instances. An instance is asked once for all of its
-// resources, also when they run in several passes: what the first pass has made must not stop the rest.
+// Remember wraps decode so that the guards of a role instance run only once for all of its resources, even across passes.
+// Otherwise the changes of the first pass could make a guard skip the remaining resources.
 func (g *Guards) Remember(decode func(*model.Body) Check) func(*model.Body) Check {
 	return func(b *model.Body) Check {
 		instance, check := b.Ref, decode(b)
@@ -51,7 +53,7 @@ func (g *Guards) Remember(decode func(*model.Body) Check) func(*model.Body) Chec
 			if d, ok := known.(model.Decision); ok && !ask.Preview && !ask.IsRepeated {
 				return d, nil
 			}
-			ask.ID = instance.String() // any of its resources may be the first to ask
+			ask.ID = instance.String() // use the instance's id, whichever resource calls first
 			d, err := check(ctx, ask)
 			if err == nil && !ask.Preview {
 				g.instances.Store(instance, d)

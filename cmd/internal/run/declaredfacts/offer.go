@@ -7,25 +7,25 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Gathering is the answer of one host to settle gather.
+// Gathering is one host's response to settle gather, which collects the facts that hosts share.
 type Gathering struct {
-	Offers  map[string]Offer     `json:"offers"` // by the name of the fact
-	Reads   []manifests.PeerFact `json:"reads"`  // as in manifests.Peers
+	Offers  map[string]Offer     `json:"offers"` // by fact name
+	Reads   []manifests.PeerFact `json:"reads"`  // see manifests.Peers
 	Missing []manifests.PeerFact `json:"missing"`
 
-	IsIncomplete bool `json:"incomplete"` // a value was not known, so the manifest may read more
+	IsIncomplete bool `json:"incomplete"` // a value was unknown, so Reads may be incomplete
 }
 
-// Offer is the value of a fact for other hosts, or why there is none.
+// Offer is the value of a fact that a host shares with other hosts, or the reason why it has no value.
 type Offer struct {
 	JSON       string `json:"json"`
 	IsDefault  bool   `json:"default"`
-	IsDeclared bool   `json:"declared"` // under facts; a built-in fact is never a secret
+	IsDeclared bool   `json:"declared"` // declared under `facts`; built-in facts are never secret
 	Problem    string `json:"problem"`
 }
 
-// Screen withdraws an offer that has a secret. Both the host and the operator call it, because each knows
-// secrets that the other lacks.
+// Screen replaces the offer with an error if its value contains a secret. Both the host and the controller call it, because
+// each has secrets that the other lacks.
 func (o Offer) Screen(redact func(string) string) Offer {
 	if o.Problem != "" {
 		return Offer{Problem: redact(o.Problem)}
@@ -37,8 +37,8 @@ func (o Offer) Screen(redact func(string) string) Offer {
 }
 
 func hasSecret(encoded string, redact func(string) string) bool {
-	has := redact(encoded) != encoded                            // also in the keys of a map
-	v, _ := outside.ParseFact(encoded, "json", &budget.Budget{}) // the file takes no value that does not parse
+	has := redact(encoded) != encoded                            // this also covers map keys
+	v, _ := outside.ParseFact(encoded, "json", &budget.Budget{}) // the facts file rejects unparsable values anyway
 	value.EachScalar(v, func(scalar any) {
 		text, _ := value.Text(scalar)
 		has = has || redact(text) != text

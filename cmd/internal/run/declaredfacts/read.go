@@ -1,9 +1,12 @@
-// Package declaredfacts reads the facts that a manifest declares, at the right moment of a run.
+// Package declaredfacts reads the facts declared under a manifest's `facts` key: values from a command or file on the
+// machine, which may require resources to be applied first.
 //
-// The loader reads no fact: it lists those that it has missed, and the resources that use them stand in
-// as model.Waiting. Before a run, a fact is read if nothing that it requires is due, and the manifest is
-// loaded again. The schedule says when an apply reads the others. A plan shows their resources as may run.
-// A [Gathering] has the facts that a host offers to the others.
+// The manifest loader never reads a fact. It lists the unread facts and gives each resource that uses one a model.Waiting
+// placeholder. Before a run, a fact is read if none of its required resources needs a change, and the manifest is reloaded.
+// An apply reads the other facts between passes; a plan shows their resources as "may run".
+//
+// Packages project and run drive this through [Facts]; start reading there. Package remote uses [Gathering], the facts that
+// a host shares with other hosts.
 package declaredfacts
 
 import (
@@ -17,26 +20,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Facts are the declared facts of one manifest in one run. The zero value has none.
+// Facts tracks the declared facts of one manifest during one run. The zero value is ready to use.
 type Facts struct {
-	Readings map[string]model.Reading // by id
-	Unread   []model.Fact             // of the last load
-	Blocked  map[string]bool          // ids of the facts that were not read, because a resource that they require has failed
-	Waited   map[string]bool          // ids of the resources that have waited for a fact in an earlier load
+	Readings map[string]model.Reading // by fact id
+	Unread   []model.Fact             // facts that the latest load needed but had no value for
+	Blocked  map[string]bool          // ids of facts not read because a required resource failed
+	Waited   map[string]bool          // ids of resources that depended on an unread fact in an earlier load
 
-	RequiredBy map[string]string // the name of a fact that was read, by the id of a resource that it requires
+	RequiredBy map[string]string // maps a resource id to the name of an already read fact that requires it
 
-	SkipCommands bool // start no process
+	SkipCommands bool // do not read facts that run a command
 
-	read []model.Fact    // those of Readings that this run has read
-	due  map[string]bool // ids of the resources that the look-ahead has found due
-	runs map[string]bool // the same, with the commands that can change nothing
+	read []model.Fact    // the facts in Readings that this run read itself
+	due  map[string]bool // ids of resources that need a change, according to the plan before the run
+	runs map[string]bool // like due, plus commands that run but never report a change
 }
 
-// lateReader is the Spec of a fact that can have the key late.
+// lateReader is implemented by the Spec of facts that support the `late` key.
 type lateReader interface{ IsLate() bool }
 
-// selectDue returns the resources that count as due for a fact.
+// selectDue returns the resources that must still run before fact can be read, if it requires them.
 func (f *Facts) selectDue(fact model.Fact) map[string]bool {
 	if spec, ok := fact.Spec.(lateReader); ok && spec.IsLate() {
 		return f.runs
@@ -44,8 +47,8 @@ func (f *Facts) selectDue(fact model.Fact) map[string]bool {
 	return f.due
 }
 
-// ListReadable returns the facts that can be read once their resources have run, and the ids of those resources.
-// With a saved plan it returns only the facts that the plan has read.
+// ListReadable returns the unread facts that can be read once their required resources have run, and the ids of those
+// resources. If saved is not nil, it returns only facts that the saved plan read.
 func (f *Facts) ListReadable(saved *model.SavedPlan) (readable []model.Fact, required []string) {
 	for _, fact := range f.Unread {
 		if f.isReadable(fact) && (saved == nil || saved.Facts[fact.Name] != "") {
@@ -55,8 +58,8 @@ func (f *Facts) ListReadable(saved *model.SavedPlan) (readable []model.Fact, req
 	return readable, required
 }
 
-// ReadSettled reads those facts of a list for which nothing is due, and reports whether it has read one. planned is
-// a plan of the resources that they require. A resource that fails or waits counts as due.
+// ReadSettled reads each fact in list whose required resources need no change, and reports whether it read any. planned
+// contains the plan results for those resources. A failed or skipped resource counts as needing a change.
 func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []model.Result) (hasRead bool) {
 	if f.due == nil {
 		f.due, f.runs = map[string]bool{}, map[string]bool{}
@@ -76,8 +79,8 @@ func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []mo
 	return hasRead
 }
 
-// Read reads the facts with these ids after a pass, and reports whether one of them has an answer now.
-// done has the results of the resources that they require.
+// Read reads the facts with the given ids after a pass, and reports whether any of them now has a value or an error. done
+// contains the results of their required resources.
 func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Result) (hasRead bool) {
 	if f.Blocked == nil {
 		f.Blocked = map[string]bool{}
@@ -97,8 +100,8 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 	return hasRead
 }
 
-// FindUnsteady returns the name of a fact whose value may not hold for a second walk, or "". It either requires
-// a resource, which that walk may run, or has another answer when it is read once more.
+// FindUnsteady returns the name of a fact whose value may be stale if the resources are applied a second time, or "". That
+// is the case if the fact requires a resource, which may run again, or if rereading it gives a different value.
 func (f *Facts) FindUnsteady(ctx context.Context) string {
 	for _, fact := range f.read {
 		if len(fact.After) > 0 {
@@ -134,8 +137,8 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 	}
 }
 
-// Loaded takes the facts that a load has missed, and tells each waiting resource why it waits. It
-// returns the failures of facts that no resource reports.
+// Loaded stores the facts that a manifest load left unread, and fills in the model.Waiting of each resource that depends on
+// them. It returns the errors of failed facts that no resource will report.
 func (f *Facts) Loaded(m *model.Manifest, unread []model.Fact) (unreported []error) {
 	f.Unread = unread
 	if len(unread) == 0 {
@@ -167,7 +170,7 @@ func (f *Facts) Loaded(m *model.Manifest, unread []model.Fact) (unreported []err
 	return unreported
 }
 
-// rank puts the resources that a fact requires before the facts that generate their files.
+// rank is a sort key that puts ordinary resources before facts that generate their own file.
 func rank(id string) int {
 	if strings.HasPrefix(id, model.FactType+"#") {
 		return 1
@@ -187,7 +190,7 @@ func (f *Facts) explain(w *model.Waiting, fact model.Fact) {
 	}
 }
 
-// Abandon fails the resources that wait, because the manifest cannot be loaded with the values.
+// Abandon makes every resource that depends on an unread fact fail with err.
 func (f *Facts) Abandon(m *model.Manifest, err error) {
 	for i := range f.Unread {
 		f.Unread[i].Err = cmp.Or(f.Unread[i].Err, err)
@@ -195,7 +198,7 @@ func (f *Facts) Abandon(m *model.Manifest, err error) {
 	f.Loaded(m, f.Unread)
 }
 
-// listWaiting returns the Specs of the resources that wait for a fact, by index.
+// listWaiting returns the placeholders of the resources that depend on an unread fact, by resource index.
 func listWaiting(m *model.Manifest) map[int]*model.Waiting {
 	list := map[int]*model.Waiting{}
 	for n := range m.Resources {

@@ -8,8 +8,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Succeed returns the resources of a new load that a run selects. last is the previous load, and before is what the run
-// selected in it. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
+// Succeed returns the selected resources of whole, the manifest reloaded with new facts. last is the previous load, and
+// before is the selection from it. A resource that replaces a placeholder inherits the placeholder's decision in planned,
+// which may be nil.
 func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
 	if f.Waited == nil {
 		f.Waited = map[string]bool{}
@@ -32,12 +33,12 @@ func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, 
 			}
 		}
 	}
-	for i := range whole.Resources { // a template may come to a generated value only when it knows another fact
+	for i := range whole.Resources { // a template may use a generated fact only once another fact is known
 		if r := &whole.Resources[i]; r.Type == model.FactType && planned != nil && !ids[r.ID()] {
 			planned[r.ID()] = model.SavedDecision{ID: r.ID(), Status: model.MayRun}
 		}
 	}
-	if len(s.Only)+len(s.Tags) > 0 { // the edges to the resources that a fact requires are gone once it is known
+	if len(s.Only)+len(s.Tags) > 0 { // keep the selection: a fact's dependencies vanish once it is read
 		for i := range before.Resources {
 			id := before.Resources[i].ID()
 			only = append(only, id)
@@ -48,7 +49,7 @@ func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, 
 	return s.Select(whole)
 }
 
-// CheckSavable returns an error when a plan cannot bind an apply, because it does not know which resources exist.
+// CheckSavable returns an error if the plan cannot be saved because an unread fact decides which resources exist.
 func (f *Facts) CheckSavable(m *model.Manifest) error {
 	for n := 0; len(f.Unread) > 0 && n < len(m.Resources); n++ {
 		r := &m.Resources[n]
@@ -61,7 +62,7 @@ func (f *Facts) CheckSavable(m *model.Manifest) error {
 	return nil
 }
 
-// Sum returns the keyed sums of the facts that were read, by name.
+// Sum returns the HMAC of each fact that was read, by name.
 func (f *Facts) Sum(sum model.KeyedSum) model.PlannedFiles {
 	sums := model.PlannedFiles{}
 	for id, reading := range f.Readings {
@@ -72,7 +73,7 @@ func (f *Facts) Sum(sum model.KeyedSum) model.PlannedFiles {
 	return sums
 }
 
-// SumForPruning is Sum, with anyValue for each fact that has prune: true.
+// SumForPruning is like Sum, but returns anyValue for each fact with `prune: true`.
 func (f *Facts) SumForPruning(sum model.KeyedSum, anyValue string) model.PlannedFiles {
 	sums := f.Sum(sum)
 	for id, reading := range f.Readings {
@@ -83,8 +84,8 @@ func (f *Facts) SumForPruning(sum model.KeyedSum, anyValue string) model.Planned
 	return sums
 }
 
-// DescribeChanges says which facts are not as a saved plan has read them, "" when all are. With
-// isSame, the values and conditions of the manifest are as planned, and a fact only has to be readable.
+// DescribeChanges returns a message listing the facts that differ from the saved plan, or "". If isSame is set, the
+// manifest's values and conditions are unchanged, so a fact only has to be readable.
 func (f *Facts) DescribeChanges(saved *model.SavedPlan, isSame bool, sum model.KeyedSum) string {
 	var changed []string
 	now := f.Sum(sum)

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// listSuccessors returns the resources that may stand in the place of one whose name has waited for a fact.
+// listSuccessors returns the resources whose names match waiting, a resource id that contains a fact expression.
 func listSuccessors(m *model.Manifest, waiting string) (list []*model.Resource) {
 	ref, _ := model.ParseRef(waiting)
 	if !value.MayHaveExpression(ref.Name) {
@@ -23,9 +23,9 @@ func listSuccessors(m *model.Manifest, waiting string) (list []*model.Resource) 
 	return list
 }
 
-// MoveRefreshes hands the refreshes that are owed to a name with an expression over to the resources that it
-// has become. It also settles those that this run owes to a waiting resource which has turned out not to be there.
-// owed is what the journal owes now. It returns the records, and brings the memory of the run up to date.
+// MoveRefreshes moves pending refreshes from resource names with an unresolved expression to the resources that those names
+// resolved to. It also drops this run's refreshes for placeholders that turned out not to exist. owed lists the journal's
+// pending refreshes. MoveRefreshes updates memory and returns the records for the journal.
 func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memory *model.Memory, run string) (records []model.Record) {
 	if !slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return f.Waited[o.ID] || value.MayHaveExpression(o.ID) }) {
 		return nil
@@ -45,7 +45,7 @@ func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memor
 			continue
 		}
 		settled[o.ID], records = true, append(records, successors...)
-		if slices.Contains(memory.Owed, o) { // the others are of this run, and follow the edges
+		if slices.Contains(memory.Owed, o) { // refreshes from this run follow the dependencies anyway
 			inherited = append(inherited, successors...)
 		}
 	}
@@ -59,7 +59,8 @@ func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memor
 	return records
 }
 
-// oweSuccessors returns the records that owe a refresh to the resources which its subscriber has become.
+// oweSuccessors returns journal records that pass the pending refresh o to the resources that its target's name resolved
+// to.
 func oweSuccessors(m *model.Manifest, byID map[string]*model.Resource, o model.OwedRefresh) (records []model.Record) {
 	if byID[o.ID] != nil {
 		return nil
@@ -76,8 +77,8 @@ func oweSuccessors(m *model.Manifest, byID map[string]*model.Resource, o model.O
 	return records
 }
 
-// DropLastStates returns the records that drop the last states of resources that have left. It keeps the
-// list of generated files, and all last states while the names of some resources may be unknown.
+// DropLastStates returns journal records that delete the last known state of resources that are no longer declared. It
+// keeps the list of generated fact files, and deletes nothing while unread facts may hide resource names.
 func (f *Facts) DropLastStates(m *model.Manifest, memory *model.Memory) []model.Record {
 	if len(f.Unread) > 0 {
 		return nil

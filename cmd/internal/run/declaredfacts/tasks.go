@@ -7,14 +7,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// taskPlace tells a task from all others, whatever its id is.
+// taskPlace identifies an Ansible task independently of its resource id, which can change between loads.
 type taskPlace struct {
 	pos       model.Pos
 	typ       string
 	instances string
 }
 
-// listTaskIDs returns the ids of the items of each task.
+// listTaskIDs returns the resource ids of each Ansible task, one per loop item.
 func listTaskIDs(m *model.Manifest) map[taskPlace][]string {
 	ids := map[taskPlace][]string{}
 	for i := range m.Resources {
@@ -26,8 +26,9 @@ func listTaskIDs(m *model.Manifest) map[taskPlace][]string {
 	return ids
 }
 
-// mapTasks returns the ids that the items of tasks have in a new load, by their ids in the last. A task is named after
-// its path once a fact has told that, and may take this id from a later task. A loop over a fact becomes its items.
+// mapTasks maps the resource ids of Ansible tasks in the last load to their ids in the new load, whole. Ids change when a
+// fact supplies the path that a task is named after (possibly taking a later task's id), and when a loop over a fact is
+// expanded.
 func mapTasks(last, whole *model.Manifest) map[string][]string {
 	successors := map[string][]string{}
 	now := listTaskIDs(whole)
@@ -44,7 +45,7 @@ func mapTasks(last, whole *model.Manifest) map[string][]string {
 	return successors
 }
 
-// followTasks moves the decisions in planned to the ids that mapTasks has returned.
+// followTasks copies the decisions in planned to the new resource ids returned by mapTasks.
 func followTasks(successors map[string][]string, planned map[string]model.SavedDecision) {
 	moved := map[string]model.SavedDecision{}
 	for id, decision := range planned {
