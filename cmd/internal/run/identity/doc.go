@@ -1,7 +1,10 @@
-// Package identity decides whose state, whose machine and which commit a run has met, and whether the run may go on.
+// Package identity guards against applying the wrong manifest, the wrong host's configuration or an outdated git commit to
+// a machine.
 //
-// A [Run] has what the run says of itself, and a [Visit] what the state remembers. [Run.Admit] asks the table of rules
-// in rules.go, which the page identity.md repeats. The package does no IO: package run gives it the facts, and stores the result.
+// A [Run] describes the current run, and a [Visit] is what the host stored about earlier runs. Start reading at
+// [Run.Admit], which evaluates the table in rules.go; the manual page identity.md documents the same rules. The package
+// does no I/O: package run supplies the input and stores the result. settle status and the ssh server side also read the
+// Visit.
 //
-// What follows for each object that has left the manifest is the work of package prune, in projects.go.
+// The consequences for pruning are in prune/projects.go.
 package identity

@@ -6,14 +6,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 )
 
-// maxOrigins limits Pipeline.Origins, because a host cannot see which directories of a runner still exist.
+// maxOrigins limits Pipeline.Origins, because a host cannot detect which directories on a CI runner still exist.
 const maxOrigins = 32
 
-// Pipeline records where the jobs of one CI project have checked a manifest out. A runner chooses
-// that path, so two paths in this record are one manifest.
+// Pipeline records the paths at which the jobs of one CI project checked out a manifest. The runner chooses the path, so
+// all recorded paths count as the same manifest.
 type Pipeline struct {
-	Project string `json:"project"` // as in checkout.Job
-	File    string `json:"file"`    // as in checkout.Job
+	Project string `json:"project"` // see checkout.Job
+	File    string `json:"file"`    // see checkout.Job
 
 	// Checkouts maps each manifest file that a job has applied on this machine to the directory of its checkout.
 	Checkouts map[string]string `json:"checkouts,omitempty"`
@@ -21,8 +21,8 @@ type Pipeline struct {
 	Origins []string `json:"origins,omitempty"`
 }
 
-// FindPipeline returns the record of the earlier jobs that had the same project and file as job.
-// The record is empty outside CI, and if the last job had another project or file.
+// FindPipeline returns the record of earlier CI jobs with the same project and manifest file as job. It is empty outside
+// CI, or if the last job had a different project or file.
 func (v *Visit) FindPipeline(job checkout.Job) Pipeline {
 	if v.Pipeline == nil || job.Project == "" {
 		return Pipeline{}
@@ -53,7 +53,7 @@ func (a *Admission) rememberJob(r *Run) {
 	a.Visit.Pipeline = &next
 }
 
-// listCheckouts returns Pipeline.Checkouts with the checkout of this run, and without those that were deleted.
+// listCheckouts returns earlier.Checkouts plus this run's checkout, minus the checkouts that no longer exist.
 func (r *Run) listCheckouts(earlier Pipeline) map[string]string {
 	checkouts := map[string]string{}
 	for manifest, dir := range earlier.Checkouts {

@@ -10,67 +10,67 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// rules are asked in their order. Each returns nil unless it applies.
+// rules are evaluated in order. Each returns nil if it does not apply.
 var rules = []struct {
 	name string
 	find func(*judgement) *Finding
 }{
-	// Whose name is it?
+	// Renamed manifests.
 	{"former name", (*judgement).findFormerName},
 	{"third name", (*judgement).findThirdName},
 	{"strange state", (*judgement).findStrangeState},
 	{"two states", (*judgement).findTwoStates},
 
-	// Whose machine is it?
+	// The host's name in the inventory.
 	{"wrong machine", (*judgement).findWrongMachine},
 	{"wrong --as", (*judgement).findWrongAs},
 	{"missing values", (*judgement).findMissingValues},
 	{"missing groups", (*judgement).findMissingGroups},
 
-	// Which commit is it?
+	// The git commit.
 	{"--follow over ssh", (*judgement).findFollowOverSSH},
 	{"unknown commit", (*judgement).findUnknownCommit},
 	{"waiting pull", (*judgement).findWaitingPull},
 	{"older checkout", (*judgement).findOlderCheckout},
 	{"uncommitted edit", (*judgement).findUncommittedEdit},
 
-	// Whose objects are they?
+	// Ownership of the objects, for pruning.
 	{"other host name", (*judgement).findOtherHostName},
 	{"same name", (*judgement).findSameName},
 	{"renamed", (*judgement).findRenamed},
 	{"twin", (*judgement).findTwin},
 }
 
-// Finding is the answer of a rule that applies.
+// Finding is the note, warning or refusal produced by a rule.
 type Finding struct {
 	Rule  string
 	Level Level
 	Code  int // the exit code of a refusal
 	model.Advice
-	IsWaiting bool // the run waits for the commit of a person
+	IsWaiting bool // a --follow run is waiting for a manually applied commit to be pushed
 }
 
-// Level says what a finding does to its run.
+// Level is the severity of a Finding.
 type Level int
 
 // The levels of a finding.
 const (
 	Notes          Level = iota
 	Alerts               // a note that --quiet prints too
-	Insists              // a note that --quiet prints at once, on standard error
-	Warns                // it fails --strict
-	WarnsOfRefusal       // what RefusesApply is in a plan
+	Insists              // a note printed immediately on standard error, even with --quiet
+	Warns                // a warning, which fails --strict
+	WarnsOfRefusal       // replaces RefusesApply in a plan
 	RefusesApply
-	Refuses // also a plan
+	Refuses // refuses both apply and plan
 )
 
-// Topic is the page of the rules.
+// Topic is the help page that documents the rules.
 const Topic = "identity"
 
-// IsRefusal reports whether the run ends.
+// IsRefusal reports whether the finding stops the run.
 func (f *Finding) IsRefusal() bool { return f.Level >= RefusesApply }
 
-// Refuse returns a finding as the refusal of a manifest.
+// Refuse converts the finding to an exit.Refusal for the named manifest.
 func (f *Finding) Refuse(manifest string) *exit.Refusal {
 	return exit.Refuse(f.Code, "%s: %s", manifest, f.Advice.String()).See(Topic)
 }
@@ -83,7 +83,7 @@ func newNote(message, suggestion string) *Finding {
 	return newFinding(Notes, exit.OK, message, suggestion)
 }
 
-// countPruned adds to a refusal that advises --adopt what the flag would prune.
+// countPruned appends to f's suggestion how many objects --adopt would prune.
 func (j *judgement) countPruned(f *Finding) *Finding {
 	effect := "--adopt would prune nothing"
 	if n := j.CountPruned(); n > 0 {
@@ -93,7 +93,8 @@ func (j *judgement) countPruned(f *Finding) *Finding {
 	return f
 }
 
-// findFormerName does not yield to --adopt, which a timer may always give.
+// findFormerName refuses a manifest that still uses a name that was renamed on this machine. --adopt does not override
+// this, because a timer may always pass that flag.
 func (j *judgement) findFormerName() *Finding {
 	name := j.State.NewName
 	way := "write renamed_from: " + name
@@ -115,7 +116,7 @@ func (j *judgement) findThirdName() *Finding {
 		"apply once with renamed_from: "+j.State.Heir+", on this machine only; if that is another project, remove the key")
 }
 
-// findStrangeState finds a renamed_from that names another project, whose objects this run would prune.
+// findStrangeState refuses a `renamed_from` that seems to name another project, whose objects this run would prune.
 func (j *judgement) findStrangeState() *Finding {
 	if !j.State.IsStrange || j.Adopt {
 		return nil
@@ -148,13 +149,13 @@ func (j *judgement) findWrongMachine() *Finding {
 	return j.countPruned(NewWrongMachine(j.Host.Name, j.Visit.OwnName()))
 }
 
-// NewWrongMachine returns the finding of Visit.IsMistaken.
+// NewWrongMachine returns the refusal for a host on which Visit.IsMistaken is true.
 func NewWrongMachine(reachedAs, own string) *Finding {
 	return newFinding(RefusesApply, exit.Stale, reachedAs+" leads to the machine that was applied as "+own+", and "+own+" leads to another machine",
 		"correct the addresses in the inventory; if the machine is meant to be "+reachedAs+" from now on, apply with --adopt")
 }
 
-// findWrongAs finds --as with the name of another host, as from a copied file.
+// findWrongAs refuses --as with another host's name, as can happen with a copied file.
 func (j *judgement) findWrongAs() *Finding {
 	own := j.Visit.OwnName()
 	isOther := j.Host.Name != "" && own != "" && j.Host.Name != own
@@ -165,7 +166,8 @@ func (j *judgement) findWrongAs() *Finding {
 		"correct --as or SETTLE_AS, or give it the new name with apply --adopt"))
 }
 
-// findMissingValues finds a local run without the values of the inventory: a default may take an admin's keys away.
+// findMissingValues detects a local run that lacks the host's inventory variables. Falling back to defaults could remove an
+// admin's ssh keys.
 func (j *judgement) findMissingValues() *Finding {
 	if j.Host.IsOverSSH || len(j.Visit.Values) == 0 {
 		return nil
@@ -232,7 +234,8 @@ func (j *judgement) findWaitingPull() *Finding {
 	return f
 }
 
-// findOlderCheckout is a note if both commits are of earlier editions.
+// findOlderCheckout refuses a checkout that lacks the commit last applied. If both manifests are older than edition 3, it
+// returns only a note.
 func (j *judgement) findOlderCheckout() *Finding {
 	if !j.lacksLastCommit() || j.Follow {
 		return nil
@@ -247,9 +250,9 @@ func (j *judgement) findOlderCheckout() *Finding {
 
 const day = 24 * time.Hour
 
-// findUncommittedEdit tells of an edit that a pull will revert, such as the removal of an admin.
+// findUncommittedEdit reports an uncommitted edit, such as the removal of an admin, that the host's next pull will revert.
 func (j *judgement) findUncommittedEdit() *Finding {
-	isPulling := j.Now.Sub(j.Visit.PulledOn) < 8*day // a week after the end of that day
+	isPulling := j.Now.Sub(j.Visit.PulledOn) < 8*day // PulledOn is truncated to the day, so allow a week plus a day
 	hasCommit := j.Commit != nil && j.Commit.Commit != ""
 	if !isPulling || j.Follow || !hasCommit {
 		return nil
@@ -284,7 +287,8 @@ func (j *judgement) findSameName() *Finding {
 	return f
 }
 
-// NewSameName returns the finding of another file with the name of a manifest. With hasWork, this run would pay for changes that it has not made.
+// NewSameName returns the finding for rival, another manifest file with the same name. If hasWork is set, the apply is
+// refused, because it would inherit the rival's pending refreshes and unfinished work.
 func NewSameName(name, rival string, hasWork bool) *Finding {
 	message := fmt.Sprintf("this state is that of %s, which has the same name %q", rival, name)
 	if !hasWork {

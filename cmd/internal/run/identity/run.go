@@ -11,95 +11,97 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Run is a plan or an apply, with what the state knows of earlier runs.
+// Run is the input to the rules: the current plan or apply, and the stored data about earlier runs.
 type Run struct {
-	ID                   string // as in the report
+	ID                   string // the run id in the report
 	IsPlan, IsPartial    bool
-	Adopt, Older, Follow bool      // the flags
-	Started, Now         time.Time // Started is that of the report, which has whole seconds
+	Adopt, Older, Follow bool      // --adopt, --older and --follow
+	Started, Now         time.Time // Started comes from the report and has whole seconds
 
 	Manifest Manifest
 	State    State
 	Host     Host
 	Commit   *Commit      // nil if the run has no commit to compare
-	Job      checkout.Job // zero outside CI; over ssh it is the operator's
+	Job      checkout.Job // zero outside CI; over ssh, the controller's job
 	Visit    Visit
 
-	// Exists reports whether this machine has a path.
+	// Exists reports whether path exists on this machine.
 	Exists func(path string) bool
-	// CountPruned returns how many objects the apply would prune with --adopt, at most.
+	// CountPruned returns the maximum number of objects that an apply with --adopt would prune.
 	CountPruned func() int
 }
 
-// Manifest is the manifest of a run.
+// Manifest identifies the manifest being run. FormerName is its `renamed_from`.
 type Manifest struct {
 	Name, FormerName string
-	Path             string // absolute; "" without a name, and for standard input
+	Path             string // absolute; "" for an unnamed manifest or standard input
 	Edition          int
 }
 
-// State is what the state directory has for a manifest.
+// State describes what the state directory contains for the manifest.
 type State struct {
-	IsOfFormerName bool   // the run has opened the state of the former name
-	IsStrange      bool   // that state has objects, and this manifest declares none of them
-	IsTwofold      bool   // the former name has a state beside that of the present name
-	IsFormerPaused bool   // that state is paused
-	Heir           string // a third name that has got the state of the former name, while this one has none
+	IsOfFormerName bool   // the opened state is still stored under the previous name
+	IsStrange      bool   // the previous name's state has objects, but the manifest declares none of them
+	IsTwofold      bool   // both the previous and the current name have a state
+	IsFormerPaused bool   // the previous name's state is paused
+	Heir           string // a third name that took over the previous name's state; set only if this name has none
 
-	NewName          string // for which a manifest has given up the name of this one
-	IsGivenUpForGood bool   // that was the way back from this name
+	NewName          string // the name that this manifest was renamed to on this machine, or ""
+	IsGivenUpForGood bool   // that rename reverted an earlier rename
 
-	LastPath string // of the manifest from which the state was last applied
-	Rival    string // LastPath, if that is another file which still exists, and which the command does not name
-	HasWork  bool   // refreshes are owed, or work is unfinished
-	// FindTwin returns another manifest of the machine whose objects this one mostly declares, or "". It is nil unless the state is new.
+	LastPath string // path of the manifest that last applied this state
+	Rival    string // LastPath, if it is another existing file that is not on the command line
+	HasWork  bool   // there are pending refreshes or unfinished resources
+	// FindTwin returns the name of another manifest on this machine whose objects this manifest mostly declares too, or "".
+	// It is nil unless the state is new.
 	FindTwin func() string
-	// IsIdle reports whether another manifest has a state to which nothing has been written since a time.
+	// IsIdle reports whether the named manifest has a state that has not been written since the given time.
 	IsIdle func(name string, since time.Time) bool
 }
 
-// Host is what the inventory says of the machine.
+// Host describes the machine's entry in the inventory.
 type Host struct {
 	Name      string // "" for a local run without --as
 	IsOverSSH bool
-	Origin    string // over ssh: a digest of the operator's directory
-	IsListed  bool   // the run has a file of hosts
+	Origin    string // over ssh, a digest of the project directory on the controller
+	IsListed  bool   // the run has an inventory file
 	HasGroups bool
-	Values    []string // the names of its variables
+	Values    []string // names of the host's inventory variables
 
-	ReadsGroups, ReadsPeers bool // the manifest does
-	// ListLacking returns those of some variables that the manifest declares, and for which a local run has no value.
+	ReadsGroups, ReadsPeers bool // whether the manifest reads groups, and facts of other hosts
+	// ListLacking filters names down to the variables that the manifest declares but that a local run does not set.
 	ListLacking func(names []string) []string
-	FindMachine MachineFinder // set over ssh
+	FindMachine MachineFinder // set only over ssh
 }
 
-// Commit is the checkout from which a run applies.
+// Commit is the git checkout being applied.
 type Commit struct {
 	model.Checkout
-	Has      func(commit string) model.Certainty // the commit, or the same changes
-	HasCopy  func(model.Authorship) bool         // it is asked only with --follow, whose clone lacks what was never pushed
-	FindEdit func() string                       // returns a file that differs from the commit, or ""
+	Has      func(commit string) model.Certainty // whether the history has the commit or equivalent patches
+	HasCopy  func(model.Authorship) bool         // finds a rebased copy; only for --follow, whose clone lacks unpushed commits
+	FindEdit func() string                       // returns a file with uncommitted changes, or ""
 }
 
-// Admission is the result of the rules.
+// Admission is the result of Run.Admit.
 type Admission struct {
-	Findings []Finding // in the order of the rules. A refusal is the last
-	Visit    Visit     // to save before the first change, unless the run is refused
+	Findings []Finding // in rule order; a refusal is always last
+	Visit    Visit     // must be saved before the first change, unless the run is refused
 
-	// IsSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
+	// IsSameProject is set if the state was last applied from another checkout of the same manifest, such as a timer's
+	// checkout.
 	IsSameProject bool
-	OtherName     string   // under which the host has been applied too. Nothing is pruned then
+	OtherName     string   // another name that this host was applied under; if set, nothing is pruned
 	Pipeline      Pipeline // the checkouts of the run's CI project, including its own; empty outside CI
 }
 
-// judgement is a run while the rules are asked.
+// judgement is a Run plus values that are computed once for all rules.
 type judgement struct {
 	*Run
-	hasLast model.Certainty // whether the checkout has the commit that was last applied; Yes without one
-	twin    string          // as in Visit
+	hasLast model.Certainty // whether the checkout has the last applied commit; Yes if there is none
+	twin    string          // see Visit.Twin
 }
 
-// Admit asks the rules, up to the first that refuses the run.
+// Admit evaluates the rules in order, and stops at the first refusal.
 func (r *Run) Admit() Admission {
 	j := &judgement{Run: r, hasLast: r.findLastCommit(), twin: r.nameTwin()}
 	a := Admission{Visit: r.Visit, IsSameProject: j.isSameProject()}
@@ -130,8 +132,8 @@ func (r *Run) Admit() Admission {
 	return a
 }
 
-// findLastCommit reports whether the checkout has the commit that was last applied. With --follow, a commit
-// that a person has applied stands only until a pull has found it, or a copy of it.
+// findLastCommit reports whether the checkout contains the commit last applied to the host. With --follow, a manually
+// applied commit is required only until one pull has included it or a rebased copy.
 func (r *Run) findLastCommit() model.Certainty {
 	last := r.Visit.Commit
 	switch {
@@ -149,7 +151,8 @@ func (r *Run) findLastCommit() model.Certainty {
 	return has
 }
 
-// nameTwin returns the manifest whose objects the first apply has mostly declared, as long as that manifest is not applied again.
+// nameTwin returns the manifest that is probably this manifest's previous name, because the first apply declared most of
+// its objects. It returns "" once that manifest is applied again.
 func (r *Run) nameTwin() string {
 	switch known := r.Visit.Twin; {
 	case known != "" && known != r.Manifest.FormerName && r.State.IsIdle(known, r.Visit.TwinSince):
@@ -160,7 +163,7 @@ func (r *Run) nameTwin() string {
 	return ""
 }
 
-// NameFile returns the path of a manifest in the repository of its checkout.
+// NameFile returns the path of a manifest relative to the root of its git repository.
 func NameFile(project model.Checkout, path string) string {
 	return project.Prefix + filepath.Base(path)
 }
@@ -175,10 +178,12 @@ func (j *judgement) isSameProject() bool {
 	return model.JoinsCheckouts.In(j.Manifest.Edition) && j.Visit.IsOfFile(NameFile(j.Commit.Checkout, j.Manifest.Path), j.State.LastPath)
 }
 
-// takesOver reports whether the run takes over the state of the former name, or a killed run has begun to.
+// takesOver reports whether this run, or an interrupted earlier run, is taking over the state of the manifest's previous
+// name.
 func (j *judgement) takesOver() bool { return j.State.IsOfFormerName || j.Visit.IsRenamed }
 
-// rememberCommit makes the commit of a run the last one. A part of an older commit leaves the rest of the newer one in place.
+// rememberCommit records the run's commit as the last applied. A partial run with --older records nothing, because the rest
+// of the newer commit remains in effect.
 func (a *Admission) rememberCommit(r *Run) {
 	if r.Commit == nil || r.Commit.Commit == "" || r.Older && r.IsPartial {
 		return
@@ -192,12 +197,12 @@ func (a *Admission) rememberCommit(r *Run) {
 		}
 	}
 	if r.Follow {
-		v.IsPulled, v.PulledOn = true, r.Started.UTC().Truncate(day) // so that few pulls write the visit
+		v.IsPulled, v.PulledOn = true, r.Started.UTC().Truncate(day) // truncated so that most pulls need not rewrite the file
 	}
 	v.Edition, v.File, v.Path = r.Manifest.Edition, NameFile(project, r.Manifest.Path), r.Manifest.Path
 }
 
-// rememberHost notes the name of the host, and what the inventory gives it, for a later run without the inventory.
+// rememberHost records the host's name and inventory data, so that a later run without the inventory can be checked.
 func (a *Admission) rememberHost(r *Run) {
 	if r.Host.Name == "" {
 		return
@@ -215,7 +220,7 @@ func (a *Admission) rememberHost(r *Run) {
 	v.Values = slices.DeleteFunc(slices.Clone(r.Host.Values), func(name string) bool { return strings.HasPrefix(name, "ansible_") })
 }
 
-// findOtherName returns another name under which the host has been applied, or "".
+// findOtherName returns a different inventory name that the host was applied under before, or "".
 func (r *Run) findOtherName() string {
 	if r.Host.Name == "" || r.Adopt {
 		return ""

@@ -8,52 +8,54 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Visit is what a host remembers since its first apply over ssh, with --as or in a CI job. Only new keys may be added.
+// Visit is the identity that a host stores from its first apply over ssh, with --as or in a CI job: its inventory name and
+// last applied commit. It is a stored format, so JSON keys may only be added.
 type Visit struct {
-	Names  []string `json:"names"`            // in the inventory; the first is its own
-	File   string   `json:"file,omitempty"`   // the manifest in the repository
-	Path   string   `json:"path,omitempty"`   // the manifest on this host, at the last apply with a commit
-	Values []string `json:"values,omitempty"` // the names of the variables that the inventory has for the host
+	Names  []string `json:"names"`            // inventory names that the host was applied under; the first is its own
+	File   string   `json:"file,omitempty"`   // path of the manifest within the git repository
+	Path   string   `json:"path,omitempty"`   // path of the manifest on this host at the last apply with a commit
+	Values []string `json:"values,omitempty"` // names of the host's inventory variables
 
-	Applied            // the commit of the host
-	Former   *Applied  `json:"former,omitempty"`   // what Applied has replaced; nil once that is back
-	Undone   string    `json:"undone,omitempty"`   // the commit that TakeBack has dropped, until another one is applied
+	Applied            // the commit last applied
+	Former   *Applied  `json:"former,omitempty"`   // the previous value of Applied; nil after TakeBack
+	Undone   string    `json:"undone,omitempty"`   // the rolled-back commit, until a different commit is applied
 	PulledOn time.Time `json:"pulled_on,omitzero"` // the day of the last run with --follow
 
-	HasGroups  bool `json:"groups,omitempty"` // as in manifests.Inventory
-	ReadsPeers bool `json:"peers,omitempty"`  // the manifest has read facts of other hosts
-	WasTold    bool `json:"told,omitempty"`   // a run without the groups has named --as
-	// Differing are the facts of this host that had another value at the last apply than other hosts read.
+	HasGroups  bool `json:"groups,omitempty"` // see manifests.Inventory
+	ReadsPeers bool `json:"peers,omitempty"`  // the manifest read facts of other hosts
+	WasTold    bool `json:"told,omitempty"`   // the advice to pass --as for missing groups was already shown
+	// Differing lists the shared facts whose value at the last apply differed from the value that other hosts read.
 	Differing []string `json:"differing,omitempty"`
-	// Twin is another manifest of the machine that may be the former name of this one, and TwinSince when that was noticed.
+	// Twin is another manifest on this machine that may be this manifest's previous name. TwinSince is when that was
+	// detected.
 	Twin      string    `json:"twin,omitempty"`
 	TwinSince time.Time `json:"twin_since,omitzero"`
-	// IsRenamed says that the apply which has taken this state over from a former name has not ended.
+	// IsRenamed is set until the apply that takes over this state from a previous name has finished.
 	IsRenamed bool `json:"renamed,omitempty"`
-	// Pipeline is the CI project whose job has applied the manifest last, or nil.
+	// Pipeline records the CI project whose job last applied the manifest, or is nil.
 	Pipeline *Pipeline `json:"pipeline,omitempty"`
 }
 
-// Applied is a commit that a host has got.
+// Applied describes a git commit that was applied to the host.
 type Applied struct {
 	Commit     string           `json:"commit,omitempty"`
-	Run        string           `json:"run,omitempty"` // that has applied the commit first
-	By         string           `json:"by,omitempty"`  // who has started that run, and when
+	Run        string           `json:"run,omitempty"` // id of the run that first applied the commit
+	By         string           `json:"by,omitempty"`  // who started that run
 	At         time.Time        `json:"at,omitzero"`
-	Edition    int              `json:"edition,omitempty"` // of the manifest at that commit
+	Edition    int              `json:"edition,omitempty"` // the manifest's `edition` at that commit
 	Authorship model.Authorship `json:"authorship,omitzero"`
-	IsPulled   bool             `json:"pulled,omitempty"` // a run with --follow has had the commit
+	IsPulled   bool             `json:"pulled,omitempty"` // a run with --follow has included the commit
 }
 
-// DecodeVisit returns the visit of Encode. Without one, the next apply is the first.
+// DecodeVisit decodes the output of Encode. For empty input it returns the zero Visit, as on a first apply.
 func DecodeVisit(text []byte) (v Visit) {
-	_ = json.Unmarshal(text, &v) // a damaged file counts as none
+	_ = json.Unmarshal(text, &v) // a damaged file is treated as missing
 	return v
 }
 
-// Encode returns nil while there is nothing to remember.
+// Encode returns v as JSON, or nil if v is empty.
 func (v *Visit) Encode() []byte {
-	text, _ := json.Marshal(v) // it has only texts, numbers and a time
+	text, _ := json.Marshal(v) // cannot fail: only strings, numbers and times
 	if blank, _ := json.Marshal(Visit{}); slices.Equal(text, blank) {
 		return nil
 	}
@@ -68,11 +70,13 @@ func (v *Visit) OwnName() string {
 	return v.Names[0]
 }
 
-// MachineFinder reports whether a host of the inventory is known to be another machine, and returns the names that it remembers.
+// MachineFinder contacts the given inventory host. It reports whether that host is definitely a different machine, and
+// returns the names stored there.
 type MachineFinder = func(host string) (isElsewhere bool, names []string)
 
-// IsMistaken reports whether a host is known under another name than the one by which the operator has reached it,
-// and that other name now leads to a different machine. If that machine knows itself by this name alone, the host is its clone.
+// IsMistaken reports whether inventory addresses seem to be swapped: this machine was reached as reachedAs, but has stored
+// another name, which now leads to a different machine. If that machine has stored only the same name, this machine is its
+// clone, and the result is false.
 func (v *Visit) IsMistaken(reachedAs string, find MachineFinder) bool {
 	own := v.OwnName()
 	if own == "" || own == reachedAs {
@@ -82,32 +86,33 @@ func (v *Visit) IsMistaken(reachedAs string, find MachineFinder) bool {
 	return isElsewhere && !slices.Equal(names, []string{own})
 }
 
-// TakeBack returns to the former commit, if one of some undone runs has brought the present one.
+// TakeBack restores the previous commit if the current commit was applied by one of the rolled-back runs.
 func (v *Visit) TakeBack(runs []string) {
 	if v.Former == nil || !slices.Contains(runs, v.Run) {
 		return
 	}
 	former := *v.Former
-	former.IsPulled = former.IsPulled || v.IsPulled // no pull waits for a commit that it has gone past
+	former.IsPulled = former.IsPulled || v.IsPulled // a pull must not wait for a commit that it has already passed
 	v.Undone = v.Commit
 	v.Applied = former
 	v.Former = nil
 }
 
-// NoteHeld takes a run that a hold has kept from changing anything. Such a run does not bring the undone commit back.
+// NoteHeld records that an undo hold blocked all changes of run. Such a run does not count as reapplying the rolled-back
+// commit.
 func (v *Visit) NoteHeld(run string) {
 	if v.Commit == v.Undone {
 		v.TakeBack([]string{run})
 	}
 }
 
-// AddName remembers a further name under which a run has changed the host. The objects of that name are there now.
+// AddName records another inventory name under which a run changed this host, which therefore has that name's objects too.
 func (v *Visit) AddName(name string) {
 	if !slices.Contains(v.Names, name) {
 		v.Names = append(v.Names, name)
 	}
 }
 
-// IsOfFile reports whether the last apply with a commit was of the same file of the repository, and no apply of another
-// file has followed. lastPath is the manifest from which the state was last applied.
+// IsOfFile reports whether the last apply with a commit used the given file of the repository, and no other manifest file
+// was applied since. lastPath is the manifest that last applied the state.
 func (v *Visit) IsOfFile(file, lastPath string) bool { return v.File == file && v.Path == lastPath }
