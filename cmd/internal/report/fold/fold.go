@@ -20,7 +20,7 @@ type Role struct {
 	Refreshed                 []int // already running services that additions refresh
 	Itself                    []int // the resource of the role's own script, if newly created
 
-	parts []int // all of the instance's resources, folded or not
+	parts []int // the instance's resources, folded or not, except unchanged ones
 }
 
 // Members returns the indexes of all resources folded into r, in report order.
