@@ -31,7 +31,7 @@ func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool)
 
 func (a *app) newRemote(ctx context.Context, m mode.Mode, path string, f *operator.Flags, values valueFlags) *operator.Command {
 	in := a.inputs(ctx, values, append([]string{path}, f.Hosts...)...)
-	in.Elsewhere = nil // it would load the inventory as a manifest; that is passed only in case it is stdin
+	in.Elsewhere = nil // inventory files are passed above only to detect stdin; they are not manifests
 	return &operator.Command{
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(m, path) },
 		Payload: payload.Options{
