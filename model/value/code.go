@@ -8,52 +8,52 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Facts are the names under host.
+// Facts lists the built-in facts, which expressions read as host.NAME.
 var Facts = []string{
 	"os", "family", "distribution", "version", "major", "codename", "arch", "hostname", "fqdn", "kernel", "cpus", "memory_mb",
 	"virtualization", "ipv4", "ipv6", "interfaces",
 }
 
-// Functions are the functions that conditions and expressions may call. Each depends on its arguments only.
+// Functions lists the functions that conditions and expressions may call. All of them are pure.
 var Functions = []string{
 	"abs", "all", "any", "ceil", "concat", "count", "filter", "find", "first", "flatten", "float", "floor", "get", "hasPrefix",
 	"hasSuffix", "int", "join", "keys", "last", "len", "lower", "map", "max", "min", "none", "one", "replace", "round", "sort",
 	"split", "string", "trim", "trimPrefix", "trimSuffix", "uniq", "upper", "values", "version",
 }
 
-// maxCode limits the length of code in bytes.
+// maxCode limits the length of an expression in bytes.
 const maxCode = 4096
 
-// Syntax says how a text is split into parts.
+// Syntax controls how a string is split into literal text and ${…} expressions.
 type Syntax struct {
-	Content bool // every $${ stands for ${, as in the content of a file
-	// IsOurs reports whether a call of one of Functions is an expression. Terraform and JavaScript
-	// write calls the same way, and their text has to stay as it is. Nil means that every call
-	// with a path in it is one.
+	Content bool // treat every $${ as an escaped ${, as in file content
+	// IsOurs reports whether a ${…} that calls one of Functions is a settle expression. Terraform and JavaScript use the
+	// same syntax, and their text must stay unchanged. If IsOurs is nil, every call that contains a path such as var.x is
+	// an expression.
 	IsOurs func(call *Expr) bool
-	// AnyOperand makes an expression of every ${…} with a path among its operands, as edition 2 does.
-	// IsOurs is not asked then.
+	// AnyOperand treats every ${…} that contains a path such as var.x as an expression, as manifest edition 2 does.
+	// IsOurs is then ignored.
 	AnyOperand bool
-	Outputs    bool // with AnyOperand: the path of an output is such an operand, as in edition 3
+	Outputs    bool // with AnyOperand: output.* paths count too, as in edition 3
 }
 
-// Has reports whether a text has an expression or an escaped one.
+// Has reports whether text contains an expression, escaped or not.
 func (s Syntax) Has(text string) bool {
 	start, _, _ := s.find(text, 0)
 	return start >= 0
 }
 
-// MayHaveExpression is HasExpression for a text whose manifest is not known yet: every call counts.
+// MayHaveExpression is like HasExpression, for use before the manifest is known. It uses the Widest syntax.
 func MayHaveExpression(text string) bool { return Widest().Has(text) }
 
-// needsNoManifest reports whether a call is an expression in a manifest without variables and
-// loops, such as one that settle has rendered.
+// needsNoManifest reports whether a call counts as an expression even in a manifest without variables and loops, such as a
+// rendered manifest.
 func needsNoManifest(call *Expr) bool {
 	return call.FindForeign(func(string) bool { return false }, false) == nil && call.NamesOurs()
 }
 
-// FindForeign returns the first path in the code that names an undeclared variable, or an item
-// where there is none. It returns nil when there is no such path.
+// FindForeign returns the first path in e that refers to an undeclared variable, or to each.* outside a loop (hasItem is
+// false). It returns nil if there is none.
 func (e *Expr) FindForeign(isDeclared func(name string) bool, hasItem bool) *Expr {
 	for _, p := range e.Paths {
 		if p.Root == "var" && !isDeclared(p.Path[0]) || p.Root == "each" && !hasItem {
@@ -63,18 +63,18 @@ func (e *Expr) FindForeign(isDeclared func(name string) bool, hasItem bool) *Exp
 	return nil
 }
 
-// NamesOurs reports whether the code names a variable, a fact or an item. Other languages have
-// env and self too.
+// NamesOurs reports whether e refers to a variable, a built-in fact or a loop item. env and self do not count, because
+// other languages have them too.
 func (e *Expr) NamesOurs() bool {
 	return slices.ContainsFunc(e.Paths, func(p *Expr) bool {
 		return p.Root == "var" || p.Root == "each" || p.Root == "host" && slices.Contains(Facts, p.Path[0])
 	})
 }
 
-// fallback matches a string after ??.
+// fallback matches a string literal after the ?? operator.
 var fallback = model.Pattern(`\?\?\s*(?:"([^"]+)"|'([^']+)')`)
 
-// Fallbacks returns the strings that the code gives as defaults, as a list.
+// Fallbacks returns the string literals that e uses as defaults after ??.
 func (e *Expr) Fallbacks() (list []any) {
 	if e.Code == "" {
 		return nil
@@ -85,7 +85,7 @@ func (e *Expr) Fallbacks() (list []any) {
 	return list
 }
 
-// Function returns the name that the code begins with a call of, "" for other code.
+// Function returns the function name if e begins with a call, and "" otherwise.
 func (e *Expr) Function() string { return functionAt(e.Code) }
 
 func functionAt(text string) string {
@@ -104,8 +104,8 @@ func wordAt(text string) string {
 	return text[:end]
 }
 
-// ScanCode reads the start of a text, from its ${ to the matching brace, as code with at least one
-// path in it. It returns nil for anything else.
+// ScanCode scans the ${…} at the start of text, up to the matching brace. It returns nil unless the content is code with
+// at least one path, such as var.x.
 func ScanCode(text string) *Expr {
 	e := &Expr{}
 	if !e.scanCode(text, len("${")) || len(e.Paths) == 0 {
@@ -114,7 +114,8 @@ func ScanCode(text string) *Expr {
 	return e
 }
 
-// scanCutCode is ScanCode for a text without a closing brace. YAML cuts an unquoted value at " #".
+// scanCutCode is like ScanCode, for an expression whose closing brace is missing. That happens when YAML truncates an
+// unquoted value at " #".
 func scanCutCode(text string) *Expr {
 	e := &Expr{}
 	if len(text) > maxCode || strings.Contains(text, "}") || e.scanCode(text, len("${")) || len(e.Paths) == 0 {
@@ -123,7 +124,7 @@ func scanCutCode(text string) *Expr {
 	return e
 }
 
-// parseCode makes code of an expression that is more than a path.
+// parseCode parses e as code, for an expression that is more than a single path.
 func (e *Expr) parseCode(text string) *Problem {
 	at := len("${")
 	if e.Raw {
@@ -136,11 +137,11 @@ func (e *Expr) parseCode(text string) *Problem {
 	return nil
 }
 
-// scanCode sets the text, the code and the paths of an expression whose code begins at an offset.
-// It returns false when the code has no end, or another ${ in it.
+// scanCode sets e.Text, e.Code and e.Paths from the code that begins at offset at. It returns false if the code is
+// unterminated or contains another ${.
 func (e *Expr) scanCode(text string, at int) bool { return e.scanCodeWith(text, at, false) }
 
-// scanCodeWith is scanCode that may also find the paths of outputs.
+// scanCodeWith is like scanCode, and also recognizes output.* paths if outputs is set.
 func (e *Expr) scanCodeWith(text string, at int, outputs bool) bool {
 	text = text[:min(len(text), maxCode)]
 	if inner := strings.Index(text[at:], "${"); inner >= 0 {
@@ -169,7 +170,7 @@ func (e *Expr) scanCodeWith(text string, at int, outputs bool) bool {
 	return false
 }
 
-// tokenAt returns the word or the quoted string at the start of a text, or else its first byte.
+// tokenAt returns the identifier or quoted string at the start of text, or else the first byte.
 func tokenAt(text string) string {
 	if word := wordAt(text); word != "" {
 		return word
@@ -189,8 +190,8 @@ func tokenAt(text string) string {
 	return text
 }
 
-// scanPathInCode copies the path that begins at an offset into the code, and returns its end. It
-// puts steps such as .0 and .br-lan into brackets: paths have them, and the language of the code does not.
+// scanPathInCode copies the path that begins at offset at into code, and returns its end offset. It rewrites elements such
+// as .0 and .br-lan to bracket form, because the expr language does not accept them.
 func (e *Expr) scanPathInCode(text string, at int, code *strings.Builder) int {
 	p := &Expr{Root: wordAt(text[at:])}
 	code.WriteString(p.Root)
@@ -223,7 +224,8 @@ func optionalMark(dot string) string {
 	return ""
 }
 
-// stepAt returns the step of a path at the start of a text, and its name. Both are "" without one.
+// stepAt returns the path element at the start of text, as written (.key or ["key"]) and as a bare name. Both are "" if
+// there is none.
 func stepAt(text string) (written, name string) {
 	if strings.HasPrefix(text, `["`) || strings.HasPrefix(text, `['`) {
 		name, end, _ := scanQuotedKey(text, 1)
@@ -240,8 +242,8 @@ func stepAt(text string) (written, name string) {
 	return text[:len(text)-len(rest)+end], rest[:end]
 }
 
-// isDashOfName reports whether a text begins with a dash that is no subtraction: a word follows it
-// that is neither a root nor a function.
+// isDashOfName reports whether text begins with a dash that is part of a name rather than a minus sign. It is a minus sign
+// unless followed by an identifier that starts neither a path nor a call.
 func isDashOfName(text string) bool {
 	rest, ok := strings.CutPrefix(text, "-")
 	word := wordAt(rest)

@@ -1,4 +1,4 @@
 package value
 
-// Null is null in a list or a map. A path that ends at it leads to nothing, as one to a missing key does.
+// Null is a YAML null inside a list or map. A path that ends at a Null has no value, as if the key were missing.
 type Null struct{}

@@ -7,10 +7,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// LaterFunctions are further functions like Functions. In edition 1, a ${…} that begins with a call of one is text.
+// LaterFunctions lists the functions that were added after Functions. In manifest edition 1, a ${…} that begins with a
+// call of one of them is literal text.
 var LaterFunctions = []string{"basename", "dirname", "fromBase64", "fromJSON", "regexEscape", "regexFind", "regexReplace", "sha256", "toBase64", "toJSON", "urlencode"}
 
-// isOfEdition2 reports whether edition 2 was released with a function. An unfinished call of another one is text there.
+// isOfEdition2 reports whether a function existed when manifest edition 2 was released. An unterminated call of a newer
+// function is literal text, not an error.
 func isOfEdition2(name string) bool {
 	return IsFunction(name) && name != "regexEscape" && name != "urlencode"
 }
@@ -20,23 +22,24 @@ func IsFunction(name string) bool {
 	return slices.Contains(Functions, name) || slices.Contains(LaterFunctions, name)
 }
 
-// Widest returns the syntax that finds the expressions of every manifest, and some text besides.
+// Widest returns the most permissive syntax. It finds the expressions of every manifest edition, and may also match literal
+// text.
 func Widest() Syntax { return Syntax{AnyOperand: true, Outputs: true} }
 
 var (
-	// otherLanguage matches the beginning of a parameter of a shell, such as ${F:-app.env.local} or
-	// ${#list[@]}, and of an expression of a CI system, ${{ env.X }}. A bare name is no operand of ours.
+	// otherLanguage matches the start of a shell parameter, such as ${F:-app.env.local} or ${#list[@]}, or of a CI
+	// expression such as ${{ env.X }}. A bare name is never an operand in settle.
 	otherLanguage = model.Pattern(`^\$\{(?:[#@*$?:]|!?[A-Za-z_]\w*(?:$|[^\w( .])|\d+(?:[:#}?^,@]|=[^=]|%[^\w (]|%%|/[^\w (])|\{\s*(?:[^\w\s"'}]|\w+\s*[^\w\s:]|\w+\s+\w|'[^']*'\s*[^\s:]))`)
-	// numberRange matches the beginning of a range, which needs no other operand.
+	// numberRange matches the start of a range such as ${1..5}, which is an expression even without a path.
 	numberRange = model.Pattern(`^\$\{ *\d+ *\.\.`)
 )
 
-// ScanOperands reads the start of a text, from its ${ to the matching brace, as an expression of
-// edition 2: code in which some operand is a path. It returns nil for anything else.
+// ScanOperands scans the ${…} at the start of text by the rules of manifest edition 2: it is an expression if any operand
+// is a path such as var.x. Otherwise ScanOperands returns nil.
 func ScanOperands(text string) *Expr { return scanOperands(text, false) }
 
 func scanOperands(text string, outputs bool) *Expr {
-	if name := wordAt(text[len("${"):]); name != "" && strings.HasPrefix(text[len("${")+len(name):], "}") { // the usual ${HOME}
+	if name := wordAt(text[len("${"):]); name != "" && strings.HasPrefix(text[len("${")+len(name):], "}") { // fast path for shell variables such as ${HOME}
 		return nil
 	}
 	head := text[:min(len(text), maxCode)]
@@ -50,8 +53,8 @@ func scanOperands(text string, outputs bool) *Expr {
 	return e
 }
 
-// ScanWhole reads a text that is one ${…} as code, which needs no path. It returns nil for any other text.
-// outputs is Syntax.Outputs.
+// ScanWhole parses text as code if it consists of exactly one ${…}, and returns nil otherwise. The code need not contain
+// a path. For outputs, see Syntax.Outputs.
 func ScanWhole(text string, outputs bool) *Expr {
 	e := &Expr{}
 	if !strings.HasPrefix(text, "${") || !e.scanCodeWith(text, len("${"), outputs) || e.Text != text {
@@ -60,8 +63,8 @@ func ScanWhole(text string, outputs bool) *Expr {
 	return e
 }
 
-// findCode returns the code at the start of a text, which begins with ${ and not with a path.
-// isCut reports code without an end.
+// findCode returns the expression at the start of text, which begins with ${ but not with a path. isCut reports whether the
+// expression is unterminated.
 func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	function := functionAt(text[len("${"):])
 	switch {
@@ -79,8 +82,8 @@ func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	return nil, cut != nil && (s.IsOurs == nil || s.IsOurs(cut))
 }
 
-// isNested reports whether a text begins with code that names a value and has another ${ in it, as
-// ${upper(${var.x})} does.
+// isNested reports whether text begins with an expression that refers to a value and contains another ${, such as
+// ${upper(${var.x})}.
 func isNested(text string) bool {
 	_, inner, found := strings.Cut(text[len("${"):min(len(text), maxCode)], "${")
 	root, _, _ := strings.Cut(inner, ".")
@@ -88,7 +91,8 @@ func isNested(text string) bool {
 	return found && !e.scanCode(text, len("${")) && (len(e.Paths) > 0 || slices.Contains(Roots, root))
 }
 
-// followsName reports whether the word at an offset is a key of something else, as in #.host or a.env.
+// followsName reports whether the identifier at offset at is a field selector, as in #.host or a.env, rather than the start
+// of a path.
 func followsName(text string, at int) bool {
 	return strings.ContainsAny(text[at-1:at], "#.") && !strings.HasSuffix(text[:at], "..")
 }

@@ -2,7 +2,7 @@ package value
 
 import "strings"
 
-// AsPattern returns a text with * in the place of each expression.
+// AsPattern returns text with each expression replaced by *.
 func AsPattern(text string) string {
 	var pattern strings.Builder
 	parts, _ := Widest().Parse(text)
@@ -15,10 +15,10 @@ func AsPattern(text string) string {
 	return pattern.String()
 }
 
-// MayBecome reports whether a text with expressions can be a given one, once their values are in it.
+// MayBecome reports whether written, a string with expressions, could evaluate to text.
 func MayBecome(written, text string) bool { return NewMatcher(written)(text) }
 
-// NewMatcher returns MayBecome for one text with expressions, which it parses once.
+// NewMatcher parses written once, and returns a function that is equivalent to MayBecome(written, text).
 func NewMatcher(written string) func(text string) bool {
 	pieces := strings.Split(AsPattern(written), "*")
 	return func(text string) bool {

@@ -6,27 +6,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Spelled is a string together with the way in which it was written. An expression inserts
-// its text. The spelling decides its type in a Jinja template, and its truth in a condition.
+// Spelled is a string that remembers how it was written in YAML, such as an unquoted yes or 0644. Interpolation inserts
+// Text. How determines its type in a Jinja template, and whether it is a boolean in a condition.
 type Spelled struct {
 	Text string
 	How  Spelling
 	Pos  model.Pos // for messages
 }
 
-// Spelling is the way in which a string was written.
+// Spelling describes how a string was written in YAML.
 type Spelling uint8
 
-// The spellings.
+// The values of Spelling.
 const (
-	Unquoted Spelling = iota // without quotes, so YAML 1.1 may read a boolean, a number or a date
-	Ansible                  // the same in a file of Ansible, where 0644 is meant as Ansible reads it
-	Computed                 // a no, an off or a 0.5 that an expression has made, in edition 1
-	Unsafe                   // with the tag !unsafe: its braces are meant as text
+	Unquoted Spelling = iota // YAML 1.1 may read it as a boolean, number or date
+	Ansible                  // unquoted in an Ansible file; 0644 is read as Ansible reads it
+	Computed                 // edition 1: an expression result such as no, off or 0.5
+	Unsafe                   // tagged !unsafe, so its braces are literal text
 )
 
-// Truth returns the boolean that a value stands for: a bool, a Word, or a word such as yes or off
-// without quotes. ok is false for any other value.
+// Truth returns the boolean value of a bool, a Word, or an unquoted scalar such as yes or off. ok is false for any other
+// value.
 func Truth(v any) (truth, ok bool) {
 	switch v := v.(type) {
 	case bool:
@@ -41,7 +41,7 @@ func Truth(v any) (truth, ok bool) {
 	return false, false
 }
 
-// ParseSwitch returns the meaning of a word that is a boolean in YAML 1.1.
+// ParseSwitch parses a YAML 1.1 boolean such as yes, on or False.
 func ParseSwitch(word string) (truth, ok bool) {
 	switch word {
 	case "yes", "Yes", "YES", "on", "On", "ON", "true", "True", "TRUE":
@@ -52,8 +52,8 @@ func ParseSwitch(word string) (truth, ok bool) {
 	return false, false
 }
 
-// MayBeTyped reports whether YAML 1.1 may read a word without quotes as a boolean, a number or a
-// date. The test is quick, because every scalar of every value takes it.
+// MayBeTyped reports whether YAML 1.1 may read an unquoted scalar as a boolean, number or date. It is a cheap
+// approximation, because it runs on every scalar.
 func MayBeTyped(word string) bool {
 	const longest = len("2024-03-01 10:00:00.123456789 +01:00")
 	if word == "" || len(word) > longest {
@@ -66,7 +66,7 @@ func MayBeTyped(word string) bool {
 	return strings.Count(word, ".") < 2 && strings.Trim(word, "0123456789abcdefABCDEFx_.:+- tTZinIN") == ""
 }
 
-// Unspell returns the string of a Spelled, and any other value as it is.
+// Unspell returns the Text of a Spelled. Any other value is returned unchanged.
 func Unspell(v any) any {
 	if s, ok := v.(Spelled); ok {
 		return s.Text
@@ -74,5 +74,5 @@ func Unspell(v any) any {
 	return v
 }
 
-// ToNativeSpelled is ToNativeWords that also keeps each Spelled.
+// ToNativeSpelled is like ToNativeWords, but keeps every Spelled.
 func ToNativeSpelled(v any) any { return toNative(v, func(any) bool { return true }) }

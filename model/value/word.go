@@ -2,14 +2,14 @@ package value
 
 import "strings"
 
-// Word is True, TRUE, False or FALSE without quotes. YAML calls it a bool, and earlier releases
-// took it as a string, so it is both: it counts as true or false, and is written as it was typed.
+// Word is an unquoted True, TRUE, False or FALSE. It is a bool in YAML, but earlier releases read it as a string. For
+// compatibility it is both: it evaluates as a bool, and prints as it was written.
 type Word string
 
-// Bool returns the truth of the word.
+// Bool returns the boolean value of w.
 func (w Word) Bool() bool { return strings.EqualFold(string(w), "true") }
 
-// ParseWord is ParsePlain for a word of a YAML file, which may be a Word.
+// ParseWord parses an unquoted YAML scalar like ParsePlain, but returns a Word for True, TRUE, False and FALSE.
 func ParseWord(text string) any {
 	switch text {
 	case "True", "TRUE", "False", "FALSE":
@@ -18,7 +18,7 @@ func ParseWord(text string) any {
 	return ParsePlain(text)
 }
 
-// ToNativeWords is ToNative that keeps each Word, and each Spelled that stands for a boolean.
+// ToNativeWords is like ToNative, but keeps each Word, and each Spelled that is a boolean.
 func ToNativeWords(v any) any {
 	return toNative(v, func(word any) bool { _, ok := Truth(word); return ok })
 }
