@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/check"
 )
 
-// Checks returns the options of checks, without the function that asks a URL.
+// Checks returns the options for health checks that run a command. The caller sets Probe, for URL checks.
 func Checks(opts Options) check.Options {
 	w := &world{Options: opts}
 	return check.Options{DecodeCommand: w.decodeCheck, RestoreCommand: w.restoreCheck, Settled: (&command{w: w}).settled}
@@ -44,5 +44,6 @@ func (w *world) restoreCheck(form check.Command) check.Ask {
 	return c.askCheck
 }
 
-// askCheck asks for no reply: a check has no value, and may print its reason to either stream.
+// askCheck runs a health check's command. It does not capture stdout separately: a health check has no value, and may print
+// its reason to either stream.
 func (c *command) askCheck(ctx context.Context) model.Reading { return c.query(ctx, 0) }

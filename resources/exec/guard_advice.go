@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// adviseShell explains the error of a guard such as command -v, which reads as if the program that
-// it asks for were missing. The loader cannot refuse it: some systems have a program of that name.
+// adviseShell rewords the "not found" error of a guard that uses a shell builtin, such as `command -v foo`. The plain error
+// reads as if foo were missing. Validation cannot reject such guards, because some systems have these builtins as programs.
 func adviseShell(guards []model.GuardResult, err error) error {
 	caused, ok := errors.AsType[model.CausedError](err)
 	if !ok || len(guards) == 0 || caused.Cause().Kind != model.CauseNotFound {
@@ -22,10 +22,10 @@ func adviseShell(guards []model.GuardResult, err error) error {
 	return err
 }
 
-// brokenPipe is the exit code by which a shell reports SIGPIPE.
+// brokenPipe is the exit code that a shell reports for SIGPIPE.
 const brokenPipe = 128 + 13
 
-// noteBrokenPipes returns a note for each guard whose answer SIGPIPE has probably reversed.
+// noteBrokenPipes returns a note for each guard that ended with SIGPIPE, which probably inverted its result.
 func noteBrokenPipes(guards []model.GuardResult) (notes []string) {
 	for _, g := range guards {
 		if g.Exit != nil && *g.Exit == brokenPipe {

@@ -20,8 +20,8 @@ var guardProperties = []model.Property{
 	},
 }
 
-// WithGuards returns a type with the properties onlyif and unless, unless it has them already.
-// They decide as those of an exec do, before the type's own check.
+// WithGuards adds the properties `onlyif` and `unless` to a resource type, unless it already has them. They work as on an
+// exec resource, and run before the type's own Check.
 func WithGuards(t model.Type, opts Options) model.Type {
 	if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Name == "onlyif" }) {
 		return t
@@ -42,7 +42,7 @@ func WithGuards(t model.Type, opts Options) model.Type {
 	return t
 }
 
-// warnOfGuards adds the warnings that an exec gets for its guards.
+// warnOfGuards gives another type's guards the same validation warnings as the guards of an exec resource.
 func (c *command) warnOfGuards(b *model.Body) {
 	for _, property := range []string{"onlyif", "unless"} {
 		for _, v := range b.Each(property) {
@@ -59,7 +59,7 @@ func (c *command) warnOfGuards(b *model.Body) {
 	}
 }
 
-// guarded is a resource of another type with its guards.
+// guarded wraps a resource of another type with its `onlyif` and `unless` guards.
 type guarded struct {
 	model.Spec
 	guards    *command
@@ -69,20 +69,20 @@ type guarded struct {
 // Unguarded returns the resource without its guards.
 func (g *guarded) Unguarded() model.Spec { return g.Spec }
 
-// About returns the facts of the resource.
+// About returns the wrapped resource's About, marked as guarded and excluded from batching.
 func (g *guarded) About() model.About {
 	about := g.Spec.About()
 	about.Guarded, about.Joins = true, false
 	return about
 }
 
-// Keeps asks the resource, whatever its guards say.
+// Keeps implements model.Keeper by calling the wrapped resource. It ignores the guards.
 func (g *guarded) Keeps(left model.Leftover) bool {
 	keeper, ok := g.Spec.(model.Keeper)
 	return ok && keeper.Keeps(left)
 }
 
-// Check asks the resource when the guards let it act.
+// Check runs the guards, and calls the wrapped resource's Check if they pass.
 func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	allowed, err := g.guards.Check(ctx, ask)
 	if err == nil && g.isService && ask.Refresh == model.Yes && !ask.Early {
@@ -99,8 +99,8 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, err
 }
 
-// keepRefreshOwed keeps the refresh of a service whose onlyif fails: the service still runs with its
-// former configuration.
+// keepRefreshOwed keeps a service's refresh pending if its `onlyif` fails, because the service still runs with the old
+// configuration. Edition 1 drops the refresh with a note.
 func (g *guarded) keepRefreshOwed(d *model.Decision) {
 	switch {
 	case !slices.Contains(d.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}):

@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Queries returns the decoder of a command that prints a value, with those properties of exec that facts have.
-// The decoded function runs the command as a guard, and returns its standard output.
+// Queries returns the decoder for facts that are read by a command. Such facts support a subset of exec's properties. The
+// decoded function runs the command like a guard, and returns its standard output.
 func Queries(opts Options) func(b *model.Body) func(context.Context) model.Reading {
 	w := &world{Options: opts}
 	return func(b *model.Body) func(context.Context) model.Reading {
@@ -25,10 +25,10 @@ func Queries(opts Options) func(b *model.Body) func(context.Context) model.Readi
 	}
 }
 
-// decodeQuery decodes the command of a fact or a check.
+// decodeQuery decodes the command of a fact or a health check.
 func (w *world) decodeQuery(b *model.Body) *command {
 	c := &command{
-		// The default limit is long, because some commands of checks wait on purpose.
+		// The default timeout is long, because some health check commands wait on purpose.
 		w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
 		user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret") || b.Bool("sensitive"),
 	}
@@ -41,7 +41,7 @@ func (w *world) decodeQuery(b *model.Body) *command {
 	return c
 }
 
-// notFound is the exit code of a shell for a program that does not exist.
+// notFound is the shell's exit code for a program that does not exist.
 const notFound = 127
 
 func (c *command) query(ctx context.Context, reply int) model.Reading {
@@ -51,7 +51,7 @@ func (c *command) query(ctx context.Context, reply int) model.Reading {
 	}
 	cmd := c.process(who, c.argv, c.w.Commands.nextTag())
 	if _, err := c.w.LookPath(c.argv[0], cmd.Dir, cmd.Path); err != nil {
-		if c.acceptsAny && errors.Is(err, fs.ErrNotExist) { // the code that Ansible gives a missing program
+		if c.acceptsAny && errors.Is(err, fs.ErrNotExist) { // Ansible reports a missing program as exit code ENOENT
 			return c.describeResult(int(syscall.ENOENT), "", "")
 		}
 		return model.Reading{Err: err, IsMissing: errors.Is(err, fs.ErrNotExist)}

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// result is the value that Ansible registers for a command.
+// result has the same fields as a command result that Ansible stores with `register`.
 type result struct {
 	Code        int      `json:"rc"`
 	Failed      bool     `json:"failed"`
@@ -19,7 +19,7 @@ type result struct {
 	StderrLines []string `json:"stderr_lines"`
 }
 
-// describeResult returns the reading of a fact with format: result.
+// describeResult builds the JSON value of a fact with `format: result`.
 func (c *command) describeResult(code int, stdout, stderr string) model.Reading {
 	r := result{Code: code, Failed: !slices.Contains(c.returns, code), Stdout: strings.TrimRight(stdout, "\r\n"), Stderr: strings.TrimRight(stderr, "\r\n")}
 	r.StdoutLines, r.StderrLines = splitLines(r.Stdout), splitLines(r.Stderr)

@@ -8,16 +8,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Site is the manifest's directory on a host of a run over ssh. A plan may see it at another path
-// than an apply, and other users cannot enter it.
+// Site is the copy of the manifest's directory on the target host, in a run over ssh. Its path may differ between plan and
+// apply, and other users cannot enter it.
 type Site interface {
-	// Settled returns the path by which the state knows a directory.
+	// Settled returns the stable path under which dir is stored in the state.
 	Settled(dir string) string
-	// Lend returns a command that its user can run, and a function to call after it.
+	// Lend adapts cmd so that another user can run it, by copying the files that it needs. Call done afterwards to delete
+	// the copy.
 	Lend(cmd model.Command, inputs []string) (lent model.Command, done func(), err error)
-	// HasRun reports whether a command has run in this apply, before a reboot.
+	// HasRun reports whether the command already ran in this apply, before a reboot.
 	HasRun(id string) bool
-	// WatchReboot is called before a command that reboots, and the function that it returns after the command.
+	// WatchReboot is called before a command that reboots the host. Call ended after the command.
 	WatchReboot(id string, edition int) (ended func(ctx context.Context, isComing bool) error)
 }
 
@@ -41,19 +42,19 @@ func (c *command) start(ctx context.Context, cmd model.Command) (model.Exit, err
 	return c.w.Run(ctx, cmd)
 }
 
-// hasRun reports whether the command is done, because the apply goes on after a reboot.
+// hasRun reports whether to skip the command because it already ran before this apply resumed from a reboot.
 func (c *command) hasRun(ask model.Ask) bool {
 	return c.w.Site != nil && (c.reboots || ask.Refresh == model.No) && c.w.Site.HasRun(ask.ID)
 }
 
-// startOwn runs the command itself.
+// startOwn runs the resource's main command, as opposed to a guard. Over ssh it also announces a reboot.
 func (c *command) startOwn(ctx context.Context, cmd model.Command) (model.Exit, error) {
 	if c.w.Site == nil || !c.reboots {
 		return c.start(ctx, cmd)
 	}
 	ended := c.w.Site.WatchReboot(c.inputs.ref.String(), c.base.Edition)
 	exit, err := c.start(ctx, cmd)
-	isEnded := exit.Began && (exit.Signal != "" || ctx.Err() != nil) // as by the reboot
+	isEnded := exit.Began && (exit.Signal != "" || ctx.Err() != nil) // probably killed by the reboot
 	isComing := isEnded || c.verdict(exit, err) == nil && !slices.Contains(c.unchanged, exit.Code)
 	return exit, cmp.Or(err, ended(ctx, isComing))
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ReverserName is the name of Reverser in a subject.
+// ReverserName identifies this package's Reverser in a model.Subject.
 const ReverserName = "exec"
 
-// undoing is the property undo of a command.
+// undoing is the decoded `undo` property of an exec resource.
 type undoing struct {
-	word string // again, skip or false; "" for a command
+	word string // "again", "skip" or "false"; "" if `undo` is a command
 	argv []string
 	text commandText
 }
@@ -55,7 +55,8 @@ func (c *command) decodeUndo(b *model.Body) {
 	}
 }
 
-// checkPins refuses pins on a command that no undo learns of. A default may be meant for other commands.
+// checkPins rejects `pins` on a command that always counts as unchanged, because undo never records such a command. A
+// `pins` that comes from defaults is allowed: it may be meant for other commands.
 func (c *command) checkPins(b *model.Body) {
 	pins, ok := b.Values["pins"]
 	if ok && !pins.Default && c.About().Check {
@@ -64,10 +65,10 @@ func (c *command) checkPins(b *model.Body) {
 	}
 }
 
-// Check decides by creates and guards, and says how the command is undone.
+// Check decides from `creates` and the guards whether the command runs, and describes how to roll it back.
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := c.decide(ctx, ask)
-	if (d.Act || ask.Preview) && ask.NeedsReversal && len(c.argv) > 0 { // without words it is the guards of another resource
+	if (d.Act || ask.Preview) && ask.NeedsReversal && len(c.argv) > 0 { // argv is empty if c only carries another resource's guards
 		d.Reversal = c.reversal()
 	}
 	return d, err
@@ -89,8 +90,8 @@ func (c *command) reversal() *model.Reversal {
 	return &model.Reversal{Lasting: "it is a command without undo"}
 }
 
-// stored is the command that an undo runs, with all that it needs without the manifest.
-// A value need not be UTF-8, which JSON would repair, so values are bytes.
+// stored is a serialized rollback command, with everything needed to run it without the manifest. Arguments, environment
+// and stdin are bytes, because JSON would replace invalid UTF-8 in strings.
 type stored struct {
 	Argv, Environment  [][]byte
 	Stdin              []byte
@@ -107,7 +108,7 @@ type stored struct {
 	IsShell            bool
 }
 
-// subject returns the command's own undo, or for again the command itself.
+// subject returns the undo target that stores the `undo` command or, with `undo: again`, the resource's own command.
 func (c *command) subject() model.Subject {
 	s := stored{
 		Base: c.base, Cwd: c.cwd, Path: c.path, User: c.user, Group: c.group, Log: c.log,
@@ -129,14 +130,15 @@ func (c *command) subject() model.Subject {
 	for _, p := range c.env {
 		s.Environment = append(s.Environment, []byte(p.key+"="+p.value))
 	}
-	detail, _ := json.Marshal(s) // it has no value that JSON refuses
+	detail, _ := json.Marshal(s) // cannot fail for this type
 	return model.Subject{
 		Object: model.Object{Kind: model.ObjectCommand, Name: c.inputs.ref.String()}, Part: part,
 		Reverser: ReverserName, Detail: string(detail), HasSecret: c.sensitive, IsGate: true,
 	}
 }
 
-// Reverser runs the undo of commands. A command has no state: its subject says all.
+// Reverser returns the rollback handler for exec resources. It takes no snapshot, because the model.Subject already
+// contains the command to run.
 func Reverser(opts Options) model.Reverser {
 	w := &world{Options: opts}
 	return model.Reverser{
@@ -147,7 +149,7 @@ func Reverser(opts Options) model.Reverser {
 	}
 }
 
-// undoStep runs a stored command, without the guards of its resource.
+// undoStep runs a stored rollback command, without the resource's guards.
 type undoStep struct {
 	*command
 	isRefresh bool
@@ -176,7 +178,8 @@ func (w *world) restore(r model.Return) model.Spec {
 	return undoStep{c, r.Part == model.PartRefresh}
 }
 
-// Check never takes another directory for one that is gone: relative paths would name other files.
+// Check decides whether the rollback command runs. If its working directory is gone, the change is not rolled back, because
+// relative paths would refer to other files anywhere else.
 func (s undoStep) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	switch {
 	case len(s.argv) == 0:

@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listUses returns the paths that pruning has to leave to a command: its directory and its program,
-// and those that say that its work is done.
+// listUses returns the paths that pruning must keep for a command: its working directory, its program, and the paths that
+// `creates` and `unless` test for.
 func (c *command) listUses(b *model.Body) (paths []string) {
 	add := func(name string) {
 		if name = c.inputs.absolute(name); name != "" {
@@ -35,5 +35,5 @@ func (c *command) listUses(b *model.Body) (paths []string) {
 	return paths
 }
 
-// testedPath matches a test for a path that exists.
+// testedPath matches a shell test for an existing path, such as test -f PATH.
 var testedPath = model.Pattern(`(?:^|[;&|'"] *)(?:test|\[\[?) +-[defsx] +['"]?([^\s'";&|]+)`)
