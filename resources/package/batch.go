@@ -10,30 +10,30 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// batch is one transaction for resources that follow each other in the run. The first of them to
-// run carries it out, and the others find their work done (see overlap.go).
+// batch is one package manager transaction for several consecutive resources. The first member to run executes it, and the
+// others then find their work done (see overlap.go).
 type batch struct {
-	members []*resource // in the order of the run
+	members []*resource // in run order
 	transaction
-	stamp   string // of the database and the index that it was simulated with
-	failure error  // of that simulation
+	stamp   string // version of the package database and index used for the simulation
+	failure error  // error from the simulation
 }
 
-// batches holds the batches of a run.
+// batches tracks the batches of a run.
 type batches struct {
 	mu    sync.Mutex
 	of    map[*resource]*batch
-	alone map[*resource]bool // members of a batch that has failed
+	alone map[*resource]bool // members of a failed batch, which now run one by one
 }
 
-// peer is a resource that could act together with another one.
+// peer is a package resource that could share a transaction with the current resource.
 type peer struct {
 	*resource
-	mayJoin bool // its subscribers do not lose their refresh if the run is killed
+	mayJoin bool // its subscribers' refreshes would survive a killed run
 }
 
-// listPeers returns the peers that the walk has named. Of those with subscribers, only the
-// announced ones may join; nil announces all.
+// listPeers returns the package resources among the engine's batching candidates. A resource with subscribers may join only
+// if it is listed in announced, or if announced is nil.
 func listPeers(named func() []*model.Resource, announced *model.SharedWork) (peers []peer) {
 	if named == nil {
 		return nil
@@ -46,7 +46,7 @@ func listPeers(named func() []*model.Resource, announced *model.SharedWork) (pee
 	return peers
 }
 
-// agrees reports whether two resources ask the same of a transaction.
+// agrees reports whether two resources have compatible options, so that they can share a transaction.
 func (r *resource) agrees(o *resource) bool {
 	sameRecommends := r.recommends == o.recommends || r.recommends != nil && o.recommends != nil && *r.recommends == *o.recommends
 	sameKind := r.ensure == o.ensure || !r.removes() && !o.removes()
@@ -54,7 +54,8 @@ func (r *resource) agrees(o *resource) bool {
 		r.update == o.update && r.lockTimeout == o.lockTimeout && slices.Equal(r.environment, o.environment)
 }
 
-// isPlain reports whether a view leads to a transaction that needs no preparation of its own.
+// isPlain reports whether the transaction is known and needs no special handling: no repair, no forbidden downgrade and no
+// held package.
 func (r *resource) isPlain(m Manager, v view) bool {
 	return v.isClear() && !slices.ContainsFunc(v.needs, func(n need) bool {
 		isLower := n.install && n.installed != "" && m.Compare(n.wanted, n.installed) < 0
@@ -62,7 +63,7 @@ func (r *resource) isPlain(m Manager, v view) bool {
 	})
 }
 
-// findBatch returns the batch of a resource whose view is v, nil when it acts alone.
+// findBatch returns the batch that r belongs to, or nil if r runs alone. v is r's current view.
 func (r *resource) findBatch(ctx context.Context, db *database, v view, peers []peer) *batch {
 	all, m := &r.machine.batches, db.manager
 	at := slices.IndexFunc(peers, func(p peer) bool { return p.resource == r })
@@ -92,7 +93,7 @@ func (r *resource) findBatch(ctx context.Context, db *database, v view, peers []
 		all.of[member], all.alone[member] = b, err != nil
 	}
 	if err != nil {
-		return nil // each one finds its own error, or none
+		return nil // each member runs alone, and reports its own error
 	}
 	return b
 }
@@ -103,7 +104,7 @@ type member struct {
 	view
 }
 
-// gather returns the peers that are due, up to the first one that cannot join.
+// gather returns the peers that need a change, stopping at the first peer that cannot join the batch.
 func (r *resource) gather(ctx context.Context, db *database, own view, peers []peer) (members []member) {
 	for _, p := range peers {
 		if other, err := p.database(); err != nil || other != db {
@@ -122,16 +123,16 @@ func (r *resource) gather(ctx context.Context, db *database, own view, peers []p
 	return members
 }
 
-// simulateTogether prepares the transaction of one resource that has the packages of all members.
+// simulateTogether simulates one transaction for the packages of all members.
 func simulateTogether(ctx context.Context, db *database, members []member) (*batch, error) {
 	b, joint, v := &batch{}, *members[0].resource, members[0].view
-	joint.targets, joint.downgrade = nil, true // isPlain has checked each member
+	joint.targets, joint.downgrade = nil, true // isPlain already rejected forbidden downgrades
 	v.needs, v.offers = nil, map[string]packages.Offer{}
 	for _, m := range members {
 		b.members, joint.targets = append(b.members, m.resource), append(joint.targets, m.targets...)
 		for _, n := range m.view.needs {
 			if _, isNamed := v.offers[n.key()]; !isNamed {
-				n.hold = nil // each member sets its own
+				n.hold = nil // each member sets its own package holds
 				v.needs, v.offers[n.key()] = append(v.needs, n), m.offers[n.key()]
 			}
 		}
@@ -141,8 +142,8 @@ func simulateTogether(ctx context.Context, db *database, members []member) (*bat
 	return b, err
 }
 
-// partOf returns the changes that a member shows: those of its packages. The package manager does
-// not say who needs a dependency, so the first member shows all of them.
+// partOf returns the changes to show in r's diff: those to r's own packages. The package manager does not report which
+// package needs a dependency, so the first member shows all dependencies.
 func (b *batch) partOf(r *resource, m Manager) []packages.Change {
 	return slices.DeleteFunc(slices.Clone(b.changes), func(c packages.Change) bool {
 		isNamed := func(o *resource) bool { return o.names(m, c.Name) }
@@ -150,7 +151,7 @@ func (b *batch) partOf(r *resource, m Manager) []packages.Change {
 	})
 }
 
-// listParts returns the steps of each member. The batch may be nil.
+// listParts returns the diff lines of each member. b may be nil.
 func (b *batch) listParts(m Manager) map[model.Ref][]string {
 	if b == nil {
 		return nil
@@ -162,7 +163,7 @@ func (b *batch) listParts(m Manager) map[model.Ref][]string {
 	return parts
 }
 
-// describe returns the addition to the reason of a member.
+// describe returns a description of the batch for the first member's reason, and "" for other members.
 func (b *batch) describe(r *resource) string {
 	if r != b.members[0] {
 		return ""
@@ -177,8 +178,8 @@ func (b *batch) describe(r *resource) string {
 	return "one transaction with " + model.ListPaths(ids)
 }
 
-// describeFailure is describe for a resource that acts alone. Each member may pass its own
-// simulation, and still conflict with an earlier one.
+// describeFailure returns the message of describe if r's batch failed its simulation. Members may pass their own
+// simulations and still conflict with each other.
 func (all *batches) describeFailure(r *resource) string {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -188,14 +189,14 @@ func (all *batches) describeFailure(r *resource) string {
 	return ""
 }
 
-// isSeparated reports whether a resource was a member of a batch that has failed.
+// isSeparated reports whether r was a member of a failed batch.
 func (all *batches) isSeparated(r *resource) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	return all.alone[r]
 }
 
-// separate lets the members of a batch run one by one.
+// separate makes the members of a batch run one by one.
 func (all *batches) separate(b *batch) {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -204,15 +205,15 @@ func (all *batches) separate(b *batch) {
 	}
 }
 
-// forget drops all batches: the resources that may join have changed.
+// forget drops all batches. It is called when the set of resources that may join changes.
 func (all *batches) forget() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	clear(all.of)
 }
 
-// listBound returns the steps that a saved plan has to have shown. After a failed batch it leaves
-// out the packages that are half-way: the plan has shown their installation, which is tried again.
+// listBound returns the steps that must appear in a saved plan. After a failed batch it omits half-installed packages,
+// because the plan showed them as installations, which are now retried.
 func (r *resource) listBound(changes []packages.Change) []string {
 	if r.machine.batches.isSeparated(r) {
 		changes = slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool { return c.Old == halfWay(c.New) })

@@ -9,11 +9,11 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// The functions of this file join a declaration with the memory of earlier runs.
+// This file resolves ("binds") a declaration against the host and the state stored by earlier runs.
 
-// bind returns the resource with what only the machine or the memory can tell: the package in
-// its source, and which suites are satisfied. file is the source, "" while it is not downloaded.
-// The result has no target when the source is unknown.
+// bind returns r completed with information from the host or from mem: the package in its `source` file, and the versions
+// known to satisfy NAME/SUITE. file is the local path of the source, or "" before the download. The result has no targets
+// if the package is still unknown.
 func (r *resource) bind(ctx context.Context, db *database, mem *memory, file string) (*resource, error) {
 	if !r.needsBinding() {
 		return r, nil
@@ -29,7 +29,7 @@ func (r *resource) bind(ctx context.Context, db *database, mem *memory, file str
 	return r.bindSource(ctx, db, mem, file)
 }
 
-// bindSource is bind for a resource with a source.
+// bindSource implements bind for a resource with `source`.
 func (r *resource) bindSource(ctx context.Context, db *database, mem *memory, file string) (*resource, error) {
 	bound, m := *r, db.manager
 	bound.targets = slices.Clone(r.targets)
@@ -38,7 +38,7 @@ func (r *resource) bindSource(ctx context.Context, db *database, mem *memory, fi
 		return &bound, err
 	}
 	table, err := db.read(ctx, unknown)
-	if p.Name == "" { // a declared package that is missing is due, whatever version the source has
+	if p.Name == "" { // a missing package must be installed, whatever version the source has
 		bound.targets = slices.DeleteFunc(bound.targets, func(t target) bool { return best(m, find(m, table, t.name), "").State >= packages.Broken })
 		for i := range bound.targets {
 			bound.targets[i].isFile = true
@@ -62,12 +62,12 @@ func (r *resource) bindSource(ctx context.Context, db *database, mem *memory, fi
 	return &bound, err
 }
 
-// awaitsDownload reports whether the bound resource cannot go on without its source.
+// awaitsDownload reports whether the bound resource must download its `source` to continue.
 func (r *resource) awaitsDownload(needs []need) bool {
 	return r.source != nil && (len(r.targets) == 0 || r.targets[0].file == "" && slices.ContainsFunc(needs, func(n need) bool { return n.install }))
 }
 
-// bindToAct is bind for a resource that runs. It returns the file of a source that it had to download.
+// bindToAct is the bind used by Run. It downloads `source` if necessary, and returns the downloaded file.
 func (r *resource) bindToAct(ctx context.Context, db *database, mem *memory, stage model.Stage) (bound *resource, downloaded string, err error) {
 	if bound, err = r.bind(ctx, db, mem, r.sourcePath()); err != nil || r.source == nil {
 		return bound, "", err
@@ -86,8 +86,8 @@ func (r *resource) bindToAct(ctx context.Context, db *database, mem *memory, sta
 	return bound, downloaded, err
 }
 
-// rememberSuites notes the versions that satisfy NAME/SUITE, so that present does not follow
-// every later version of the suite.
+// rememberSuites records the installed version for each NAME/SUITE, so that `ensure: present` does not upgrade whenever the
+// suite gets a newer version.
 func (r *resource) rememberSuites(m Manager, table packages.Table, mem *memory) {
 	mem.Suites = nil
 	for _, t := range r.targets {
@@ -101,8 +101,8 @@ func (r *resource) rememberSuites(m Manager, table packages.Table, mem *memory) 
 	}
 }
 
-// listAutomatic returns the declared packages that are installed, but marked as dependencies.
-// Without any, it notes that in the memory, so that the next run need not ask.
+// listAutomatic returns the declared packages that are marked as automatically installed. If there are none, it records
+// that in mem, so that the next run can skip the query.
 func (r *resource) listAutomatic(ctx context.Context, db *database, table packages.Table, mem *memory) (names []string, err error) {
 	m := db.manager
 	if r.removes() || m.Automatic == nil || !r.machine.Root || r.knowsMarks(m, mem) {
@@ -127,14 +127,14 @@ func (r *resource) listAutomatic(ctx context.Context, db *database, table packag
 	return names, nil
 }
 
-// rememberMarks notes that no declared package is marked as a dependency now.
+// rememberMarks records that no declared package is marked as automatically installed.
 func (r *resource) rememberMarks(m Manager, mem *memory) {
 	if m.QueriesLock && m.MarksStamp != nil && !r.removes() {
 		mem.Marks = sumMarks(m.MarksStamp(), r.targetNames())
 	}
 }
 
-// knowsMarks reports whether the memory says that no declared package is marked as a dependency.
+// knowsMarks reports whether the result stored by rememberMarks is still valid.
 func (r *resource) knowsMarks(m Manager, mem *memory) bool {
 	return mem.Marks != "" && m.MarksStamp != nil && mem.Marks == sumMarks(m.MarksStamp(), r.targetNames())
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// releaseName matches the usual names of packages that exist to add a repository, such as
-// epel-release and mysql-apt-config. lsb-release is not among them.
+// releaseName matches the usual names of packages that only add a repository, such as epel-release and mysql-apt-config.
+// The caller excludes lsb-release.
 var releaseName = model.Pattern(`-(release|repos?|apt-(source|config))($|[-_.:])`)
 
-// noteRepository tells the later checks of a plan when this resource is going to install a package
-// that adds a repository. The index does not have their versions yet.
+// noteRepository records during a plan that this resource will install a package that adds a repository. Later resources
+// then expect versions that the index does not have yet.
 func (c *checking) noteRepository(ctx context.Context) {
 	if !c.ask.Preview || !c.d.Act || c.d.Quiet || c.d.MayChange || c.r.removes() {
 		return
@@ -22,7 +22,8 @@ func (c *checking) noteRepository(ctx context.Context) {
 	}
 }
 
-// bringsRepository reads a package that is a file of this machine. Other packages are not downloaded yet.
+// bringsRepository reports whether a package may add a repository. It inspects a local package file, and otherwise guesses
+// from the name.
 func (c *checking) bringsRepository(ctx context.Context, t target) bool {
 	if t.isFile {
 		return t.file == "" || c.m.AddsSource != nil && c.m.AddsSource(ctx, t.file)

@@ -9,23 +9,23 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// diffLimit bounds the lines of a diff.
+// diffLimit is the maximum number of lines in a diff.
 const diffLimit = 200
 
-// listSteps returns a line for each change.
+// listSteps returns one diff line per change.
 func listSteps(changes []packages.Change) []string {
 	steps := make([]string, len(changes))
 	for i, c := range changes {
 		steps[i] = c.String()
-		if c.Old == "" && c.New == "" { // of holdChanges
+		if c.Old == "" && c.New == "" { // a hold or unhold line from holdChanges
 			steps[i] = c.Name
 		}
 	}
 	return steps
 }
 
-// abridge returns the diff of a transaction with one line for the dependencies that it installs or upgrades.
-// done has the steps that another resource has taken for this one.
+// abridge returns a short diff in which installed and upgraded dependencies are collapsed into one line. done lists the
+// steps that another resource already performed for r.
 func (r *resource) abridge(m Manager, done []string, changes []packages.Change) (brief model.Brief) {
 	var listed []packages.Change
 	var added, upgraded []string
@@ -48,12 +48,13 @@ func (r *resource) abridge(m Manager, done []string, changes []packages.Change) 
 	return brief
 }
 
-// isUpgrade reports whether a change replaces a version that was installed whole by a later one.
+// isUpgrade reports whether c replaces a fully installed version with a newer one.
 func isUpgrade(m Manager, c packages.Change) bool {
 	return c.Old != halfWay(c.New) && m.Compare(c.Old, c.New) < 0
 }
 
-// describeDependencies returns the line of a diff for the packages that come along. It names each one that exists.
+// describeDependencies returns the diff line for a transaction's dependencies. The list of new packages may be shortened;
+// upgraded packages are all named.
 func describeDependencies(added, upgraded []string) string {
 	switch {
 	case len(upgraded) == 0:
@@ -64,7 +65,7 @@ func describeDependencies(added, upgraded []string) string {
 	return "~ with " + model.ListPaths(added) + ", and upgrades of " + strings.Join(upgraded, ", ")
 }
 
-// listRemoved returns the packages that some changes remove.
+// listRemoved returns the packages that the changes remove.
 func listRemoved(changes []packages.Change) (removed []model.Object) {
 	for _, c := range changes {
 		if c.Old != "" && c.New == "" {
@@ -74,10 +75,10 @@ func listRemoved(changes []packages.Change) (removed []model.Object) {
 	return removed
 }
 
-// halfWay returns the former version of a change that finishes an installation.
+// halfWay returns the Change.Old value that marks a half-installed package.
 func halfWay(version string) string { return "(" + version + ", half-way)" }
 
-// diff joins steps, a long list cut visibly.
+// diff joins steps into lines, and truncates them after diffLimit with a count of the rest.
 func diff(steps []string) string {
 	if len(steps) > diffLimit {
 		return fmt.Sprintf("%s\n… and %d more", strings.Join(steps[:diffLimit], "\n"), len(steps)-diffLimit)

@@ -9,14 +9,14 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// This file has what only dnf can do: groups, and repositories that are enabled for one resource.
+// This file has the dnf-only features: package groups, and repositories enabled for one resource.
 
 var (
 	groupName    = model.Pattern(`^@[A-Za-z0-9][A-Za-z0-9._+-]*$`)
 	repositoryID = model.Pattern(`^[A-Za-z0-9][A-Za-z0-9._:-]*$`)
 )
 
-// checkGroup is checkName for a name that begins with @.
+// checkGroup validates a group name, which begins with @.
 func checkGroup(b *model.Body, pos model.Pos, property, name string) bool {
 	switch {
 	case strings.Contains(name, ":"):
@@ -29,7 +29,7 @@ func checkGroup(b *model.Body, pos model.Pos, property, name string) bool {
 	return false
 }
 
-// decodeForDnf reads repositories, and refuses what a group cannot have.
+// decodeForDnf decodes `repositories`, and rejects properties that are invalid for a group.
 func (r *resource) decodeForDnf(b *model.Body) {
 	for _, v := range b.Each("repositories") {
 		if !repositoryID().MatchString(v.Text) {
@@ -56,13 +56,13 @@ func (t target) isGroup() bool { return packages.IsGroup(t.name) }
 
 func (r *resource) hasGroup() bool { return slices.ContainsFunc(r.targets, target.isGroup) }
 
-// removesGroups reports whether the resource removes nothing but groups. dnf then takes only those
-// of their packages along that nothing else needs.
+// removesGroups reports whether the resource removes only groups. dnf then removes only the member packages that nothing
+// else needs.
 func (r *resource) removesGroups() bool {
 	return r.removes() && !slices.ContainsFunc(r.targets, func(t target) bool { return !t.isGroup() })
 }
 
-// noteName makes the databases read the groups once a name is one. Other runs save that process.
+// noteName turns on the query for installed groups if name is a group. Runs without groups skip that query.
 func (m *machine) noteName(name string) {
 	if !packages.IsGroup(name) {
 		return
@@ -72,7 +72,7 @@ func (m *machine) noteName(name string) {
 	}
 }
 
-// enable returns the database for the index with more repositories.
+// enable returns a variant of d with the given repositories enabled.
 func (d *database) enable(ids []string) *database {
 	if len(ids) == 0 {
 		return d
@@ -81,13 +81,13 @@ func (d *database) enable(ids []string) *database {
 	return wider.(*database) //nolint:forcetypeassert // the map holds nothing else
 }
 
-// origin returns the name of the package manager, followed by the repositories of the resource. Records
-// keep it, so that an undo finds a removed package again.
+// origin returns the package manager's name followed by the resource's `repositories`. It is stored so that a rollback can
+// reinstall a removed package.
 func (r *resource) origin(m Manager) string {
 	return strings.Join(append([]string{m.Name}, r.repositories...), " ")
 }
 
-// parseOrigin is the reverse of origin.
+// parseOrigin parses the result of origin.
 func parseOrigin(origin string) (provider string, repositories []string) {
 	provider, rest, _ := strings.Cut(origin, " ")
 	return provider, strings.Fields(rest)

@@ -5,26 +5,26 @@ import (
 	"time"
 )
 
-// latestMaxAge is how old an index may be for latest with update: auto.
+// latestMaxAge is the maximum age of the package index for `ensure: latest` with `update: auto`.
 const latestMaxAge = 24 * time.Hour
 
-// staleness is the cause of an update of the index.
+// staleness is the reason why the package index needs an update.
 type staleness int
 
 const (
 	current        staleness = iota
-	sourcesChanged           // since the last successful update, or by a resource upstream
-	olderThanADay            // for latest with update: auto
-	olderThanSet             // than the duration of update
+	sourcesChanged           // changed since the last update, or about to be changed
+	olderThanADay            // applies to `ensure: latest` with `update: auto`
+	olderThanSet             // older than the duration in `update`
 )
 
-// indexState is the age of a package index, and whether that will do.
+// indexState is the age of a package index, and whether it needs an update.
 type indexState struct {
-	time  time.Time // of the last successful update; zero without an index
+	time  time.Time // last successful update; zero if there is no index
 	stale staleness
 }
 
-// describe names the index by its date.
+// describe returns the index's date, for messages.
 func (s indexState) describe() string {
 	if s.time.IsZero() {
 		return "there is no index yet"
@@ -32,8 +32,8 @@ func (s indexState) describe() string {
 	return "index of " + s.time.Format(time.DateOnly)
 }
 
-// announce returns why the index is going to be updated. unknown is about a name or version
-// that it lacks, and may be nil.
+// announce returns a message that explains why the index will be updated. unknown is the error for a package or version
+// that is missing from the index, or nil.
 func (s indexState) announce(manager string, unknown error) string {
 	switch {
 	case s.time.IsZero():
@@ -46,19 +46,19 @@ func (s indexState) announce(manager string, unknown error) string {
 	return fmt.Sprintf("%s's %s is old: apply updates it first, and the result may differ", manager, s.describe())
 }
 
-// updatePolicy is the property update.
+// updatePolicy is the decoded `update` property.
 type updatePolicy struct {
 	never  bool
-	maxAge time.Duration // 0 for auto
+	maxAge time.Duration // 0 for `update: auto`
 }
 
-// indexUse says how a resource depends on the index.
+// indexUse describes how a resource depends on the package index.
 type indexUse struct {
 	latest, installs, isDue bool
 }
 
-// judge returns whether an index of an age has to be updated for a use. changed says that it
-// lacks sources, and updated that this run has updated it.
+// judge returns whether and why an index of the given age needs an update. changed means that the index lacks some
+// repositories; updated means that this run already updated it.
 func (p updatePolicy) judge(use indexUse, age time.Duration, changed, updated bool) staleness {
 	switch {
 	case p.never:
@@ -73,10 +73,10 @@ func (p updatePolicy) judge(use indexUse, age time.Duration, changed, updated bo
 	return current
 }
 
-// updates records the updates of an index in one run. Each cause leads to one update at most.
+// updates tracks the index updates of one run. Each cause triggers at most one update.
 type updates struct {
-	done    bool   // for any cause
-	sources string // the changed sources that the last one has left unread
-	unread  error  // why it has, nil when the package manager chose to skip them
-	retried bool   // one followed a failed download
+	done    bool   // the index was updated, for any cause
+	sources string // changed sources that the last update did not read
+	unread  error  // why they were not read; nil if the package manager skipped them
+	retried bool   // a failed download already triggered an update
 }

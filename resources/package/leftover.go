@@ -11,18 +11,17 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// leftover is the removal of a package that settle has installed, and that no resource declares
-// any more.
+// leftover removes an orphaned package: one that settle installed and that is no longer declared.
 type leftover struct {
 	*resource
 	isStep bool
 }
 
-// remove returns the step for a leftover. Its proof is its origin. The steps
-// of one run may take each other's packages along, as packages that are declared absent do.
+// remove returns the pruning step for an orphaned package. The last of l.Proofs is the package's origin string. One step
+// may also remove the packages of other steps in the run, as with `ensure: absent`.
 func (m *machine) remove(l model.Leftover) model.Spec {
 	r := &resource{machine: m, ensure: "absent", targets: []target{{name: l.Name}}, lockTimeout: defaultLockTimeout, isLeftover: true}
-	r.ref = model.Ref{Type: "package", Name: l.Name + " (former)"} // a resource of the manifest may have the plain name
+	r.ref = model.Ref{Type: "package", Name: l.Name + " (former)"} // avoid colliding with a declared resource's id
 	if len(l.Proofs) > 0 {
 		r.provider, r.repositories = parseOrigin(l.Proofs[len(l.Proofs)-1])
 	}
@@ -34,15 +33,15 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	return leftover{r, l.IsStep}
 }
 
-// Check keeps a package that is held, or whose removal would take others along.
+// Check keeps the package if it is held, or if removing it would remove other packages.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	if !l.isStep && !ask.SkipGuards { // a simulation would slow every run until it is pruned
+	if !l.isStep && !ask.SkipGuards { // simulating would slow down every run until the package is pruned
 		return l.checkPresence(ctx)
 	}
 	d, err := l.resource.Check(ctx, ask)
 	if err == nil && d.Act && l.isStep {
 		l.machine.leaving.Store(l.targets[0].name, true)
-		db, _ := l.database() // Check has found it
+		db, _ := l.database() // cannot fail after a successful Check
 		if l.describeRest(ctx, db.manager, &d); ask.Preview {
 			l.foreseeDependents(ctx, db.manager, &d)
 		}
@@ -56,7 +55,7 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return model.Decision{Keep: err.Error()}, nil
 }
 
-// checkPresence decides only whether the package is still installed.
+// checkPresence checks only whether the package is still installed.
 func (l leftover) checkPresence(ctx context.Context) (model.Decision, error) {
 	db, err := l.database()
 	if err != nil {
@@ -67,8 +66,8 @@ func (l leftover) checkPresence(ctx context.Context) (model.Decision, error) {
 	return model.Decision{Act: len(needs) > 0 || held != nil}, err
 }
 
-// describeRest adds to the removal of a package the dependencies that stay, and the units that
-// may hold a port. Both are advice, so an error leaves them out.
+// describeRest adds to a package removal the dependencies that stay installed, and the units that will stop and may free a
+// port. Both are advisory, so errors are ignored.
 func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision) {
 	names := l.targetNames()
 	if m.ListOrphans != nil {
@@ -97,7 +96,7 @@ func (l leftover) describeRest(ctx context.Context, m Manager, d *model.Decision
 	}
 }
 
-// foreseeDependents keeps a package in a plan when one that the plan installs depends on it.
+// foreseeDependents keeps the package if another package that the plan installs depends on it.
 func (l leftover) foreseeDependents(ctx context.Context, m Manager, d *model.Decision) {
 	var names []string
 	for _, r := range l.machine.resources {
@@ -105,7 +104,7 @@ func (l leftover) foreseeDependents(ctx context.Context, m Manager, d *model.Dec
 			continue
 		}
 		if r.source != nil {
-			names = append(names, r.sourcePath()) // "" before its download, which cannot be installed
+			names = append(names, r.sourcePath()) // "" if not downloaded yet, which prevents the simulation
 		} else {
 			names = append(names, r.targetNames()...)
 		}
@@ -119,8 +118,8 @@ func (l leftover) foreseeDependents(ctx context.Context, m Manager, d *model.Dec
 	}
 }
 
-// findHolders is model.Usage.Holders. For a manifest without packages it asks only about the
-// system's own directories, so that most runs start no process.
+// findHolders implements model.Usage.Holders. If the manifest declares no packages, it queries only paths below /etc and
+// /usr, so that most runs start no process.
 func (m *machine) findHolders(ctx context.Context, paths []string) (map[string][]model.Object, error) {
 	var asked []string
 	for _, name := range paths {

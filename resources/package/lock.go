@@ -9,13 +9,13 @@ import (
 )
 
 const (
-	lockPace = 200 * time.Millisecond // between two looks at the locks
-	// lockRaces is how often a program may meet a lock whose holder is gone when settle looks.
-	// After that the lock itself is damaged, and waiting cannot help.
+	lockPace = 200 * time.Millisecond // polling interval for the package manager's locks
+	// lockRaces limits the attempts that fail on a lock although no holder can be found afterwards. Beyond that, the lock
+	// itself is assumed to be broken.
 	lockRaces = 3
 )
 
-// waiter waits for other package managers, for one lock_timeout in all.
+// waiter waits for other package manager processes, for at most `lock_timeout` in total.
 type waiter struct {
 	findHolder func() (string, error)
 	isLocked   func(error) bool
@@ -25,7 +25,7 @@ type waiter struct {
 	waited     time.Duration
 }
 
-// awaitLock waits until no other package manager runs, and reports whether one did.
+// awaitLock waits until no other package manager is running, and reports whether it had to wait.
 func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 	start := w.now()
 	defer func() { w.waited += w.now().Sub(start) }()
@@ -48,8 +48,7 @@ func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 	}
 }
 
-// patiently does a piece of work. It waits and does it again when another package manager took
-// the lock in between.
+// patiently calls work. If work fails because another package manager took the lock, it waits and retries.
 func (w *waiter) patiently(ctx context.Context, work func() error) error {
 	for races := 1; ; {
 		err := work()

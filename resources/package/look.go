@@ -10,14 +10,14 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// view is the state of the declared packages at one moment.
+// view is the observed state of a resource's packages: what is installed, available and needed.
 type view struct {
 	table   packages.Table
 	offers  map[string]packages.Offer
 	needs   []need
 	index   indexState
-	unknown error  // about a name or version that the index does not know
-	blind   string // another reason why only Run can know the transaction
+	unknown error  // set if the index lacks a wanted name or version
+	blind   string // any other reason why the transaction is unknown until Run
 }
 
 // isClear reports whether the transaction can be simulated now.
@@ -25,19 +25,19 @@ func (v *view) isClear() bool {
 	return v.unknown == nil && v.blind == "" && v.index.stale != sourcesChanged
 }
 
-// isFinal reports whether Run will find the same transaction.
+// isFinal reports whether Run will compute the same transaction as Check.
 func (v *view) isFinal() bool { return v.isClear() && v.index.stale == current }
 
-// moment is what the walk knows when a resource looks.
+// moment is the point in the run at which a resource reads the package state.
 type moment struct {
-	inRun         model.Moment // or unknown
-	sourcesChange bool         // a resource upstream is going to change them
+	inRun         model.Moment // may be the variable unknown
+	sourcesChange bool         // an upstream resource will change the repositories
 }
 
-// acting is the moment of a resource that runs.
+// acting is the moment used during Run.
 var acting = moment{inRun: unknown}
 
-// look reads the database and, as far as they matter, the offers of the index.
+// look reads the installed packages and, if needed, the versions available in the index.
 func (r *resource) look(ctx context.Context, db *database, at moment) (view, error) {
 	table, err := db.read(ctx, at.inRun)
 	if err != nil {
@@ -48,30 +48,29 @@ func (r *resource) look(ctx context.Context, db *database, at moment) (view, err
 	if v.needs, err = r.needs(m, table, nil); err != nil || len(v.needs) == 0 && !r.followsIndex(m, table) {
 		return v, err
 	}
-	// From here on something is due, or may be. Only then do the index and its age matter, and
-	// only then is a second program started.
+	// From here on a change is needed or possible. Only then does the index matter, which costs a second process.
 	v.index.time = m.IndexTime()
 	if r.followsIndex(m, table) || installs(v.needs) && r.source == nil {
-		// dnf refuses to enable a repository that an earlier resource of a plan is going to add.
+		// In a plan, dnf fails to enable a repository that an earlier resource has yet to add.
 		if err := r.readOffers(ctx, db, &v); err != nil && (!at.sourcesChange || len(r.repositories) == 0) {
 			return v, err
 		}
 	}
-	if r.source == nil { // whether a file needs the index, its simulation tells
+	if r.source == nil { // for a package file, the simulation shows if the index is needed
 		v.index.stale = r.judgeIndex(db, &v, at)
 	}
 	err = r.chooseVersions(db, &v)
 	return v, err
 }
 
-// followsIndex reports whether the index decides if an installed package is as declared.
+// followsIndex reports whether the index is needed to decide if an installed package is up to date.
 func (r *resource) followsIndex(m Manager, table packages.Table) bool {
 	return r.ensure == "latest" || slices.ContainsFunc(r.targets, func(t target) bool {
 		return t.suite != "" && t.awaitsSuite(m, best(m, find(m, table, t.name), ""))
 	})
 }
 
-// readOffers adds the offers to a view, and the needs that follow from them.
+// readOffers adds the available versions to v, and recomputes v.needs from them.
 func (r *resource) readOffers(ctx context.Context, db *database, v *view) (err error) {
 	keys := make([]string, len(r.targets))
 	for i, t := range r.targets {
@@ -88,20 +87,20 @@ func (r *resource) readOffers(ctx context.Context, db *database, v *view) (err e
 	return err
 }
 
-// judgeIndex returns whether the index has to be updated before the resource acts.
+// judgeIndex returns whether and why the index must be updated before the change.
 func (r *resource) judgeIndex(db *database, v *view, at moment) staleness {
 	use := indexUse{latest: r.ensure == "latest", installs: installs(v.needs), isDue: len(v.needs) > 0}
 	changed := at.sourcesChange || db.hasNewSources()
 	return r.update.judge(use, r.machine.Now().Sub(v.index.time), changed, db.getUpdates().done)
 }
 
-// mayUpdate reports whether a newer index may help with something that this one lacks.
+// mayUpdate reports whether updating the index may supply a missing package or version.
 func (r *resource) mayUpdate(db *database, v *view) bool {
 	return !r.update.never && (v.index.stale != current || !db.getUpdates().done)
 }
 
-// chooseVersions finds the version of each package to install, and adds it to the reason. It
-// stops at a name that the index does not know: v.unknown.
+// chooseVersions picks the version of each package to install, and adds it to the reason. If the index lacks a package but
+// may be updated, it sets v.unknown and stops.
 func (r *resource) chooseVersions(db *database, v *view) error {
 	if v.index.stale == sourcesChanged {
 		return nil
@@ -123,20 +122,20 @@ func (r *resource) chooseVersions(db *database, v *view) error {
 			return nil
 		}
 	}
-	// Without an index, nothing says that an installed package is the latest.
+	// Without an index, an installed package cannot be confirmed as the latest.
 	if r.ensure == "latest" && len(v.offers) == 0 && v.index.time.IsZero() && v.index.stale == current {
 		return fmt.Errorf("%s has no candidate for %s (%s)", db.manager.Name, r.targets[0].name, v.index.describe())
 	}
 	return nil
 }
 
-// installs reports whether a need installs something, so that the index matters.
+// installs reports whether any of needs installs a package.
 func installs(needs []need) bool {
 	return slices.ContainsFunc(needs, func(n need) bool { return n.install })
 }
 
-// listChoices returns the names of all packages whose version the run is going to choose.
-// apt-cache takes half a second for one name, and as long for a hundred.
+// listChoices returns all packages for which the run will need to choose a version, so that one query covers them.
+// apt-cache takes half a second for one name or for a hundred.
 func (m *machine) listChoices(manager Manager, table packages.Table) []string {
 	var names []string
 	m.declared.Range(func(name, value any) bool {

@@ -6,15 +6,15 @@ import (
 	"fmt"
 )
 
-// memory is the last state of a resource. It only saves questions: without it, settle asks
-// the package manager again, or downloads the source again.
+// memory is the state that a package resource stores between runs. It is only a cache: without it, settle queries the
+// package manager or downloads `source` again.
 type memory struct {
-	Marks  string            `json:"marks,omitempty"`  // sum of the marks when the packages were last seen to be manual
-	Suites map[string]string `json:"suites,omitempty"` // by NAME/SUITE, the version that satisfied it
+	Marks  string            `json:"marks,omitempty"`  // sumMarks from when all packages were marked manual
+	Suites map[string]string `json:"suites,omitempty"` // NAME/SUITE to the version that satisfied it
 	Source sourcePackage     `json:"source,omitzero"`
 }
 
-// sourcePackage is the package in the file that has a checksum.
+// sourcePackage identifies the package in the `source` file with the given checksum.
 type sourcePackage struct {
 	Checksum string `json:"checksum"`
 	Name     string `json:"name"`
@@ -24,21 +24,21 @@ type sourcePackage struct {
 
 func parseMemory(lastState string) (m memory) {
 	if lastState != "" {
-		_ = json.Unmarshal([]byte(lastState), &m) // what cannot be read is not known
+		_ = json.Unmarshal([]byte(lastState), &m) // treat invalid state as empty
 	}
 	return m
 }
 
-// String returns the last state, "" when there is nothing to remember.
+// String encodes m for storage. It returns "" if m is empty.
 func (m memory) String() string {
 	if m.Marks == "" && len(m.Suites) == 0 && m.Source == (sourcePackage{}) {
 		return ""
 	}
-	text, _ := json.Marshal(m) // strings only
+	text, _ := json.Marshal(m) // cannot fail for this type
 	return string(text)
 }
 
-// sumMarks returns the value of memory.Marks for a stamp of the marks and the declared names.
+// sumMarks hashes the Manager.MarksStamp value and the declared package names, for memory.Marks.
 func sumMarks(stamp string, names []string) string {
 	sum := sha256.Sum256(fmt.Append(nil, stamp, names))
 	return fmt.Sprintf("%x", sum[:8])

@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// listChanged returns the targets that the attempt has changed, or another one that served it. It returns
-// all targets when only a mark or a hold has changed.
+// listChanged returns the packages that this attempt changed, or that another resource's transaction changed for it. If
+// only a mark or package hold changed, it returns all targets.
 func (a *attempt) listChanged(before, after packages.Table, served []need) []target {
 	changed := slices.DeleteFunc(slices.Clone(a.r.targets), func(t target) bool {
 		return stableReason(a.m, before, t) == stableReason(a.m, after, t) && !slices.ContainsFunc(served, func(n need) bool { return n.name == t.name })
@@ -23,19 +23,19 @@ func (a *attempt) listChanged(before, after packages.Table, served []need) []tar
 	return changed
 }
 
-// end compares the database with the one before, and verifies the result.
+// end compares the package database with its state before the attempt, and verifies the result.
 func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
 	effect := a.summarize(exit, failure)
 	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
-	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
+	// A failed download changes nothing, so it refreshes no subscriber and can be retried.
 	done, isServed := a.r.machine.findServed(a.r.ref)
 	a.r.machine.doneBy.Delete(a.r.ref)
 	effect.Began = isServed || err != nil && a.acted || !equal(before, after)
 	if err == nil {
 		effect.Served = a.r.noteServed(a.m, before, after, a.parts)
 	}
-	if a.r.source != nil && effect.Began { // its check may not have known the package
-		needs, _ := a.r.needs(a.m, before, nil) // an error has ended the attempt before it began
+	if a.r.source != nil && effect.Began { // Check may not have known the package name
+		needs, _ := a.r.needs(a.m, before, nil) // an error would have ended the attempt earlier
 		effect.Traces = a.r.listTraces(a.m, needs)
 	}
 	effect.Again = !effect.Began
@@ -57,16 +57,16 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	if effect.Quiet {
 		effect.Reason += ", marked as manually installed"
 	}
-	if a.m.Skipped != nil { // not a warning, which --strict would turn into the failure of a package from elsewhere
+	if a.m.Skipped != nil { // not a warning, or --strict would fail a package from another repository
 		effect.Reason = strings.Join(append([]string{effect.Reason}, a.m.Skipped(effect.Output)...), "; ")
 	}
 	a.r.rememberSuites(a.m, after, &a.mem)
 	effect.LastState = a.mem.String()
-	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
+	effect.Output, effect.Truncated = "", false // like exec, show output only on failure
 	return effect, nil
 }
 
-// summarize returns the output and the warnings of the attempt's programs.
+// summarize collects the output and warnings of the commands that the attempt ran.
 func (a *attempt) summarize(exit model.Exit, failure error) model.Effect {
 	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated}
 	effect.Warnings = append(slices.Compact(a.warnings), a.m.Warnings(effect.Output)...)
@@ -76,11 +76,11 @@ func (a *attempt) summarize(exit model.Exit, failure error) model.Effect {
 	return effect
 }
 
-// explain adds to a failure the state that it has left.
+// explain adds to a failure whether it left half-installed packages or an interrupted package manager.
 func (a *attempt) explain(failure error, after packages.Table) error {
 	if broken := brokenNames(after); len(broken) > 0 {
 		advice := "the next run tries to repair it"
-		if a.installsAny(broken) { // others may only wait for a trigger, as libc-bin does
+		if a.installsAny(broken) { // other packages, like libc-bin, may only await a trigger
 			advice += ", and ensure: absent removes it"
 		}
 		return fmt.Errorf("%w; half-way: %s; %s", failure, model.ListPaths(broken), advice)
@@ -91,12 +91,12 @@ func (a *attempt) explain(failure error, after packages.Table) error {
 	return failure
 }
 
-// verify checks that the database holds the declared state. A package manager also succeeds
-// when it installs another package that provides the name.
+// verify checks that the package database is in the declared state. The exit code is not enough: a package manager also
+// succeeds when it installs another package that provides the name.
 func (a *attempt) verify(table packages.Table) error {
 	asPresent := *a.r
 	if asPresent.ensure == "latest" {
-		asPresent.ensure = "present" // the version was that of the index
+		asPresent.ensure = "present" // the version was already chosen from the index
 	}
 	needs, err := asPresent.needs(a.m, table, nil)
 	switch {

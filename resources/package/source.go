@@ -12,14 +12,14 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// source is the property source: a file that holds the package.
+// source is the decoded `source` property: the path or URL of a package file.
 type source struct {
 	path     string           // absolute; "" for a URL
-	download download.Request // of a URL
+	download download.Request // set for a URL
 	hidden   bool             // the URL is a secret
 }
 
-// decodeSource reads source and checksum. It returns nil without a source.
+// decodeSource decodes `source` and `checksum`. It returns nil if `source` is not set.
 func decodeSource(b *model.Body, checkURL func(string) error) *source {
 	v, ok := b.Values["source"]
 	if !ok {
@@ -71,8 +71,8 @@ func (s *source) String() string {
 	return cmp.Or(s.path, s.download.Address())
 }
 
-// identify returns the package that the source holds. file is the source on this machine, ""
-// while it is not downloaded: then only the memory can know, and the name may be "".
+// identify returns the package in the source. file is the local path of the source. Before the download file is "", and
+// identify returns known if its checksum matches, or else the zero value.
 func (s *source) identify(ctx context.Context, m Manager, file string, known sourcePackage) (sourcePackage, error) {
 	sum := s.download.Checksum.String()
 	switch {
@@ -101,7 +101,7 @@ func (s *source) fetch(ctx context.Context, get download.Functions, suffix strin
 	}
 	defer func() {
 		if err != nil {
-			_ = os.RemoveAll(dir) // the first error says more
+			_ = os.RemoveAll(dir) // report the original error instead
 		}
 	}()
 	f, err := os.Create(filepath.Join(dir, "source"+suffix))

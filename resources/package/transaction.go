@@ -12,14 +12,14 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// transaction is a request with the changes that it leads to.
+// transaction is a package manager request with the changes that it will cause.
 type transaction struct {
 	request packages.Request
 	changes []packages.Change
 }
 
-// prepareAlone is prepare for the resource's own needs. A file needs the index only for
-// dependencies that are missing: when it does, the view gets the state of the index.
+// prepareAlone calls prepare for a resource that is not batched. A package file needs the index only if dependencies are
+// missing; in that case prepareAlone also sets v.index.stale.
 func (r *resource) prepareAlone(ctx context.Context, db *database, v *view, at moment) (transaction, error) {
 	t, err := r.prepare(ctx, db, *v)
 	isOther := func(c packages.Change) bool { return c.New != "" && !r.names(db.manager, c.Name) }
@@ -35,9 +35,8 @@ func (r *resource) prepareAlone(ctx context.Context, db *database, v *view, at m
 	return t, err
 }
 
-// prepare turns needs into a request and simulates it. It returns no request
-// while the view is not clear, and an error when the request would
-// change more than the resource allows.
+// prepare builds a package manager request from v.needs and simulates it. The request is empty unless v.isClear. It returns
+// an error if the request would change more than the resource allows.
 func (r *resource) prepare(ctx context.Context, db *database, v view) (transaction, error) {
 	t := transaction{request: packages.Request{
 		Removals: r.removals, Recommends: r.recommends, NewConfigFiles: r.newConfig,
@@ -56,7 +55,7 @@ func (r *resource) prepare(ctx context.Context, db *database, v view) (transacti
 			}
 		}
 	}
-	// Run repairs before anything else, also packages that the resource does not name.
+	// Run first repairs all half-installed packages, even those that the resource does not name.
 	repairs := r.repairs(db.manager, v.table)
 	changes, err := r.predict(ctx, db, t.request, v.table)
 	if err != nil {
@@ -64,17 +63,16 @@ func (r *resource) prepare(ctx context.Context, db *database, v view) (transacti
 	}
 	t = r.machine.pinDependencies(ctx, db, transaction{t.request, changes})
 	changes = t.changes
-	t.request.Removals = r.removals || slices.ContainsFunc(changes, r.machine.isDeclaredRemoval) // judge refuses any other removal
-	repairs = slices.DeleteFunc(repairs, func(repaired packages.Change) bool {                   // the transaction says more
+	t.request.Removals = r.removals || slices.ContainsFunc(changes, r.machine.isDeclaredRemoval) // r.judge rejects all other removals
+	repairs = slices.DeleteFunc(repairs, func(repaired packages.Change) bool {                   // already in the transaction
 		return slices.ContainsFunc(changes, func(c packages.Change) bool { return c.Name == repaired.Name })
 	})
 	t.changes = append(append(repairs, changes...), holdChanges(v.needs)...)
 	return t, r.judge(db.manager, changes, v.table)
 }
 
-// predict returns the changes that a request leads to. The package manager may
-// refuse to simulate anything without root, or while other packages wait for repair: then only
-// the named packages are known.
+// predict returns the changes that a request would cause. The package manager may refuse to simulate without root, or while
+// packages are half-installed. Then predict returns only the requested packages.
 func (r *resource) predict(ctx context.Context, db *database, request packages.Request, table packages.Table) ([]packages.Change, error) {
 	if len(request.Install)+len(request.Remove) == 0 {
 		return nil, nil
@@ -109,15 +107,15 @@ func (r *resource) advise(m Manager, table packages.Table, err error) error {
 			}
 		}
 	}
-	// Packages of one source often need each other in the same version.
+	// Packages built from one source package often require matching versions.
 	if len(words) > 3 && strings.HasSuffix(err.Error(), " is to be installed") && (!r.names(m, words[0]) || !r.names(m, words[3])) {
 		return fmt.Errorf("%w: name both in one list, package: [%s=VERSION, %s=VERSION]", err, words[0], words[3])
 	}
 	return err
 }
 
-// repairs returns the changes that repair is going to finish: of every half-changed package of
-// the machine, except those that the resource removes anyway.
+// repairs returns a change for each half-installed package on the host, which Run will repair. It omits packages that the
+// resource removes anyway.
 func (r *resource) repairs(m Manager, table packages.Table) []packages.Change {
 	var changes []packages.Change
 	for _, name := range slices.Sorted(maps.Keys(table)) {
@@ -130,7 +128,7 @@ func (r *resource) repairs(m Manager, table packages.Table) []packages.Change {
 	return changes
 }
 
-// holdChanges returns the marks that are set or taken away, as lines of a diff.
+// holdChanges returns the package holds to set or release, as diff lines.
 func holdChanges(needs []need) []packages.Change {
 	var changes []packages.Change
 	for _, n := range needs {
@@ -142,7 +140,7 @@ func holdChanges(needs []need) []packages.Change {
 	return changes
 }
 
-// addInstall adds one package to a request, in its exact version.
+// addInstall adds one package to request, with an exact version.
 func (r *resource) addInstall(m Manager, n need, v view, request *packages.Request) error {
 	version, err := choose(m, n, v.offers[n.key()])
 	if err != nil {
@@ -154,8 +152,8 @@ func (r *resource) addInstall(m Manager, n need, v view, request *packages.Reque
 		}
 		request.Downgrade = true
 	}
-	// apt-get's switches for held packages and downgrades count for the whole transaction, so they
-	// are set only when a named package needs them. judge refuses the change of any other one.
+	// apt-get's flags for held packages and downgrades apply to the whole transaction, so they are set only if a declared
+	// package needs them. r.judge rejects such changes to any other package.
 	for _, p := range find(m, v.table, n.name) {
 		request.Held = request.Held || p.Held
 	}
@@ -165,7 +163,7 @@ func (r *resource) addInstall(m Manager, n need, v view, request *packages.Reque
 	return nil
 }
 
-// exactNames returns the words that remove a package and none of another architecture.
+// exactNames returns the arguments that remove a package without affecting its other architectures.
 func exactNames(m Manager, table packages.Table, name string) (names []string) {
 	if !m.Multilib {
 		return []string{name}

@@ -11,17 +11,17 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// ReverserName is the name of Reverser in a subject.
+// ReverserName identifies this package's Reverser in a model.Subject.
 const ReverserName = "package"
 
-// The parts of a package beside model.Whole, which is whether it is installed.
+// The aspects of a package that undo tracks, besides model.Whole (whether it is installed).
 const (
 	partHold    = "hold"
-	partMark    = "mark"    // whether it counts as automatically installed
-	partVersion = "version" // of a dependency: an undo reports it, and it pins nothing
+	partMark    = "mark"    // whether it is marked as automatically installed
+	partVersion = "version" // a dependency's version; only reported, and never blocks a rollback
 )
 
-// addSubject adds parts of a package to the reversal of the decision.
+// addSubject adds the given parts of a package to the decision's undo targets.
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
 		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
@@ -31,7 +31,7 @@ func (c *checking) addSubject(name string, parts ...string) {
 	}
 }
 
-// reverse says how the needs of the resource are undone. v is the view before its transaction.
+// reverse records in the decision how to roll back the resource's changes. v is the state before the transaction.
 func (c *checking) reverse(v *view, needs []need) {
 	if !c.ask.NeedsReversal {
 		return
@@ -50,7 +50,7 @@ func (c *checking) reverse(v *view, needs []need) {
 	}
 }
 
-// reverseMarks says how marking packages as manually installed is undone.
+// reverseMarks records how to roll back marking packages as manually installed.
 func (c *checking) reverseMarks(names []string) {
 	if !c.ask.NeedsReversal {
 		return
@@ -61,7 +61,7 @@ func (c *checking) reverseMarks(names []string) {
 	}
 }
 
-// describeLasting returns what an undo cannot take back, "" for nothing.
+// describeLasting returns why the change cannot be rolled back, or "" if it can.
 func (c *checking) describeLasting(v *view, needs []need) string {
 	for _, n := range needs {
 		switch {
@@ -79,7 +79,7 @@ func (c *checking) describeLasting(v *view, needs []need) string {
 	return c.describeUnforeseen(v, needs)
 }
 
-// describeUnforeseen is describeLasting for a transaction that is not known yet.
+// describeUnforeseen is like describeLasting, for a transaction that is not known yet.
 func (c *checking) describeUnforeseen(v *view, needs []need) string {
 	switch {
 	case c.r.source != nil && len(c.r.targets) == 0:
@@ -96,7 +96,7 @@ func (c *checking) describeUnforeseen(v *view, needs []need) string {
 	return ""
 }
 
-// reverseShared adds the other packages that a transaction may change.
+// reverseShared adds undo targets for the other packages that the transaction may change.
 func (c *checking) reverseShared(v *view, changes []packages.Change) {
 	if !c.ask.NeedsReversal {
 		return
@@ -117,14 +117,14 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 	}
 }
 
-// reverseServed adds the packages of the other resources whose work a transaction may do.
+// reverseServed adds undo targets for the packages of other resources that this transaction may install or remove.
 func (c *checking) reverseServed(v *view) {
 	for _, o := range c.r.machine.resources {
 		isServed := slices.Contains(c.d.Shared.For, o.ref.String())
 		if !isServed && (!o.removes() || v.isFinal() || !transacts(v.needs)) {
 			continue
 		}
-		needs, _ := o.needs(c.m, v.table, nil) // its own Check reports an error
+		needs, _ := o.needs(c.m, v.table, nil) // o's own Check reports any error
 		for _, n := range needs {
 			if n.remove || n.install && n.installed == "" {
 				c.addSubject(n.name, model.Whole)
@@ -133,13 +133,15 @@ func (c *checking) reverseServed(v *view) {
 	}
 }
 
-// Reverser describes whether packages are installed, with their marks, and puts that back.
+// Reverser returns the rollback handler for packages. It snapshots and restores whether a package is installed, held, or
+// marked as automatically installed.
 func Reverser(opts Options) model.Reverser {
 	m := newMachine(opts)
 	return model.Reverser{Describe: m.describe, Return: m.restore}
 }
 
-// describe gives a package a sum without its version, so that it also goes after an upgrade.
+// describe takes a snapshot of one part of a package. The Sum of an installed package omits the version, so that a rollback
+// still removes the package after an upgrade.
 func (m *machine) describe(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
 	m.noteName(s.Name)
 	provider, _ := parseOrigin(s.Detail)
@@ -168,7 +170,8 @@ func (m *machine) describe(ctx context.Context, s model.Subject, _ string) (mode
 	return model.Description{State: []byte(version), Sum: "installed"}, nil
 }
 
-// readMark returns auto or manual, and "" where there is no answer: a mark is not worth a failure.
+// readMark returns "auto", "manual", or "" if the mark is unknown. Errors are ignored, because a mark is not worth failing
+// for.
 func (d *database) readMark(ctx context.Context, table packages.Table, p packages.Package) string {
 	if p.State < packages.Broken {
 		return ""
@@ -200,21 +203,21 @@ func (m *machine) restore(back model.Return) model.Spec {
 	return marking{r, back.Subject, string(back.Former.State)}
 }
 
-// reinstall is the step that installs a removed package again.
+// reinstall is the rollback step that installs a removed package again.
 type reinstall struct {
 	*resource
 	subject model.Subject
 	version string
 }
 
-// Check chooses the former version where the index has it.
+// Check selects the previous version if the index still has it.
 func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	now, err := s.machine.describe(ctx, s.subject, "")
 	if err != nil || !now.IsAbsent {
 		return model.Decision{Reason: "it is installed", Notes: s.noteVersion(now)}, err
 	}
 	name := s.subject.Name
-	offers, _ := s.machine.databases[s.provider].enable(s.repositories).offer(ctx, []string{name}, nil) // the check below reports an error
+	offers, _ := s.machine.databases[s.provider].enable(s.repositories).offer(ctx, []string{name}, nil) // the Check below reports any error
 	s.targets[0].version = ""
 	if slices.Contains(offers[name].Versions, s.version) {
 		s.targets[0].version = s.version
@@ -227,10 +230,10 @@ func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	return d, err
 }
 
-// Run says when another version has come.
+// Run reinstalls the package, and adds a note if the version differs from the previous one.
 func (s reinstall) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := s.resource.Run(ctx, stage)
-	now, _ := s.machine.describe(ctx, s.subject, "") // Run has read the same, and reports an error
+	now, _ := s.machine.describe(ctx, s.subject, "") // Run made the same query, and reported any error
 	effect.Notes = append(effect.Notes, s.noteVersion(now)...)
 	return effect, err
 }
@@ -242,14 +245,15 @@ func (s reinstall) noteVersion(now model.Description) []string {
 	return []string{fmt.Sprintf("%s is back in version %s, and was %s", s.subject.Name, now.State, s.version)}
 }
 
-// marking is the step that puts a hold or a mark back, and reports a version that stays.
+// marking is the rollback step that restores a package hold or an auto/manual mark. For a changed dependency version, it
+// only reports the change.
 type marking struct {
 	*resource
 	subject model.Subject
 	former  string
 }
 
-// Check compares the part with its description.
+// Check compares the current hold, mark or version with the snapshot.
 func (s marking) Check(ctx context.Context, _ model.Ask) (model.Decision, error) {
 	described, err := s.machine.describe(ctx, s.subject, "")
 	now := string(described.State)
@@ -263,7 +267,7 @@ func (s marking) Check(ctx context.Context, _ model.Ask) (model.Decision, error)
 	return model.Decision{Act: true, Action: model.ActionChange, Quiet: true, Causes: []model.Cause{cause}}, nil
 }
 
-// Run sets the hold or the mark.
+// Run restores the package hold or the mark.
 func (s marking) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	if !s.machine.Root {
 		return model.Effect{}, errNotRoot

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Contents holds the optional functions that tell pruning what packages hold and need.
+// Contents has the optional queries that pruning uses to find the files and dependencies of packages.
 type Contents struct {
 	FindHolders func(ctx context.Context, paths []string) (map[string][]string, error)
 	ListFiles   func(ctx context.Context, names []string) ([]string, error)
@@ -14,8 +14,8 @@ type Contents struct {
 	CanInstall  func(ctx context.Context, names, removed []string) bool
 }
 
-// listSpellings returns a path, and the one without /usr if that leads to the same entry. The
-// database has a path as its package spells it.
+// listSpellings returns the path and, on a merged-/usr system, the equivalent path without /usr. The package database may
+// list either form.
 func listSpellings(name string) []string {
 	short, ok := strings.CutPrefix(name, "/usr")
 	if ok && strings.HasPrefix(short, "/") {
