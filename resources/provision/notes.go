@@ -9,14 +9,15 @@ import (
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
 
-// policyMode is the mode of each policy file that a reply writes.
+// policyMode is the mode of the policy files written from a helper's reply.
 const policyMode = 0o400
 
-// noteWithoutShutdown is the note for a reply with shutdown to a resource that cannot carry it out.
+// noteWithoutShutdown is shown if the helper requests a shutdown but the resource has no `on_shutdown`.
 const noteWithoutShutdown = "the helper has asked for a shutdown, but nothing stops the server; " +
 	"set on_shutdown to a command such as systemctl disable --now choria-server"
 
-// noteOmittedPolicies returns a note for each kind of policy that stays in force because the reply omits its key.
+// noteOmittedPolicies returns a note for each kind of policy whose existing files stay in effect because the helper's reply
+// omits the key.
 func (s *server) noteOmittedPolicies(r *contract.Reply) (notes []string) {
 	for _, kind := range []struct {
 		key, dir, suffix string
@@ -36,10 +37,10 @@ func (s *server) noteOmittedPolicies(r *contract.Reply) (notes []string) {
 	return notes
 }
 
-// listFormerPolicies returns the files that an empty map of policies would remove. It returns nil
-// if none of them has policyMode, because then something other than a helper manages the directory.
+// listFormerPolicies returns the policy files that an empty policy map in the reply would remove. It returns nil if no file
+// has policyMode, because then the directory is not managed by a helper.
 func (s *server) listFormerPolicies(dir, suffix string) (names []string) {
-	entries, _ := os.ReadDir(dir) // the reply does not touch the directory, so an error must not fail the resource
+	entries, _ := os.ReadDir(dir) // only used for a note, so errors are ignored
 	hasWritten := false
 	for _, entry := range entries {
 		if entry.IsDir() || !strings.HasSuffix(entry.Name(), suffix) {
