@@ -8,13 +8,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// managerDirectories hold the files that decide which units exist and are enabled.
+// managerDirectories contain the files that determine which units exist and are enabled.
 var managerDirectories = []string{
 	"/etc/systemd", "/run/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd", "/lib/systemd", "/etc/init.d", "/etc/runlevels", "/etc/containers/systemd",
 }
 
-// changesUnits reports whether an earlier resource of a plan writes a file that the service
-// manager reads. No other file changes the state of a unit.
+// changesUnits reports whether an earlier resource in the plan writes a file that the service manager reads. No other file
+// affects the state of a unit.
 func changesUnits(ahead *model.Foresight) bool {
 	_, changesMounts := ahead.Of(model.PathObject("/etc/fstab"))
 	return changesMounts || slices.ContainsFunc(managerDirectories, func(dir string) bool {
@@ -23,7 +23,7 @@ func changesUnits(ahead *model.Foresight) bool {
 	})
 }
 
-// await returns the answer of a plan for a unit that does not exist. An earlier resource may install it.
+// await returns the plan's decision for a unit that does not exist yet. An earlier resource may install the unit.
 func (d *declaration) await(ask model.Ask, m Manager, missing error) (model.Decision, error) {
 	unit := model.UnitObject(d.unit)
 	planned := model.Decision{Act: true, Action: model.ActionChange, Foreseen: !changesUnits(ask.Ahead)}
@@ -33,20 +33,20 @@ func (d *declaration) await(ask model.Ask, m Manager, missing error) (model.Deci
 	if d.enable != nil {
 		planned.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*d.enable)}}
 	}
-	// A unit that is listed, but missing, is a link to a file that may lie anywhere.
+	// A unit that is listed but missing is a dangling symlink, whose target any resource could create.
 	anyEdge := d.needsEdge || slices.Contains(m.Names(), m.nameFor(d.unit))
 	switch suggested := suggestUnit(missing, m); {
 	case ask.Early && d.ensure == "running":
 		return planned, awaited{model.UnreadyError{Err: suggested, AnyEdge: anyEdge}, model.AwaitedError{Object: unit}}
 	case ask.Early:
 		return planned, model.UnreadyError{Err: missing, AnyEdge: anyEdge}
-	case errors.Unwrap(suggested) != nil: // a misspelling is more likely
+	case errors.Unwrap(suggested) != nil: // a similar unit exists, so a typo is more likely
 		return model.Decision{}, suggested
 	}
 	return planned, model.UnreadyError{Err: missing, NeedsEdge: d.needsEdge}
 }
 
-// awaited is the error of a missing unit that a resource upstream may create, or else another earlier one.
+// awaited is the error for a missing unit that a dependency, or any other earlier resource, may create.
 type awaited struct {
 	model.UnreadyError
 	unit model.AwaitedError

@@ -13,14 +13,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// The parts of a unit that settle undoes when its resource leaves the manifest.
+// The aspects of a unit that pruning reverts when its resource is deleted from the manifest.
 const (
 	partEnabled = "enabled"
 	partStarted = model.PartStarted
 )
 
-// traces returns what the steps of a work do to a unit in state u. A unit that the machine has
-// started is not settle's, although settle starts it again after it has failed or was stopped.
+// traces returns the ownership records for applying w to a unit in state u. settle does not take ownership of a unit that
+// the system started, even if settle restarts it after a failure or stop.
 func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) {
 	add := func(part string, how model.TraceKind) {
 		list = append(list, model.Trace{Object: model.UnitObject(s.unit), Part: part, How: how, Proof: m.Name})
@@ -43,7 +43,7 @@ func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) 
 	return list
 }
 
-// listFound returns the parts that a unit has already, as declared.
+// listFound returns which of the declared states (started, enabled) the unit is already in.
 func (s *service) listFound(u units.Unit) (parts []string) {
 	if s.ensure == "running" && u.Active == "active" {
 		parts = append(parts, partStarted)
@@ -54,7 +54,7 @@ func (s *service) listFound(u units.Unit) (parts []string) {
 	return parts
 }
 
-// leftover is the step that stops or disables a unit which no resource declares any more.
+// leftover is the pruning step that stops or disables a unit that is no longer declared.
 type leftover struct{ *service }
 
 func (m *machine) remove(l model.Leftover) model.Spec {
@@ -69,11 +69,11 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	return leftover{&service{declaration: d, machine: m}}
 }
 
-// Check keeps a unit that a resource declares under another of its names.
+// Check keeps the unit if a resource still declares it under an alias.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	m, _, unmanaged := l.manager()
 	if unmanaged != nil {
-		return model.Decision{Reason: "its service manager does not run here"}, nil // then the unit does not run either
+		return model.Decision{Reason: "its service manager does not run here"}, nil // so the unit is not running either
 	}
 	d, err := l.service.Check(ctx, ask)
 	if d.Traces, d.LastState = nil, ""; err != nil || !d.Act {
@@ -95,12 +95,12 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, err
 }
 
-// listNeeds is model.Usage.Needs: the objects without which a declared service cannot run.
+// listNeeds implements model.Usage.Needs. It returns the objects that declared services need in order to run.
 func (m *machine) listNeeds(ctx context.Context, _ int) (map[model.Object]string, error) {
 	return m.listNeedsAfter(ctx, model.ComingFiles{})
 }
 
-// listNeedsAfter is model.Usage.NeedsAfter.
+// listNeedsAfter implements model.Usage.NeedsAfter.
 func (m *machine) listNeedsAfter(ctx context.Context, files model.ComingFiles) (map[model.Object]string, error) {
 	ids, needs := map[string]string{}, map[model.Object]string{}
 	var manager Manager
@@ -130,8 +130,8 @@ func (m *machine) listNeedsAfter(ctx context.Context, files model.ComingFiles) (
 	return needs, err
 }
 
-// isOfPerson reports whether an object is the account of a person, or the group of the same name. A system account with ssh keys counts as one.
-// A leaver loses those, whichever unit names them.
+// isOfPerson reports whether o is a human's account, or the group of the same name. A system account with authorized ssh
+// keys counts as human. Offboarding removes such accounts even if a unit refers to them.
 func isOfPerson(o model.Object) bool {
 	if o.Kind != model.ObjectUser && o.Kind != model.ObjectGroup {
 		return false
@@ -152,7 +152,7 @@ func (m Manager) listNeeds(ctx context.Context, names []string, files model.Comi
 	return m.ListNeedsAfter(ctx, showTimeout, names, files)
 }
 
-// suspend is model.Usage.Suspend.
+// suspend implements model.Usage.Suspend.
 func (m *machine) suspend(ctx context.Context, unit model.Object) (resume func(context.Context, bool) error, err error) {
 	err = m.halt(ctx, unit.Name, func(ports []string) error {
 		resume = func(ctx context.Context, force bool) error {
@@ -164,7 +164,7 @@ func (m *machine) suspend(ctx context.Context, unit model.Object) (resume func(c
 	return resume, err
 }
 
-// halt is model.Usage.Halt. It leaves a unit alone that a declared service is or needs.
+// halt implements model.Usage.Halt. It does not stop a unit that is declared, or that a declared service needs.
 func (m *machine) halt(ctx context.Context, unit string, record func(ports []string) error) error {
 	needs, err := m.listNeeds(ctx, 0)
 	if _, isDeclared := m.declared.Load(unit); err != nil || isDeclared || needs[model.UnitObject(unit)] != "" {
@@ -185,7 +185,7 @@ func (m *machine) halt(ctx context.Context, unit string, record func(ports []str
 	return cmp.Or(err, record(slices.Sorted(maps.Keys(ports))))
 }
 
-// resume is model.Usage.Resume. The manifest may have changed since the unit was stopped.
+// resume implements model.Usage.Resume. The manifest may have changed since the unit was stopped.
 func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (started bool, err error) {
 	if declared, ok := m.declared.Load(s.Unit); ok && declared.(*service).ensure == "stopped" {
 		return false, nil
@@ -202,7 +202,7 @@ func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (s
 	return err == nil, err
 }
 
-// lookAtDeparting returns a run for a unit that has no resource, and whether the unit runs now.
+// lookAtDeparting returns a run for an undeclared unit, and reports whether the unit is running.
 func (m *machine) lookAtDeparting(ctx context.Context, unit string) (r *run, runs bool, err error) {
 	s := &service{machine: m, declaration: declaration{unit: unit, ensure: "stopped", isLeftover: true}}
 	manager, d, err := s.manager()

@@ -8,22 +8,22 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// links compares the links that the [Install] section of a unit asks for with those that exist.
-// systemctl reenable would also remove links that people made, as with systemctl add-wants, so
-// settle remembers which ones the section asked for, and follows only its changes.
+// links compares the symlinks that a unit's [Install] section requests with the symlinks on disk. systemctl reenable would
+// also remove symlinks added by hand, as with systemctl add-wants. So settle stores the requested symlinks, and applies
+// only changes to that list.
 type links struct {
-	state    string   // the last state that remembers the section; "" when it was not read
-	made     []string // asked for, and there
-	missing  []string // newly asked for
-	obsolete []string // no longer asked for, and still there
-	kept     []string // units of its Also= that are enabled, and declared so
-	own      []string // the links that are there and start the unit itself
+	state    string   // the requested symlinks, encoded as the last state; "" if not read
+	made     []string // requested and present
+	missing  []string // newly requested, but absent
+	obsolete []string // no longer requested, but still present
+	kept     []string // Also= units that are enabled and declared with `enable: true`
+	own      []string // present symlinks that start the unit itself
 }
 
-// linksMark begins a last state that lists links.
+// linksMark is the prefix of a stored last state that lists symlinks.
 const linksMark = "links:"
 
-// readLinks reads the links of a unit whose enable is declared. last is its last state.
+// readLinks reads the symlinks of a unit whose resource sets `enable`. last is the state stored by the previous run.
 func (s *service) readLinks(m Manager, u units.Unit, last string) links {
 	if s.enable == nil || m.AskedLinks == nil || u.File != "enabled" && u.File != "indirect" {
 		return links{}
@@ -37,12 +37,12 @@ func (s *service) readLinks(m Manager, u units.Unit, last string) links {
 		}
 	}
 	if len(l.kept) > 0 {
-		l.made = nil // to disable an indirect unit would disable only the other one, in every run
+		l.made = nil // disabling an indirect unit would only disable its Also= unit, on every run
 	}
 	return l
 }
 
-// isEnabledByOther reports whether a link is that of a unit which is declared with enable: true.
+// isEnabledByOther reports whether a symlink belongs to a unit that is declared with `enable: true`.
 func (m *machine) isEnabledByOther(link string) bool {
 	other, found := m.declared.Load(path.Base(link))
 	return found && isTrue(other.(*service).enable)
@@ -63,7 +63,7 @@ func compareLinks(u units.Unit, asked []string, last string, exists func(string)
 	startsIt := func(link string) bool { return strings.HasSuffix(link, "/"+u.ID) }
 	for _, link := range before {
 		isAlias := !strings.Contains(link, "/")
-		replaced := startsIt(link) && slices.ContainsFunc(asked, startsIt) // else the unit would leave the boot
+		replaced := startsIt(link) && slices.ContainsFunc(asked, startsIt) // otherwise the unit would no longer start at boot
 		if (isAlias || replaced) && !slices.Contains(asked, link) && exists(link) {
 			l.obsolete = append(l.obsolete, link)
 		}
@@ -71,7 +71,7 @@ func compareLinks(u units.Unit, asked []string, last string, exists func(string)
 	return l
 }
 
-// follow adds the steps that bring the links of an enabled unit in line with its [Install] section.
+// follow adds the steps that make an enabled unit's symlinks match its [Install] section.
 func (l *links) follow(u units.Unit, w *work) {
 	if len(l.missing) > 0 {
 		w.steps = append(w.steps, step{verb: "enable", unit: u.ID})
@@ -85,8 +85,8 @@ func (l *links) follow(u units.Unit, w *work) {
 	}
 }
 
-// keepOthers adds the steps that follow a disable: systemctl has disabled the units of Also= too.
-// Their own Also= may enable this unit again.
+// keepOthers adds steps to re-enable the declared Also= units, which systemctl disable turns off too. Their own Also= may
+// re-enable this unit, so it then removes this unit's symlinks.
 func (l *links) keepOthers(w *work) {
 	for _, unit := range l.kept {
 		w.steps = append(w.steps, step{verb: "enable", unit: unit, maybe: true})

@@ -12,10 +12,10 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// An exited oneshot such as postgresql.service runs no program. It stays active when the units fail that do
-// its work, so settle looks at these parts.
+// Some units, such as postgresql.service, are oneshots that only group other units, called their parts. Such a unit stays
+// active when its parts fail, so settle checks the parts too.
 
-// partError says that a part of a unit has failed.
+// partError reports that a unit grouped under the service (by PartOf=) has failed.
 type partError struct{ part units.Unit }
 
 func (e *partError) Error() string {
@@ -25,17 +25,18 @@ func (e *partError) Error() string {
 	return fmt.Sprintf("its part %s %s", e.part.ID, e.part.WhyNotRunning())
 }
 
-// blamePart makes the command of About show the part that an error is about. After any other error it shows the unit.
+// blamePart records the failed sub-unit if err is a partError, so that the status command suggested by About names it. Any
+// other error clears the record.
 func (s *service) blamePart(err error) {
 	failed, _ := errors.AsType[*partError](err)
 	s.blamed.Store(failed)
 }
 
-// hasFailed is also true for a part that systemd is about to restart.
+// hasFailed reports whether a unit has failed, or is waiting for systemd to restart it.
 func hasFailed(part units.Unit) bool { return part.Active == "failed" || part.Sub == "auto-restart" }
 
-// showParts returns the parts of a unit that counts as running. It starts no program for a unit without
-// parts. A manager that does not answer says nothing about them.
+// showParts returns the state of a running unit's sub-units (Unit.Parts). It returns nil if there are none, or if the query
+// fails.
 func (m Manager) showParts(ctx context.Context, u units.Unit) []units.Unit {
 	if u.Parts == "" || !u.IsRunning() {
 		return nil
@@ -48,8 +49,9 @@ func (m Manager) listFailedParts(ctx context.Context, u units.Unit) []units.Unit
 	return slices.DeleteFunc(m.showParts(ctx, u), func(part units.Unit) bool { return !hasFailed(part) })
 }
 
-// judgeParts returns the sign of a unit with parts. It passes while one of them works, so that a part that has long
-// been down does not leave the others unguarded. With a part down it has no start, so a failed refresh counts as missed.
+// judgeParts returns the built-in health check result for a unit that groups sub-units. It passes while any sub-unit works,
+// so that one that has long been down does not mask regressions in the others. If any is down, Started stays zero, so a
+// failed refresh does not count as recovered.
 func judgeParts(id string, parts []units.Unit) model.Sign {
 	var down []units.Unit
 	var longest time.Duration
@@ -74,7 +76,8 @@ func judgeParts(id string, parts []units.Unit) model.Sign {
 	return sign
 }
 
-// noteFailedParts returns a note for each failed part of a unit that has to run. A declared part has its own resource.
+// noteFailedParts returns a note for each failed sub-unit of a service with `ensure: running`. It skips sub-units that have
+// their own resource.
 func (s *service) noteFailedParts(ctx context.Context, m Manager, u units.Unit) (notes []string) {
 	if s.ensure != "running" {
 		return nil
@@ -87,7 +90,7 @@ func (s *service) noteFailedParts(ctx context.Context, m Manager, u units.Unit) 
 	return notes
 }
 
-// verifyParts returns an error for a part that ran before a step, and has failed since.
+// verifyParts returns an error if a sub-unit that was running before a step has since failed.
 func (r *run) verifyParts(ctx context.Context, verb string, before []units.Unit, after units.Unit) error {
 	if len(before) == 0 {
 		return nil

@@ -11,18 +11,18 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// DisabledPrefix and the id of a service make the id of the fault that it would not start at boot.
-// That fault has an id of its own, so that it does not hide that the service goes down later.
+// DisabledPrefix is prepended to a service's id to form the id of the fault "will not start at boot". With a separate id,
+// that fault cannot mask a later outage of the service.
 const DisabledPrefix = "disabled:"
 
-// form is the Form of a question. Its keys are stored, so they stay as they are.
+// form is the model.Question.Form of a service's stored health check. It is persisted, so the JSON keys must not change.
 type form struct {
 	Ensure    string `json:"ensure"`
 	Provider  string `json:"provider,omitempty"`
 	IsEnabled bool   `json:"enable,omitempty"`
 }
 
-// listQuestions is model.Type.ListQuestions.
+// listQuestions implements model.Type.ListQuestions. It returns the services' health checks for `settle check`.
 func (m *machine) listQuestions() (questions []model.Question) {
 	for unit, value := range m.declared.Range {
 		s, ok := value.(*service)
@@ -30,14 +30,14 @@ func (m *machine) listQuestions() (questions []model.Question) {
 			continue
 		}
 		f := form{Ensure: s.ensure, Provider: s.provider, IsEnabled: isTrue(s.enable) && !s.isLinkless}
-		text, _ := json.Marshal(f) // it has no value that JSON lacks
+		text, _ := json.Marshal(f) // cannot fail for this type
 		questions = append(questions, model.Question{ID: s.ref.String(), Kind: model.AskService, Unit: s.unit, Form: text})
 	}
 	return questions
 }
 
-// Ask returns why each of the services of some questions is down, by id, and which are disabled, by an id
-// with DisabledPrefix. One query of a manager answers for all.
+// Ask runs the stored health checks of services, with one query per service manager. It returns an error for each service
+// that is down, keyed by id, and for each that is wrongly disabled, keyed by DisabledPrefix plus id.
 func Ask(ctx context.Context, opts Options, questions []model.Question) map[string]error {
 	m, faults := &machine{Options: opts}, map[string]error{}
 	byManager := map[string][]questioned{}
@@ -62,7 +62,7 @@ func Ask(ctx context.Context, opts Options, questions []model.Question) map[stri
 	return faults
 }
 
-// questioned is the service of a question.
+// questioned is a service that a stored health check refers to.
 type questioned struct {
 	*service
 	id            string
@@ -91,11 +91,11 @@ func (m Manager) addFaults(ctx context.Context, services []questioned, faults ma
 	}
 }
 
-// explainFault returns why a unit does not do its job, or nil. Beyond its sign, a timer has to be scheduled,
-// and a oneshot with RemainAfterExit has to be active.
+// explainFault returns why a unit is unhealthy, or nil. In addition to the built-in health check (readSign), a timer must
+// be scheduled, and a oneshot with RemainAfterExit must be active.
 func (s *service) explainFault(ctx context.Context, m Manager, u units.Unit) error {
 	sign, hasSign := s.readSign(ctx, m, u)
-	staysActive := s.ensure == "running" && u.IsOneshot && !u.Transient // as a firewall does
+	staysActive := s.ensure == "running" && u.IsOneshot && !u.Transient // for example a firewall
 	switch {
 	case !hasSign && !staysActive:
 		return nil

@@ -12,10 +12,10 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// readSigns is model.Type.ReadSigns. A manager that does not answer gives no sign: that
-// says nothing about its services.
+// readSigns implements model.Type.ReadSigns: it runs the built-in health check of each service. If a service manager does
+// not respond, its services get no result, because their health is unknown.
 func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
-	services, names := map[string][]*service{}, map[string][]string{} // by manager
+	services, names := map[string][]*service{}, map[string][]string{} // keyed by service manager
 	for unit, value := range m.declared.Range {
 		s := value.(*service)
 		if unit != s.unit || s.ensure != "running" && (s.ensure != "any" || !isSSHD(s.unit)) {
@@ -43,15 +43,15 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 	return signs
 }
 
-// readSign judges sshd together with its socket: while that listens, logins work although sshd is idle.
-// That also applies with ensure: any. An idle sshd is down when its socket has failed.
+// readSign runs the built-in health check of one service. sshd is checked together with its socket, even with `ensure:
+// any`: an idle sshd is healthy while the socket listens, and down if the socket has failed.
 func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
 	if u.Parts != "" && u.IsRunning() {
 		return judgeParts(s.ref.String(), m.showParts(ctx, u)), s.ensure == "running"
 	}
-	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
+	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // a rollback may just have restarted sshd
 	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}
-	sign.IsFinal = hasGivenUp(u) // waiting only prolongs the outage
+	sign.IsFinal = hasGivenUp(u) // retrying would only prolong the outage
 	if u.IsRunning() && u.Up > 0 {
 		sign.Started = time.Now().Add(-u.Up)
 	}
@@ -72,9 +72,9 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 	return sign, s.ensure == "running" && !isPlainOneshot(u)
 }
 
-// isPlainOneshot reports whether a unit is a oneshot that stands for no parts.
+// isPlainOneshot reports whether a unit is a oneshot that does not group other units.
 func isPlainOneshot(u units.Unit) bool {
-	isOneshot := u.IsOneshot && u.Load == "loaded" // systemd also gives that type to a unit that has lost its ExecStart
+	isOneshot := u.IsOneshot && u.Load == "loaded" // systemd also reports oneshot for a unit that lost its ExecStart
 	standsForParts := u.Parts != "" && !u.Transient
 	return isOneshot && !standsForParts
 }
@@ -82,14 +82,14 @@ func isPlainOneshot(u units.Unit) bool {
 // hasGivenUp reports whether a unit has failed, and systemd will not start it again.
 func hasGivenUp(u units.Unit) bool { return u.Sub == "failed" && !u.IsTriggered }
 
-// explainDown returns why a unit does not do its job, nil when it does.
+// explainDown returns why a unit is down or crash-looping, or nil if it is healthy.
 func explainDown(u units.Unit) error {
 	switch {
 	case u.Active == "inactive" && u.IsTriggered && u.Load == "loaded":
 		return nil
 	case !u.IsRunning():
 		return errors.New(u.WhyNotRunning())
-	case u.Restarts > 0 && u.Up < loopTime: // a unit in a crash loop mostly runs when it is looked at
+	case u.Restarts > 0 && u.Up < loopTime: // a crash-looping unit is usually running when polled
 		return fmt.Errorf("it ended by itself and was restarted %s ago (NRestarts %d)", u.Up.Round(time.Second), u.Restarts)
 	}
 	return nil

@@ -15,25 +15,25 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// Behind a socket, sshd listens on what systemd hands to it. Ubuntu has a generator that copies Port into
-// the socket at each daemon-reload. systemd then closes the former addresses, which only a running sshd
-// keeps open, and opens the new ones when the socket is restarted. Debian has no generator.
+// A socket-activated sshd listens on the sockets that systemd passes to it. On Ubuntu, a generator copies sshd's Port
+// setting into the socket unit at each daemon-reload. systemd then closes the old addresses, which stay open only if sshd
+// is running, and opens the new ones when the socket is restarted. Debian has no such generator.
 
-// SSHD is the ssh server as functions. With the zero value it is a service like any other.
+// SSHD has the functions that inspect the ssh server. With the zero value, sshd is treated like any other service.
 type SSHD struct {
-	// Former and Present return the addresses whose port its configuration names, before the run and now.
+	// Former and Present return the listen addresses in sshd's configuration, before the run and now.
 	Former, Present func() []netip.AddrPort
-	// Test returns why sshd refuses its configuration.
+	// Test validates sshd's configuration.
 	Test func(context.Context) error
-	// Listeners returns the TCP addresses on which anything listens, and for each whether a process holds it.
+	// Listeners returns all listening TCP addresses, each mapped to whether process pid has it open.
 	Listeners func(pid int) map[netip.AddrPort]bool
-	// FindLost returns an error when the run has configured a port that the socket has not opened.
+	// FindLost returns an error if the run configured a port that sshd's socket has not opened.
 	FindLost func() error
-	// KeepsSocket reports whether sshd keeps the addresses of its socket at a reload.
+	// KeepsSocket reports whether sshd keeps the socket's addresses open across a reload.
 	KeepsSocket func() bool
 }
 
-// DefaultSSHD is the address of an sshd whose configuration names no port.
+// DefaultSSHD is the address that sshd listens on if its configuration sets no port.
 var DefaultSSHD = netip.AddrPortFrom(netip.Addr{}, 22)
 
 // isSSHD reports whether a unit is the service or the socket of sshd.
@@ -41,7 +41,8 @@ func isSSHD(unit string) bool {
 	return slices.Contains([]string{"ssh.service", "ssh.socket", "sshd.service", "sshd.socket"}, unit)
 }
 
-// prepare has the addresses read before the run changes them, and makes sshd wait for the drop-ins of its socket.
+// prepare caches sshd's addresses before the run changes them, and orders the service after resources that write drop-ins
+// for its socket.
 func (s SSHD) prepare(b *model.Body, unit string) {
 	if s.Former != nil && isSSHD(unit) {
 		s.Former()
@@ -49,7 +50,7 @@ func (s SSHD) prepare(b *model.Body, unit string) {
 	}
 }
 
-// findSocket returns the name of the socket of sshd for that socket and for its service, else "".
+// findSocket returns the name of sshd's socket unit if u is that socket or the service that it activates, and "" otherwise.
 func (s SSHD) findSocket(u units.Unit) string {
 	socket := strings.TrimSuffix(u.ID, path.Ext(u.ID)) + ".socket"
 	if s.Present == nil || !isSSHD(u.ID) || u.ID != socket && !slices.Contains(strings.Fields(u.Triggers), socket) {
@@ -58,14 +59,14 @@ func (s SSHD) findSocket(u units.Unit) string {
 	return socket
 }
 
-// isBehindSocket reports whether a refresh of the unit concerns a socket of sshd that is meant to stay.
+// isBehindSocket reports whether u is a socket-activated sshd or its socket, and neither is declared as stopped.
 func (s *service) isBehindSocket(u units.Unit) bool {
 	socket := s.machine.SSHD.findSocket(u)
 	declared, isDeclared := s.machine.declared.Load(socket)
 	return socket != "" && s.ensure != "stopped" && (!isDeclared || declared.(*service).ensure != "stopped")
 }
 
-// SubtractPorts returns the addresses whose port none of the others has.
+// SubtractPorts returns the addresses in list whose port does not appear in others.
 func SubtractPorts(list, others []netip.AddrPort) (rest []netip.AddrPort) {
 	for _, a := range list {
 		if !slices.ContainsFunc(others, func(other netip.AddrPort) bool { return other.Port() == a.Port() }) {
@@ -75,15 +76,15 @@ func SubtractPorts(list, others []netip.AddrPort) (rest []netip.AddrPort) {
 	return rest
 }
 
-// gate is sshd together with its socket.
+// gate is the state of a socket-activated sshd and its socket unit.
 type gate struct {
 	SSHD
 	service, socket units.Unit
-	listen          []netip.AddrPort // of the socket
-	others          []netip.AddrPort // of the other sockets of systemd
+	listen          []netip.AddrPort // addresses of sshd's socket
+	others          []netip.AddrPort // addresses of all other systemd sockets
 }
 
-// readGate returns nil when sshd does not take its ports from the socket.
+// readGate reads the state of sshd and its socket. It returns nil if sshd does not get its ports from the socket.
 func (r *run) readGate(ctx context.Context, socket string) (*gate, error) {
 	list, err := r.manager.Show(ctx, showTimeout, strings.TrimSuffix(socket, ".socket")+".service", socket)
 	if err != nil {
@@ -115,8 +116,8 @@ func listAddresses(socket units.Unit) (list []netip.AddrPort) {
 	return list
 }
 
-// followPorts is the first part of a refresh of sshd. It reports whether it has restarted the socket and sshd.
-// It refuses what it can foresee while the former addresses are still open.
+// followPorts applies port changes to a socket-activated sshd, as the first part of a refresh. It reports whether it
+// restarted the socket and sshd. Predictable errors are returned early, while the old addresses are still open.
 func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	u, err := r.look(ctx)
 	if err != nil || !r.service.isBehindSocket(u) {
@@ -130,9 +131,9 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	if err = g.Test(ctx); err != nil {
 		return false, err
 	}
-	if !g.service.IsRunning() && g.refuseTaken(g.Present()) != nil { // the next daemon-reload may close the former addresses
+	if !g.service.IsRunning() && g.refuseTaken(g.Present()) != nil { // start sshd to keep the old addresses open across a daemon-reload
 		r.changed = true
-		_, _ = r.do(ctx, step{verb: "start", unit: g.service.ID}) // a refusal says more
+		_, _ = r.do(ctx, step{verb: "start", unit: g.service.ID}) // the port conflict is the more useful error
 		r.service.machine.query.forget()
 	}
 	added, removed := r.service.compareSSHD()
@@ -157,21 +158,21 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	return true, r.restartGate(ctx, g)
 }
 
-// compareSSHD returns the addresses whose ports this run has added to the configuration, and removed from it.
-// A port that was there before may differ from the socket on purpose. An undo takes what it finds.
+// compareSSHD returns the addresses whose ports this run added to or removed from sshd's configuration. Unchanged ports are
+// ignored, because they may differ from the socket on purpose. During a rollback it returns nothing.
 func (s *service) compareSSHD() (added, removed []netip.AddrPort) {
 	present := s.machine.SSHD.Present()
 	if s.isLeftover || present == nil {
 		return nil, nil
 	}
 	former := s.machine.SSHD.Former()
-	if former == nil { // to write the default is no change
+	if former == nil { // spelling out the default port is not a change
 		return SubtractPorts(present, []netip.AddrPort{DefaultSSHD}), nil
 	}
 	return SubtractPorts(present, former), SubtractPorts(former, present)
 }
 
-// refuseIgnored returns an error when the socket has not followed the configuration.
+// refuseIgnored returns an error if the socket did not pick up a port change in sshd's configuration.
 func (g *gate) refuseIgnored(added, removed []netip.AddrPort) error {
 	wrong := slices.Concat(SubtractPorts(added, g.listen), SubtractPorts(removed, SubtractPorts(removed, g.listen)))
 	if len(wrong) == 0 {
@@ -190,7 +191,7 @@ func (g *gate) refuseTaken(wanted []netip.AddrPort) error {
 	maps.DeleteFunc(foreign, func(a netip.AddrPort, isOfService bool) bool {
 		return isOfService || ofManager[a] && slices.Contains(g.listen, a) && !slices.Contains(g.others, a)
 	})
-	if len(foreign) == count { // nothing is lost, or the holders cannot be read
+	if len(foreign) == count { // no working port would be lost, or socket owners are unreadable
 		return nil
 	}
 	for other := range foreign {
@@ -207,8 +208,8 @@ func overlaps(list []netip.AddrPort, other netip.AddrPort) bool {
 	})
 }
 
-// isCurrent reports whether the socket has opened all of its addresses, and sshd holds no other. After a reload,
-// Debian's sshd opens those of its configuration itself; someone may log in there, so they may stay.
+// isCurrent reports whether the socket has opened all its addresses, and sshd listens on no stale address. Addresses in
+// sshd's configuration are not stale: Debian's sshd opens them itself after a reload, and users may rely on them.
 func (g *gate) isCurrent() bool {
 	present := g.Present()
 	for a, isOfService := range g.Listeners(g.service.PID) {
@@ -221,7 +222,8 @@ func (g *gate) isCurrent() bool {
 	return !slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return !ofManager[a] })
 }
 
-// restartGate restarts the socket, and sshd if it ran. It is not interrupted with the run, because nothing listens meanwhile.
+// restartGate restarts sshd's socket, and sshd too if it was running. The restart ignores cancellation, because nothing
+// listens until it completes.
 func (r *run) restartGate(ctx context.Context, g *gate) error {
 	whole := context.WithoutCancel(ctx)
 	do := func(verb string, u units.Unit) error {
@@ -230,9 +232,9 @@ func (r *run) restartGate(ctx context.Context, g *gate) error {
 	}
 	r.changed = true
 	defer r.service.machine.query.forget()
-	_, _ = do("reset-failed", g.socket), do("reset-failed", g.service) // the start reports a limit that is left
-	// Ubuntu's sshd requires the socket, and is restarted with it in one step. Elsewhere the socket
-	// only stops, because systemd refuses to start it while its service runs.
+	_, _ = do("reset-failed", g.socket), do("reset-failed", g.service) // the start reports any remaining start limit
+	// On Ubuntu, sshd requires the socket, so both restart together. Elsewhere the restart only stops the socket, because
+	// systemd refuses to start a socket while its service runs.
 	err := do("restart", g.socket)
 	if err != nil {
 		err = cmp.Or(do("stop", g.service), do("start", g.socket))
@@ -250,8 +252,9 @@ func (r *run) restartGate(ctx context.Context, g *gate) error {
 	return nil
 }
 
-// avoidReload has sshd restarted while it depends on its socket. At a reload, Debian's closes the addresses of the
-// socket, and then ends or opens those of its configuration. One that has done so before keeps them only by a reload.
+// avoidReload turns a reload of sshd into a restart while sshd depends on its socket. On reload, Debian's sshd closes the
+// socket's addresses, and then exits or opens its configured addresses. An sshd that already did so is still reloaded,
+// because a restart would drop those addresses.
 func (r *run) avoidReload(g *gate) {
 	if r.mayReload && g.service.IsRunning() && g.KeepsSocket() {
 		return
@@ -261,7 +264,7 @@ func (r *run) avoidReload(g *gate) {
 	if usesSocket && strings.HasPrefix(r.refresh, "reload") {
 		r.notes = append(r.notes, "restarted sshd, because a reload can close the addresses of "+g.socket.ID)
 	}
-	if usesSocket || !g.service.IsRunning() { // a connection may start it at any moment
+	if usesSocket || !g.service.IsRunning() { // a connection may start sshd at any moment
 		r.refresh = "restart"
 	}
 }

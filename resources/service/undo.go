@@ -16,39 +16,40 @@ import (
 
 const partMasked = "masked"
 
-// partsOf has the part of a unit that each verb changes.
+// partsOf maps each systemctl verb to the aspect of a unit that it changes.
 var partsOf = map[string]string{
 	"mask": partMasked, "unmask": partMasked, "enable": partEnabled, "disable": partEnabled, "unlink": partEnabled,
 	"start": partStarted, "stop": partStarted, "restart": model.PartRefresh, "reload": model.PartRefresh,
 }
 
-// detail is model.Subject.Detail of a unit. It is empty for the unit of a package.
+// detail is the model.Subject.Detail of a unit's undo target. It is empty for a unit recorded by a package resource.
 type detail struct {
 	Provider  string          `json:"provider,omitempty"`
 	Refresh   string          `json:"refresh,omitempty"`
 	OnRefresh model.OnRefresh `json:"on_refresh,omitempty"`
 	Steady    time.Duration   `json:"steady,omitempty"`
 	Timeout   time.Duration   `json:"timeout,omitempty"`
-	// WasOn is the part as Check saw it. A departing daemon may be stopped before it is described.
+	// WasOn is the state that Check observed, such as started or enabled. It is stored because a daemon that is being
+	// removed may be stopped before the snapshot is taken.
 	WasOn *bool `json:"was_on,omitempty"`
-	// IsWatched says that the part may not change at all. Its description has a sum, which tells.
+	// IsWatched means that the state may not change at all. The snapshot then has a Sum, to detect whether it did.
 	IsWatched bool `json:"watched,omitempty"`
 }
 
 func (d *declaration) subject(part string, seen detail) model.Subject {
 	s := kit.UnitSubject(d.unit, part)
-	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // it has no value that JSON refuses
+	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // cannot fail for this type
 	s.Detail = string(text)
 	return s
 }
 
-// listSwitches returns model.Footprint.Switches.
+// listSwitches returns the value of model.Footprint.Switches.
 func (d *declaration) listSwitches() []model.Subject {
 	return []model.Subject{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
 }
 
-// reversal returns the parts of a unit in state u that a work changes. Where the work is unknown,
-// these are all that are declared.
+// reversal returns the undo targets for applying w to a unit in state u. If the steps are not known yet, it returns a
+// target for every declared aspect of the unit.
 func (d *declaration) reversal(w *work, u units.Unit, l links, isKnown bool) *model.Reversal {
 	r := &model.Reversal{}
 	for _, p := range []struct {
@@ -72,16 +73,18 @@ func isEnabled(u units.Unit, l links) bool {
 	return file == "enabled" || file == "alias" || file == "indirect" && len(l.made)+len(l.kept) > 0
 }
 
-// isStarted reports whether a unit runs or is about to. An undo does not repeat a job.
+// isStarted reports whether a unit is running or starting. A oneshot job does not count, so that a rollback never reruns
+// it.
 func isStarted(u units.Unit) bool { return !u.Transient && (u.IsRunning() || u.Active == "activating") }
 
-// Reverser describes whether units run, start at boot and are masked, and puts that back.
+// Reverser returns the rollback handler for services. It snapshots and restores whether a unit is running, enabled and
+// masked.
 func Reverser(opts Options) model.Reverser {
 	return model.Reverser{Describe: opts.describe, Return: opts.restore}
 }
 
-// read returns a service that declares nothing yet. It shares no answer of the manager with
-// another one, and so has the manager load the returned unit files before it acts.
+// read rebuilds a service with no desired state from an undo target. The service gets its own query cache, so it reloads
+// the restored unit files before it makes changes.
 func (opts Options) read(subject model.Subject) (s *service, d detail, err error) {
 	if err = json.Unmarshal([]byte(cmp.Or(subject.Detail, "{}")), &d); err != nil {
 		err = fmt.Errorf("read the record of %s: %w", subject.Name, err)
@@ -110,7 +113,7 @@ func (opts Options) describe(ctx context.Context, subject model.Subject, _ strin
 	}
 	isOn := isStarted(list[0])
 	if subject.Part == partEnabled {
-		s.enable = new(true) // else no link is read
+		s.enable = new(true) // readLinks does nothing unless enable is set
 		isOn = isEnabled(list[0], s.readLinks(m, list[0], ""))
 	}
 	if !seen.IsWatched {
@@ -119,12 +122,12 @@ func (opts Options) describe(ctx context.Context, subject model.Subject, _ strin
 	return model.Description{IsAbsent: !isOn, Sum: strconv.FormatBool(isOn)}, nil
 }
 
-// undoStep puts one part of a unit back, as a service that declares only this part.
+// undoStep rolls back one aspect of a unit, by applying a service that declares only that aspect.
 type undoStep struct {
 	*service
 	part string
-	isOn bool  // before the run
-	err  error // about its record
+	isOn bool  // state before the run
+	err  error // from decoding the undo record
 }
 
 func (opts Options) restore(r model.Return) model.Spec {
@@ -141,14 +144,14 @@ func (opts Options) restore(r model.Return) model.Spec {
 		s.ensure = "stopped"
 	}
 	if r.Part != model.PartRefresh {
-		s.onRefresh = model.RefreshChecks // one step alone restarts the unit
+		s.onRefresh = model.RefreshChecks // only the refresh step restarts the unit
 	}
 	return undoStep{s, r.Part, isOn, err}
 }
 
-// Check reads the unit anew: any step before it may have changed it.
+// Check bypasses the query cache, because any earlier rollback step may have changed the unit.
 func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	if s.part == model.PartRefresh && !s.isOn && !isSSHD(s.unit) || s.err != nil { // the socket of sshd may have listened
+	if s.part == model.PartRefresh && !s.isOn && !isSSHD(s.unit) || s.err != nil { // an idle sshd may have had a listening socket
 		return model.Decision{Reason: "it did not run before"}, s.err
 	}
 	s.machine.query.forget()
@@ -157,13 +160,13 @@ func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	d, err := s.service.Check(ctx, ask)
 	d.Traces, d.LastState = nil, ""
-	if d.Act && s.part == kit.PartDaemon { // the step has the id of its package, whose creation reads "installed"
+	if d.Act && s.part == kit.PartDaemon { // the step has its package's id, so "create" would print as "installed"
 		d.Action, d.Reason, d.Causes = model.ActionChange, s.unit+" ran before", nil
 	}
 	return d, err
 }
 
-// needsRestart reports whether the unit stands for a unit that has failed, which a reload would not start.
+// needsRestart reports whether one of the unit's sub-units has failed. A reload would not start it.
 func (s undoStep) needsRestart(ctx context.Context, ask model.Ask) bool {
 	m, _, err := s.manager()
 	if err != nil {
