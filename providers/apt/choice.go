@@ -9,10 +9,9 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// Offers returns what the package index knows of the names, from one apt-cache
-// process. A name that it does not know is missing from the map. A virtual package
-// has no versions, and costs a second process for the packages that provide it.
-// The offer for NAME/SUITE is the one version that the suite has.
+// Offers returns the available versions of the named packages, using one apt-cache process. Unknown names are absent from
+// the map. A virtual package has no versions, and needs a second process to find its providers. For NAME/SUITE, the offer
+// is the single version in that suite.
 func (m Manager) Offers(ctx context.Context, names []string) (map[string]packages.Offer, error) {
 	hasSuite := func(name string) bool { return strings.Contains(name, "/") }
 	offers, err := m.policies(ctx, slices.DeleteFunc(slices.Clone(names), hasSuite))
@@ -23,7 +22,7 @@ func (m Manager) Offers(ctx context.Context, names []string) (map[string]package
 		if !hasSuite(name) {
 			continue
 		}
-		// Its exit code only says that it knows no such name.
+		// Ignore the exit code, which only signals an unknown name.
 		exit, err := m.Ask(ctx, m.Command([]string{"apt-cache", "show", "--no-all-versions", "--", name}))
 		if err != nil {
 			return nil, err
@@ -70,8 +69,8 @@ func (m Manager) policies(ctx context.Context, names []string) (map[string]packa
 	return offers, err
 }
 
-// deferPhased asks apt-get whether an upgrade takes the candidates that are in phasing. It
-// decides that by the id of the machine, and only in an upgrade of everything.
+// deferPhased determines which phased updates are deferred on this host, by simulating a dist-upgrade. apt decides that
+// from the machine id, and only in a full upgrade.
 func (m Manager) deferPhased(ctx context.Context, offers map[string]packages.Offer) error {
 	var upgrade []packages.Change
 	asked := false
@@ -93,8 +92,7 @@ func (m Manager) deferPhased(ctx context.Context, offers map[string]packages.Off
 	return nil
 }
 
-// withoutNative drops the machine's own architecture from names: apt-cache answers
-// for nginx:amd64 under the heading nginx.
+// withoutNative strips the native architecture from names, because apt-cache reports nginx:amd64 under the heading nginx.
 func (m Manager) withoutNative(ctx context.Context, names []string) ([]string, error) {
 	plain := slices.Clone(names)
 	if !slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, ":") }) {
@@ -107,7 +105,7 @@ func (m Manager) withoutNative(ctx context.Context, names []string) ([]string, e
 	return plain, err
 }
 
-// Inspect returns the package that a .deb file holds.
+// Inspect returns the name, version and architecture of a .deb file.
 func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, error) {
 	text, err := m.Query(ctx, "dpkg-deb", "--field", "--", path, "Package", "Version", "Architecture")
 	p := parseControl(text)
@@ -117,10 +115,10 @@ func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, er
 	return p, err
 }
 
-// AddsSource reports whether a .deb file has a file of sources, or a script that names them.
+// AddsSource reports whether a .deb file may add an apt source, through a sources file or its postinst script.
 func (m Manager) AddsSource(ctx context.Context, path string) bool {
 	files, err := m.Query(ctx, "dpkg-deb", "--contents", "--", path)
-	script, _ := m.Query(ctx, "dpkg-deb", "--info", "--", path, "postinst") // it may have none
+	script, _ := m.Query(ctx, "dpkg-deb", "--info", "--", path, "postinst") // the package may have no postinst
 	return err != nil || strings.Contains(files+script, "sources.list") || strings.Contains(script, "add-apt-repository") || strings.Contains(script, "sourceparts")
 }
 

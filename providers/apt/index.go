@@ -15,19 +15,19 @@ import (
 	"github.com/settle-cm/settle/providers/internal/sources"
 )
 
-// record lies among the lists. apt removes unknown files there after every update that
-// succeeds, and after no other: as long as the record exists, it is true.
+// record tracks the last index update. It is stored among apt's lists, where apt deletes unknown files after every
+// successful update, and only then. So the record is accurate as long as it exists.
 var record = sources.Record{
 	Path:     listsDir + "/settle-updated",
 	Patterns: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d/*.list", "/etc/apt/sources.list.d/*.sources"},
 }
 
-// verified names the files of repository resources in which findSkipped has found no fault. It
-// outlasts the update of another program, which would not have noticed one.
+// verified lists the source files of repository resources that passed findSkipped. Unlike record, it survives an apt-get
+// update by another program, which would not run that check.
 var verified = sources.Record{Path: "/var/lib/apt/settle-verified", Patterns: []string{"/etc/apt/sources.list.d/*.sources"}}
 
-// Update reads the package index anew. A source that cannot be reached is an error: by default
-// apt-get goes on with the old lists, and says that it succeeded.
+// Update runs apt-get update. An unreachable source is an error; by default apt-get would keep the old lists and report
+// success.
 func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
 	all, changed := record.List(), m.ChangedSources()
 	if err := record.Begin(m.IndexTime(), all, changed); err != nil {
@@ -54,8 +54,8 @@ func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Sta
 	return exit, sources.Unread(unread, err)
 }
 
-// suggestDownload adds advice to the error of a repository whose vendor has changed the key since
-// the download. Nothing in the old keyring announces that.
+// suggestDownload adds a hint to download the repository's key again, if err is a signature error. A vendor may have
+// rotated the key, which cannot be detected from the old keyring.
 func suggestDownload(err error, output string) error {
 	const keyrings = "/etc/apt/keyrings/settle-*.asc"
 	if names, _ := filepath.Glob(keyrings); len(names) == 0 || !untrusted().MatchString(output) { // the pattern is well-formed
@@ -64,11 +64,11 @@ func suggestDownload(err error, output string) error {
 	return fmt.Errorf("%w; to download the key of a repository resource again, delete its %s", err, strings.Replace(keyrings, "*", "NAME", 1))
 }
 
-// untrusted matches the complaints of gpgv and of sqv about the key of a signature.
+// untrusted matches the errors of gpgv and sqv about a signing key.
 var untrusted = model.Pattern(`(NO_PUBKEY|Missing key|EXPKEYSIG|Signing key on) ([0-9A-F]+)`)
 
-// explainSignature adds the key to the error of an update. apt calls a repository unsigned
-// whenever it does not accept the signature.
+// explainSignature adds the signing key's id to an update error. apt reports a repository as unsigned whenever it rejects
+// the signature.
 func explainSignature(err error, output string) error {
 	m := untrusted().FindStringSubmatch(output)
 	switch {
@@ -76,20 +76,20 @@ func explainSignature(err error, output string) error {
 		return err
 	case m[1] == "EXPKEYSIG":
 		return fmt.Errorf("%w: the key %s has expired", err, m[2])
-	case m[1] == "Signing key on": // "is not bound": it has expired, or its own signature is too weak
+	case m[1] == "Signing key on": // "is not bound": the key expired, or its self-signature is too weak
 		return fmt.Errorf("%w: apt does not accept the key %s as it is stored", err, m[2])
 	}
 	return fmt.Errorf("%w: the signature needs the key %s", err, m[2])
 }
 
-// listFiles returns the lists of packages that apt has downloaded.
+// listFiles returns the Packages and Release files that apt has downloaded.
 func listFiles() []string {
 	names, _ := filepath.Glob(listsDir + "/*_Packages*") // the pattern is well-formed
 	releases, _ := filepath.Glob(listsDir + "/*Release")
 	return append(names, releases...)
 }
 
-// ChangedSources returns the files below /etc/apt whose repositories the index may lack.
+// ChangedSources returns the source files below /etc/apt whose repositories may be missing from the index.
 func (Manager) ChangedSources() []packages.Source {
 	changed := record.Changed(sources.ChangeTime(listsDir))
 	for _, s := range verified.Changed(time.Time{}) {
@@ -100,8 +100,7 @@ func (Manager) ChangedSources() []packages.Source {
 	return changed
 }
 
-// IndexTime returns when the package index was last read successfully, the zero time
-// without an index.
+// IndexTime returns the time of the last successful index update, or the zero time if there is no index.
 func (Manager) IndexTime() time.Time {
 	info, err := os.Stat(listsDir)
 	if err != nil || len(listFiles()) == 0 {
@@ -109,7 +108,7 @@ func (Manager) IndexTime() time.Time {
 	}
 	newest := info.ModTime()
 	if partial, err := os.Stat(listsDir + "/partial"); err == nil && partial.ModTime().After(newest) {
-		newest = partial.ModTime() // apt-get update touches it also when nothing is new
+		newest = partial.ModTime() // apt-get update touches partial even if nothing is new
 	}
 	switch last, _ := record.Time(); {
 	case last.IsZero() || last.After(newest):
@@ -121,8 +120,7 @@ func (Manager) IndexTime() time.Time {
 	}
 }
 
-// IndexStamp returns a text that changes whenever Offers may answer otherwise: with
-// the lists, and with the files that say which sources and versions count.
+// IndexStamp returns a cache key for Offers. It changes with apt's lists, sources and preferences.
 func (m Manager) IndexStamp() string {
 	return m.Files(listsDir, listsDir+"/partial", "/etc/apt/*", "/etc/apt/*.d/*")
 }

@@ -14,22 +14,22 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// suite is one suite of a repository, as a source names it.
+// suite is one suite of a repository in an apt source.
 type suite struct {
-	url    string   // of the directory of its Release file
-	prefix string   // of the names of its lists
-	wanted []string // its lists of packages: COMPONENT/binary-ARCHITECTURE
+	url    string   // directory of the Release file
+	prefix string   // file name prefix of the downloaded lists
+	wanted []string // package lists to fetch, as COMPONENT/binary-ARCHITECTURE
 }
 
-// listSuites returns the suites that a file names.
+// listSuites returns the suites in an apt source file.
 func (m Manager) listSuites(ctx context.Context, path string) (all []suite, err error) {
 	text, err := m.Query(ctx, "apt-get", "update", "--print-uris", "-o", "Dir::Etc::SourceList="+path, "-o", "Dir::Etc::SourceParts=/dev/null")
 	for line := range strings.Lines(text) {
-		words := strings.Fields(line) // the URL, the name of its list, the size
+		words := strings.Fields(line) // URL, list file name, size
 		if len(words) < 2 {
 			continue
 		}
-		address, _ := url.PathUnescape(strings.Trim(words[0], "'")) // apt has escaped it
+		address, _ := url.PathUnescape(strings.Trim(words[0], "'")) // apt escaped it, so this cannot fail
 		if prefix, ok := strings.CutSuffix(words[1], "InRelease"); ok {
 			all = append(all, suite{url: strings.TrimSuffix(address, "InRelease"), prefix: prefix})
 		} else if last := len(all) - 1; last >= 0 && strings.HasSuffix(words[1], "_Packages") {
@@ -41,7 +41,7 @@ func (m Manager) listSuites(ctx context.Context, path string) (all []suite, err 
 	return all, err
 }
 
-// hasLists reports whether the index has lists of every repository that a file names.
+// hasLists reports whether apt has downloaded lists for every repository in a source file.
 func (m Manager) hasLists(ctx context.Context, path string) bool {
 	suites, err := m.listSuites(ctx, path)
 	lists := listFiles()
@@ -50,15 +50,15 @@ func (m Manager) hasLists(ctx context.Context, path string) bool {
 	})
 }
 
-// isDeclared reports whether a repository resource has written a file.
+// isDeclared reports whether a source file was written by a repository resource.
 func isDeclared(path string) bool {
-	text, _ := os.ReadFile(path) // a file that is gone names no repository
+	text, _ := os.ReadFile(path) // a missing file counts as not declared
 	return strings.HasPrefix(string(text), "# Written by settle.")
 }
 
-// findSkipped returns the files of repository resources with a component of which the repository
-// has no packages for the machine, and the first such fault. apt skips that component and
-// succeeds. In other files that is often harmless, and has always been accepted.
+// findSkipped returns the settle-written source files that name a component that the repository does not provide for this
+// host, and the first such error. apt skips such a component and succeeds. Other source files are not checked, because a
+// skipped component is often harmless there.
 func (m Manager) findSkipped(ctx context.Context, changed []packages.Source) (lacking []packages.Source, first error) {
 	for _, source := range changed {
 		if !isDeclared(source.Path) {
@@ -78,7 +78,7 @@ func (m Manager) findSkipped(ctx context.Context, changed []packages.Source) (la
 // skippedComponent matches apt's warning about a component that a repository lacks.
 var skippedComponent = model.Pattern(`(?m)^W: Skipping acquire .* as repository '(.+?)(?: (?:In)?Release)?' doesn't have the component '(.+?)'`)
 
-// ListSkipped returns the components that an update with this output has left out.
+// ListSkipped returns the skipped components reported in the output of apt-get update.
 func ListSkipped(output string) (all []string) {
 	for _, m := range skippedComponent().FindAllStringSubmatch(output, -1) {
 		all = append(all, fmt.Sprintf("%s has no component %s", m[1], m[2]))
@@ -87,9 +87,10 @@ func ListSkipped(output string) (all []string) {
 	return slices.Compact(all)
 }
 
-// checkComponents returns an error for a component of which the Release file has no wanted list.
+// checkComponents returns an error if the Release file has no package list for a wanted component in any wanted
+// architecture.
 func (s suite) checkComponents() error {
-	if len(s.wanted) == 0 { // a flat repository has none, and a trusted one needs no Release file
+	if len(s.wanted) == 0 { // a flat repository has no components, and if trusted needs no Release file
 		return nil
 	}
 	text, err := os.ReadFile(filepath.Join(listsDir, s.prefix+"InRelease"))

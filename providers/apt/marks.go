@@ -12,15 +12,15 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// marksFile is what apt-mark showauto reads. That program also loads the whole index, which
-// takes longer than all the rest of a converged run.
+// marksFile is the file behind apt-mark showauto. It is read directly because apt-mark also loads the whole index, which
+// takes longer than the rest of a run without changes.
 const marksFile = "/var/lib/apt/extended_states"
 
-// MarksStamp returns a text that changes whenever Automatic may answer otherwise.
+// MarksStamp returns a cache key that changes whenever the result of Automatic may change.
 func (m Manager) MarksStamp() string { return m.Files(marksFile) }
 
-// Automatic returns the packages that autoremove takes once nothing needs them. A package
-// for all architectures has the native one here.
+// Automatic returns the packages marked as automatically installed, which autoremove removes once unused. An "all" package
+// is listed under the native architecture.
 func (Manager) Automatic(context.Context) (packages.Table, error) {
 	text, err := os.ReadFile(marksFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
@@ -35,12 +35,12 @@ func (Manager) Automatic(context.Context) (packages.Table, error) {
 	return table, nil
 }
 
-// MarkManual marks packages as installed on purpose.
+// MarkManual marks packages as manually installed.
 func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
 	return m.change(ctx, packages.Request{}, stage, append([]string{"apt-mark", "manual", "--"}, names...)...)
 }
 
-// MarkAutomatic marks packages as dependencies.
+// MarkAutomatic marks packages as automatically installed.
 func (m Manager) MarkAutomatic(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
 	return m.change(ctx, packages.Request{}, stage, append([]string{"apt-mark", "auto", "--"}, names...)...)
 }

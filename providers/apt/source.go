@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// CheckSource returns an error when apt would refuse its sources with a text in the file at a
-// path below sources.list.d. It reads a copy of that directory, and uses no network.
+// CheckSource returns an error if apt would reject its sources after text is written to path, a file in sources.list.d. It
+// works on a copy of that directory, and does not use the network.
 func (m Manager) CheckSource(ctx context.Context, path, text string) error {
 	dir, err := os.MkdirTemp("", "settle-sources-")
 	if err != nil {
@@ -37,5 +37,5 @@ func (m Manager) CheckSource(ctx context.Context, path, text string) error {
 	case strings.Contains(cause, path):
 		return fmt.Errorf("apt refuses the source: %s", cause)
 	}
-	return nil // the fault of another file is not for this resource to report
+	return nil // the error is in another file, so this resource does not report it
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// FindHolders returns the installed packages that have each of the paths.
+// FindHolders returns the installed packages that own each of the paths.
 func (m Manager) FindHolders(ctx context.Context, paths []string) (map[string][]string, error) {
-	const most = 500 // words of one command line
+	const most = 500 // paths per command line
 	holders, literal := map[string][]string{}, strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 	for chunk := range slices.Chunk(paths, most) {
 		argv := []string{"dpkg-query", "--search", "--"}
@@ -20,7 +20,7 @@ func (m Manager) FindHolders(ctx context.Context, paths []string) (map[string][]
 		switch {
 		case err != nil:
 			return nil, err
-		case exit.Code > 1 || exit.Signal != "": // 1 is for a path that no package has
+		case exit.Code > 1 || exit.Signal != "": // exit code 1 means that no package owns some path
 			return nil, fmt.Errorf("dpkg-query: %s: %s", exit, FirstError(exit.Output))
 		}
 		for line := range strings.Lines(string(exit.Reply)) {
@@ -33,13 +33,13 @@ func (m Manager) FindHolders(ctx context.Context, paths []string) (map[string][]
 	return holders, nil
 }
 
-// ListFiles returns the paths that installed packages have.
+// ListFiles returns the paths owned by the named installed packages.
 func (m Manager) ListFiles(ctx context.Context, names []string) ([]string, error) {
 	text, err := m.Query(ctx, append([]string{"dpkg-query", "--listfiles", "--"}, names...)...)
 	return strings.Split(text, "\n"), err
 }
 
-// ListOrphans returns the dependencies that nothing needs once a package is removed.
+// ListOrphans returns the dependencies that become unused if the package is removed.
 func (m Manager) ListOrphans(ctx context.Context, name string) ([]string, error) {
 	with, err := m.listAutoremoved(ctx, name)
 	if err != nil || len(with) < 2 {
@@ -60,7 +60,7 @@ func (m Manager) listAutoremoved(ctx context.Context, names ...string) (removed 
 	return removed, err
 }
 
-// CanInstall reports whether packages can be installed while others are removed.
+// CanInstall reports whether the packages in names can be installed while those in removed are removed.
 func (m Manager) CanInstall(ctx context.Context, names, removed []string) bool {
 	argv := append([]string{"apt-get", "-s", "-q", "-y", "-o", noPlannerLog, "install", "--"}, names...)
 	for _, name := range removed {
