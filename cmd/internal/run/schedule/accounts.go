@@ -7,17 +7,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// leaver is an account that has left the manifest, with the step that ends its logins.
+// leaver is a user account that is no longer declared, with the step that expires it.
 type leaver struct {
 	account *prune.Leftover
 	closing model.Spec
 }
 
-// listLeavers returns the accounts that this pass removes, or that only their home or a fact without a value keeps.
+// listLeavers returns the user accounts to expire: those that this pass removes, and those kept only because of their home
+// directory or a failed fact.
 func (s *Schedule) listLeavers() (list []leaver) {
 	records := s.Records
 	if records.Options.Prune && isOfFact(records.Options.Veto) {
-		opts := s.Input.Review // without the veto
+		opts := s.Input.Review // review again without the veto
 		opts.Creations, _ = s.splitCreations()
 		records = prune.Review(opts)
 	}
@@ -29,20 +30,21 @@ func (s *Schedule) listLeavers() (list []leaver) {
 	return list
 }
 
-// access matches the objects of sudo and sshd, as Object.String has them.
+// access matches the Object.String of objects that belong to sudo, sshd or PAM.
 var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|package (sudo|openssh))|/\.ssh(/|$)`)
 
 // IsOfLogins reports whether an object belongs to sudo, sshd or PAM.
 func IsOfLogins(o model.Object) bool { return access().MatchString(o.String()) }
 
-// wayIn matches the objects whose declared removal no check sees without the key access, as Object.String has them.
+// wayIn matches the Object.String of ssh and sudo units and packages. Without the `access` key, no health check notices
+// when a resource removes them.
 var wayIn = model.Pattern(`^(unit (sshd?|dropbear)[.@]|package (ssh$|sudo|openssh|dropbear))`)
 
 // IsWayIn reports whether the removal of an object could lock the admins out.
 func IsWayIn(o model.Object) bool { return wayIn().MatchString(o.String()) }
 
-// DelaysClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
-// leaver may then be the only one who can log in and repair it.
+// DelaysClosing reports whether a failure of declared resource n prevents a removed user's account from being expired. That
+// user may then be the only one who can log in and fix the failure.
 func (s *Schedule) DelaysClosing(n int) bool {
 	r := &s.Manifest.Resources[n]
 	if r.Type == model.ObjectUser || r.Type == model.ObjectGroup {

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// listAwaited returns the ids of the facts that a resource waits for, unless one of them has failed.
+// listAwaited returns the ids of the unread facts that r depends on, or nil if one of them failed.
 func listAwaited(r *model.Resource) []string {
 	if w, ok := r.Spec.(*model.Waiting); ok && w.Err == nil {
 		return w.Facts
@@ -16,7 +16,8 @@ func listAwaited(r *model.Resource) []string {
 	return nil
 }
 
-// findFirstWaiting returns the place in the order at which an apply has to read a fact, or -1.
+// findFirstWaiting returns the position in the run order of the first resource that depends on an unread fact. It returns
+// -1 if there is none, and for a plan.
 func (s *Schedule) findFirstWaiting() int {
 	if s.Input.IsPlan || len(s.Input.Unread) == 0 {
 		return -1
@@ -25,8 +26,8 @@ func (s *Schedule) findFirstWaiting() int {
 	return slices.IndexFunc(m.Order, func(n int) bool { return len(listAwaited(&m.Resources[n])) > 0 })
 }
 
-// postpone ends the pass before the resource at a place in the order, which waits for a fact. The
-// resources that this one depends on are never left to a later pass.
+// postpone ends the pass before the resource at position first in the run order, which depends on an unread fact. That
+// resource's dependencies are never postponed.
 func (s *Schedule) postpone(first int) {
 	m := s.Input.Selected
 	fact := listAwaited(&m.Resources[m.Order[first]])[0]
@@ -56,8 +57,8 @@ func (s *Schedule) postpone(first int) {
 	s.addFacts()
 }
 
-// keepInPass takes back the postponement of the resources that have ended, and of those that this pass
-// depends on up to a place in the order.
+// keepInPass cancels the postponement of resources that have already finished, and of the dependencies of this pass's
+// resources up to position first.
 func (s *Schedule) keepInPass(first int) {
 	m := s.Input.Selected
 	for at, n := range slices.Backward(m.Order[:first+1]) {
@@ -74,8 +75,8 @@ func (s *Schedule) keepInPass(first int) {
 	}
 }
 
-// postponeRemovals adds the removals and purges as nodes of a later pass. It returns the former subscribers,
-// each with the resource that has left.
+// postponeRemovals adds the removals and purges as nodes for a later pass. It returns a map from each previous subscriber
+// to the id of the removed resource that it subscribed to.
 func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 	subscribed := map[string]string{}
 	for _, l := range s.Records.Leftovers {
@@ -96,7 +97,8 @@ func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 	return subscribed
 }
 
-// addFacts adds the facts that resources wait for. A required resource that is not selected counts as done.
+// addFacts adds a node for each unread fact that a resource depends on. A required resource that is not selected counts as
+// finished.
 func (s *Schedule) addFacts() {
 	used := map[string]bool{}
 	for n := range s.Input.Selected.Resources {
@@ -125,7 +127,7 @@ func findFailedFact(unread []model.Fact) *model.Fact {
 	return nil
 }
 
-// areFactsOnlyBlocked reports whether each failed fact has failed only because of a resource that it requires.
+// areFactsOnlyBlocked reports whether every failed fact failed only because a resource that it requires failed.
 func (s *Schedule) areFactsOnlyBlocked() bool {
 	for _, fact := range s.Input.Unread {
 		if fact.Err != nil && !s.Input.Blocked[fact.ID] {
@@ -135,10 +137,12 @@ func (s *Schedule) areFactsOnlyBlocked() bool {
 	return true
 }
 
-// MayDeclareMore reports whether a resource that waits for a fact may turn out to declare an entry of a purge.
+// MayDeclareMore reports whether reading the remaining facts may declare more objects, such as a file that a purge would
+// delete.
 func (s *Schedule) MayDeclareMore() bool { return len(s.Input.Unread) > 0 && s.failedFact == nil }
 
-// MayDeclareAgain reports whether a resource that waits for a fact may turn out to have the object of a removal.
+// MayDeclareAgain reports whether a resource that depends on an unread fact may turn out to declare the object that r
+// removes.
 func (s *Schedule) MayDeclareAgain(r *Removal) bool {
 	if !s.MayDeclareMore() {
 		return false
@@ -148,19 +152,20 @@ func (s *Schedule) MayDeclareAgain(r *Removal) bool {
 	})
 }
 
-// awaitsObject reports whether a fact has yet to decide which object a resource owns.
+// awaitsObject reports whether the object that r owns depends on an unread fact.
 func awaitsObject(r *model.Resource) bool {
 	isExclusive := func(c model.Claim) bool { return c.IsExclusive() }
 	return len(listAwaited(r)) > 0 && !slices.ContainsFunc(r.Objects, isExclusive)
 }
 
-// splitCreations returns the records that pruning may judge, and those of resources that still wait for a fact.
+// splitCreations splits the ownership records into those that can be considered for pruning and those whose resource
+// depends on an unread fact.
 func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	if len(s.Input.Unread)+len(s.Input.Waited) == 0 {
 		return s.Input.Review.Creations, nil
 	}
 	m := s.Input.Review.Whole
-	waits := make(map[string]bool, len(m.Resources)) // has every declared id
+	waits := make(map[string]bool, len(m.Resources)) // has a key for every declared id
 	for i := range m.Resources {
 		_, waits[m.Resources[i].ID()] = m.Resources[i].Spec.(*model.Waiting)
 	}
@@ -168,11 +173,11 @@ func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	for _, c := range s.Input.Review.Creations {
 		isWaiting, isDeclared := waits[c.ID]
 		hasFact := slices.ContainsFunc(c.Settings, isFact)
-		mayReturn := !isDeclared && hasFact && len(s.Input.Unread) > 0 // when the facts are read
+		mayReturn := !isDeclared && hasFact && len(s.Input.Unread) > 0 // may be declared again once the facts are read
 		switch {
 		case isWaiting, mayReturn:
 			waiting = append(waiting, c)
-		case s.Input.Waited[c.ID] && !hasFact: // the plan of this run could not show its removal
+		case s.Input.Waited[c.ID] && !hasFact: // a plan could not have shown this removal
 			marked := *c
 			marked.Settings = append(slices.Clip(c.Settings), model.FactSetting)
 			judged = append(judged, &marked)
@@ -183,7 +188,8 @@ func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	return judged, waiting
 }
 
-// listWaitingPaths returns the generated files and the paths of waiting records, each with the id of its owner.
+// listWaitingPaths returns paths that a purge must keep, with their owners' ids: files generated by facts, and paths of
+// resources that depend on an unread fact.
 func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string {
 	spared := map[string]string{}
 	for id, paths := range s.Input.LastStates {
@@ -201,8 +207,8 @@ func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string
 	return spared
 }
 
-// FindOwner answers model.Ask.Owner for a resource of a type. After a fact has failed, a purge finds an
-// owner for every entry.
+// FindOwner implements model.Ask.Owner for a resource of type typ. If a fact has failed, it returns an owner for every
+// entry of a purge, so that nothing is deleted.
 func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
 	if id := s.findWaitingOwner(o); id != "" {
 		return id
@@ -213,8 +219,8 @@ func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
 	return s.Records.NameOwner(o, typ)
 }
 
-// findWaitingOwner returns the owner of a path of listWaitingPaths that is an object or lies below it, or "".
-// Of several owners it returns the first by id.
+// findWaitingOwner returns the owner of a path in s.spared at or below o, or "". If there are several, it returns the
+// smallest id.
 func (s *Schedule) findWaitingOwner(o model.Object) (id string) {
 	if o.Kind != model.ObjectPath || len(s.spared) == 0 {
 		return ""

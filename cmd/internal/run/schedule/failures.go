@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Delays reports whether the declared resource n keeps a removal from acting, when it has failed or was
-// skipped. A skip, and a failure that began before the object left, do so only if the removal needs the resource.
+// Delays reports whether removal r must wait because declared resource n failed or was skipped. A new failure always delays
+// r. A skip, or a failure that began before the object was orphaned, does so only if r needs the resource.
 func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
 	if s.needs(r, n) {
 		return true
@@ -20,9 +20,9 @@ func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
 	return slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.Delays(n, isSkipped, on) })
 }
 
-// needs reports whether a resource has to succeed before a removal, however long it has failed: it
-// is the successor of the object, or one that takes its place depends on it.
-// A resource of the object's type counts as a successor if it has never succeeded, or fails to apply an edit.
+// needs reports whether resource n must succeed before removal r, no matter how long n has been failing. That is the case
+// if n succeeds the removed object, or if a replacement depends on n. A resource of the same type counts as a successor if
+// it has never succeeded, or fails to apply an edit.
 func (s *Schedule) needs(r *Removal, n int) bool {
 	needed := &s.Manifest.Resources[n]
 	if r.wasDeclaredBy(needed) || slices.Contains(r.Replacements, n) {
@@ -39,7 +39,8 @@ func (s *Schedule) needs(r *Removal, n int) bool {
 	return slices.ContainsFunc(r.Replacements, func(replacement int) bool { return s.dependsOn(replacement, n) })
 }
 
-// wasDeclaredBy reports whether a resource had the object of a removal, or a leftover in the directory of a purge.
+// wasDeclaredBy reports whether the resource previously declared the removed object or, for a purge, an orphan in the
+// purged directory.
 func (r *Removal) wasDeclaredBy(declared *model.Resource) bool {
 	had := func(l *prune.Leftover) bool { return hasID(declared, l.ID) }
 	if r.Of != nil {
@@ -48,15 +49,15 @@ func (r *Removal) wasDeclaredBy(declared *model.Resource) bool {
 	return slices.ContainsFunc(r.covers, had)
 }
 
-// hasID reports whether an id names a resource, also by its alias.
+// hasID reports whether id is r's id or alias.
 func hasID(r *model.Resource, id string) bool { return r.ID() == id || r.AliasID() == id }
 
-// dependsOn reports whether the node n has an edge to another one.
+// dependsOn reports whether node n depends directly on node on.
 func (s *Schedule) dependsOn(n, on int) bool {
 	return slices.ContainsFunc(s.Manifest.Resources[n].Upstream, func(e model.Edge) bool { return e.On == on })
 }
 
-// isOlder reports whether a resource has failed since before the object of a removal left.
+// isOlder reports whether resource n was already failing before r's object was dropped from the manifest.
 func (s *Schedule) isOlder(n int, r *Removal) bool {
 	since, fails := s.Records.FailsSince(&s.Manifest.Resources[n])
 	if !fails {
@@ -69,7 +70,8 @@ func (s *Schedule) isOlder(n int, r *Removal) bool {
 	return since < cmp.Or(waitsSince, s.Records.Options.Now)
 }
 
-// mayPrecede reports whether the failure of a resource delays neither a removal nor those before it.
+// mayPrecede reports whether removal r may run before the failing resource n, because the failure delays neither r nor r's
+// prerequisites.
 func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 	if !s.isOlder(n, r) || s.needs(r, n) {
 		return false
@@ -78,7 +80,7 @@ func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 	return !slices.ContainsFunc(r.Before, isDelayed) && !slices.ContainsFunc(r.Covered, isDelayed)
 }
 
-// ListPurgesDelayedBy returns the purges that a failure of the resource n would delay.
+// ListPurgesDelayedBy returns the directory purges that a failure of resource n would delay.
 func (s *Schedule) ListPurgesDelayedBy(n int) (purges []*Removal) {
 	for _, r := range s.Removals {
 		if r.Of == nil && s.Delays(n, false, r) {
@@ -88,9 +90,10 @@ func (s *Schedule) ListPurgesDelayedBy(n int) (purges []*Removal) {
 	return purges
 }
 
-// GuardDelays reports whether the declared resource n keeps a removal from acting, when its onlyif stops it. A service
-// does so for what has left together with a daemon, unless its guard has failed before: it may be false for good.
-// In edition 3, a resource that has yet to make its new path does so for its former path.
+// GuardDelays reports whether removal r must wait because `onlyif` skipped declared resource n. A skipped service delays
+// the objects that were dropped from the manifest together with a daemon, unless its guard was already failing before then
+// and so may never pass. From edition 3, a resource that has not created its new path yet delays the removal of its
+// previous path.
 func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon func(*Removal) bool) bool {
 	if r.Of == nil {
 		isDelayed := func(on *Removal) bool { return s.GuardDelays(n, isRefreshed, on, hasDaemon) }
@@ -108,11 +111,11 @@ func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon fu
 	return slices.ContainsFunc(s.Removals, func(on *Removal) bool { return isAwaited(on) && hasDaemon(on) })
 }
 
-// lacksNewPath reports whether a removal is of a former object of the resource n, whose own path is still missing.
+// lacksNewPath reports whether r removes a previous object of resource n while n's new path, own, does not exist yet.
 func (s *Schedule) lacksNewPath(n int, own string, r *Removal) bool {
 	opts := &s.Records.Options
 	if !model.KeepsFormerPaths.In(opts.Whole.Edition) || r.Of.ID != s.Manifest.Resources[n].ID() {
 		return false
 	}
-	return !opts.Exists(own) && !slices.Contains(r.Replacements, n) // a replacement needs the former object gone
+	return !opts.Exists(own) && !slices.Contains(r.Replacements, n) // a replacement needs the old object removed first
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ListRemovalIDs returns the id of the removal of a leftover or, if this pass has none, those that it
-// may have in another.
+// ListRemovalIDs returns the node id of the removal of orphan l. If this pass does not remove l, it returns the ids that
+// the removal may have in another pass.
 func (s *Schedule) ListRemovalIDs(l *prune.Leftover) []string {
 	if r := s.RemovalOf(l); r != nil {
 		return []string{s.Manifest.Resources[r.Index].ID()}
@@ -18,7 +18,8 @@ func (s *Schedule) ListRemovalIDs(l *prune.Leftover) []string {
 	return []string{l.ID, takeName(l.ID, describeDetail(l), map[string]bool{l.ID: true}).String()}
 }
 
-// describeDetail returns the word that tells the removal of a leftover from its former resource.
+// describeDetail returns the suffix that distinguishes the id of an orphan's removal from the id of the resource that
+// declared it.
 func describeDetail(l *prune.Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	switch {
@@ -31,13 +32,13 @@ func describeDetail(l *prune.Leftover) string {
 		return l.Part
 	case path.Base(l.Name) == path.Base(ref.Name) || model.IsPiece(l.Part):
 		return "former"
-	case !path.IsAbs(l.Name): // such as a rule for 10.0.0.0/8
+	case !path.IsAbs(l.Name): // for example, a firewall rule for 10.0.0.0/8
 		return l.Name
 	}
 	return path.Base(l.Name)
 }
 
-// takeName returns the reference of a resource, with a detail where that is taken, and marks it as taken.
+// takeName returns a unique reference for id, appending detail if id is taken, and adds it to taken.
 func takeName(id, detail string, taken map[string]bool) model.Ref {
 	ref, _ := model.ParseRef(id)
 	name := ref.Name

@@ -10,20 +10,20 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// neighbours finds the declared resources that have to do with a removal. All numbers are indexes
-// of resources.
+// neighbours indexes the declared resources to find those that a removal affects. All ints are resource indexes. A reader
+// is a command or service, which may read any file next to those it depends on.
 type neighbours struct {
-	resources []model.Resource // the selected ones
+	resources []model.Resource // the selected resources
 	records   *prune.Records
 
 	byID      map[string]int
-	byClaim   map[model.Object][]int  // the owners and providers; paths also without links
-	byUse     map[string][]int        // by a path of Footprint.Uses
-	readers   map[int][]model.Edge    // the edges from a resource to readers, reversed
-	readersOf map[string][]model.Edge // the same by the directory of that resource, or by the directory that it is
-	byAfter   map[string][]int        // by a directory of Footprint.After
-	inputs    []int                   // the resources that have inputs
-	departing map[string]bool         // the ids of the services whose units are left behind
+	byClaim   map[model.Object][]int  // resources that own or provide an object; symlinks in paths are resolved
+	byUse     map[string][]int        // by path in Footprint.Uses
+	readers   map[int][]model.Edge    // for each resource, the commands and services that depend on it
+	readersOf map[string][]model.Edge // like readers, by the resource's parent directory (or its path, for a directory)
+	byAfter   map[string][]int        // by directory in Footprint.After
+	inputs    []int                   // resources with `inputs`
+	departing map[string]bool         // ids of services whose units are orphaned
 }
 
 func (s *Schedule) findNeighbours() *neighbours {
@@ -65,7 +65,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		case model.ObjectPath:
 			o.Name = t.records.Locate(o.Name)
 		case model.ObjectPackage, repositoryKind:
-			o.Name = "" // any of them may replace any other
+			o.Name = "" // any package may replace any other; likewise repositories
 		}
 		if c.Role != model.RoleNeeds {
 			t.byClaim[o] = appendUnlessLast(t.byClaim[o], n)
@@ -103,7 +103,7 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 	}
 }
 
-// appendUnlessLast keeps a resource with several claims or edges from appearing several times in a row.
+// appendUnlessLast appends v unless it is already the last element.
 func appendUnlessLast[T comparable](list []T, v T) []T {
 	if len(list) > 0 && list[len(list)-1] == v {
 		return list
@@ -127,8 +127,8 @@ func (t *neighbours) listBelow(dir string) (list []int) {
 	return slices.Compact(list)
 }
 
-// listSubscribers returns the former subscribers of a leftover. One that the manifest no longer has
-// may have been renamed: a subscriber to the same directory may take its place.
+// listSubscribers returns the resources that subscribed to orphan l. A subscriber that is no longer declared may have been
+// renamed, so a subscriber to the same directory can take its place.
 func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []string) {
 	if l.Part == model.PartParent {
 		return nil, nil
@@ -153,8 +153,8 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 	return list, notes
 }
 
-// mayReplace reports whether a resource may do the work of a subscriber that has left: it is new, or
-// it has the same name in another instance. A service whose unit leaves has not been renamed.
+// mayReplace reports whether r may be the undeclared subscriber former under a new name: r is new, or has the same name in
+// another role instance. A service whose unit is orphaned was not renamed.
 func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
 	if r.Type != former.Type || t.departing[former.String()] {
 		return false
@@ -163,7 +163,7 @@ func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
 	return isSibling || !t.records.HasSucceeded(r)
 }
 
-// listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
+// listReadersBeside returns the commands and services that depend on orphan l's directory or on a file in it.
 func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	if l.Kind != model.ObjectPath {
 		return nil
@@ -171,9 +171,9 @@ func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	return t.readersOf[path.Dir(t.records.Locate(l.Name))]
 }
 
-// listReaders returns the commands and services that must not find a leftover beside its successor.
-// A file of a departing service has no readers by its directory: the file would take the service
-// along, before the successor has started.
+// listReaders returns the commands and services that must run after orphan l is removed, so that they do not read both the
+// old file and its successor. If l belongs to a removed service, sharing its directory does not count: removing l early
+// would remove that service before its successor starts.
 func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []int) {
 	if l.Part == model.PartParent {
 		return nil
@@ -196,14 +196,14 @@ func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []in
 	if l.Kind == model.ObjectPath {
 		list = append(list, t.listConsumers(l.Name, false)...)
 	}
-	// A service that moves to another account gives up the former one only when it restarts.
+	// A service that switches to another account releases the old account only when it restarts.
 	if rank(l.Creation) >= rankUser {
 		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.resources[n], model.ObjectUnit) })
 	}
 	return list
 }
 
-// listConsumers returns the resources whose inputs match a path, or with below something in it.
+// listConsumers returns the resources whose `inputs` match the path name or, if below is set, a path inside it.
 func (t *neighbours) listConsumers(name string, below bool) []int {
 	matches := func(read model.ReadPath) bool {
 		if read.Match != nil {
@@ -219,7 +219,7 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 	})
 }
 
-// listReplacements returns the resources that cannot succeed while a leftover has its path or its id.
+// listReplacements returns the resources that cannot succeed while orphan l occupies their path, uid or gid.
 func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	if l.Kind != model.ObjectPath {
 		for _, id := range listIDs(l) {
@@ -241,14 +241,14 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	return list
 }
 
-// isNewCheckout reports whether a resource needs its directory to be empty.
+// isNewCheckout reports whether resource n is a git checkout that is not cloned yet, and so needs an empty directory.
 func (t *neighbours) isNewCheckout(n int) bool {
 	r := &t.resources[n]
 	return r.Type == "git" && !slices.ContainsFunc(r.Spec.About().Paths, func(dir string) bool { return t.records.Options.Exists(dir + "/.git") })
 }
 
-// listIDs returns the ids that an account has. Its proof begins with the id, and a comma follows
-// when a user has a group of its own.
+// listIDs returns the uid and gid of an orphaned user or group. An account's fingerprint starts with the id, followed by a
+// comma if the user has its own group.
 func listIDs(l *prune.Leftover) (ids []model.Object) {
 	for _, proof := range l.Proofs {
 		id, _, hasGroup := strings.Cut(proof, ",")
@@ -262,7 +262,7 @@ func listIDs(l *prune.Leftover) (ids []model.Object) {
 	return ids
 }
 
-// listEditors returns the new or changed resources that edit the file of a departing piece.
+// listEditors returns the new or changed resources that edit the file containing l, an orphaned line or block.
 func (t *neighbours) listEditors(l *prune.Leftover) []int {
 	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.records.Locate(l.Name))]), func(n int) bool {
 		r := &t.resources[n]
@@ -270,8 +270,8 @@ func (t *neighbours) listEditors(l *prune.Leftover) []int {
 	})
 }
 
-// listFollowers returns the resources that a leftover would disturb, and that run also when its
-// removal waits: packages after their sources.
+// listFollowers returns the resources that should run after orphan l is removed, but also run if the removal is delayed:
+// packages, after a package repository.
 func (t *neighbours) listFollowers(l *prune.Leftover) (list []int) {
 	if l.Kind == repositoryKind {
 		return t.byClaim[model.Object{Kind: model.ObjectPackage}]
@@ -285,7 +285,7 @@ func (t *neighbours) listFollowers(l *prune.Leftover) (list []int) {
 	return list
 }
 
-// listSuccessors returns the resources that may take the place of a leftover.
+// listSuccessors returns the resources that may take over the job of orphan l.
 func (t *neighbours) listSuccessors(l *prune.Leftover) (list []int) {
 	if n, ok := t.byID[l.ID]; ok {
 		list = append(list, n)

@@ -14,8 +14,8 @@ import (
 
 var repositoryKind = packages.Repository("").Kind
 
-// The order of removals that do not depend on each other. The objects of other kinds go first: the
-// program that removes one may need a service or a package.
+// Ranks order removals that do not depend on each other. Objects of script-implemented types (rankOther) go first, because
+// the script may need a service or a package.
 const (
 	rankOther = iota
 	rankUnit
@@ -25,7 +25,7 @@ const (
 	rankRepository
 	rankDirectory
 	rankUser
-	rankAccess // of an account that has stayed
+	rankAccess // group memberships and ssh keys of an account that is kept
 	rankGroup
 )
 
@@ -51,7 +51,7 @@ func rank(c *model.Creation) int {
 	return rankFile
 }
 
-// listRemovable returns the leftovers that get a removal, by rank, and the youngest first.
+// listRemovable returns the orphans to remove, sorted by rank and then newest first.
 func (s *Schedule) listRemovable() []*prune.Leftover {
 	var byRank [rankGroup + 1][]*prune.Leftover
 	for _, l := range slices.Backward(s.Records.Leftovers) {
@@ -66,7 +66,7 @@ func (s *Schedule) listRemovable() []*prune.Leftover {
 	return slices.Concat(byRank[:]...)
 }
 
-// locateAll returns the records of leftovers with their paths without links.
+// locateAll returns the orphans' ownership records, with symlinks in their paths resolved.
 func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 	located := make([]model.Creation, len(list))
 	for i, l := range list {
@@ -78,9 +78,8 @@ func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 	return located
 }
 
-// orderRemovals returns for each removal those that go before it: the removals of resources that depended
-// on its own, and those of paths below it. Records of different runs may contradict each other,
-// and then the order of the list decides.
+// orderRemovals returns, for each removal, the removals that must run first: those of its resource's dependents, and those
+// of paths below it. If records from different runs form a cycle, the order of list decides.
 func orderRemovals(list []model.Creation) [][]int {
 	before := make([][]int, len(list))
 	first, last, paths := map[string]int{}, map[string]int{}, map[string]int{}
@@ -112,13 +111,15 @@ func orderRemovals(list []model.Creation) [][]int {
 	return before
 }
 
-// followsItsResource reports whether the edges of its resource order the removal of an object. Other resources
-// may have used a parent too, and access waits for nothing.
+// followsItsResource reports whether the removal of c is ordered by its resource's dependencies. Parent directories are
+// not, because other resources may have used them too. Memberships and ssh keys are not, because revoking access must not
+// wait.
 func followsItsResource(c *model.Creation) bool {
 	return c.Part != model.PartParent && !prune.IsAccess(c)
 }
 
-// breakLoops sorts each list of orderRemovals. Within a loop, a removal keeps only those that are earlier in the list.
+// breakLoops sorts each list in before and breaks cycles: within a cycle, a removal waits only for removals with a lower
+// index.
 func breakLoops(before [][]int) {
 	component, _ := graph.Components(before)
 	for i := range before {
@@ -128,8 +129,8 @@ func breakLoops(before [][]int) {
 	}
 }
 
-// findEnclosing returns the removal of the file of a piece, or of the nearest directory above a
-// path. It returns -1 without one.
+// findEnclosing returns the index of the removal that encloses l: the file for a line or block, otherwise the nearest
+// parent directory. It returns -1 if there is none.
 func findEnclosing(l *model.Creation, paths map[string]int) int {
 	if l.Kind != model.ObjectPath {
 		return -1

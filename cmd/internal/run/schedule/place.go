@@ -11,25 +11,25 @@ import (
 	"github.com/settle-cm/settle/model/graph"
 )
 
-// placing gives the removals their places in the order of a manifest. A removal runs after all declared
-// resources, or just before the first one that needs its object gone. The engine runs it alone.
+// placing inserts the removals into the run order. A removal runs after all declared resources, or just before the first
+// resource that needs the object removed. The engine never runs a removal in parallel with another node.
 type placing struct {
 	schedule *Schedule
-	manifest *model.Manifest // of the schedule
+	manifest *model.Manifest // schedule.Manifest
 	near     *neighbours
 
-	// position has the place of each resource in the declared order. A removal has that of the first
-	// resource that follows it.
+	// position is each resource's index in the declared run order. A removal has the position of the first resource that
+	// follows it.
 	position []int
-	after    [][]int           // the resources that should go before each one, without passing on a failure
-	edged    map[wait]bool     // the edges of connect, each with whether it refreshes
-	ofUnit   map[*Removal]bool // the answers of followsUnit
+	after    [][]int           // by node, the nodes to run first; ordering only, failures do not propagate
+	edged    map[wait]bool     // dependencies added by connect; true if the dependency triggers a refresh
+	ofUnit   map[*Removal]bool // cache for followsUnit
 }
 
-// wait is a declared resource with a removal that it waits for.
+// wait is a dependency of a declared resource on a removal.
 type wait struct{ follower, removal int }
 
-// place adds the edges of the removals to the manifest, and sets its order.
+// place adds the removals' dependencies to the manifest and sets its run order.
 func (s *Schedule) place() {
 	m := s.Manifest
 	t := &placing{
@@ -45,7 +45,7 @@ func (s *Schedule) place() {
 	for at, n := range m.Order {
 		r := &m.Resources[n]
 		t.position[n] = at
-		// Input.Selected shares these two, and must not change.
+		// Copy these two, because they are shared with Input.Selected, which must not change.
 		r.Upstream = slices.Clip(r.Upstream)
 		r.Restarts = maps.Clone(r.Restarts)
 		if _, fails := s.Records.FailsSince(r); fails && s.Input.FailFast && r.Off == "" {
@@ -63,7 +63,7 @@ func (s *Schedule) place() {
 		default:
 			t.placePurge(r)
 		}
-		for _, n := range failing { // such a failure ends every run, and would delay the removal for good
+		for _, n := range failing { // under `fail_fast` these stop every run, so a later removal would never run
 			if s.mayPrecede(r, n) {
 				t.precede(r, n, NotDelayedBy)
 			}
@@ -80,7 +80,7 @@ func (t *placing) placeLeftover(r *Removal) {
 	subscribers, notes := t.near.listSubscribers(l)
 	r.Notes = notes
 	r.Replacements = t.near.listReplacements(l)
-	l.IsInTheWay = l.IsInTheWay || slices.ContainsFunc(r.Replacements, t.near.isNewCheckout) // also if a service needs it: see putBackNeeded
+	l.IsInTheWay = l.IsInTheWay || slices.ContainsFunc(r.Replacements, t.near.isNewCheckout) // even if a service uses it; see walk's putBackNeeded
 	r.Successors = t.near.listSuccessors(l)
 	t.connect(r, subscribers, Refreshes)
 	t.connect(r, r.Replacements, ReplacedBy)
@@ -98,12 +98,12 @@ func (t *placing) placeLeftover(r *Removal) {
 	switch {
 	case !t.schedule.Input.PruneNow:
 		t.after[r.Index] = without(r.Successors, r.Replacements)
-	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
+	case rank(l.Creation) < rankUser: // accounts go last, since resources may still use them
 		t.advance(r, -1, Reason{Why: ByFlag})
 	}
 }
 
-// without returns a copy of a list that lacks the unwanted nodes.
+// without returns a copy of list without the unwanted nodes.
 func without(list, unwanted []int) []int {
 	return slices.DeleteFunc(slices.Clone(list), func(n int) bool { return slices.Contains(unwanted, n) })
 }
@@ -114,7 +114,7 @@ func (t *placing) placeClosing(r *Removal) {
 	}
 }
 
-// followsUnit reports whether a removal has to wait for the removal of a unit.
+// followsUnit reports whether r must wait for the removal of a service unit.
 func (t *placing) followsUnit(r *Removal) bool {
 	if _, ok := t.ofUnit[r]; !ok {
 		t.ofUnit[r] = slices.ContainsFunc(r.Before, func(on *Removal) bool {
@@ -124,7 +124,8 @@ func (t *placing) followsUnit(r *Removal) bool {
 	return t.ofUnit[r]
 }
 
-// placePurge also gives a purge the subscribers of the leftovers in its directory. Their removals go first.
+// placePurge orders a directory purge. Orphans in the directory are removed first, and the purge also refreshes their
+// subscribers.
 func (t *placing) placePurge(r *Removal) {
 	records := t.schedule.Records
 	name := prune.FindOwnPath(&t.manifest.Resources[r.Dir])
@@ -161,14 +162,14 @@ func (t *placing) placePurge(r *Removal) {
 	}
 }
 
-// connect makes declared resources wait for a removal.
+// connect makes the declared resources in list depend on removal r.
 func (t *placing) connect(r *Removal, list []int, why Why) {
 	own := &t.manifest.Resources[r.Index]
 	refreshes := why == Refreshes
 	for _, n := range list {
 		follower := &t.manifest.Resources[n]
 		key := wait{follower: n, removal: r.Index}
-		if refreshed, ok := t.edged[key]; ok && (refreshed || !refreshes) { // the edge would add nothing
+		if refreshed, ok := t.edged[key]; ok && (refreshed || !refreshes) { // the dependency already exists
 			continue
 		}
 		t.edged[key] = refreshes
@@ -185,8 +186,8 @@ func (t *placing) connect(r *Removal, list []int, why Why) {
 	}
 }
 
-// noteRestart tells a subscriber which kind of refresh a removal delivers. The object may have been
-// the last in its restart_on.
+// noteRestart records on subscriber whether the refresh from removal r is a restart. The removed object may have been the
+// last entry of its `restart_on`.
 func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
 	restarts := t.restarts(r, subscriber)
 	if restarts && subscriber.Restarts == nil {
@@ -197,7 +198,7 @@ func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
 	}
 }
 
-// ListRestarted returns the ids of the subscribers that a removal restarts, and that have no restart_on any more.
+// ListRestarted returns the ids of the subscribers that r restarts although they no longer have `restart_on`.
 func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
 	if len(s.Manifest.Resources[r.Index].Subscribers) == 0 {
 		return nil
@@ -212,7 +213,7 @@ func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
 	return ids
 }
 
-// restarts reports whether a subscriber had restart_on for the object of a removal.
+// restarts reports whether subscriber listed the removed object under `restart_on`.
 func (t *placing) restarts(r *Removal, subscriber *model.Resource) bool {
 	had := func(l *prune.Leftover) bool { return slices.Contains(l.Restarts, subscriber.ID()) }
 	if r.Of != nil {
@@ -221,12 +222,12 @@ func (t *placing) restarts(r *Removal, subscriber *model.Resource) bool {
 	return subscriber.Restarts[t.manifest.Resources[r.Dir].ID()] || slices.ContainsFunc(r.covers, had)
 }
 
-// precede moves a removal before a declared resource.
+// precede moves removal r before declared resource n.
 func (t *placing) precede(r *Removal, n int, why Why) {
 	t.advance(r, t.position[n], Reason{why, t.schedule.Nodes[n].String()})
 }
 
-// advance moves a removal before the resource at a position, unless it is earlier already.
+// advance moves removal r before the resource at position, unless r is already earlier.
 func (t *placing) advance(r *Removal, position int, why Reason) {
 	if position < t.position[r.Index] {
 		t.position[r.Index] = position
@@ -234,8 +235,8 @@ func (t *placing) advance(r *Removal, position int, why Reason) {
 	}
 }
 
-// followPrerequisites makes a removal wait for the removals that go before it, and takes them along. A
-// source of packages takes no package along, because that package would go before its successor.
+// followPrerequisites makes r depend on its prerequisite removals, and moves them forward with it. The removal of a package
+// repository moves no package forward, because the package would be removed before its successor is installed.
 func (t *placing) followPrerequisites(r *Removal) {
 	if r.isSource {
 		isLater := func(on *Removal) bool { return t.position[on.Index] > t.position[r.Index] }
@@ -252,7 +253,7 @@ func (t *placing) followPrerequisites(r *Removal) {
 	}
 }
 
-// pull advances a removal and its prerequisites to the position of another one, whose replacements become theirs too.
+// pull moves removal r and its prerequisites forward to the position of removal by, and adds replacements to each.
 func (t *placing) pull(r, by *Removal, replacements []int) {
 	replacements = without(replacements, r.Replacements)
 	if t.position[by.Index] >= t.position[r.Index] && len(replacements) == 0 {
@@ -265,7 +266,7 @@ func (t *placing) pull(r, by *Removal, replacements []int) {
 	}
 }
 
-// sort sets the order.
+// sort sets the manifest's run order and each removal's IsFollowed.
 func (t *placing) sort() {
 	upstream := t.listUpstream()
 	t.dropLoopingEdges(upstream)
@@ -281,8 +282,8 @@ func (t *placing) sort() {
 	}
 }
 
-// dropLoopingEdges drops the edges of connect that are part of a loop, from the manifest and from upstream.
-// A purge may have got a follower that precedes its directory. The refresh of that follower stays owed.
+// dropLoopingEdges removes the dependencies added by connect that form a cycle, from the manifest and from upstream. This
+// happens when a resource depends on a purge but precedes the purged directory; its refresh then stays pending.
 func (t *placing) dropLoopingEdges(upstream [][]int) {
 	component, _ := graph.Components(upstream)
 	for w := range t.edged {
@@ -295,7 +296,7 @@ func (t *placing) dropLoopingEdges(upstream [][]int) {
 	}
 }
 
-// addAfter adds the entries of after to upstream, except those that would close a loop.
+// addAfter adds the constraints in t.after to upstream, except those that would form a cycle.
 func (t *placing) addAfter(upstream [][]int) {
 	all := make([][]int, len(upstream))
 	for n := range all {
@@ -321,10 +322,10 @@ func (t *placing) listUpstream() [][]int {
 	return upstream
 }
 
-// orderByPosition returns an order in which the lowest position goes first among those that could.
+// orderByPosition returns a topological order that prefers the node with the lowest position.
 func (t *placing) orderByPosition(upstream [][]int) []int {
 	sorted := make([]int, 0, len(upstream))
-	for _, r := range t.schedule.Removals { // before the resource of the same position
+	for _, r := range t.schedule.Removals { // a removal precedes the resource with the same position
 		sorted = append(sorted, r.Index)
 	}
 	sorted = append(sorted, t.manifest.Order...)

@@ -8,32 +8,31 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// Removal is the removal of a leftover, or the purge of a directory. Numbers are indexes of nodes.
+// Removal is a node that removes an orphaned object, expires an account or purges a directory. The ints are node indexes.
 type Removal struct {
 	Index int
-	Of    *prune.Leftover // nil for a purge
-	Dir   int             // of a purge: its directory
+	Of    *prune.Leftover // the orphan; nil for a purge
+	Dir   int             // for a purge, the directory resource
 
-	Before       []*Removal // go first
-	Covered      []*Removal // of a purge: those of the leftovers in its directory
-	Successors   []int      // resources that may do what the object did
-	Replacements []int      // resources that need its path or its id, or edit its file
-	Early        Reason     // why it goes before a declared resource
-	IsFollowed   bool       // a declared resource comes after it
+	Before       []*Removal // removals that must run first
+	Covered      []*Removal // for a purge, the removals of orphans in the directory
+	Successors   []int      // resources that may take over the object's job
+	Replacements []int      // resources that need the object's path, uid or gid, or edit its file
+	Early        Reason     // why the removal is moved before a declared resource
+	IsFollowed   bool       // a declared resource runs after this removal
 
-	// Closes is set for the step that ends the logins of the account Of. It comes after all removals,
-	// and waits for none.
+	// Closes is set if the node expires the user account Of. It runs after all removals, even if they fail.
 	Closes bool
-	Twin   int // a declared resource that may have the object in another spelling, or -1
+	Twin   int // a resource that may declare the same object with another spelling, or -1
 
-	Spellings []string // the other names of its path, under which a plan foresees the removal too
-	Notes     []string // for its result
+	Spellings []string // other names of the path through symlinks, which a plan also treats as removed
+	Notes     []string // notes to add to the result
 
-	covers   []*prune.Leftover // of a purge: those in its directory, also without a removal
-	isSource bool              // the object is a source of packages, and goes before them
+	covers   []*prune.Leftover // for a purge, all orphans in the directory, including those that are kept
+	isSource bool              // the object is a package repository, removed before packages are installed
 }
 
-// RemovalAt returns the removal with an index, or nil for a declared resource.
+// RemovalAt returns the removal at node index n, or nil for a declared resource.
 func (s *Schedule) RemovalAt(n int) *Removal {
 	if n < len(s.Input.Selected.Resources) {
 		return nil
@@ -41,16 +40,16 @@ func (s *Schedule) RemovalAt(n int) *Removal {
 	return s.Removals[n-len(s.Input.Selected.Resources)]
 }
 
-// RemovalOf returns the removal of a leftover, or nil when this pass has none.
+// RemovalOf returns the removal of orphan l, or nil if this pass does not remove l.
 func (s *Schedule) RemovalOf(l *prune.Leftover) *Removal { return s.removalOf[l] }
 
-// Purges reports whether a resource is a directory with a purge, or that purge.
+// Purges reports whether r is a directory whose undeclared entries are deleted, or the purge node that deletes them.
 func Purges(r *model.Resource) bool { return r.Footprint.Purge != nil && r.Off == "" }
 
-// HasProgram reports whether the object of a leftover is none of the kinds that settle removes itself.
+// HasProgram reports whether orphan l is removed by its resource type's script, not by built-in code.
 func HasProgram(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
 
-// RunsProgram reports whether a resource is the program of a type, and neither off nor waiting for a fact.
+// RunsProgram reports whether r is implemented by a script, is enabled, and does not depend on an unread fact.
 func RunsProgram(r *model.Resource) bool {
 	if _, waits := r.Spec.(*model.Waiting); waits {
 		return false
@@ -59,7 +58,7 @@ func RunsProgram(r *model.Resource) bool {
 	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && ranks[kind] == rankOther })
 }
 
-// listPurged returns the directories that have a purge.
+// listPurged returns the indexes of the directory resources that purge undeclared entries.
 func (s *Schedule) listPurged() (dirs []int) {
 	for n := range s.Input.Selected.Resources {
 		if Purges(&s.Input.Selected.Resources[n]) {
@@ -69,7 +68,7 @@ func (s *Schedule) listPurged() (dirs []int) {
 	return dirs
 }
 
-// addRemovals appends the removals and the purges to the resources of the pass.
+// addRemovals appends the nodes for removals, account expiries and purges to the pass, and orders them.
 func (s *Schedule) addRemovals() {
 	list := s.listRemovable()
 	leavers := s.listLeavers()
@@ -103,9 +102,9 @@ func (s *Schedule) addRemovals() {
 	}
 }
 
-// addLeftover adds the removal of a leftover. taken has the ids of the nodes so far.
+// addLeftover adds a node that removes orphan l. taken contains the node ids in use.
 func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
-	if prune.IsAccess(l.Creation) { // the bare id would say that the account goes
+	if prune.IsAccess(l.Creation) { // force a suffix: the bare id would suggest that the account is removed
 		taken[l.ID] = true
 	}
 	r := &Removal{Of: l, Twin: s.findTwin(l)}
@@ -136,7 +135,7 @@ func (s *Schedule) addPurge(n int, taken map[string]bool) {
 	})
 }
 
-// addNode appends a removal, with the resource as which the engine walks it.
+// addNode appends removal r, and the resource that represents it in the engine.
 func (s *Schedule) addNode(kind Kind, r *Removal, resource model.Resource) {
 	m := s.Manifest
 	r.Index = len(m.Resources)
@@ -147,7 +146,8 @@ func (s *Schedule) addNode(kind Kind, r *Removal, resource model.Resource) {
 	s.Nodes = append(s.Nodes, Node{Kind: kind, Ref: resource.Ref})
 }
 
-// ListReported returns the resources of Manifest that a report has. A purge is a part of its directory there.
+// ListReported returns the resources of Manifest that appear in the report. Purges are left out, because they are reported
+// with their directory.
 func (s *Schedule) ListReported() []model.Resource {
 	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+s.closings]
 }

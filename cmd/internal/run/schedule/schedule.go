@@ -1,11 +1,16 @@
-// Package schedule decides what waits for what in one pass of a run. New is a pure function of its input, which
-// includes the answers about paths. It changes neither its input nor the machine, and nothing changes its result.
+// Package schedule orders the work in one pass of a run: the declared resources and the removals of orphaned objects.
+// Package run calls [New], and package walk executes the result. New changes neither its input nor the machine, and its
+// result is read-only.
 //
-// An apply has several passes when a fact has to wait for a resource (facts.go). Only the last
-// pass removes (removals.go). A removal runs as late as it can (place.go), and not after a failure
-// that concerns it (failures.go). Some runs remove nothing at all (veto.go).
+// An orphan (prune.Leftover) is an object that settle created and that is no longer declared. Its successors are the
+// declared resources that may take over its job. A purge deletes the undeclared entries of a directory. A closing expires a
+// user account whose removal is delayed.
 //
-// A new rule on what waits for what has a [Reason], and a row in the table test.
+// An apply has several passes if a fact can only be read after a resource (facts.go). Only the last pass removes objects
+// (removals.go). A removal runs as late as possible (place.go), and not after a related failure (failures.go). Some runs
+// remove nothing (veto.go).
+//
+// A new ordering rule needs a [Reason] and a row in the table test.
 package schedule
 
 import (
@@ -15,41 +20,41 @@ import (
 
 // Input is everything that a schedule depends on.
 type Input struct {
-	Review   prune.Options           // the whole manifest and its records; New sets the veto
-	Selected *model.Manifest         // the resources of the run
-	Done     map[string]model.Result // of earlier passes, by id
+	Review   prune.Options           // the whole manifest and its ownership records; New sets Veto
+	Selected *model.Manifest         // the resources selected for this run
+	Done     map[string]model.Result // results of earlier passes, by resource id
 
-	Unread     []model.Fact      // the declared facts that the manifest lacks
-	Blocked    map[string]bool   // ids of the facts that were not read, because a resource that they require has failed
-	Waited     map[string]bool   // ids of the resources that have waited for a fact in an earlier pass
-	LastStates map[string]string // those of facts list the files that they have generated
+	Unread     []model.Fact      // declared facts that have no value yet
+	Blocked    map[string]bool   // ids of facts not read because a required resource failed
+	Waited     map[string]bool   // ids of resources that depended on an unread fact in an earlier pass
+	LastStates map[string]string // stored state by id; for a fact, the files that it generated
 
 	IsPlan       bool
-	IsPartial    bool // by --only, --tags or --skip-tags
-	ReplacesFact bool // by --fact or --facts-file
-	PruneNow     bool // the removals go first, and wait for nothing
+	IsPartial    bool // --only, --tags or --skip-tags
+	ReplacesFact bool // --fact or --facts-file
+	PruneNow     bool // --prune-now: removals run first and ignore failures
 	FailFast     bool
-	OtherName    string // under which the host has been applied too, "" for none
+	OtherName    string // another inventory name that the host was applied under, or ""
 }
 
-// Schedule is one pass of a run.
+// Schedule is the ordered work for one pass of a run.
 type Schedule struct {
 	Input   Input
 	Records *prune.Records
 
-	// Manifest is what the engine walks: Input.Selected, followed by the removals, the closings and then
-	// the purges of this pass.
+	// Manifest is the graph that the engine runs: Input.Selected, followed by this pass's removals, account expiries and
+	// directory purges.
 	Manifest *model.Manifest
-	// Nodes has those of Manifest at the same indexes. They are followed by the removals and purges of a later
-	// pass, and by the facts that resources wait for.
+	// Nodes has one entry for each resource of Manifest, at the same index. After these come the removals and purges
+	// postponed to a later pass, and the unread facts that resources need.
 	Nodes    []Node
-	Removals []*Removal // those of Manifest, by index
+	Removals []*Removal // the nodes of Manifest after the declared resources
 	IsLast   bool
 
 	failedFact *model.Fact
 	spared     map[string]string // see listWaitingPaths
 	removalOf  map[*prune.Leftover]*Removal
-	closings   int // how many of Removals close an account
+	closings   int // number of Removals that expire an account
 }
 
 // Kind is the kind of a node.
@@ -58,44 +63,44 @@ type Kind uint8
 // The kinds of nodes.
 const (
 	KindResource Kind = iota
-	KindRemoval       // of an object that has left the manifest
-	KindPurge         // of the undeclared entries of a directory
-	KindFact          // it is read after the walk
-	KindClosing       // of an account whose removal waits
+	KindRemoval       // removes an object that is no longer declared
+	KindPurge         // deletes the undeclared entries of a directory
+	KindFact          // a fact to read after the pass
+	KindClosing       // expires a user account whose removal is delayed
 )
 
-// Node is a piece of the work of a run.
+// Node is one unit of work in a run.
 type Node struct {
 	Kind Kind
 	model.Ref
-	Later Reason // why it is left to a later pass
+	Later Reason // why the node is postponed to a later pass, if it is
 }
 
-// Reason says why a node does not have its usual place. The zero value is no reason.
+// Reason explains why a node is postponed or moved forward. The zero value means that it is not.
 type Reason struct {
 	Why Why
-	ID  string // of the node that Why speaks of
+	ID  string // id of the node that Why refers to
 }
 
-// Why is the kind of a reason.
+// Why is the kind of a Reason.
 type Why string
 
-// Why a node is left to a later pass.
+// Reasons to postpone a node to a later pass.
 const (
 	UsesFact      Why = "uses"
-	NeedsAllPaths Why = "needs the paths that depend on" // a resource that waits for this fact may declare the object
-	Follows       Why = "follows"                        // in the order of the file
+	NeedsAllPaths Why = "needs the paths that depend on" // a resource that uses this unread fact may declare the object
+	Follows       Why = "follows"                        // comes after a postponed resource in the manifest
 	DependsOn     Why = "depends on"
-	SubscribedTo  Why = "subscribed to" // a resource whose removal waits
+	SubscribedTo  Why = "subscribed to" // subscribed to a resource whose removal is postponed
 )
 
-// Why a removal goes before a declared resource.
+// Reasons to run a removal before a declared resource.
 const (
 	Refreshes    Why = "refreshes"
 	ReplacedBy   Why = "is replaced by"
 	ReadBy       Why = "is read by"
 	Disturbs     Why = "disturbs"
-	NotDelayedBy Why = "is not delayed by" // an old failure that would end the run
+	NotDelayedBy Why = "is not delayed by" // a long-failing resource that would stop the run under `fail_fast`
 	ByFlag       Why = "--prune-now"
 )
 
@@ -125,7 +130,7 @@ func New(in Input) *Schedule {
 	return s
 }
 
-// ListLater returns the ids of the resources that are left to a later pass.
+// ListLater returns the ids of the resources that are postponed to a later pass.
 func (s *Schedule) ListLater() map[string]bool {
 	later := map[string]bool{}
 	if s.IsLast {
@@ -139,7 +144,7 @@ func (s *Schedule) ListLater() map[string]bool {
 	return later
 }
 
-// ListReadyFacts returns the ids of the facts that can be read after the walk.
+// ListReadyFacts returns the ids of the facts that can be read after this pass.
 func (s *Schedule) ListReadyFacts() (ids []string) {
 	for _, node := range s.Nodes {
 		if node.Kind == KindFact && node.Later.Why == "" {
@@ -149,7 +154,7 @@ func (s *Schedule) ListReadyFacts() (ids []string) {
 	return ids
 }
 
-// ListDownstream marks the nodes of Manifest that are chosen, and those that depend on one.
+// ListDownstream marks, by index in Manifest, the nodes for which isChosen is true and all their transitive dependents.
 func (s *Schedule) ListDownstream(isChosen func(n int) bool) []bool {
 	marked := make([]bool, len(s.Manifest.Resources))
 	for _, n := range s.Manifest.Order {

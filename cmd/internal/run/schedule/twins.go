@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// findTwin returns the declared resource whose object may be that of a leftover in another spelling, or -1.
+// findTwin returns the index of a resource that may declare orphan l under a different spelling, or -1.
 func (s *Schedule) findTwin(l *prune.Leftover) int {
 	if !HasProgram(l) {
 		return -1
@@ -22,8 +22,8 @@ func (s *Schedule) findTwin(l *prune.Leftover) int {
 	return -1
 }
 
-// isTwin reports whether a resource owns an object of the kind of a leftover that settle has not created. The resource
-// also has the id of the leftover, or the two names differ only in case and in slashes.
+// isTwin reports whether r may declare orphan l under a different spelling. r must own an object of the same kind that
+// settle did not create, and either have l's id or a name that differs only in case and slashes.
 func (s *Schedule) isTwin(r *model.Resource, l *prune.Leftover) bool {
 	at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == l.Kind && c.Role == model.RoleOwns })
 	if at < 0 {
@@ -37,8 +37,8 @@ func (s *Schedule) isTwin(r *model.Resource, l *prune.Leftover) bool {
 	return !slices.ContainsFunc(s.Records.Creations, isCreated)
 }
 
-// KeepsForTwin reports whether the object of a removal stays when its twin finds its own present. Before
-// edition 3 it does so only when no two objects are thinkable.
+// KeepsForTwin reports whether r's object is kept when the resource r.Twin finds its own object already present. Before
+// edition 3, that requires names that differ only in redundant slashes.
 func (s *Schedule) KeepsForTwin(r *Removal) bool {
 	if model.KeepsForTwins.In(s.Records.Options.Whole.Edition) {
 		return true
@@ -50,5 +50,5 @@ func (s *Schedule) KeepsForTwin(r *Removal) bool {
 
 var withSlash = model.Pattern(`[^ "=]*/[^ "]*`)
 
-// dropSlashes returns an identity with its paths in their shortest spelling.
+// dropSlashes applies path.Clean to every path inside an object name.
 func dropSlashes(name string) string { return withSlash().ReplaceAllStringFunc(name, path.Clean) }

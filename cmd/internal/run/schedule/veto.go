@@ -2,17 +2,17 @@ package schedule
 
 import "github.com/settle-cm/settle/cmd/internal/run/prune"
 
-// A vetoRule returns why a run cannot tell which objects have left the manifest, or the zero Stay.
+// A vetoRule returns a reason why the run cannot determine which objects are orphaned, or the zero Stay.
 type vetoRule func(*Schedule) prune.Stay
 
-// vetoRules keep all objects. The first rule that applies gives prune.Options.Veto, which has its place
-// among the other reasons in prune/stay.go.
+// vetoRules disable all removals in a run. The first matching rule sets prune.Options.Veto, which prune/stay.go ranks among
+// the other reasons to keep an object.
 var vetoRules = []vetoRule{
 	(*Schedule).findSelection,     // --only, --tags or --skip-tags
 	(*Schedule).findReplacedFact,  // --fact or --facts-file
-	(*Schedule).findOtherName,     // the host has been applied under another name
+	(*Schedule).findOtherName,     // the host was applied under another name
 	(*Schedule).findEmptyManifest, // the manifest has no resources
-	(*Schedule).findFactFailure,   // a fact has no value; it is last, because it alone lets leavers be closed
+	(*Schedule).findFactFailure,   // a fact failed; last, because only this veto still expires removed users
 }
 
 func (s *Schedule) findVeto() prune.Stay {
@@ -61,14 +61,14 @@ func (s *Schedule) findFactFailure() prune.Stay {
 	case !s.areFactsOnlyBlocked():
 		text := "a run that cannot read " + fact.Name + " removes nothing"
 		return prune.Stay{Why: prune.UnreadFact, ID: fact.ID, Text: text}
-	case s.Input.PruneNow: // a leftover may occupy the port of the failed resource
+	case s.Input.PruneNow: // an orphan may occupy the port that the failed resource needs
 		return prune.Stay{}
 	}
 	text := "a failed resource keeps " + fact.Name + " from being read; --prune-now removes without waiting"
 	return prune.Stay{Why: prune.BlockedFact, ID: fact.ID, Text: text}
 }
 
-// isOfFact reports whether a veto is one of findFactFailure.
+// isOfFact reports whether veto came from findFactFailure.
 func isOfFact(veto prune.Stay) bool {
 	return veto.Why == prune.UnreadFact || veto.Why == prune.BlockedFact
 }
