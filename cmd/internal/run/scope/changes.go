@@ -7,25 +7,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Walked is what the last pass of a run has done.
+// Walked contains the results of the last pass of a run.
 type Walked struct {
-	Manifest  *model.Manifest // the selected resources, and then the removals
-	Decisions []model.Result  // one for each resource of Manifest
-	Results   []model.Result  // the same as a report has them: a purge is a part of its directory
-	// WithFacts is the whole manifest with the facts that only its checks have waited for. It may be nil.
+	Manifest  *model.Manifest // the selected resources, followed by the removals
+	Decisions []model.Result  // one result for each resource of Manifest
+	Results   []model.Result  // like Decisions, but each purge is merged into its directory, as in the report
+	// WithFacts is the whole manifest reloaded with the facts that only health checks use. It may be nil.
 	WithFacts *model.Manifest
 }
 
-// NeedsReversal reports whether a check has to say how its change is taken back. A plan asks that too.
+// NeedsReversal reports whether a resource's Check must describe how to roll its change back. This applies to plans too.
 func (r *Run) NeedsReversal() bool { return r.Undo != model.UndoNever }
 
-// Undoes reports whether the run takes itself back when it has made the machine worse.
+// Undoes reports whether the run is rolled back automatically if verification finds a regression.
 func (r *Run) Undoes() bool { return r.Undo == model.UndoAuto && r.Recorder != nil }
 
-// Record returns the record for an undo. It is nil before the first change, unless an earlier run has passed its own.
+// Record returns the run's undo record. It is nil before the first change, unless the run continues an earlier run's
+// record.
 func (r *Run) Record() *undo.Record { return r.Recorder.Record() }
 
-// NeedsVerdict reports whether this run has changed something, or an earlier one that was stopped.
+// NeedsVerdict reports whether this run, or an interrupted earlier run, made changes that have not been verified yet.
 func (r *Run) NeedsVerdict() bool {
 	record := r.Record()
 	return record.HasChanged() && record.Verdict == undo.VerdictNone
@@ -40,16 +41,17 @@ func (r *Run) FindResult(id string) *model.Result {
 	return nil
 }
 
-// NoteRefreshed remembers that a resource has taken a refresh. Any goroutine may call it.
+// NoteRefreshed records that a resource was refreshed. It is safe for concurrent use.
 func (r *Run) NoteRefreshed(id string) { r.refreshed.Store(id, true) }
 
-// IsRefreshed reports whether a resource has taken a refresh. Only a run that undoes knows that.
+// IsRefreshed reports whether a resource was refreshed. Refreshes are tracked only if automatic rollback is on.
 func (r *Run) IsRefreshed(id string) bool {
 	_, isRefreshed := r.refreshed.Load(id)
 	return isRefreshed
 }
 
-// ListPostponed returns the resources that the recorded changes owe a refresh, and that the run has not tried.
+// ListPostponed returns the resources that have a pending refresh from the changes in the undo record, and that this run
+// did not attempt.
 func (r *Run) ListPostponed() (ids []string) {
 	for _, owed := range r.Journal.Memory().Owed {
 		isOfRecord := slices.Contains(r.Record().Runs, owed.Since)

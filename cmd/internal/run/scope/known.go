@@ -5,8 +5,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IsKnown reports whether an earlier apply, which was not undone, has created a resource, has seen to a service,
-// or has asked a check. Only one goroutine may call it.
+// IsKnown reports whether an earlier apply that was not rolled back created the resource, managed the service or ran the
+// health check with this id. It is not safe for concurrent use.
 func (r *Run) IsKnown(id string) bool {
 	if r.known == nil {
 		r.known = r.listKnown()
@@ -30,7 +30,8 @@ func (r *Run) listKnown() map[string]bool {
 	return known
 }
 
-// MarkKnown tells the resources of roles whether they are known, so that a report does not call a repair an addition.
+// MarkKnown sets IsKnown on the resources that belong to a role, so that the report does not show a drift correction as an
+// addition.
 func (r *Run) MarkKnown(resources []model.Resource) {
 	for i := range resources {
 		resources[i].IsKnown = resources[i].Role != nil && r.IsKnown(resources[i].ID())

@@ -2,20 +2,20 @@ package scope
 
 import "github.com/settle-cm/settle/model"
 
-// Progress shows what is no result of a resource, while the run goes on.
+// Progress displays messages other than resource results during a run.
 type Progress interface {
-	// Await shows that the run waits for a check, until the returned function is called.
+	// Await shows that the run is waiting for a health check, until done is called.
 	Await(check string) (done func())
-	// Inform prints a message that is no part of the report.
+	// Inform prints a message that is not part of the report.
 	Inform(message string)
-	// Insist prints a warning of the report also when the report is not shown.
+	// Insist prints a warning immediately, even if the report is not shown.
 	Insist(warning model.Problem)
 }
 
-// Report returns the report, to which each part adds.
+// Report returns the run's report, which all parts add to.
 func (r *Run) Report() *model.Report { return &r.Project.Report }
 
-// Redact hides the secrets that are known by now.
+// Redact masks the secrets known so far in text.
 func (r *Run) Redact(text string) string { return r.Project.Redactor.Redact(text) }
 
 // Note adds a note about the run to the report.
@@ -33,7 +33,7 @@ func (r *Run) Alert(message, suggestion string) {
 // Warn adds a warning about the run to the report.
 func (r *Run) Warn(message, suggestion string) { r.Project.Warn(message, suggestion) }
 
-// Insist adds a warning that --quiet prints too, at once. It is for a loss of which no later run can tell.
+// Insist adds a warning and prints it immediately, even with --quiet. Use it for a loss that no later run can detect.
 func (r *Run) Insist(message, suggestion string) {
 	r.Warn(message, suggestion)
 	r.Progress.Insist(*r.findLastWarning())

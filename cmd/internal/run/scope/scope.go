@@ -1,10 +1,11 @@
-// Package scope has what the parts of one run share: the supervisor, the policy for logins with its guesses, the
-// judge, and each walk. Package run makes one [Run], and gives it to each of them.
+// Package scope contains the data shared by the parts of one run. Package run creates one [Run] and passes it to packages
+// supervisor, lockout, verdict and walk.
 //
-// When a part needs something more of its run, add a field or a method here. The options of a part keep only what is
-// its own: what a test has to replace, such as sshd, and what it asks of the supervisor.
+// If a part needs more data about the run, add a field or method here. A part's own options should contain only what a test
+// must replace, such as sshd, and its callbacks to the supervisor.
 //
-// The scope decides nothing. It holds no copy of the manifest, so each part sees the facts that a pass has read.
+// This package makes no decisions. It keeps no copy of the manifest, so every part sees the manifest as reloaded with the
+// latest facts.
 package scope
 
 import (
@@ -24,49 +25,49 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// Run is one plan or apply.
+// Run is the shared data of one plan or apply.
 type Run struct {
-	Project  *project.Loaded // its manifest and types change from pass to pass
+	Project  *project.Loaded // its manifest and types are reloaded between passes
 	World    resources.World
 	Progress Progress
 
-	// The request gives these.
+	// Copied from the run.Request.
 	IsPlan            bool
 	Selection         model.Selection
 	SkipGuards, Again bool
 	Strict            bool // a warning fails its resource
 	HasSavedPlan      bool
-	Planned           map[string]model.SavedDecision // the decisions of that plan
-	Rollout           time.Time                      // when the operator began the run over ssh, else zero
-	HasNextLogin      bool                           // the operator has named the login that is to confirm the run
-	Gate              func(context.Context) bool     // as in run.Request
+	Planned           map[string]model.SavedDecision // the saved plan's decisions, by resource id
+	Rollout           time.Time                      // when the controller started the run over ssh; otherwise zero
+	HasNextLogin      bool                           // the controller named the ssh login that must work after the run
+	Gate              func(context.Context) bool     // see run.Request
 
-	// These are set when the state is open.
-	Undo    model.UndoMode   // never without state
-	Journal *journal.Journal // nil for a plan, and without state
-	Memory  *model.Memory    // an undo before the walk brings it up to date
+	// Set once the state is open.
+	Undo    model.UndoMode   // UndoNever for a run without state
+	Journal *journal.Journal // nil for a plan or a run without state
+	Memory  *model.Memory    // stored state; updated if a rollback runs before the first pass
 
-	// The supervisor sets these.
-	Recorder       *undo.Recorder // nil for a plan, and with undo: never
-	FollowsLockOut bool           // an undone lock-out has its hold
+	// Set by the supervisor.
+	Recorder       *undo.Recorder // nil for a plan, and with `undo: never`
+	FollowsLockOut bool           // an undo hold exists for a run that locked the admins out
 	Walked         Walked         // zero until the last pass has ended
-	refreshed      sync.Map       // by id
+	refreshed      sync.Map       // set of resource ids; see NoteRefreshed
 
-	// The policy for logins sets these.
-	HasLogin    bool        // a new login tells of a lock-out. It may be that of another user
-	TestsAccess atomic.Bool // the test of the key access takes the place of the guesses about logins
+	// Set by package lockout.
+	HasLogin    bool        // a fresh ssh login, possibly as another user, can detect a lockout
+	TestsAccess atomic.Bool // logins are tested using the `access` key instead of heuristics
 
-	known map[string]bool // see IsKnown; nil until it is needed
+	known map[string]bool // cache for IsKnown
 }
 
-// State returns the store of the manifest. Its Dir is "" for a run without state.
+// State returns the manifest's state store. Its Dir is "" for a run without state.
 func (r *Run) State() journal.Store { return r.Project.Store }
 
-// FindWhole returns the whole manifest, with all facts that have been read.
+// FindWhole returns the whole manifest, loaded with all facts read so far.
 func (r *Run) FindWhole() *model.Manifest { return cmp.Or(r.Walked.WithFacts, r.Project.Whole) }
 
-// LoadAgain replaces the manifest by one with the facts that the run has read, if that one is valid. Its types
-// have forgotten what they have foreseen in a plan.
+// LoadAgain reloads the manifest with the facts read so far, and keeps the old manifest if the new one is invalid.
+// Reloading discards the planned state that resource types have cached.
 func (r *Run) LoadAgain(ctx context.Context) error {
 	next := *r.Project
 	next.Decode(ctx)
@@ -85,7 +86,7 @@ func (r *Run) LoadAgain(ctx context.Context) error {
 	return nil
 }
 
-// NewTable returns types and reversers that have read nothing of the machine yet.
+// NewTable returns fresh resource types and rollback handlers, with nothing cached about the machine.
 func (r *Run) NewTable(redactor *secret.Redactor) resources.Table {
 	w := r.World
 	w.Run = r.Report().Run
@@ -94,12 +95,12 @@ func (r *Run) NewTable(redactor *secret.Redactor) resources.Table {
 	return resources.NewTable(w)
 }
 
-// NewReversers returns the reversers of a new table, which hide the secrets of the manifest.
+// NewReversers returns fresh rollback handlers that redact the manifest's secrets.
 func (r *Run) NewReversers() map[string]model.Reverser {
 	return r.NewTable(r.Project.Redactor).Reversers
 }
 
-// ErrBarred says that the gate has not let the run change the machine.
+// ErrBarred means that the run may not change the machine, because the rollout's `before` hook failed.
 var ErrBarred = errors.New("nothing was changed, because the command before has not succeeded")
 
 // PassGate returns ErrBarred unless the run may change the machine.
