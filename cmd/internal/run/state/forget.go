@@ -7,9 +7,8 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Forget returns the records that drop the state of a resource or of an instance. ref is any
-// of its names, and "" for all resources. known is false when the manifest does not have it, whose
-// state may still exist.
+// Forget returns the journal records that delete the stored state of a resource or role instance. ref is an id or alias, or
+// "" for all resources. known is false if the manifest does not declare ref; state for it may still exist.
 func Forget(ref string, m *model.Manifest, memory model.Memory) (records []model.Record, known bool) {
 	declared, add := map[string]bool{}, func(id, alias string) {
 		records = append(records, model.Record{Kind: model.RecordForget, ID: id, Alias: alias})
@@ -35,10 +34,10 @@ func Forget(ref string, m *model.Manifest, memory model.Memory) (records []model
 	return records, known
 }
 
-// findOwn returns the test for the resources of an instance. It leaves out those that another instance
-// shares, because that one may have caused their refreshes.
+// findOwn returns a predicate that matches the resources of a role instance. It excludes resources shared with another
+// instance, which may have triggered their refreshes.
 func findOwn(instance string, m *model.Manifest) func(*model.Resource) bool {
-	all, common := map[string]int{}, map[string]int{} // by instance: its resources, and those that are in the given one too
+	all, common := map[string]int{}, map[string]int{} // per instance: all its resources, and those shared with the given instance
 	for i := range m.Resources {
 		isInside := slices.Contains(m.Resources[i].Instances, instance)
 		for _, id := range m.Resources[i].Instances {
@@ -47,13 +46,13 @@ func findOwn(instance string, m *model.Manifest) func(*model.Resource) bool {
 			}
 		}
 	}
-	isBeside := func(id string) bool { return common[id] < all[id] && common[id] < all[instance] } // neither within it nor around it
+	isBeside := func(id string) bool { return common[id] < all[id] && common[id] < all[instance] } // neither instance contains the other
 	return func(r *model.Resource) bool {
 		return slices.Contains(r.Instances, instance) && !slices.ContainsFunc(r.Instances, isBeside)
 	}
 }
 
-// ListForgotten counts the entries that records drop, with one text for each kind.
+// ListForgotten returns a count of each kind of state entry that records would delete, such as "2 owed refreshes".
 func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 	meant := func(id string) bool {
 		return slices.ContainsFunc(records, func(r model.Record) bool { return r.ID == "" || id == r.ID || id == r.Alias })
@@ -75,7 +74,7 @@ func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasRemains(m.Strays[id]) }), "process record")
 	creations := 0
 	for _, c := range m.Creations {
-		if meant(c.ID) && !c.IsBaseline() && m.LastStates[c.ID] == "" { // else it is a part of the file record
+		if meant(c.ID) && !c.IsBaseline() && m.LastStates[c.ID] == "" { // otherwise it is counted as a file record
 			creations++
 		}
 	}
@@ -83,14 +82,13 @@ func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 	return kinds
 }
 
-// hasRemains reports whether a process of a killed run is alive that is not the recorded
-// one. Only such a process can be forgotten: it may be a daemon.
+// hasRemains reports whether a killed run left a live process other than the recorded process. Only such a process can be
+// forgotten, because it may be a daemon.
 func hasRemains(stray model.StrayProcess) bool {
 	found, alive := proc.FindStray(stray)
 	return alive && found != stray.Process
 }
 
-// countIDs counts the keys that a record concerns.
 func countIDs[V any](byID map[string]V, meant func(id string) bool) (n int) {
 	for id := range byID {
 		if meant(id) {

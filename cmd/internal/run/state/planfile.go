@@ -16,15 +16,15 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// ReadPlan returns the JSON of a file that plan --out has saved, and nil for a file with something else.
+// ReadPlan returns the JSON in a file saved by plan --out, or nil if the file is not a single JSON value.
 func ReadPlan(path string) ([]byte, *exit.Refusal) {
 	f, err := os.Open(path)
 	var text json.RawMessage
 	if err == nil {
 		defer f.Close()
-		d := json.NewDecoder(bounded.NewReader(f, bounded.Plan)) // a device that never ends is no JSON at once
+		d := json.NewDecoder(bounded.NewReader(f, bounded.Plan)) // streaming, so that an endless device fails immediately
 		if err = d.Decode(&text); err == nil && d.More() {
-			text = nil // something follows: another program wrote it
+			text = nil // trailing data: not written by settle
 		}
 	}
 	if bounded.IsTooLarge(err) {
@@ -36,20 +36,20 @@ func ReadPlan(path string) ([]byte, *exit.Refusal) {
 	return text, nil
 }
 
-// DecodePlan decodes the plan of one machine. version is that of this program.
+// DecodePlan decodes the saved plan for one machine. version is settle's version, for the error message.
 func DecodePlan(path string, text []byte, version string) (*model.SavedPlan, *exit.Refusal) {
 	var saved model.SavedPlan
 	if json.Unmarshal(text, &saved) != nil || saved.Schema != model.SavedSchema {
 		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path).See("reference#saved-plans")
 	}
-	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
+	if saved.Files == nil { // the first release wrote the same schema, but with plain digests instead of HMACs
 		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version).See("reference#saved-plans")
 	}
 	return &saved, nil
 }
 
-// FindManifest returns the path of the manifest of a saved plan: as it was given, or, from
-// another directory, where the plan was made.
+// FindManifest returns the path of a saved plan's manifest. If the path as originally given does not exist, it uses the
+// directory where the plan was made.
 func FindManifest(saved *model.SavedPlan) string {
 	if _, err := os.Stat(saved.Manifest); errors.Is(err, fs.ErrNotExist) && saved.Manifest != "-" {
 		return filepath.Join(saved.Dir, filepath.Base(saved.Manifest))
@@ -57,7 +57,7 @@ func FindManifest(saved *model.SavedPlan) string {
 	return saved.Manifest
 }
 
-// WritePlan replaces an older plan whole. Only the user may read the file.
+// WritePlan atomically writes a saved plan to path. Only the owner can read the file.
 func WritePlan[P any](path string, saved *P) error {
 	// For root the rename would succeed and replace a device such as /dev/null.
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
@@ -73,7 +73,7 @@ func WritePlan[P any](path string, saved *P) error {
 	return nil
 }
 
-// writePlan replaces the file or link at a path by a plan.
+// writePlan atomically replaces the file or symlink at path with text.
 func writePlan(path string, text []byte) error {
 	dir, name := filepath.Split(path)
 	dir, release, err := files.Pin(dir + ".")
@@ -84,8 +84,8 @@ func writePlan(path string, text []byte) error {
 	return replace.File(dir+"/"+name, text, 0o600)
 }
 
-// RefuseOtherState refuses the plan in a file because it was made with another key than that of
-// the state directory. None of its sums can be compared then.
+// RefuseOtherState refuses a saved plan that was made with a different state directory's HMAC key, so that none of its
+// digests can be compared.
 func RefuseOtherState(file, planned, now string) *exit.Refusal {
 	cause := "it was made with the state directory " + planned + ", and this run has " + now
 	if planned == now {
@@ -94,7 +94,7 @@ func RefuseOtherState(file, planned, now string) *exit.Refusal {
 	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; plan and apply need the same state directory", file, cause).See("reference#saved-plans")
 }
 
-// RefuseStale refuses the plan in a file that no longer holds, and says how to get a new one.
+// RefuseStale refuses a saved plan that is out of date, and suggests making a new plan.
 func RefuseStale(file, cause string) *exit.Refusal {
 	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", file, cause).See("reference#saved-plans")
 }

@@ -1,4 +1,7 @@
-// Package state finds the state of a manifest for a command, words its errors, and reads and writes saved plans.
+// Package state contains helpers for a manifest's state, the data that settle stores on a machine between runs. It locates
+// the state ([Locate]), maps state errors to exit codes, implements settle forget, and reads and writes saved plans.
+//
+// Packages run, project and remote and the commands call it. The storage itself is in providers/journal.
 package state
 
 import (
@@ -12,7 +15,8 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Locate returns where the state of an identity is. For a name that a manifest has given up, that is under the new name.
+// Locate returns the state store of the manifest with the given identity. If the manifest was renamed, it returns the store
+// of the new name.
 func Locate(dir, identity string) (journal.Store, error) {
 	dir, err := journal.Dir(dir, os.Getenv, os.Geteuid())
 	store := journal.Store{Dir: dir, Identity: identity, Alive: proc.Alive, Boot: proc.BootID()}
@@ -22,7 +26,8 @@ func Locate(dir, identity string) (journal.Store, error) {
 	return store.FollowRenames(), nil
 }
 
-// LocateRenamed is Locate for a manifest that may have a former name. The state stays under that name until an apply takes it over.
+// LocateRenamed is like Locate for a manifest with `renamed_from`. The state stays under the previous name until an apply
+// moves it.
 func LocateRenamed(dir, identity, former string) (journal.Store, error) {
 	store, err := Locate(dir, identity)
 	if err != nil || former == "" || store.HasState() {
@@ -34,7 +39,7 @@ func LocateRenamed(dir, identity, former string) (journal.Store, error) {
 	return store, nil
 }
 
-// DescribeProcess returns this process as the holder of the lock.
+// DescribeProcess returns the lock holder record for this process.
 func DescribeProcess(run string, since time.Time, labels map[string]string) journal.Holder {
 	h := journal.Holder{Process: proc.Identify(os.Getpid()), Run: run, Since: since, Labels: labels}
 	if me, err := user.Current(); err == nil {
@@ -46,8 +51,7 @@ func DescribeProcess(run string, since time.Time, labels map[string]string) jour
 	return h
 }
 
-// Refuse returns an error of the state as a refusal with its exit code, and nil
-// for nil.
+// Refuse converts a state error to a refusal with the matching exit code. It returns nil if err is nil.
 func Refuse(err error) *exit.Refusal {
 	if err == nil {
 		return nil
@@ -58,17 +62,16 @@ func Refuse(err error) *exit.Refusal {
 	return &exit.Refusal{Code: exit.Unwritten, Err: err, Topic: "state"}
 }
 
-// DescribeLostJournal returns the warning about a journal that is gone while reports of
-// its runs are there.
+// DescribeLostJournal returns the warning for a missing journal in a state directory that still has reports of earlier
+// runs.
 func DescribeLostJournal(dir string) string {
 	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: " + LostRefreshes
 }
 
-// LostRefreshes says what follows from a missing state.
+// LostRefreshes is the message that explains the consequence of a missing state.
 const LostRefreshes = "if a run has ended before a restart or another refresh, settle cannot make up for it"
 
-// SuggestLockTimeout returns the suggestion to wait for a lock. It is empty when the
-// user has waited already.
+// SuggestLockTimeout returns a hint to use --lock-timeout, or "" if a timeout is already set.
 func SuggestLockTimeout(timeout time.Duration) string {
 	if timeout > 0 {
 		return ""
