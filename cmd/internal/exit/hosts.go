@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// OfHost returns the exit code that a host has reported, and Failed for one that an apply or a
-// plan does not have: a signal on a host is a failure of that host.
+// OfHost returns the exit code that a host reported. Any code that plan and apply do not use, such as that of a signal on
+// the host, becomes Failed.
 func OfHost(code int) int {
 	if slices.Contains([]int{OK, Pending, Usage, Invalid, Unreadable, Stale, Bug, Unwritten, Later, Denied}, code) {
 		return code
@@ -14,9 +14,9 @@ func OfHost(code int) int {
 	return Failed
 }
 
-// OfHosts returns how a run over ssh has ended: as failed if a host has failed, else as one to
-// repeat if a host was not reached, else as the run of several manifests on one machine. Later
-// never hides an error that another try would not cure.
+// OfHosts combines the exit codes of all hosts in a run over ssh. The precedence is Failed, Bug, the lowest other error
+// code, Later, Pending, OK. An unreachable host together with any error gives Failed. So Later (try again) never hides an
+// error that a retry would not fix.
 func OfHosts(codes []int, unreached bool) Ending {
 	code := OK
 	errs := slices.DeleteFunc(slices.Clone(codes), func(c int) bool { return c == OK || c == Pending || c == Later })

@@ -7,14 +7,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// StoppedShort reports whether a resource was not finished. A signal that arrives after
-// the last resource stops nothing.
+// StoppedShort reports whether any resource was interrupted or not reached. It is false if a signal arrived after the last
+// resource.
 func StoppedShort(results []model.Result) bool {
 	return slices.ContainsFunc(results, func(r model.Result) bool { return r.Status == model.Interrupted || r.Status == model.NotReached })
 }
 
-// AllDenied reports whether a resource failed, and every failed one needs rights that
-// settle does not have. Ignored failures do not count.
+// AllDenied reports whether at least one resource failed and all failures were due to missing permissions. Ignored failures
+// do not count.
 func AllDenied(results []model.Result) bool {
 	denied := false
 	for i := range results {
@@ -28,8 +28,8 @@ func AllDenied(results []model.Result) bool {
 	return denied
 }
 
-// RefuseForbiddenGuards refuses a plan with guards that this user may not run. It
-// returns nil without such a guard.
+// RefuseForbiddenGuards refuses a plan if this user lacks permission to run a guard (`onlyif` or `unless`). Otherwise it
+// returns nil.
 func RefuseForbiddenGuards(results []model.Result, reports []model.ResourceReport) *Refusal {
 	for i := range results {
 		if r := &reports[i]; results[i].NotPermitted {
@@ -39,7 +39,8 @@ func RefuseForbiddenGuards(results []model.Result, reports []model.ResourceRepor
 	return nil
 }
 
-// failsChecks reports whether a check fails a run, or what was undone. A plan with work may yet make a check pass.
+// failsChecks reports whether the run counts as failed because of a health check, a rollback or an undo hold. A failed
+// health check does not fail a plan with pending changes, which may fix it.
 func failsChecks(r *model.Report) bool {
 	switch {
 	case r == nil:

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// See gives a refusal its topic of settle help, unless it is nil or has one.
+// See sets the refusal's settle help topic, unless r is nil or already has a topic. It returns r.
 func (r *Refusal) See(topic string) *Refusal {
 	if r != nil {
 		r.Topic = cmp.Or(r.Topic, topic)
@@ -16,7 +16,7 @@ func (r *Refusal) See(topic string) *Refusal {
 	return r
 }
 
-// FindTopic returns the topic of settle help for the first failure that has one. own is that of the command.
+// FindTopic returns the settle help topic of the first failure that has a topic. own is the command's default topic.
 func FindTopic(endings []Ending, own string) string {
 	for i := range endings {
 		e := &endings[i]
@@ -28,7 +28,7 @@ func FindTopic(endings []Ending, own string) string {
 	return ""
 }
 
-// TopicOf returns the topic for the failure that a report shows, or "". The report may be nil.
+// TopicOf returns the settle help topic for the failure in report r, or "". r may be nil.
 func TopicOf(r *model.Report) string {
 	switch {
 	case r == nil:
