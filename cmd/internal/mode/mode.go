@@ -1,7 +1,8 @@
-// Package mode names the command for which a manifest is loaded, a run is made, or a report is shown.
+// Package mode identifies the settle command being run. cmd/settle passes a [Mode] to packages project, run, remote and
+// report.
 //
-// A [Mode] is a number, so the compiler refuses a text in its place. A report has the name, because its JSON and its
-// Go field are released: [Mode.String] gives that name, and [Parse] reads it.
+// Mode is an integer type so that the compiler rejects a string in its place. Reports store the command's name instead,
+// because their JSON and Go field are public API; [Mode.String] and [Parse] convert between the two.
 package mode
 
 import "slices"
@@ -9,14 +10,14 @@ import "slices"
 // Mode is a command that works on a manifest or its state.
 type Mode int
 
-// The modes of a run, and of the report of validate. The run of settle undo is a Plan or an Apply too.
+// The modes that appear in a report. settle undo also runs as Plan or Apply.
 const (
 	None Mode = iota
 	Plan
 	Apply
 	Validate
 
-	// The other commands, for how they load a manifest and reach its hosts.
+	// The other commands use their mode only to load a manifest and connect to its hosts.
 	Access
 	Capture
 	Check
