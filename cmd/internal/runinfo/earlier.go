@@ -10,12 +10,13 @@ import (
 
 // Earlier is the part of an apply over ssh that came before a reboot.
 type Earlier struct {
-	Run     string                 `json:"run"` // the last before the reboot
+	Run     string                 `json:"run"` // id of the last run before the reboot
 	Changed []model.ResourceReport `json:"changed"`
-	Took    time.Duration          `json:"took"` // until now, by the clock of the operator: a boot may set that of the host
+	Took    time.Duration          `json:"took"` // time elapsed so far, on the controller's clock; a boot may reset the host's
 }
 
-// AddTo makes the report of the last part of an apply that of the whole, except for its duration.
+// AddTo merges the changes made before the reboot into report, which covers the rest of the apply. It does not update the
+// duration.
 func (e *Earlier) AddTo(report *model.Report) {
 	for _, before := range e.Changed {
 		at := slices.IndexFunc(report.Resources, func(o model.ResourceReport) bool { return o.ID == before.ID })

@@ -1,6 +1,6 @@
 package runinfo
 
-// LogOptions say what the job log shows of the commands of exec resources. With the zero value it shows nothing.
+// LogOptions control what the CI job log shows of the commands of exec resources. The zero value shows nothing.
 type LogOptions struct {
 	InCI   bool `json:"in_ci"`  // announce each command, and print the whole output of a command that fails
 	Stream bool `json:"stream"` // --stream: print all output while it is written
@@ -10,11 +10,11 @@ type LogOptions struct {
 // IsOn reports whether the job log is responsible for the output of commands.
 func (o LogOptions) IsOn() bool { return o.InCI || o.Stream }
 
-// LogEntry is one thing that a command has done, for the job log. Unlike an Event, it is not a public format.
+// LogEntry is a command's start or output, for the CI job log. Unlike Event, it is not a public format.
 type LogEntry struct {
 	Kind    LogKind `json:"kind"`
-	ID      string  `json:"id"`                // of the resource
-	Attempt int     `json:"attempt,omitempty"` // with LogStart, from 1
+	ID      string  `json:"id"`                // the resource id
+	Attempt int     `json:"attempt,omitempty"` // for LogStart; counts from 1
 	Lines   string  `json:"lines,omitempty"`   // with LogOutput: whole lines, redacted but not escaped
 }
 

@@ -7,15 +7,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// PastRun is one run of a history.
+// PastRun is one run in a manifest's history.
 type PastRun struct {
 	model.RunRecord
-	Report  *model.Report // nil when only the record is left
-	Refusal string        // why the run has ended before its first resource; "" for other runs
+	Report  *model.Report // nil if the report is no longer stored
+	Refusal string        // why the run ended before its first resource; "" for other runs
 }
 
-// AddRefused returns a history with the applies that have failed before their first resource. It leaves out those
-// that only had to wait. The history comes newest first, and the refused runs oldest first.
+// AddRefused inserts the applies that failed before their first resource into the history runs, except those that exited
+// with "try again later". runs is sorted newest first, and refused oldest first.
 func AddRefused(runs []PastRun, refused []model.RefusedRun) []PastRun {
 	for _, r := range refused {
 		if *r.ExitCode == exit.Later {
@@ -30,12 +30,13 @@ func AddRefused(runs []PastRun, refused []model.RefusedRun) []PastRun {
 	return runs
 }
 
-// comesBefore reports whether a run is older than a refused one. Their times have only seconds.
+// comesBefore reports whether other is older than the refused run r. Start times alone cannot decide, because they have
+// whole seconds.
 func comesBefore(other *PastRun, r *model.RefusedRun) bool {
 	return other.Refusal != "" || other.Run == r.Follows || other.Started.Before(r.Started)
 }
 
-// DescribeRefusal says why an apply has ended before its first resource.
+// DescribeRefusal returns the message for an apply that ended before its first resource.
 func DescribeRefusal(message string, problem *model.Pos) string {
 	if problem != nil {
 		return "the manifest does not load: " + problem.String()
