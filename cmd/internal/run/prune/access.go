@@ -7,18 +7,18 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// IsAccess reports whether a record is of a membership or of the keys that settle has given to an account.
+// IsAccess reports whether c records a group membership or ssh keys that settle gave to an account.
 func IsAccess(c *model.Creation) bool {
 	return c.Kind == model.ObjectMembership || c.Kind == model.ObjectKeys
 }
 
-// isUnprunedAccess reports whether a leftover is access in an edition that only names it.
+// isUnprunedAccess reports whether l is a membership or ssh key that the manifest's edition reports but does not prune.
 func (p *Records) isUnprunedAccess(l *Leftover) bool {
 	return IsAccess(l.Creation) && !model.PrunesAccess.In(p.Options.Whole.Edition)
 }
 
-// reviewAccess notes the memberships and keys that go with their account. Without a removal of their own they need
-// no word, and are no leftovers.
+// reviewAccess marks the orphaned memberships and ssh keys whose account is also being removed. Those that get no removal
+// of their own are dropped from Leftovers, since they need no separate report.
 func (p *Records) reviewAccess() {
 	goes := map[string]bool{}
 	for _, l := range p.Leftovers {
@@ -37,8 +37,8 @@ func (p *Records) reviewAccess() {
 	})
 }
 
-// isNeededOnlyForHome reports whether a needed object is an account, and all that needs it is a path in its home.
-// For an account with own, a declared file counts wherever it is. findUser has listed the claims.
+// isNeededOnlyForHome reports whether l is an account that is needed only by resources with paths in its home directory.
+// With `own: true`, declared files anywhere count. findUser must have been called.
 func (p *Records) isNeededOnlyForHome(l *Leftover) bool {
 	if l.Kind != model.ObjectUser {
 		return false
@@ -57,7 +57,8 @@ func (p *Records) isNeededOnlyForHome(l *Leftover) bool {
 	return true
 }
 
-// MakeClosing returns the step that ends the logins of an account that pruning removes or keeps for its home, or nil.
+// MakeClosing returns the step that disables logins to an orphaned account, or nil. It applies to accounts that are being
+// pruned, or are kept only for files in their home.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
 	if !p.Options.Prune || !model.ExpiresLeavers.In(p.Options.Whole.Edition) {
 		return nil

@@ -12,10 +12,10 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// An object may lose its owner by an accident that settle can see: a file that has lost its content,
-// or a value that the loader warns of. --prune confirms that neither is an accident.
+// An object may become orphaned by accident: an input file was emptied, or the loader warned about a value. Such an object
+// is kept unless --prune confirms the removal.
 
-// findEmptiedFile keeps an object that has left no later than a file lost its content.
+// findEmptiedFile keeps an object that was orphaned before, or in the same run as, an input file became empty.
 func (p *Records) findEmptiedFile(l *Leftover) Stay {
 	if p.Options.Confirmed {
 		return Stay{}
@@ -41,7 +41,7 @@ func (p *Records) findWarning(l *Leftover) Stay {
 	return Stay{}
 }
 
-// mayDecide reports whether a warning is about something that decides whether the resource with an id has its object.
+// mayDecide reports whether warning w concerns something that may have caused resource id to drop its object.
 func (p *Records) mayDecide(w *model.Problem, id string) bool {
 	switch w.Property {
 	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
@@ -52,13 +52,13 @@ func (p *Records) mayDecide(w *model.Problem, id string) bool {
 		if w.ID == id || p.haveOneCause(w.ID, id) {
 			return true
 		}
-		return !p.ids()[w.ID] // the condition is that of an include
+		return !p.ids()[w.ID] // the `when` belongs to an include
 	}
 	return false
 }
 
-// haveOneCause reports whether the resource with an id is off by the condition of the resource that has got a warning.
-// Of the resources with one condition, and of the items of a loop, only the first gets the warning.
+// haveOneCause reports whether resource id is disabled by the same `when` as resource warnedID. Among resources that share
+// a condition or a loop, only the first gets the warning.
 func (p *Records) haveOneCause(warnedID, id string) bool {
 	own := p.off()[id]
 	warned := cmp.Or(p.off()[warnedID], p.declared()[warnedID])
@@ -71,7 +71,8 @@ func (p *Records) haveOneCause(warnedID, id string) bool {
 	return warned.Off != "" && own.OffBy == warned.OffBy
 }
 
-// compareFiles notes which files have values or resources, and which of the last apply have lost them.
+// compareFiles updates the history with the input files that have content now, and those that became empty since the last
+// apply.
 func (p *Records) compareFiles() {
 	emptied := map[string]int64{}
 	maps.Copy(emptied, p.history.Emptied)
@@ -83,7 +84,7 @@ func (p *Records) compareFiles() {
 	p.history.Files = p.listFilledFiles()
 }
 
-// listFilledFiles returns history.Files for this run.
+// listFilledFiles returns the non-empty YAML and JSON files that the manifest read.
 func (p *Records) listFilledFiles() (files []string) {
 	for name, text := range p.Options.Files {
 		short, err := filepath.Rel(p.Options.Whole.Dir, name)
@@ -95,7 +96,7 @@ func (p *Records) listFilledFiles() (files []string) {
 	return files
 }
 
-// raisesDoubt reports whether a file that once had content is emptied, and may be why an object left at or before a time.
+// raisesDoubt reports whether the named file is now empty, and may explain an object orphaned at or before since.
 func (p *Records) raisesDoubt(name string, since int64) bool {
 	if p.Options.Confirmed && !p.Options.Veto.IsSet() { // this run removes those objects
 		return false
@@ -106,8 +107,7 @@ func (p *Records) raisesDoubt(name string, since int64) bool {
 	return slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool { return l.Left <= since })
 }
 
-// isEmptied reports whether the manifest has read a file and found nothing, or would read it as a
-// level if it were there.
+// isEmptied reports whether an input file is empty, or is missing from a directory of overrides.
 func (p *Records) isEmptied(name string) bool {
 	if text, ok := p.Options.Files[name]; ok {
 		return !hasContent(text)
@@ -122,7 +122,7 @@ func isYAML(name string) bool {
 	return strings.Contains(name, ".yaml") || strings.Contains(name, ".yml") || strings.HasSuffix(name, ".json")
 }
 
-// hasContent reports whether YAML has more than comments and the marks of a document.
+// hasContent reports whether YAML text has more than comments and document markers.
 func hasContent(text []byte) bool {
 	for line := range bytes.Lines(bytes.TrimPrefix(text, []byte("\ufeff"))) {
 		line = bytes.TrimSpace(line)

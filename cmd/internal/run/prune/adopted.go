@@ -5,27 +5,28 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// isAdopted reports whether a record is of an object that the program of a type has found.
+// isAdopted reports whether c records an object of a script type that existed before settle managed it.
 func isAdopted(c *model.Creation) bool {
 	return c.IsForeign() && c.Kind == program.KindOf(typeName(c.ID)) && c.Kind != model.ObjectUser
 }
 
-// reviewAdopted leaves an adopted object behind if its resource seems to have another identity by now, as
-// a narrowed rule of a firewall has. If the resource has only left the manifest, there is nothing to say.
+// reviewAdopted handles the record of a pre-existing object that no resource owns. It becomes an orphan if its resource
+// seems to manage a different object now, such as a narrowed firewall rule. If the resource was simply deleted, the record
+// is dropped.
 func (p *Records) reviewAdopted(c *model.Creation) *model.Creation {
 	mover := p.declared()[c.ID]
 	switch {
-	case mover == nil && p.unrecorded()[c.Kind]: // it may have been renamed
+	case mover == nil && p.unrecorded()[c.Kind]: // the resource may have been renamed
 		return p.leave(c, &Leftover{})
 	case mover == nil || mover.Keep:
 		return Dropped(c)
-	case len(mover.Objects) == 0: // it waits for a fact
+	case len(mover.Objects) == 0: // it depends on an unread fact
 		return c
 	}
 	return p.leave(c, &Leftover{HasMoved: true})
 }
 
-// listUnrecordedKinds returns the kinds of the declared objects that have no record.
+// listUnrecordedKinds returns the kinds of the declared objects that have no ownership record.
 func listUnrecordedKinds(m *model.Manifest, creations []*model.Creation) map[string]bool {
 	recorded := map[model.Object]bool{}
 	for _, c := range creations {

@@ -9,12 +9,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listHeader begins the list of a manifest's claims. A zero byte ends each field after it: the
-// name of the manifest, and then the role with the kind, the part and the name of each claim.
+// listHeader begins an encoded claim list. NUL-terminated fields follow: the manifest's name, then for each claim its role
+// and kind, its part, and its name.
 const listHeader = "settle objects 1\x00"
 
-// ListClaims returns the claims of a manifest as the state keeps them for other manifests. It
-// returns nil without claims.
+// ListClaims encodes the objects that m owns or needs, to be stored so that other manifests do not prune them. It returns
+// nil if there are none.
 func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) string) (text []byte) {
 	for i := range m.Resources {
 		for _, c := range m.Resources[i].Objects {
@@ -32,13 +32,14 @@ func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) strin
 	return text
 }
 
-// NameManifest returns the identity of the manifest whose claims are in a text of ListClaims.
+// NameManifest returns the manifest identity in text, a result of ListClaims.
 func NameManifest(text []byte) string {
 	name, _, _ := bytes.Cut(bytes.TrimPrefix(text, []byte(listHeader)), []byte{0})
 	return string(name)
 }
 
-// FindTwin returns another manifest of whose claims most are also in own, or "". All are texts of ListClaims.
+// FindTwin returns the name of a manifest in others whose objects are mostly also in own, or "". The arguments are results
+// of ListClaims.
 func FindTwin(own []byte, others [][]byte) string {
 	ours := listOwned(own)
 	for _, other := range others {
@@ -55,7 +56,8 @@ func FindTwin(own []byte, others [][]byte) string {
 	return ""
 }
 
-// IsStranger reports whether the manifest of a name has objects, and none that another one has. The texts are those of FindTwin.
+// IsStranger reports whether the named manifest in others owns objects, but none in common with own. own and others are
+// results of ListClaims.
 func IsStranger(name string, own []byte, others [][]byte) bool {
 	at := slices.IndexFunc(others, func(other []byte) bool { return NameManifest(other) == name })
 	if at < 0 {
@@ -70,7 +72,7 @@ func IsStranger(name string, own []byte, others [][]byte) bool {
 	return len(theirs) > 0
 }
 
-// listOwned returns the claims by which a manifest owns its objects.
+// listOwned returns the kind, part and name of each owned object in a result of ListClaims.
 func listOwned(text []byte) map[[3]string]bool {
 	claims := map[[3]string]bool{}
 	for c := range readClaims(text) {
@@ -81,7 +83,7 @@ func listOwned(text []byte) map[[3]string]bool {
 	return claims
 }
 
-// addList adds the claims in a text of ListClaims.
+// addList adds another manifest's claims, as encoded by ListClaims.
 func (t *owners) addList(text []byte) {
 	manifest := NameManifest(text)
 	for claim := range readClaims(text) {
@@ -89,7 +91,7 @@ func (t *owners) addList(text []byte) {
 	}
 }
 
-// readClaims yields the claims in a text of ListClaims. It stops where the text is damaged.
+// readClaims decodes a result of ListClaims, and stops at the first corrupt entry.
 func readClaims(text []byte) iter.Seq[*model.Claim] {
 	return func(yield func(*model.Claim) bool) {
 		list, ok := strings.CutPrefix(string(text), listHeader)
@@ -105,7 +107,8 @@ func readClaims(text []byte) iter.Seq[*model.Claim] {
 	}
 }
 
-// storedPart returns a part as the state has it. The key of a piece may be content.
+// storedPart returns part as it is stored in the state. The key of a line or block is hashed, because it may contain file
+// content.
 func storedPart(part string, sum model.KeyedSum) string {
 	if !model.IsPiece(part) {
 		return part
@@ -113,7 +116,7 @@ func storedPart(part string, sum model.KeyedSum) string {
 	return model.Piece(shorten(sum(part)))
 }
 
-// storedName returns the name of an object as the list of claims has it.
+// storedName returns o's name as it is stored in a claim list. Names that contain file content are hashed.
 func storedName(o model.Object, sum model.KeyedSum) string {
 	if o.Kind != model.ObjectText {
 		return o.Name
@@ -121,5 +124,5 @@ func storedName(o model.Object, sum model.KeyedSum) string {
 	return shorten(sum(o.Name))
 }
 
-// shorten returns as much of a digest as a record needs.
+// shorten truncates a digest for storage.
 func shorten(digest string) string { return digest[:24] }

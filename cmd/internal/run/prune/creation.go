@@ -6,19 +6,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Dropped returns the record that drops another one.
+// Dropped returns a tombstone that deletes ownership record c from the journal.
 func Dropped(c *model.Creation) *model.Creation {
 	return &model.Creation{Object: c.Object, Part: c.Part}
 }
 
-// isDrop reports whether a record is a result of Dropped.
+// isDrop reports whether c is a tombstone made by Dropped.
 func isDrop(c *model.Creation) bool { return c.ID == "" }
 
-// hasSecret reports whether a name must stay out of the state.
+// hasSecret reports whether name contains a secret, and so must not be stored.
 func (p *Records) hasSecret(name string) bool { return p.Options.Redact(name) != name }
 
-// ownedBy returns a record with the details of its resource, which its removal needs later. The edges
-// of the resource lead into m.
+// ownedBy returns a copy of c with the details of resource r that a later removal needs. r's dependencies are indexes into
+// m.
 func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
 	c.ID = r.ID()
 	c.Backup = r.Backup
@@ -29,14 +29,14 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	c.Settings = p.listStampsOf(r)
 	c.After = listUpstream(r, m)
 
-	// Only an object without an owner has these.
+	// These fields apply only to orphans.
 	c.Left = 0
 	c.Rival = ""
 	c.Restored = false
 	return &c
 }
 
-// listStampsOf returns Creation.Settings for the objects of a resource.
+// listStampsOf returns the NAME=DIGEST pairs of the external values that r's objects depend on.
 func (p *Records) listStampsOf(r *model.Resource) (stamps []string) {
 	for _, name := range r.Settings {
 		stamps = append(stamps, p.stamps()[name])
@@ -47,7 +47,7 @@ func (p *Records) listStampsOf(r *model.Resource) (stamps []string) {
 	return stamps
 }
 
-// listUpstream returns the ids of the resources with objects on which a resource depends.
+// listUpstream returns the ids of r's dependencies that have objects.
 func listUpstream(r *model.Resource, m *model.Manifest) (ids []string) {
 	for _, e := range r.Upstream {
 		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
@@ -57,7 +57,7 @@ func listUpstream(r *model.Resource, m *model.Manifest) (ids []string) {
 	return ids
 }
 
-// isSame reports whether two records of one object say the same.
+// isSame reports whether two ownership records of one object are equal.
 func isSame(a, b *model.Creation) bool {
 	switch {
 	case a.ID != b.ID, a.Part != b.Part, a.Found != b.Found, a.Backup != b.Backup:

@@ -1,45 +1,45 @@
-// Package prune keeps the records of the objects that settle has created, finds the objects that have left
-// the manifest, and decides which of them stay. It changes nothing on the machine: package schedule places
-// the removals, and package walk runs them.
+// Package prune tracks the objects that settle created, finds those that the manifest no longer declares, and decides which
+// of these orphans must be kept. It changes nothing on the host: package run calls [Review], package schedule orders the
+// removals, and package walk runs them. Start in records.go.
+//
+// # Terms
+//
+//   - An ownership record, or record, is the journal entry for an object that settle created (model.Creation).
+//   - A trace is the effect that a resource reports on an object, such as "created" (model.Trace).
+//   - A claim says that a resource owns, provides or needs an object (model.Claim).
+//   - A leftover is an orphan, and a [Stay] is the reason to keep it.
+//   - A found object existed before settle managed it.
+//   - A piece is a line or block in a file. A tree is a recursively copied directory.
+//   - A purge deletes the undeclared entries of a directory with `purge: true`.
 //
 // # An example
 //
-// A manifest with prune: true declares user#ann, file#notes and file#report. Both files belong to ann.
+// A manifest with `prune: true` declares user#ann and two files that ann owns, file#notes and file#report. In the first
+// apply, a [Ledger] writes a record for each object before the object is created.
 //
-// In the first apply, the walk tells a [Ledger] what each resource is about to create. The ledger writes
-// three records to the journal, each before its object exists. After the apply, [Records.EncodeHistory]
-// notes that the three resources have succeeded.
+// Then user#ann and file#notes are deleted from the manifest. In the next run, [Review] finds no owner for two records.
+// Each becomes a [Leftover] and is tested against the rules in stay.go:
 //
-// Then user#ann and file#notes are deleted from the manifest. In the next run, [Review] looks for a resource
-// that owns the object of each record. It finds file#report. The other two records get the time at which their
-// objects left, and each becomes a [Leftover]. Review asks the rules of stay.go about each leftover:
+//   - No rule matches the notes, so the file is removed and its record dropped.
+//   - findNeed matches ann. The account is kept, with the reason "file#report still needs it".
 //
-//   - No rule applies to the notes. The [Stay] is zero, so the schedule gets a removal for the file.
-//     When the file is gone, the ledger drops its record.
-//   - The rule findNeed applies to ann. The account stays, and the report says "file#report still needs it".
-//
-// With --only, the rule findVeto would keep both objects. They would also be in doubt, so a purge of their
-// directory would spare the notes.
+// With --only, findVeto would keep both objects, and a purge would skip the notes too.
 //
 // # Where to look
 //
-//	Why does an object stay?                         stay.go has all rules in their order
-//	  for a fact, a variable or the environment      settings.go
-//	  for another project of the same name           projects.go
-//	  after a warning or an emptied file             accident.go
-//	  because something else needs it                needs.go
-//	  because its type cannot remove it              types.go
-//	What does a review take and return?              records.go
-//	What about the checkouts of other CI jobs?       jobs.go
-//	Has an object left, and what happens to records? review.go; adopted.go for what a program has found
-//	Which claim owns or uses an object?              owners.go; claims.go has those of other manifests
-//	What does a purge spare?                         purge.go; keep.go has the records of keep: true
-//	What does own: true do?                          own.go
-//	Which objects were in place, and have left?      found.go
-//	What happens to a leaver's groups and logins?    access.go
-//	When is a record written?                        ledger.go
-//	Which record follows from a trace?               traces.go; creation.go has the details of a record
-//	Since when has a resource failed?                history.go; stopped.go for a service that onlyif stops
-//	Which paths are the same through a link?         paths.go
-//	Which resources read or own what?                roles.go
+//	stay.go                         all rules that keep an orphan, in order
+//	  settings.go                   a fact, variable or environment variable changed
+//	  projects.go                   another project has the same name
+//	  accident.go                   a warning, or an emptied file
+//	  needs.go                      something else needs the object
+//	  types.go                      its type cannot remove it
+//	review.go, adopted.go           finding orphans and updating records
+//	owners.go, claims.go            claims of this manifest and of others
+//	jobs.go                         checkouts of other CI jobs
+//	purge.go, keep.go               what a purge skips; keep: true
+//	own.go, found.go                own: true; found objects
+//	access.go                       groups and ssh keys of removed users
+//	ledger.go, traces.go            writing records during an apply
+//	history.go, stopped.go          failures in earlier applies
+//	paths.go                        paths that are equal through symlinks
 package prune

@@ -10,13 +10,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The history lists the objects that resources have found in place, so that a run can name those that leave the
-// manifest. An entry is markFound and these fields: the id, the kind, the part, the proof, the name, and each subscriber.
+// fieldEnd separates the fields of a history entry for a pre-existing object: id, kind, part, fingerprint, name and
+// subscribers, after markFound. These entries let a run report such objects when they are no longer declared.
 
 const fieldEnd = "\x01"
 
-// ListDepartedFound returns the objects that were found in place, and that have left the manifest since the last apply.
-// It leaves out those that are among the Leftovers, because the report names these anyway.
+// ListDepartedFound returns the objects that existed before settle managed them and were deleted from the manifest since
+// the last apply. It omits Leftovers, which are reported anyway.
 func (p *Records) ListDepartedFound() (list []*Leftover) {
 	if !p.namesFound() {
 		return nil
@@ -36,16 +36,17 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 	return list
 }
 
-// PutOffFound leaves it to a later run to name the objects of ListDepartedFound.
+// PutOffFound defers reporting the objects of ListDepartedFound to a later run.
 func (p *Records) PutOffFound() { p.isFoundPutOff = true }
 
-// IsSetting reports whether a result of ListDepartedFound cannot be absent, as the time zone. So it is when its type is gone.
+// IsSetting reports whether l, a result of ListDepartedFound, cannot be declared absent, like the time zone. It is also
+// true if l's type is missing.
 func (p *Records) IsSetting(l *Leftover) bool {
 	typ := p.findType(l.ID)
 	return typ == nil || typ.DeclareAbsent == nil
 }
 
-// DeclareAbsent returns the resource that removes any other result of ListDepartedFound, and refreshes its subscribers.
+// DeclareAbsent returns a resource declaration that would remove l and refresh its subscribers. IsSetting(l) must be false.
 func (p *Records) DeclareAbsent(l *Leftover) (ref model.Ref, properties []string) {
 	typ := p.findType(l.ID)
 	name, properties := typ.DeclareAbsent(leftoverOf(l.Creation))
@@ -65,7 +66,7 @@ func (p *Records) namesFound() bool {
 	return p.Options.Prune && !p.Options.Veto.IsSet() && !p.isFoundPutOff
 }
 
-// isDecided reports whether the resource with an id says what becomes of its objects.
+// isDecided reports whether resource id sets `keep` or `own`.
 func (p *Records) isDecided(id string) bool {
 	r := p.declared()[id]
 	return r != nil && (r.Keep || r.Own)
@@ -76,14 +77,15 @@ func (p *Records) isDeclared(c *model.Creation) bool {
 	return ok
 }
 
-// isReported reports whether a leftover stands for an object. An account stands for its memberships.
+// isReported reports whether Leftovers already covers c. An account covers its group memberships.
 func (p *Records) isReported(c *model.Creation) bool {
 	return slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool {
 		return l.Key() == c.Key() || l.Kind == model.ObjectUser && l.ID == c.ID
 	})
 }
 
-// ListFound returns Options.Found for a text of Options.Last. Options.Types needs their types too.
+// ListFound decodes the pre-existing objects in last (Options.Last), for Options.Found. Options.Types must include their
+// types.
 func ListFound(last []byte) (list []*model.Creation) {
 	_, entries, _ := bytes.Cut(last, []byte{'\n'})
 	for entry := range bytes.SplitSeq(entries, []byte{0}) {
@@ -98,8 +100,8 @@ func ListFound(last []byte) (list []*model.Creation) {
 	return list
 }
 
-// encodeFound returns the entries after an apply. An object keeps its entry while its resource has not looked,
-// and after it has left, until a run could name it.
+// encodeFound encodes the history entries for pre-existing objects after an apply. An old entry is kept if its resource did
+// not inspect the object, or if the object is orphaned but not reported yet.
 func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	isTraced := map[model.CreationKey]bool{}
 	add := func(c model.Creation) {
@@ -140,7 +142,8 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	return text
 }
 
-// wasInPlace reports whether a trace is of an object that was there, and still is. A tree stands for its entries.
+// wasInPlace reports whether t describes an object that already existed and still does. Entries of a copied directory do
+// not count separately.
 func wasInPlace(t model.Trace) bool {
 	return t.How != model.TraceCreated && t.How != model.TraceGone && t.Part != model.PartCopy
 }

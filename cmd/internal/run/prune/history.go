@@ -10,30 +10,32 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// history is what the applies of a manifest have left for the next pruning. The reports cannot
-// tell it, because a converged run has none. Its text is one line of JSON, and then the id of each
-// resource that has ever succeeded, after a mark and before a zero byte. found.go adds entries of its own.
+// history is what pruning remembers of a manifest's earlier applies. It cannot be derived from reports, because a run
+// without changes stores none.
+//
+// It is encoded as one line of JSON, followed by a mark byte, the id and a NUL for each resource that has ever succeeded.
+// found.go appends further entries.
 type history struct {
-	Failing map[string]int64 `json:"failing,omitempty"` // by id: since when the resource fails
+	Failing map[string]int64 `json:"failing,omitempty"` // by id: when the resource began to fail
 	Stopped map[string]int64 `json:"stopped,omitempty"` // by id: see StoppedSince
-	Waiting map[string]int64 `json:"waiting,omitempty"` // by id: since when its purge waits
-	Emptied map[string]int64 `json:"emptied,omitempty"` // by path: since when a file of Files is empty or missing
+	Waiting map[string]int64 `json:"waiting,omitempty"` // by id: when its purge was first postponed
+	Emptied map[string]int64 `json:"emptied,omitempty"` // by path: when an input file became empty or missing
 	Edited  map[string]bool  `json:"edited,omitempty"`  // by id: see FailsToApplyEdit
-	Hash    string           `json:"hash,omitempty"`    // in edition 3: see sumManifest
-	Files   []string         `json:"files,omitempty"`   // the files with values or resources, relative to the manifest
+	Hash    string           `json:"hash,omitempty"`    // digest of the manifest; edition 3 only
+	Files   []string         `json:"files,omitempty"`   // non-empty input files, relative to the manifest
 
 	ids   []byte
-	marks func() map[string]byte // by id; a converged run does not need them
+	marks func() map[string]byte // by id; lazy, since a run without changes needs none
 }
 
-// The marks of ids.
+// Mark bytes that begin the entries of an encoded history.
 const (
 	markSucceeded = '+'
-	markCommand   = 'c' // a command with a guard or creates, which leaves something on the machine
-	markFound     = 'f' // no id, but an entry of found.go
+	markCommand   = 'c' // a command with a guard or `creates`, so with a lasting effect
+	markFound     = 'f' // a pre-existing object; see fieldEnd
 )
 
-// readHistory reads the text of an earlier apply. A damaged first line is ignored.
+// readHistory decodes the history stored by an earlier apply. A corrupt JSON line is ignored.
 func readHistory(text []byte, creations []*model.Creation) *history {
 	s := &history{}
 	head, ids, _ := bytes.Cut(text, []byte{'\n'})
@@ -49,8 +51,8 @@ func readHistory(text []byte, creations []*model.Creation) *history {
 	return s
 }
 
-// listMarks returns history.marks. A state without a history has only its records to go by: the resources
-// of presumed, and their subscribers, count as having succeeded.
+// listMarks decodes the mark of each resource id. presumed is set if the state has no history: the resources of these
+// records, and their subscribers, then count as having succeeded.
 func listMarks(ids []byte, presumed []*model.Creation) map[string]byte {
 	marks := map[string]byte{}
 	for _, c := range presumed {
@@ -72,7 +74,7 @@ func (s *history) findMark(r *model.Resource, redact func(string) string) byte {
 	return max(s.marks()[redact(r.ID())], s.marks()[redact(r.AliasID())])
 }
 
-// ListDepartedCommands returns the ids of the commands with a guard or creates that have left the manifest.
+// ListDepartedCommands returns the ids of the commands with a guard or `creates` that were deleted from the manifest.
 func (p *Records) ListDepartedCommands() (ids []string) {
 	for entry := range bytes.SplitSeq(p.history.ids, []byte{0}) {
 		if len(entry) == 0 || entry[0] != markCommand {
@@ -87,8 +89,8 @@ func (p *Records) ListDepartedCommands() (ids []string) {
 	return ids
 }
 
-// EncodeHistory returns Options.Last for the next run. results are in the order of the manifest, and lack the
-// resources that were not selected. waiting has PurgeWaitsSince by id; nil keeps what is recorded.
+// EncodeHistory returns Options.Last for the next run. results are in manifest order and omit unselected resources. waiting
+// maps ids to PurgeWaitsSince times; nil keeps the stored times.
 func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64) []byte {
 	next := history{
 		Failing: map[string]int64{},
@@ -116,11 +118,11 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 			p.addResult(&next, r, unselected)
 		}
 	}
-	head, _ := json.Marshal(next) // strings and numbers only
+	head, _ := json.Marshal(next) // cannot fail: only strings, numbers and booleans
 	return slices.Concat(head, []byte{'\n'}, next.ids, found)
 }
 
-// addResult adds to the next history what is known of a resource after its result.
+// addResult records the outcome o of resource r in next.
 func (p *Records) addResult(next *history, r *model.Resource, o *model.Result) {
 	id := p.Options.Redact(o.ID)
 	if mark := p.chooseMark(r, o); mark != 0 {
@@ -142,7 +144,7 @@ func (p *Records) addResult(next *history, r *model.Resource, o *model.Result) {
 	}
 }
 
-// followFailing returns the entry of history.Failing after a result. Only a success ends a failure.
+// followFailing reports whether a resource counts as failing after result o, and since when. Only a success ends a failure.
 func (p *Records) followFailing(o *model.Result, id string) (since int64, fails bool) {
 	if isSuccess(o) {
 		return 0, false
@@ -153,8 +155,8 @@ func (p *Records) followFailing(o *model.Result, id string) (since int64, fails 
 	return p.Options.Now, o.Status == model.Failed
 }
 
-// lacksEdit returns history.Edited for a failing resource. followsEdit says that it has first failed in this run,
-// after an edit.
+// lacksEdit computes history.Edited for a failing resource. followsEdit means that it first failed in this run, after the
+// manifest changed.
 func (p *Records) lacksEdit(id string, o *model.Result, followsEdit bool) bool {
 	if !model.WaitsForFailedEdits.In(p.Options.Whole.Edition) {
 		return false
@@ -162,7 +164,7 @@ func (p *Records) lacksEdit(id string, o *model.Result, followsEdit bool) bool {
 	return followsEdit || p.history.Edited[id] || o.Change.DiffSum != ""
 }
 
-// chooseMark returns the mark of a resource after a result, or 0 for none.
+// chooseMark returns the history mark of r after result o, or 0 for none.
 func (p *Records) chooseMark(r *model.Resource, o *model.Result) byte {
 	switch {
 	case r.Off != "":
@@ -175,8 +177,8 @@ func (p *Records) chooseMark(r *model.Resource, o *model.Result) byte {
 	return markSucceeded
 }
 
-// isLastingCommand reports whether a resource is a command that leaves something on the machine, and
-// whose departure is worth a note.
+// isLastingCommand reports whether r is a command with a lasting effect, so that deleting it from the manifest deserves a
+// note.
 func isLastingCommand(r *model.Resource, o *model.Result) bool {
 	if r.Type != CommandType || r.Keep {
 		return false
@@ -194,19 +196,20 @@ func isResultOf(o *model.Result, r *model.Resource) bool {
 	return ref == r.Ref
 }
 
-// FailsSince returns since when a resource has failed in every apply, in Unix nanoseconds.
+// FailsSince reports whether r has been failing, and since when, in Unix nanoseconds.
 func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
 	since, fails = p.history.Failing[p.Options.Redact(r.ID())]
 	return since, fails
 }
 
-// FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of
-// content to make. It is false before edition 3.
+// FailsToApplyEdit reports whether r began to fail after a manifest edit, or failed with a content change pending. It is
+// false before edition 3.
 func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
 	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && p.history.Edited[p.Options.Redact(r.ID())]
 }
 
-// IsRepeated reports whether the last apply had this manifest with these values. It is false before edition 3.
+// IsRepeated reports whether the manifest and its values are unchanged since the last apply. It is false before edition 3,
+// or without pruning.
 func (p *Records) IsRepeated() bool { return p.history.Hash != "" && p.history.Hash == p.sumManifest() }
 
 func (p *Records) sumManifest() string {
@@ -216,7 +219,7 @@ func (p *Records) sumManifest() string {
 	return shorten(p.Options.Sum(p.Options.Whole.Hash))
 }
 
-// PurgeWaitsSince returns since when the purge of a directory has waited for a failure, or 0.
+// PurgeWaitsSince returns when a failure first postponed the purge of dir, or 0.
 func (p *Records) PurgeWaitsSince(dir *model.Resource) int64 {
 	return p.history.Waiting[p.Options.Redact(dir.ID())]
 }

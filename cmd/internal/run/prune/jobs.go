@@ -11,16 +11,16 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// Jobs says where the jobs of this run's CI project have checked the manifest out. It is empty outside CI.
+// Jobs lists where the jobs of this run's CI project checked out the manifest. It is empty outside CI.
 type Jobs struct {
-	Dir       string            // the checkout of this job, without symlinks
-	Checkouts map[string]string // the directory of each checkout, by the path of its manifest file
-	Origins   []string          // digests of the runner directories from which jobs have applied over ssh
+	Dir       string            // this job's checkout, with symlinks resolved
+	Checkouts map[string]string // checkout directory by manifest path
+	Origins   []string          // digests of the runner directories that applied over ssh
 }
 
-// findOtherCheckout returns the manifest file of another job's checkout if the object of a record belongs
-// to that checkout, and otherwise "". A relative path names another file in each checkout, so the file
-// of the other checkout has no owner in this run, although the manifest may still declare it.
+// findOtherCheckout returns the manifest path of another CI job's checkout if c's object belongs to it, or "". A relative
+// path names a different file in each checkout, so the other checkout's file looks orphaned although the manifest may still
+// declare it.
 func (p *Records) findOtherCheckout(c *model.Creation) string {
 	// The kind is not compared, because types such as git and certificate name their objects by a path too.
 	if len(p.Options.Jobs.Checkouts) < 2 || !path.IsAbs(c.Name) {
@@ -76,7 +76,7 @@ func assignToCheckout(c *model.Creation, manifest string) *model.Creation {
 	return &next
 }
 
-// isOriginOfJob reports whether the stamp of an origin comes from a job of this run's CI project.
+// isOriginOfJob reports whether an origin stamp comes from a job of this run's CI project.
 func (p *Records) isOriginOfJob(stamp string) bool {
 	return slices.ContainsFunc(p.Options.Jobs.Origins, func(origin string) bool { return stampOrigin(origin) == stamp })
 }

@@ -8,15 +8,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// keep: true gives an object to the operator, so its record is dropped. A path gets a record of another kind
-// instead, with Creation.Keep. It tells a purge to leave the path also after the resource has left.
+// `keep: true` hands an object over to the user, so its ownership record is dropped. A path instead gets a record with
+// Creation.Keep, so that a purge skips the path even after the resource is deleted.
 
 func (p *Records) isOffWithKeep(id string) bool {
 	r := p.off()[id]
 	return r != nil && r.Keep
 }
 
-// listAboveKept returns the directories above the paths of the resources that have keep.
+// listAboveKept returns the ancestor directories of all paths declared with `keep: true`.
 func listAboveKept(m *model.Manifest) map[string]bool {
 	dirs := map[string]bool{}
 	for i := range m.Resources {
@@ -33,8 +33,8 @@ func listAboveKept(m *model.Manifest) map[string]bool {
 	return dirs
 }
 
-// listMissingKept returns the missing records of the paths that resources with keep own. A manifest
-// without a purge needs none, but a directory of data gets one for a later purge.
+// listMissingKept returns new records for the `keep: true` paths that have none. If the manifest purges nothing, only
+// directories get a record, to protect their data from a future purge.
 func (p *Records) listMissingKept() (missing []*model.Creation) {
 	m := p.Options.Whole
 	recorded := sync.OnceValue(p.listRecordedKept)
@@ -68,12 +68,13 @@ func (p *Records) listRecordedKept() map[model.Object]bool {
 	return recorded
 }
 
-// ownsEntry reports whether a claim owns a path, and more than a piece of it.
+// ownsEntry reports whether c owns a path itself, not just a line or block in it.
 func ownsEntry(c *model.Claim) bool {
 	return c.Kind == model.ObjectPath && c.IsExclusive() && !model.IsPiece(c.Part)
 }
 
-// reviewKept drops a record of keep when its resource has lost keep or has moved, or when the path is gone.
+// reviewKept drops a Creation.Keep record if its resource no longer has `keep: true` or has another path, or if the path is
+// gone.
 func (p *Records) reviewKept(c *model.Creation, owner claimant, isOwned bool) *model.Creation {
 	var isValid bool
 	if isOwned {

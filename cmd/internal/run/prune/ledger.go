@@ -9,42 +9,42 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// maxProofs bounds the proofs of a record whose resource fails again and again.
+// maxProofs limits the fingerprints that a record accumulates while its resource keeps failing.
 const maxProofs = 8
 
-// Ledger keeps the records current while resources act. A creation is in the journal before it is on
-// the machine, so that a kill loses none. A nil ledger records nothing.
+// Ledger updates the ownership records during an apply. It writes a record to the journal before the object is created, so
+// that a killed run loses none. A nil Ledger records nothing.
 type Ledger struct {
 	journal engine.Journal
-	walked  *model.Manifest // in which the edges of the resources lead
+	walked  *model.Manifest // the manifest that resource dependencies index into
 	review  *Records
-	// OnDrop is told of each record that is dropped, before the journal is.
+	// OnDrop is called for each dropped record, before the journal is written.
 	OnDrop func(*model.Creation)
 
 	mu      sync.Mutex
-	records map[model.CreationKey]*model.Creation // made of Creations on first use
-	// confirmed has the records that were confirmed since another resource last offered to do their work.
+	records map[model.CreationKey]*model.Creation // built from Records.Creations on first use
+	// confirmed marks the records confirmed since intendForOthers last wrote them.
 	confirmed map[model.CreationKey]bool
 }
 
-// Open writes the changed records to a journal, and returns the ledger for a walk of a manifest.
+// Open writes p.Changed to the journal, and returns a Ledger for applying the manifest walked.
 func (p *Records) Open(j engine.Journal, walked *model.Manifest) (*Ledger, error) {
 	err := appendRecords(j, p.Changed)
 	return &Ledger{journal: j, walked: walked, review: p}, err
 }
 
-// Intent has the records that were replaced for the time in which a resource acts.
+// Intent holds the records that Intend replaced, so that Conclude can restore them if the change is not made.
 type Intent struct {
 	resource *model.Resource
-	traces   int // of its check
+	traces   int // number of traces reported by the diff step
 	former   []*model.Creation
-	others   recordsByID // of the resources whose work it may do too
+	others   recordsByID // replaced records of resources whose work it may also do
 }
 
-// isUnrecorded reports whether a resource can have no traces.
+// isUnrecorded reports whether r can never have ownership records.
 func isUnrecorded(r *model.Resource) bool { return len(r.Objects) == 0 && !r.Removal }
 
-// Confirm records the traces of a resource that need not act.
+// Confirm updates the ownership records of a resource that needs no change.
 func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
 	if isUnrecorded(r) {
 		return nil
@@ -52,7 +52,7 @@ func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
 	return l.write(func() []*model.Creation { return l.confirm(r, traces) })
 }
 
-// Intend records what a checked resource is about to create.
+// Intend records the objects that r is about to create, according to its diff result checked.
 func (l *Ledger) Intend(r *model.Resource, checked *model.Result) (Intent, error) {
 	if isUnrecorded(r) {
 		return Intent{}, nil
@@ -67,7 +67,7 @@ func (l *Ledger) Intend(r *model.Resource, checked *model.Result) (Intent, error
 	return in, err
 }
 
-// Conclude records what has come of an intent.
+// Conclude finalizes or reverts the records written by Intend, depending on the result o.
 func (l *Ledger) Conclude(in Intent, o *model.Result) error {
 	if in.resource == nil {
 		return nil
@@ -76,7 +76,7 @@ func (l *Ledger) Conclude(in Intent, o *model.Result) error {
 		switch {
 		case o.Status == model.Changed:
 			changed = l.confirm(in.resource, o.Traces)
-		case o.Began: // it is not known how far it came
+		case o.Began: // partly applied, so keep the intended records
 			changed = l.confirm(in.resource, o.Traces[min(in.traces, len(o.Traces)):])
 		default:
 			changed = l.restore(in.former)
@@ -86,7 +86,7 @@ func (l *Ledger) Conclude(in Intent, o *model.Result) error {
 	})
 }
 
-// Put writes records as they are.
+// Put writes records to the journal unmodified.
 func (l *Ledger) Put(records ...*model.Creation) error {
 	if len(records) == 0 {
 		return nil
@@ -99,7 +99,7 @@ func (l *Ledger) Put(records ...*model.Creation) error {
 	})
 }
 
-// write appends the records that change returns, under the lock.
+// write calls change with l.mu held, and appends the returned records to the journal.
 func (l *Ledger) write(change func() []*model.Creation) error {
 	if l == nil {
 		return nil
@@ -111,7 +111,7 @@ func (l *Ledger) write(change func() []*model.Creation) error {
 	return appendRecords(l.journal, changed)
 }
 
-// load makes records on first use. The caller has the lock.
+// load builds l.records on first use. The caller must hold l.mu.
 func (l *Ledger) load() {
 	if l.records != nil {
 		return
@@ -123,7 +123,7 @@ func (l *Ledger) load() {
 	}
 }
 
-// IsDropped reports whether a resource of this run has dropped a record.
+// IsDropped reports whether this run has dropped the record with the given key.
 func (l *Ledger) IsDropped(key model.CreationKey) bool {
 	if l == nil {
 		return false
@@ -133,7 +133,7 @@ func (l *Ledger) IsDropped(key model.CreationKey) bool {
 	return l.records != nil && l.records[key] == nil
 }
 
-// FindProof is a model.Ask.Proof.
+// FindProof returns the newest fingerprint of an object that settle created, or "". It implements model.Ask.Proof.
 func (l *Ledger) FindProof(o model.Object) string {
 	if l == nil {
 		return ""
@@ -159,15 +159,15 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 	return j.Append(records, false)
 }
 
-// intend returns the records for the time in which a resource acts, and those that they replace.
-// An object then has its former proof or its new one.
+// intend returns the records that apply while r makes its change, and the records that they replace. They list both the old
+// and the new fingerprint, since the object may have either.
 func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
 		next, last := l.follow(r, trace)
 		if next == nil || isDrop(next) {
 			continue
 		}
-		// Also a creation keeps the former proofs: a block counts as created when it is replaced.
+		// Keep the old fingerprints even for a creation, because a replaced block counts as created.
 		if last != nil && last.Found == next.Found {
 			kept := slices.DeleteFunc(slices.Clone(last.Proofs), func(proof string) bool { return proof == trace.Proof })
 			next.Proofs = append(kept[max(0, len(kept)-maxProofs):], next.Proofs...)
@@ -181,7 +181,7 @@ func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 	return intended, former
 }
 
-// confirm returns the records for traces that are on the machine.
+// confirm returns the updated records for traces that have taken effect on the host.
 func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
 		next, _ := l.follow(r, trace)
@@ -204,7 +204,7 @@ func (l *Ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 	return changed
 }
 
-// put makes a record the current one, and adds it to a list unless that changes nothing.
+// put makes c the current record, and appends it to changed unless it is a no-op.
 func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Creation {
 	key := c.Key()
 	last := l.records[key]
@@ -224,11 +224,11 @@ func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Crea
 	return append(changed, c)
 }
 
-// recordsByID are records by the id of their resource.
+// recordsByID maps resource ids to ownership records.
 type recordsByID map[string][]*model.Creation
 
-// intendForOthers returns the records of the resources whose work another one is about to do. The run may end
-// before their turn, and a later one would find their objects without a record.
+// intendForOthers is intend for the resources whose work the current one also does, as in a shared package transaction. If
+// the run ended before reaching them, their objects would otherwise have no record.
 func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Creation, former recordsByID) {
 	if shared == nil || len(shared.Traces) == 0 {
 		return nil, nil
@@ -250,8 +250,8 @@ func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Cr
 	return intended, former
 }
 
-// restoreUnserved takes back the records of intendForOthers for the resources whose work was not done.
-// A record stays when its own resource has done the work meanwhile, as it may with --parallel.
+// restoreUnserved reverts intendForOthers for the resources whose work was not done. A record is kept if its own resource
+// has confirmed it meanwhile, which can happen with --parallel.
 func (l *Ledger) restoreUnserved(former recordsByID, served []string) (changed []*model.Creation) {
 	isConfirmed := func(c *model.Creation) bool { return l.confirmed[c.Key()] }
 	for _, id := range slices.Sorted(maps.Keys(former)) {

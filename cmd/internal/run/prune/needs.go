@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// findNeed keeps an object that a resource or another manifest still needs. A resource may instead need the
-// place of the object: then the leftover is marked as in the way, and goes.
+// findNeed keeps an orphan that a resource or another manifest still needs. If a resource needs the orphan's path for
+// something else, the orphan is marked IsInTheWay and removed.
 func (p *Records) findNeed(l *Leftover) Stay {
 	if !p.Options.Prune {
 		return Stay{}
@@ -37,8 +37,8 @@ func (p *Records) findNeed(l *Leftover) Stay {
 	return stay
 }
 
-// isInTheWay reports whether a claim is of a path below a former file. A former link is of use to
-// such a path, unless the resource would create the directory.
+// isInTheWay reports whether user claims a path below the orphaned file c. An orphaned symlink is in the way only if the
+// resource would create the directory itself.
 func (p *Records) isInTheWay(c *model.Creation, user claimant) bool {
 	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
 		return false
@@ -50,8 +50,7 @@ func (p *Records) isInTheWay(c *model.Creation, user claimant) bool {
 	return strings.HasPrefix(p.Resolve(user.Name), name+"/")
 }
 
-// findUser returns a claim that needs an object: of this manifest or another one, and under any
-// of the object's paths.
+// findUser returns a claim, from any manifest, that needs the object under any of its paths.
 func (p *Records) findUser(key model.CreationKey) (claimant, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +65,7 @@ func (p *Records) findUser(key model.CreationKey) (claimant, bool) {
 	return p.all.findUser(key)
 }
 
-// listAllClaims returns the claims of all manifests, and the sources of this one.
+// listAllClaims indexes the claims of all manifests, and the source files that this manifest reads.
 func (p *Records) listAllClaims() *owners {
 	m := p.Options.Whole
 	all := newOwners(m, p.Options.Sum)

@@ -7,18 +7,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// own: true makes pruning treat an object that was found in place as one that settle has created. Its record
-// has Creation.Own, and keeps Creation.Found, so that the object can be given back.
+// `own: true` makes pruning treat a pre-existing object as if settle had created it. The record gets Creation.Own but keeps
+// Creation.Found, so that ownership can be released later.
 
-// own returns the record after a trace of a resource with own, or nil when the trace changes none. last may be nil.
+// own returns the new record for a resource with `own: true`, or nil if the record is unchanged. last is the current
+// record, or nil.
 func (l *Ledger) own(c model.Creation, how model.TraceKind, last *model.Creation, r *model.Resource) *model.Creation {
-	if how == model.TraceFound && len(c.Proofs) == 0 { // a removal could not recognise the object, as that of an archive
+	if how == model.TraceFound && len(c.Proofs) == 0 { // no fingerprint to verify a removal, as for an archive
 		if last != nil {
 			return nil
 		}
 		return l.review.ownedBy(c, r, l.walked)
 	}
-	isRestarted := last != nil && c.Kind == model.ObjectUnit // a start only repairs a unit that was found running
+	isRestarted := last != nil && c.Kind == model.ObjectUnit // restarting a unit that was found running does not create it
 	if how != model.TraceCreated || isRestarted {
 		c.Found = last == nil || last.Found
 	}
@@ -26,7 +27,7 @@ func (l *Ledger) own(c model.Creation, how model.TraceKind, last *model.Creation
 	return l.review.ownedBy(c, r, l.walked)
 }
 
-// reviewOwn gives an object back when its resource has lost own. An object that settle has created keeps its record.
+// reviewOwn releases an object whose resource no longer has `own: true`. An object that settle created keeps its record.
 func (p *Records) reviewOwn(c *model.Creation, owner claimant) *model.Creation {
 	if !c.Own {
 		return c
@@ -35,12 +36,12 @@ func (p *Records) reviewOwn(c *model.Creation, owner claimant) *model.Creation {
 	if r == nil || r.Own {
 		return c
 	}
-	if c.Found && c.Kind != model.ObjectUnit { // the record of a unit is its baseline again
+	if c.Found && c.Kind != model.ObjectUnit { // a unit's record is kept, as its baseline
 		return Dropped(c)
 	}
 	next := *c
 	next.Own = false
-	if r.Sensitive && isOfContent(c) { // only own allows its digest
+	if r.Sensitive && isOfContent(c) { // a sensitive file's digest is stored only with `own: true`
 		next.Proofs = nil
 	}
 	return &next
@@ -50,7 +51,7 @@ func isOfContent(c *model.Creation) bool {
 	return c.Kind == model.ObjectPath && !model.IsPiece(c.Part) && !slices.Contains(c.Proofs, model.ProofOfDirectory)
 }
 
-// ListNewlyOwned returns the paths of the files and links that have own, and no record yet, by the id of their resource.
+// ListNewlyOwned returns, by resource id, the files and symlinks that have `own: true` but are not yet recorded as owned.
 func (p *Records) ListNewlyOwned() map[string]string {
 	paths := map[string]string{}
 	for i := range p.Options.Whole.Resources {
@@ -67,7 +68,7 @@ func (p *Records) ListNewlyOwned() map[string]string {
 	return paths
 }
 
-// listPrunable returns the keys of the objects that settle has created or owns.
+// listPrunable maps each record's key to whether settle created or owns the object.
 func (p *Records) listPrunable() map[model.CreationKey]bool {
 	keys := make(map[model.CreationKey]bool, len(p.Creations))
 	for _, c := range p.Creations {

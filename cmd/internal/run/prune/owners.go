@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// claimant is a claim with its resource, or with the name of another manifest.
+// claimant is a claim on an object, with the resource or other manifest that makes it.
 type claimant struct {
 	*model.Claim
 	resource *model.Resource // nil for another manifest
@@ -28,21 +28,21 @@ func (a claimant) id() string {
 	return a.resource.ID()
 }
 
-// isOfType reports whether the claim is of this manifest, and its resource has a type.
+// isOfType reports whether the claim comes from a resource of type typ in this manifest.
 func (a claimant) isOfType(typ string) bool { return a.resource != nil && a.resource.Type == typ }
 
-// makesParents reports whether the claim owns a path, and its resource creates the missing directories above it.
+// makesParents reports whether the claim owns a path whose missing parent directories its resource creates.
 func (a claimant) makesParents() bool {
 	return a.resource != nil && a.resource.Footprint.Parents && a.IsExclusive()
 }
 
-// editsOnly reports whether the claim is of a piece, and the record of a whole content. That
-// content has then left the manifest, although its file is still needed.
+// editsOnly reports whether the claim covers only a line or block, while c records the whole content. The content is then
+// orphaned, although the file is still needed.
 func (a claimant) editsOnly(c *model.Creation) bool {
 	return model.IsPiece(a.Part) && !model.IsPiece(c.Part) && c.Part != model.PartParent
 }
 
-// mayOwn reports whether the claim keeps a record of its object in the manifest. typ has made the record.
+// mayOwn reports whether the claim counts as declaring c's object. typ is the type that created c.
 func (a claimant) mayOwn(c *model.Creation, typ string) bool {
 	part := c.Key().Part
 	if a.Role == model.RoleNeeds || !model.Overlap(a.Part, part) || a.editsOnly(c) {
@@ -54,46 +54,45 @@ func (a claimant) mayOwn(c *model.Creation, typ string) bool {
 	return a.isOfType(typ) && !model.IsPiece(part) // such as the group that a user provides
 }
 
-// keeps reports whether the resource says that it declares the object of a record. typ has made the record.
+// keeps reports whether the claim's resource is a model.Keeper of type typ that still declares c's object.
 func (a claimant) keeps(c *model.Creation, typ string) bool {
 	keeper, ok := a.resource.Spec.(model.Keeper)
 	return ok && a.isOfType(typ) && keeper.Keeps(leftoverOf(c))
 }
 
-// needsOtherKind reports whether the claim is of a directory and the record of a file or a link, or
-// the other way round.
+// needsOtherKind reports whether the claim needs a directory where c records a file or symlink, or vice versa.
 func (a claimant) needsOtherKind(c *model.Creation) bool {
 	f := &a.resource.Footprint
-	if !f.Directory && !f.Leaf { // the resource takes either kind
+	if !f.Directory && !f.Leaf { // the resource accepts either kind
 		return false
 	}
-	if f.Replaces || a.Role == model.RoleFills { // the resource makes room itself
+	if f.Replaces || a.Role == model.RoleFills { // the resource replaces the old path itself
 		return false
 	}
-	if c.IsForeign() || len(c.Proofs) == 0 || model.IsPiece(c.Part) { // settle cannot remove the entry
+	if c.IsForeign() || len(c.Proofs) == 0 || model.IsPiece(c.Part) { // settle cannot remove the old path
 		return false
 	}
 	wasDirectory := c.Proofs[len(c.Proofs)-1] == model.ProofOfDirectory
 	return f.Directory != wasDirectory
 }
 
-// choosePart returns the part of a record that the claim keeps.
+// choosePart returns the new Part for record c, now that this claim owns it.
 func (a claimant) choosePart(c *model.Creation) string {
 	switch {
 	case model.IsPiece(c.Part):
-		return a.Part // a line has another key after a change of its match
+		return a.Part // a line's key changes when its `match` is edited
 	case a.Role == model.RoleFills && a.Object != c.Object:
 		return model.PartCopy
 	}
 	return c.Part
 }
 
-// owners finds the claims of objects.
+// owners indexes claims by object.
 type owners struct {
 	sum      model.KeyedSum
 	byObject map[model.Object][]claimant
-	trees    []string            // the directories that resources fill
-	below    map[string]claimant // see listBelow; made on first use
+	trees    []string            // directories that resources copy or unpack into
+	below    map[string]claimant // cached result of listBelow
 }
 
 func newOwners(m *model.Manifest, sum model.KeyedSum) *owners {
@@ -114,7 +113,7 @@ func (t *owners) add(a claimant) {
 		a.Claim = &stored
 	}
 	if a.Kind == model.ObjectText && a.resource != nil {
-		return // only other manifests ask for it
+		return // text claims matter only to other manifests
 	}
 	if a.Role == model.RoleFills {
 		t.trees = append(t.trees, a.Name)
@@ -126,8 +125,8 @@ func (t *owners) add(a claimant) {
 	t.byObject[a.Object] = append(list, a)
 }
 
-// find returns the claim that keeps a creation in the manifest. It prefers that of its own
-// resource, and then that of another resource of the same type.
+// find returns the claim that still declares c's object. It prefers c's own resource, then another resource of the same
+// type.
 func (t *owners) find(c *model.Creation) (claimant, bool) {
 	ref, _ := model.ParseRef(c.ID)
 	var best claimant
@@ -154,7 +153,7 @@ func (t *owners) find(c *model.Creation) (claimant, bool) {
 	return claimant{}, false
 }
 
-// findEditor returns the resource of a type that has the text of a piece under another key.
+// findEditor finds a resource of type typ that declares c's line or block under a different key.
 func (t *owners) findEditor(c *model.Creation, typ string) (claimant, bool) {
 	for _, a := range t.byObject[c.Object] {
 		if model.IsPiece(a.Part) && a.keeps(c, typ) {
@@ -164,7 +163,7 @@ func (t *owners) findEditor(c *model.Creation, typ string) (claimant, bool) {
 	return claimant{}, false
 }
 
-// findTree returns the nearest tree of a type that has a path as a copy.
+// findTree finds the nearest ancestor directory, copied by a resource of type typ, that includes c's path.
 func (t *owners) findTree(c *model.Creation, typ string) (claimant, bool) {
 	for dir := path.Dir(c.Name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, a := range t.byObject[model.PathObject(dir)] {
@@ -176,8 +175,8 @@ func (t *owners) findTree(c *model.Creation, typ string) (claimant, bool) {
 	return claimant{}, false
 }
 
-// findUser returns a claim of any role that overlaps with a part of an object, or that of a path
-// below it. Only its owner uses a piece: whoever else needs the file can do without the piece.
+// findUser returns any claim that overlaps the given part of an object, or a claim on a path below it. A line or block is
+// used only by its owner, not by everything that needs the file.
 func (t *owners) findUser(key model.CreationKey) (claimant, bool) {
 	for _, a := range t.byObject[key.Object] {
 		if model.Overlap(a.Part, key.Part) && (a.IsExclusive() || !model.IsPiece(key.Part)) {
@@ -190,7 +189,7 @@ func (t *owners) findUser(key model.CreationKey) (claimant, bool) {
 	return t.findBelow(key.Name)
 }
 
-// findBelow returns a claim of a path below a directory.
+// findBelow returns a claim on a path below dir.
 func (t *owners) findBelow(dir string) (claimant, bool) {
 	if t.below == nil {
 		t.below = t.listBelow()
@@ -199,7 +198,7 @@ func (t *owners) findBelow(dir string) (claimant, bool) {
 	return a, ok
 }
 
-// listBelow returns for each directory a claim of a path below it: the first one by name.
+// listBelow maps each directory to the claim on the alphabetically first path below it.
 func (t *owners) listBelow() map[string]claimant {
 	below := map[string]claimant{}
 	for o, list := range t.byObject {
@@ -216,7 +215,7 @@ func (t *owners) listBelow() map[string]claimant {
 	return below
 }
 
-// addRealPaths also files the claims of paths under their names without links.
+// addRealPaths also indexes each path claim under its name with symlinks resolved.
 func (t *owners) addRealPaths(resolve func(name string) string) {
 	aliases := map[model.Object][]claimant{}
 	for o, list := range t.byObject {

@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// Resolve returns a path without the links that lead to its directory.
+// Resolve resolves the symlinks in name's directory, but not in its last element.
 func (p *Records) Resolve(name string) string {
 	return path.Join(p.Options.Real(path.Dir(name)), path.Base(name))
 }
 
-// Locate is Resolve with a cache, for one goroutine.
+// Locate is like Resolve but caches its results. It is not safe for concurrent use.
 func (p *Records) Locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
@@ -26,7 +26,7 @@ func (p *Records) Locate(name string) string {
 	return path.Join(p.dirs[dir], path.Base(name))
 }
 
-// ListSpellings returns the other names that the manifest and the records have for a path.
+// ListSpellings returns other paths that lead to name through the symlinks that Locate has seen.
 func (p *Records) ListSpellings(name string) (names []string) {
 	resolved := p.Locate(name)
 	for dir, target := range p.linked {

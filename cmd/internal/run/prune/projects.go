@@ -8,10 +8,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Two projects with one name share a state, and each finds the objects of the other without an owner. On one machine
-// the other manifest file is called a rival. Over ssh, a record has a stamp of its origin: the operator's directory.
+// Two projects with the same name share one state, so each sees the other's objects as orphans. Locally, they differ by
+// manifest path; the other file is called the rival. Over ssh, they differ by origin: the project directory on the
+// controller.
 
-// originSetting is the name of Options.Origin among the settings. Every record depends on it.
+// originSetting is the name under which Options.Origin is stored in every record's Settings.
 const originSetting = "origin"
 
 const adoptAdvice = "--adopt takes it over"
@@ -24,7 +25,7 @@ func (p *Records) findRival(l *Leftover) Stay {
 	return Stay{Why: RivalManifest, Text: text}
 }
 
-// chooseRival returns the other manifest file that owns the object of a record without an owner, or "".
+// chooseRival returns the path of another manifest of the same name that owns the orphan c, or "".
 func (p *Records) chooseRival(c *model.Creation) string {
 	rival := cmp.Or(c.Rival, p.Options.SameName)
 	if p.Options.Adopt || rival == p.Options.Path || p.Options.Jobs.Checkouts[rival] != "" {
@@ -41,7 +42,7 @@ func (p *Records) explainOtherOrigin() Stay {
 	return Stay{Why: OtherOrigin, Text: text + adoptAdvice}
 }
 
-// withoutOwnOrigin returns the settings of a record. It leaves out another origin that counts as this project.
+// withoutOwnOrigin returns c.Settings, omitting a different origin if it counts as this same project.
 func (p *Records) withoutOwnOrigin(c *model.Creation) []string {
 	origin := findOrigin(c)
 	if origin == "" || origin == p.stamps()[originSetting] {
@@ -53,10 +54,10 @@ func (p *Records) withoutOwnOrigin(c *model.Creation) []string {
 	return slices.DeleteFunc(slices.Clone(c.Settings), func(stamp string) bool { return stamp == origin })
 }
 
-// stampOrigin returns the stamp of a value of Options.Origin.
+// stampOrigin formats origin as an element of Creation.Settings.
 func stampOrigin(origin string) string { return originSetting + "=" + shorten(origin) }
 
-// findOrigin returns the stamp of the origin of a record, or "".
+// findOrigin returns the "origin=DIGEST" element of c.Settings, or "".
 func findOrigin(c *model.Creation) string {
 	for _, stamp := range c.Settings {
 		if strings.HasPrefix(stamp, originSetting+"=") {
@@ -66,8 +67,8 @@ func findOrigin(c *model.Creation) string {
 	return ""
 }
 
-// listCheckouts returns the origins that are other checkouts of this named project. The manifest still has
-// most objects of such an origin, or has some of them and no new resource.
+// listCheckouts returns the origins that are just other checkouts of this named project. An origin qualifies if the
+// manifest still declares most of its objects, or declares some and adds no new resource.
 func (p *Records) listCheckouts() map[string]bool {
 	if p.Options.Whole.Name == "" {
 		return nil

@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
-// A purge spares each entry that has an owner.
+// NameOwner implements model.Ask.Owner: it returns the resource or manifest that protects o from a purge, or "".
+// Directories copied by the calling type typ are ignored, since that type tracks their entries itself.
 func (p *Records) NameOwner(o model.Object, typ string) string {
 	o.Name = storedName(o, p.Options.Sum)
 	if user, ok := p.findUser(model.CreationKey{Object: o}); ok {
@@ -23,8 +23,8 @@ func (p *Records) NameOwner(o model.Object, typ string) string {
 	return p.nameTreeAbove(o.Name, typ)
 }
 
-// nameTreeAbove returns who fills a directory above a path, or "". The trees of one type in this manifest do not count.
-// findUser has listed the claims.
+// nameTreeAbove returns the resource or manifest that copies or unpacks into an ancestor of name, or "". It ignores this
+// manifest's resources of exceptType. findUser must have been called.
 func (p *Records) nameTreeAbove(name, exceptType string) string {
 	parent := path.Dir(name)
 	for _, start := range []string{parent, p.Options.Real(parent)} {
@@ -39,8 +39,7 @@ func (p *Records) nameTreeAbove(name, exceptType string) string {
 	return ""
 }
 
-// listSpared returns the paths that a purge leaves although no resource owns them now, and the
-// directories above them, each with the id of its resource.
+// listSpared maps the paths that a purge must skip although no resource owns them, and their ancestors, to a resource id.
 func (p *Records) listSpared() map[string]string {
 	spared := map[string]string{}
 	spare := func(o model.Object, id string) {
@@ -48,7 +47,7 @@ func (p *Records) listSpared() map[string]string {
 			return
 		}
 		for name := p.Locate(o.Name); len(name) > 1; name = path.Dir(name) {
-			if spared[name] != "" { // and so is each directory above it
+			if spared[name] != "" { // its ancestors are already listed too
 				return
 			}
 			spared[name] = id
@@ -76,8 +75,8 @@ func (p *Records) listSpared() map[string]string {
 	return spared
 }
 
-// sparesRecord reports whether a path had keep, or is a copy that its tree still owns. The tree owns its
-// copies also while its source is empty, which may be an accident.
+// sparesRecord reports whether a purge must skip c's path: it had `keep: true`, or a copied directory still owns it. That
+// includes copies whose source directory is empty, perhaps by accident.
 func (p *Records) sparesRecord(c *model.Creation) bool {
 	if c.Keep {
 		return true
@@ -86,7 +85,8 @@ func (p *Records) sparesRecord(c *model.Creation) bool {
 	return isOwnedCopy && !p.Options.Confirmed
 }
 
-// sparesOff reports whether a resource that is off has keep, or may be on in the next run without an edit.
+// sparesOff reports whether a purge must skip the paths of the disabled resource r: it has `keep: true`, or the environment
+// or a fact may enable it again.
 func (p *Records) sparesOff(r *model.Resource) bool {
 	return r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isOwnFact)
 }

@@ -6,93 +6,92 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Options are a manifest, its records, and the questions that a review may ask about paths.
+// Options is the input to Review.
 type Options struct {
-	Whole     *model.Manifest   // with the resources that are not selected
-	Types     []model.Type      // those that have decoded the manifest
-	Invalid   map[string]string // the problem of each type that is missing from Types because of it
+	Whole     *model.Manifest   // including unselected resources
+	Types     []model.Type      // the types that decoded the manifest
+	Invalid   map[string]string // validation error of each type omitted from Types
 	Creations []*model.Creation
 	Last      []byte            // the result of EncodeHistory after the last apply
-	Found     []*model.Creation // the objects that Last lists as found in place
+	Found     []*model.Creation // the pre-existing objects listed in Last
 	Now       int64             // the start of the run, in Unix nanoseconds
 
-	Facts map[string]string // the keyed sums of the declared facts that were read, by the name of their setting
+	Facts map[string]string // HMAC of each declared fact that was read, by setting name
 
 	Sum    model.KeyedSum
 	Redact func(string) string
-	Real   func(path string) string // returns a path without links
+	Real   func(path string) string // resolves symlinks
 	Exists func(path string) bool
-	Others func() [][]byte // returns the ListClaims of the other manifests of the state
+	Others func() [][]byte // returns the stored ListClaims of the other manifests
 
-	Warnings model.Problems    // of loading the manifest
-	Files    map[string][]byte // that the manifest has read, by absolute path
-	Levels   []string          // the absolute paths of its directories of overrides
+	Warnings model.Problems    // from loading the manifest
+	Files    map[string][]byte // contents of the manifest's input files, by absolute path
+	Levels   []string          // absolute paths of the override directories
 
 	Prune     bool
-	Confirmed bool   // by --prune, which overrides a warning and an empty file
-	Veto      Stay   // why this run removes nothing
-	Path      string // of the manifest file
-	SameName  string // another manifest file of the same name, from which the state was last applied
-	Twin      string // another manifest that may be the former name of this one, as in identity.Visit
-	// Origin tells apart the directories from which this state is applied over ssh. It is a digest
-	// in hex, or "".
+	Confirmed bool   // --prune was given: ignore warnings and emptied files
+	Veto      Stay   // if set, why this run removes nothing
+	Path      string // path of the manifest file
+	SameName  string // another manifest file of the same name that was applied last
+	Twin      string // a possible previous name of this manifest; see identity.Visit
+	// Origin is a hex digest of the project directory on the controller for a run over ssh, or "".
 	Origin string
-	Adopt  bool // the objects of other manifests of the same name belong to this one from now on
+	Adopt  bool // --adopt: take over the objects of other manifests of the same name
 	Jobs   Jobs
 }
 
-// Records are the creation records, compared with the manifest.
+// Records is the result of comparing the ownership records with the manifest.
 type Records struct {
 	Options   Options
-	Creations []*model.Creation // the current form of Options.Creations
+	Creations []*model.Creation // Options.Creations, updated
 	Leftovers []*Leftover
-	Changed   []*model.Creation // the records that the journal lacks
+	Changed   []*model.Creation // records not yet written to the journal
 
 	history       *history
 	isFoundPutOff bool
-	// respelled has the key of each record that its resource reaches by another path, under the key
-	// of that path. A proof holds for one path, so the next change moves the record.
+	// respelled maps the key that a resource declares to the key of its record, if the two paths differ only by symlinks. A
+	// fingerprint is valid for one path only, so the record moves at the next change.
 	respelled map[model.CreationKey]model.CreationKey
 
-	dirs   map[string]string // see Locate
-	linked map[string]string // those of dirs that have a link on their way
+	dirs   map[string]string // cache for Locate
+	linked map[string]string // the entries of dirs whose path has a symlink
 
-	mu  sync.Mutex // over all, which fills caches when it is asked
-	all *owners    // see listAllClaims
+	mu  sync.Mutex // guards all, whose lookups fill caches
+	all *owners    // cached result of listAllClaims
 
-	// Each of these is computed on first use. A converged run needs few of them.
-	own        func() *owners                    // the claims of Whole
-	ids        func() map[string]bool            // of Whole
-	declared   func() map[string]*model.Resource // the resources of Whole that are on
-	off        func() map[string]*model.Resource // the others
-	stamps     func() map[string]string          // see listStamps
-	checkouts  func() map[string]bool            // see listCheckouts
-	unrecorded func() map[string]bool            // see listUnrecordedKinds
-	dependents func() map[string][]string        // see listDependents
-	restarts   func() map[string][]string        // see listRestarts
-	spared     func() map[string]string          // see listSpared
-	prunable   func() map[model.CreationKey]bool // see listPrunable
-	aboveKept  func() map[string]bool            // see listAboveKept
+	// These are computed on first use, since a run without changes needs few of them.
+	own        func() *owners                    // claims of Options.Whole
+	ids        func() map[string]bool            // resource ids in Options.Whole
+	declared   func() map[string]*model.Resource // enabled resources, by id and alias
+	off        func() map[string]*model.Resource // resources disabled by `when`
+	stamps     func() map[string]string
+	checkouts  func() map[string]bool
+	unrecorded func() map[string]bool
+	dependents func() map[string][]string
+	restarts   func() map[string][]string
+	spared     func() map[string]string
+	prunable   func() map[model.CreationKey]bool
+	aboveKept  func() map[string]bool
 
-	manifestsByDir func() map[string]string // see listManifestsByDir
+	manifestsByDir func() map[string]string
 }
 
-// Leftover is the record of an object that has left the manifest.
+// Leftover is an orphan: a recorded object that the manifest no longer declares.
 type Leftover struct {
 	*model.Creation
-	Stay  Stay           // why it stays whatever the machine says
-	Spec  model.Spec     // of its type; nil when that removes nothing
-	OffBy model.OffCause // why its resource is off, if the manifest still has that
+	Stay  Stay           // if set, why it is kept regardless of the host's state
+	Spec  model.Spec     // the removal step; nil if its type has none
+	OffBy model.OffCause // the condition that disabled its resource, if still declared
 
-	GoesWithAccount bool // it is a membership of an account that goes too
-	IsInDoubt       bool // this run cannot tell that it has left; a purge then spares it, also if Stay is not set
-	HasMoved        bool // it was found, and its resource now has another place
-	IsInTheWay      bool // a declared resource needs its path for an entry of another kind
+	GoesWithAccount bool // a membership or ssh key whose account is also removed
+	IsInDoubt       bool // may be orphaned only in this run; a purge skips it even without Stay
+	HasMoved        bool // pre-existing, and its resource now manages another object
+	IsInTheWay      bool // a resource needs its path for another kind of file
 
-	doubt Stay // the answer of doubtRules
+	doubt Stay // the result of doubtRules
 }
 
-// Review finds the objects that are left behind, and brings the other records up to date. It writes nothing.
+// Review finds the orphaned objects and updates the other ownership records. It writes nothing.
 func Review(opts Options) *Records {
 	p := newRecords(opts)
 	for _, c := range opts.Creations {
@@ -138,7 +137,7 @@ func newRecords(opts Options) *Records {
 	return p
 }
 
-// replace notes the current form of a stored record, and what the journal needs to have it.
+// replace stores next as the updated form of stored, and adds any difference to p.Changed.
 func (p *Records) replace(stored, next *model.Creation) {
 	if !isSame(next, stored) {
 		p.Changed = append(p.Changed, next)
@@ -151,7 +150,7 @@ func (p *Records) replace(stored, next *model.Creation) {
 	}
 }
 
-// indexResources returns the resources whose when is false, or all others, by id and by alias.
+// indexResources indexes by id and alias the resources disabled by `when` if isOff is true, and otherwise the enabled ones.
 func indexResources(m *model.Manifest, isOff bool) map[string]*model.Resource {
 	byID := map[string]*model.Resource{}
 	for i := range m.Resources {

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// review returns the current form of a record, and notes it when it has no owner.
+// review returns the updated record for c, and adds it to Leftovers if it is orphaned.
 func (p *Records) review(c *model.Creation) *model.Creation {
 	owner, isOwned := p.findOwner(c)
 	c = p.reviewOwn(c, owner)
@@ -32,7 +32,7 @@ func (p *Records) review(c *model.Creation) *model.Creation {
 	return p.reviewUnowned(c)
 }
 
-// reviewOwned gives a record the details of the resource that claims its object.
+// reviewOwned updates a record whose object a resource still declares.
 func (p *Records) reviewOwned(c *model.Creation, owner claimant) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
 	switch {
@@ -44,17 +44,17 @@ func (p *Records) reviewOwned(c *model.Creation, owner claimant) *model.Creation
 		next := p.ownedBy(*c, owner.resource, p.Options.Whole)
 		next.Part = owner.choosePart(c)
 		return next
-	case model.IsPiece(c.Part): // a piece ends with the content that replaces it
+	case model.IsPiece(c.Part): // whole-file content has replaced the line or block
 		return Dropped(c)
 	}
-	// The record keeps its resource, because only the type that has made the proofs can read them.
+	// Keep the old resource id, because only the type that made the fingerprints can interpret them.
 	next := *c
 	next.Left = 0
 	next.Restored = false
 	return &next
 }
 
-// reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.
+// reviewUnowned marks c as orphaned, unless it is a parent directory that is still in use.
 func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 	if c.Part == model.PartParent {
 		if p.aboveKept()[c.Name] {
@@ -83,7 +83,7 @@ func withoutRestored(c *model.Creation) *model.Creation {
 	return &next
 }
 
-// leave notes a record as left behind, and returns its current form.
+// leave adds c to Leftovers as l, and returns the updated record.
 func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
 	next := *c
 	next.Left = cmp.Or(c.Left, p.Options.Now)
@@ -94,7 +94,7 @@ func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
 	return &next
 }
 
-// findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
+// findOwner returns the claim that still declares c's object, possibly through a symlink.
 func (p *Records) findOwner(c *model.Creation) (claimant, bool) {
 	owner, ok := p.own().find(c)
 	if ok || c.Kind != model.ObjectPath {
@@ -107,7 +107,7 @@ func (p *Records) findOwner(c *model.Creation) (claimant, bool) {
 	return p.findTreeByLink(c, resolved)
 }
 
-// findOwnerByLink returns a claim that owns the path of a record under another name, and notes that name.
+// findOwnerByLink finds a claim that owns c's path through a symlink, and records the alias in p.respelled.
 func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant, bool) {
 	user, ok := p.findUser(c.Key())
 	if !ok || user.resource == nil {
@@ -116,14 +116,14 @@ func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant,
 	if !user.IsExclusive() || user.editsOnly(c) {
 		return claimant{}, false
 	}
-	if p.Resolve(user.Name) != resolved { // the claim is of a path below it
+	if p.Resolve(user.Name) != resolved { // the claim is on a path below c
 		return claimant{}, false
 	}
 	p.respelled[model.CreationKey{Object: user.Object, Part: c.Key().Part}] = c.Key()
 	return user, true
 }
 
-// findTreeByLink returns a tree that has the path of a record as a copy under another name, and notes that name.
+// findTreeByLink finds a copied directory that includes c's path through a symlink, and records the alias in p.respelled.
 func (p *Records) findTreeByLink(c *model.Creation, resolved string) (claimant, bool) {
 	for _, tree := range p.own().trees {
 		rest, isBelow := strings.CutPrefix(resolved, p.Options.Real(tree)+"/")

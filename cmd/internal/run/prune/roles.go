@@ -9,18 +9,18 @@ import (
 // CommandType is the type of resources that run a command.
 const CommandType = "exec"
 
-// IsReader reports whether a resource is a command or a service. Such a resource may read whatever
-// lies beside the files on which it depends.
+// IsReader reports whether r is an enabled command or service. Such a resource may read any file in the same directory as
+// the files it depends on.
 func IsReader(r *model.Resource) bool {
 	return r.Off == "" && (r.Type == CommandType || OwnsKind(r, model.ObjectUnit))
 }
 
-// OwnsKind reports whether a resource owns or provides an object of a kind.
+// OwnsKind reports whether r owns or provides an object of the given kind.
 func OwnsKind(r *model.Resource, kind string) bool {
 	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
 }
 
-// listDependents returns the ids of the readers that require each resource.
+// listDependents maps each resource id to the commands and services that require it.
 func listDependents(m *model.Manifest) map[string][]string {
 	dependents := map[string][]string{}
 	for i := range m.Resources {
@@ -38,7 +38,7 @@ func listDependents(m *model.Manifest) map[string][]string {
 	return dependents
 }
 
-// listRestarts returns the ids of the subscribers that name each resource in restart_on.
+// listRestarts maps each resource id to the subscribers that list it in `restart_on`.
 func listRestarts(m *model.Manifest) map[string][]string {
 	restarts := map[string][]string{}
 	for i := range m.Resources {
@@ -61,7 +61,7 @@ func FindOwnPath(r *model.Resource) string {
 	return ""
 }
 
-// HasObjects reports whether a resource of a manifest claims an object.
+// HasObjects reports whether any resource in m claims an object.
 func HasObjects(m *model.Manifest) bool {
 	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 })
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A setting is a value from outside the manifest that decides whether an object is declared: a given variable, a
-// variable of the environment or a declared fact. A record has a stamp of each of its settings: NAME=DIGEST.
+// A setting is an external value that decides whether an object is declared: a variable passed to the run, an environment
+// variable or a declared fact. A record stores each setting as a "stamp", NAME=DIGEST.
 
 func nameOf(stamp string) string {
 	name, _, _ := strings.Cut(stamp, "=")
 	return name
 }
 
-// AnyValue stands for the sum of a fact whose change or departure keeps no object.
+// AnyValue replaces the digest of a fact with `prune: true`. Changing or deleting such a fact never prevents pruning.
 const AnyValue = "000000000000000000000000"
 
 func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 
 func isEnv(setting string) bool { return strings.HasPrefix(setting, "env.") }
 
-// listStamps returns the stamps of this run, by the name of their setting.
+// listStamps returns this run's NAME=DIGEST pair for each external value, by name.
 func (p *Records) listStamps() map[string]string {
 	all := make(map[string]string, len(p.Options.Whole.Settings))
 	for name, value := range p.Options.Whole.Settings {
@@ -38,7 +38,7 @@ func (p *Records) listStamps() map[string]string {
 	return all
 }
 
-// findMovedFact keeps an object that depends on a declared fact, unless the fact is known to have its recorded value.
+// findMovedFact keeps an orphan that depends on a declared fact, unless the fact is known to be unchanged.
 func (p *Records) findMovedFact(l *Leftover) Stay {
 	settings := l.Settings
 	if off := p.off()[l.ID]; off != nil {
@@ -52,7 +52,7 @@ func (p *Records) findMovedFact(l *Leftover) Stay {
 	return Stay{}
 }
 
-// isMovedFact reports whether a stamp or a name is of a fact that may differ from the recorded stamps.
+// isMovedFact reports whether setting (NAME or NAME=DIGEST) is a fact whose value may differ from the recorded one.
 func (p *Records) isMovedFact(setting string, recorded []string) bool {
 	name := nameOf(setting)
 	if !isOwnFact(name) {
@@ -61,16 +61,16 @@ func (p *Records) isMovedFact(setting string, recorded []string) bool {
 	if sum := p.Options.Facts[name]; sum != "" {
 		return sum != AnyValue && !slices.Contains(recorded, p.stamps()[name])
 	}
-	if _, isUsed := p.Options.Whole.Settings[name]; isUsed { // the run does not know its value
+	if _, isUsed := p.Options.Whole.Settings[name]; isUsed { // the fact was not read in this run
 		return true
 	}
 	return !strings.HasSuffix(setting, "="+AnyValue) && !p.isReadElsewhere(setting)
 }
 
-// instanceInFact matches the name of the instance in the stamp of its fact: host.pool#shop/php=DIGEST.
+// instanceInFact matches the instance name in the stamp of a type's fact: "shop" in host.pool#shop/php=DIGEST.
 var instanceInFact = model.Pattern(`#.*/`)
 
-// isReadElsewhere reports whether another instance of a type has the value of a fact that a departed one had.
+// isReadElsewhere reports whether another instance of the same type read the fact value recorded for a deleted instance.
 func (p *Records) isReadElsewhere(recorded string) bool {
 	want := instanceInFact().ReplaceAllString(recorded, "#/")
 	for name := range p.Options.Facts {
@@ -89,8 +89,8 @@ func (p *Records) findEnvCondition(l *Leftover) Stay {
 	return Stay{Why: ReadsEnv, Text: "its when reads the environment, which may differ in the next run"}
 }
 
-// dependsOnEnv reports whether a resource may be off because of the environment. Of its settings, those
-// that still have their recorded stamp do not count.
+// dependsOnEnv reports whether an environment variable may be why resource off is disabled. Variables that still have their
+// recorded value do not count.
 func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	if off.OffBy.NamesEnv {
 		return true
@@ -100,8 +100,8 @@ func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	})
 }
 
-// findOtherSetting keeps an object for its first setting that has another stamp in this run. A setting that
-// the manifest does not read any more protects nothing.
+// findOtherSetting keeps an orphan if an external value that it was created with differs in this run. Values that the
+// manifest no longer reads are ignored.
 func (p *Records) findOtherSetting(l *Leftover) Stay {
 	for _, recorded := range l.Settings {
 		name := nameOf(recorded)

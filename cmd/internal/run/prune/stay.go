@@ -2,40 +2,40 @@ package prune
 
 import "github.com/settle-cm/settle/model"
 
-// A stayRule returns its reason for an object to stay, or the zero Stay.
+// A stayRule returns a reason to keep an orphan, or the zero Stay.
 type stayRule func(*Records, *Leftover) Stay
 
-// The three tables decide before the walk why an object stays. The first rule that applies gives the reason.
-// Only in editions 1 and 2 does one reason override them all: these prune no membership and no keys.
-// An object that none keeps gets a removal, and package walk may still keep it at its turn.
+// These three tables decide, before any resource is applied, which orphans are kept. The first matching rule gives the
+// reason, except that editions 1 and 2 never prune memberships or ssh keys. Every other orphan gets a removal step, which
+// package walk may still skip.
 
-// stayRules are asked for each leftover.
+// stayRules are evaluated for every orphan.
 var stayRules = []stayRule{
-	(*Records).findForeign,  // settle has only found or unpacked it
-	(*Records).findRestored, // settle restore has put it back
+	(*Records).findForeign,  // it already existed, or came from an archive
+	(*Records).findRestored, // `settle restore` put it back
 	(*Records).findDoubt,    // one of doubtRules applies
 	(*Records).findNeed,     // a resource or another manifest needs it
 }
 
-// doubtRules find that an object may lack its owner only in this run. A purge spares such an object too.
+// doubtRules match objects that may be orphaned only in this run. A purge skips these too.
 var doubtRules = []stayRule{
-	(*Records).findMovedFact,    // a declared fact may have another value
+	(*Records).findMovedFact,    // a declared fact may have changed
 	(*Records).findVeto,         // the whole run removes nothing: see vetoRules in package schedule
-	(*Records).findRival,        // another manifest file of the same name has created it
-	(*Records).findEnvCondition, // its resource is off by the environment
-	(*Records).findOtherSetting, // it was applied with another variable or environment, or from another directory
-	(*Records).findEmptiedFile,  // a file of values or resources has lost its content
-	(*Records).findWarning,      // the loader warns of something that decides whether it is declared
+	(*Records).findRival,        // another manifest file of the same name created it
+	(*Records).findEnvCondition, // the environment disabled its resource
+	(*Records).findOtherSetting, // a variable, the environment or the project directory differs
+	(*Records).findEmptiedFile,  // an input file became empty
+	(*Records).findWarning,      // a loader warning may explain why it is undeclared
 }
 
-// typeRules are asked for a leftover that stayRules do not keep, and for which no type has made a removal.
+// typeRules explain why an orphan that stayRules do not keep has no removal step.
 var typeRules = []stayRule{
 	(*Records).findPassiveType, // its type removes nothing
-	(*Records).findInvalidType, // the folder of its type has a problem
-	(*Records).findMissingType, // that folder is gone
+	(*Records).findInvalidType, // its type's folder is invalid
+	(*Records).findMissingType, // its type's folder is missing
 }
 
-// decideStay sets why a leftover stays, and gives it the removal of its type.
+// decideStay sets l.Stay, the reason to keep the orphan, and l.Spec, its removal step.
 func (p *Records) decideStay(l *Leftover) {
 	l.doubt = p.ask(doubtRules, l)
 	l.IsInDoubt = l.doubt.IsSet()
@@ -44,12 +44,12 @@ func (p *Records) decideStay(l *Leftover) {
 	if l.Spec == nil && !l.Stay.IsSet() {
 		l.Stay = p.ask(typeRules, l)
 	}
-	if p.isUnprunedAccess(l) { // no other reason matters to the operator
+	if p.isUnprunedAccess(l) { // this reason overrides all others
 		l.Stay = Stay{Why: EarlyEdition, Text: "only edition 3 prunes that"}
 	}
 }
 
-// ask returns the reason of the first rule that applies.
+// ask returns the reason from the first matching rule.
 func (p *Records) ask(rules []stayRule, l *Leftover) Stay {
 	for _, rule := range rules {
 		if stay := rule(p, l); stay.IsSet() {
@@ -76,8 +76,8 @@ func (p *Records) findRestored(l *Leftover) Stay {
 	return Stay{Why: Restored, Text: "settle restore has put it back"}
 }
 
-// findDoubt makes a reason of the answer of doubtRules. The report of a run that does not prune suggests
-// --prune, and gives a reason only for a moved fact or a rival, which that flag would not end.
+// findDoubt returns the result of doubtRules. With pruning off, the report suggests --prune instead, so only the reasons
+// that the flag would not override count: a changed fact, or another manifest of the same name.
 func (p *Records) findDoubt(l *Leftover) Stay {
 	if p.Options.Prune || l.doubt.Why == MovedFact || l.Rival != "" {
 		return l.doubt
@@ -87,27 +87,27 @@ func (p *Records) findDoubt(l *Leftover) Stay {
 
 func (p *Records) findVeto(*Leftover) Stay { return p.Options.Veto }
 
-// Stay says why an object stays although it has left the manifest. The zero value is no reason.
+// Stay is the reason why an orphaned object is not removed. The zero value means no reason.
 type Stay struct {
 	Why  Why
-	ID   string // of the resource or check that is the cause, if there is one
-	Text string // the words of the report
+	ID   string // the resource or health check that is the cause, if any
+	Text string // the message for the report
 }
 
 // IsSet reports whether there is a reason.
 func (s Stay) IsSet() bool { return s.Why != "" }
 
-// Why names the rule that keeps an object. Code compares it, and no report shows it.
+// Why identifies the rule that keeps an orphan. It is never shown to the user.
 type Why string
 
-// The object is not settle's to remove.
+// Reasons for keeping an object that settle does not own.
 const (
 	Unpacked   Why = "unpacked"
 	NotCreated Why = "not created"
 	Restored   Why = "restored"
 )
 
-// The run removes nothing. Package schedule finds these vetoes.
+// Reasons why a run removes nothing at all. Package schedule determines these.
 const (
 	PartialRun    Why = "partial run"
 	ReplacedFact  Why = "replaced fact"
@@ -117,7 +117,7 @@ const (
 	BlockedFact   Why = "blocked fact"
 )
 
-// The object may lack its owner only in this run.
+// Reasons why an object may be orphaned only in this run.
 const (
 	MovedFact     Why = "moved fact"
 	RivalManifest Why = "rival manifest"
@@ -132,10 +132,10 @@ const (
 const (
 	OtherManifest Why = "other manifest"
 	Needed        Why = "needed"
-	NeededForHome Why = "needed for its home" // an account that only declared files in its home need
+	NeededForHome Why = "needed for its home" // an account needed only by declared files in its home
 )
 
-// Settle has no way to remove the object.
+// Reasons why settle is unable to remove an object.
 const (
 	TypeRemovesNothing Why = "type removes nothing"
 	InvalidType        Why = "invalid type"

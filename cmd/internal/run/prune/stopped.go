@@ -6,17 +6,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A service whose onlyif fails counts as unchanged, although it may never have started. If the guard
-// is a test of its configuration, the service does not stand, and its predecessor is still needed.
+// A service whose `onlyif` guard fails counts as unchanged, although it may never have started. If the guard tests its
+// configuration, the service is not working yet, and the objects that it replaces must not be pruned.
 
-// IsStopped reports whether onlyif has kept a resource from acting.
+// IsStopped reports whether an `onlyif` guard prevented the resource from making changes.
 func IsStopped(o *model.Result) bool {
 	byOnlyif := model.Cause{Kind: model.CauseGuard, Property: "onlyif"}
 	return o.Status == model.Stable && slices.Contains(o.Causes, byOnlyif)
 }
 
-// isTestedByGuard reports whether a resource is a service that has to stand, and whose onlyif counts as a test
-// of its configuration. Before edition 3, only on_refresh: check makes a guard such a test.
+// isTestedByGuard reports whether r is a service that must work and whose `onlyif` counts as a configuration test. Before
+// edition 3, that requires `on_refresh: check`.
 func (p *Records) isTestedByGuard(r *model.Resource) bool {
 	if r.Off != "" || r.IgnoreFailure || !OwnsKind(r, model.ObjectUnit) {
 		return false
@@ -24,8 +24,8 @@ func (p *Records) isTestedByGuard(r *model.Resource) bool {
 	return r.OnRefresh == model.RefreshChecks || model.KeepsDaemonsForGuards.In(p.Options.Whole.Edition)
 }
 
-// StoppedSince reports whether a service does not stand while onlyif stops it, and since when that is so. It is
-// new, or is refused a refresh.
+// StoppedSince reports whether a failing `onlyif` means that service r is not working, and since when. That is the case if
+// the service is new, or if the guard blocked a refresh.
 func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64, ok bool) {
 	if !p.isTestedByGuard(r) {
 		return 0, false
@@ -36,7 +36,7 @@ func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64
 	return p.Options.Now, isRefreshed || !p.HasSucceeded(r)
 }
 
-// followStopped returns the entry of history.Stopped after a result.
+// followStopped returns r's entry in history.Stopped after result o.
 func (p *Records) followStopped(r *model.Resource, o *model.Result, id string) (since int64, ok bool) {
 	switch {
 	case IsStopped(o):

@@ -6,7 +6,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// follow returns the record after a trace, nil when it changes none, and the record before it.
+// follow applies a resource's reported effect to the object's ownership record. It returns the new record, or nil if
+// unchanged, and the previous record.
 func (l *Ledger) follow(acted *model.Resource, trace model.Trace) (next, last *model.Creation) {
 	c := l.describe(acted, trace)
 	last = l.records[c.Key()]
@@ -16,7 +17,7 @@ func (l *Ledger) follow(acted *model.Resource, trace model.Trace) (next, last *m
 		how = model.TraceCreated
 	}
 	switch {
-	case last != nil && last.Keep: // only a review changes such a record
+	case last != nil && last.Keep: // only Review changes a Keep record
 		return nil, last
 	case how == model.TraceGone:
 		return Dropped(&c), last
@@ -32,24 +33,24 @@ func (l *Ledger) follow(acted *model.Resource, trace model.Trace) (next, last *m
 	return l.review.ownedBy(c, recipient, l.walked), last
 }
 
-// changesRecord reports whether a trace of an object that is there replaces its last record, which may be nil.
+// changesRecord reports whether an effect of kind how on an existing object replaces its record last, which may be nil.
 func changesRecord(how model.TraceKind, last *model.Creation) bool {
 	if how == model.TraceSeen {
 		return false
 	}
 	if last == nil {
-		return how != model.TraceChanged // a change does not make an object settle's
+		return how != model.TraceChanged // changing an object does not make settle its owner
 	}
-	if how == model.TraceFound && !last.Found { // a later run finds what settle has created
+	if how == model.TraceFound && !last.Found { // settle created it in an earlier run
 		return false
 	}
 	return !last.IsBaseline()
 }
 
-// describe returns the object of a trace as a record has it.
+// describe converts a trace to an ownership record without resource details.
 func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
-	if !r.Removal { // whose part is a stored one
+	if !r.Removal { // a removal's part is already in stored form
 		c.Part = storedPart(c.Part, l.review.Options.Sum)
 	}
 	if trace.Proof != "" {
@@ -58,8 +59,8 @@ func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 	return c
 }
 
-// findRecipient returns the resource that gets the record of a trace: the one that has acted, or for an
-// object that a removal hands over, the one that declares it.
+// findRecipient returns the resource that owns the record for trace. That is acted, unless a removal hands the object over
+// to a resource that declares it.
 func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.Resource {
 	if !acted.Removal || trace.How != model.TraceCreated {
 		return acted
@@ -73,7 +74,8 @@ func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.
 	return acted
 }
 
-// isRespelled reports whether settle has created an object that has a record only under another path.
+// isRespelled reports whether settle created the object, but recorded it under another path that is equal through a
+// symlink.
 func (l *Ledger) isRespelled(key model.CreationKey) bool {
 	former := l.records[l.review.respelled[key]]
 	return l.records[key] == nil && former != nil && !former.Found

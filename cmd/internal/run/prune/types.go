@@ -6,13 +6,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// typeName returns the name of the type in the id of a resource.
+// typeName returns the type part of a resource id.
 func typeName(id string) string {
 	ref, _ := model.ParseRef(id)
 	return ref.Type
 }
 
-// findType returns the type of the resource with an id, or nil.
 func (p *Records) findType(id string) *model.Type {
 	name := typeName(id)
 	at := slices.IndexFunc(p.Options.Types, func(t model.Type) bool { return t.Name == name })
@@ -22,7 +21,8 @@ func (p *Records) findType(id string) *model.Type {
 	return &p.Options.Types[at]
 }
 
-// makeRemoval returns Leftover.Spec. A leftover that stays gets one too, which tells whether its object is gone.
+// makeRemoval returns the removal step for l, or nil. An orphan that is kept gets one too, to detect whether the object
+// still exists.
 func (p *Records) makeRemoval(l *Leftover) model.Spec {
 	typ := p.findType(l.ID)
 	if typ == nil || typ.Remove == nil {
@@ -34,7 +34,7 @@ func (p *Records) makeRemoval(l *Leftover) model.Spec {
 	return typ.Remove(left)
 }
 
-// leftoverOf returns a record as a type sees it.
+// leftoverOf converts an ownership record to the form that resource types receive.
 func leftoverOf(c *model.Creation) model.Leftover {
 	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup || c.Own, Found: c.IsForeign(), Own: c.Own}
 }
@@ -54,7 +54,7 @@ func (p *Records) findInvalidType(l *Leftover) Stay {
 	return Stay{Why: InvalidType, Text: "its type is invalid: " + problem}
 }
 
-// findMissingType always applies, so that no leftover without a Spec gets a removal.
+// findMissingType always matches, so that an orphan without a Spec is never scheduled for removal.
 func (p *Records) findMissingType(l *Leftover) Stay {
 	return Stay{Why: MissingType, Text: "the folder of its type, types/" + typeName(l.ID) + ", is gone"}
 }
