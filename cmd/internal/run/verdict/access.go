@@ -7,26 +7,28 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Access guesses whether an admin can still log in. Package lockout/guessed has the guesses. Only a run with undo: auto asks.
+// Access guesses whether an admin can still log in. Package lockout/guessed implements it. It is used only with `undo:
+// auto`.
 type Access interface {
-	// AddSigns returns the signs of the types, with what the firewalls say and whether an admin is left.
+	// AddSigns extends the built-in check results with the firewall state and whether an admin can log in.
 	AddSigns(ctx context.Context, before Before, signs []Answer) []Answer
-	// ForeseeAdmins returns the sign that an admin is left once sshd has read its files, or nothing.
+	// ForeseeAdmins predicts whether an admin can log in once sshd reloads its configuration. It returns nil if it cannot
+	// tell.
 	ForeseeAdmins(ctx context.Context, before Before) []Answer
-	// Remember adds to before what it needs of the answers from before the first change.
+	// Remember stores in before what it needs from the results before the first change.
 	Remember(before Before, answers []Answer)
 }
 
-// Admins is how the users who can log in and become root have changed since before the run.
+// Admins describes how a run changed the set of users who can log in and become root.
 type Admins struct {
 	Now          []string
-	Users        []model.Admin // all, also those who are no admins
+	Users        []model.Admin // all users, including non-admins
 	Lost         []model.Admin
-	Missed       []model.Admin // Lost without the leavers, or all of Lost when only leavers are lost
-	HasSuccessor bool          // one of Now is new
+	Missed       []model.Admin // Lost minus users removed on purpose, or all of Lost if that leaves none
+	HasSuccessor bool          // Now includes a new admin
 }
 
-// ReadLockOut returns what the firewalls among some types say. reached is from an earlier answer.
+// ReadLockOut reports whether the firewalls among types block ssh. reached is LockOut.Reached from an earlier call.
 func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lockOut model.LockOut) {
 	for _, t := range types {
 		if t.ReadLockOut == nil {
@@ -40,8 +42,8 @@ func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lo
 	return lockOut
 }
 
-// ForeseeAdmins returns the signs of the admins and of the caller for a run over ssh. A login says nothing of
-// files that sshd has not read yet.
+// ForeseeAdmins predicts, for a run over ssh, whether the admins and the current user will keep their access. A real login
+// cannot test configuration that sshd has not loaded yet.
 func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
 	if !j.run.Undoes() || !j.run.HasLogin {
 		return nil

@@ -9,23 +9,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Answer is the answer of a check or a sign.
+// Answer is the result of a declared or built-in health check.
 type Answer struct {
 	model.Check
 	Err      error
 	IsAsked  bool
 	IsSign   bool
 	IsYoung  bool
-	Account  string    // as in model.Sign
-	Started  time.Time // as in model.Sign
+	Account  string    // the user who is locked out if it fails
+	Started  time.Time // when the service's process started, if known
 	Duration time.Duration
 
-	Former       model.CheckStatus // the answer of the former form of an edited check that fails
+	Former       model.CheckStatus // if an edited check fails, the result of its previous version
 	Admins       Admins            // only for model.CheckAdmin
-	IsOfFirewall bool              // only for model.CheckPort: Err is that of a firewall
+	IsOfFirewall bool              // only for model.CheckPort: a firewall caused Err
 }
 
-// NewSign returns the answer of a sign that was just read.
+// NewSign converts the result of a built-in health check to an Answer.
 func NewSign(ctx context.Context, s model.Sign) Answer {
 	a := Answer{
 		Check: model.Check{ID: s.ID, Patience: model.DefaultPatience, Undoes: true},
@@ -40,7 +40,7 @@ func NewSign(ctx context.Context, s model.Sign) Answer {
 	return a
 }
 
-// ask asks a check until it has as many good answers in a row as it needs, or a bad one.
+// ask runs the check until it has passed a.Passes times in a row, or fails once.
 func (a *Answer) ask(ctx context.Context) {
 	began := time.Now()
 	a.Err = a.Spec.Read(ctx).Err
@@ -53,7 +53,7 @@ func (a *Answer) ask(ctx context.Context) {
 	a.Duration += time.Since(began)
 }
 
-// Status returns the answer as a report has it.
+// Status returns the result as shown in a report.
 func (a *Answer) Status() model.CheckStatus {
 	switch {
 	case !a.IsAsked:
@@ -64,10 +64,10 @@ func (a *Answer) Status() model.CheckStatus {
 	return model.CheckPassed
 }
 
-// IsOfAccess reports whether a failure is a lock-out.
+// IsOfAccess reports whether a failure of this check means a lockout.
 func (a *Answer) IsOfAccess() bool { return a.Account != "" || a.ID == model.CheckAdmin }
 
-// DescribeLockOut returns the message for a failed answer with an account.
+// DescribeLockOut formats the message for a failed check whose Account is set.
 func (a *Answer) DescribeLockOut() string {
 	return a.Account + " had access before this run, and has lost it: " + a.Err.Error()
 }

@@ -1,14 +1,13 @@
-// Package verdict asks the checks and the signs of the types before and after the changes of a run, and tells
-// what has become worse. Worse means that it passed before the run's first change, and fails now.
+// Package verdict runs health checks before and after a run's changes, and reports regressions. Packages supervisor and
+// lockout use its [Judge]; start in verdict.go. The supervisor, not this package, decides on a rollback.
 //
-// Take a manifest with check:site and service#web, and a run that breaks the configuration of that service:
+// A "sign" is a built-in health check, such as whether a service is up. An [Answer] is a check's result. A check is "worse"
+// if it passed before the run's first change and fails now. Its "patience" is how long it is retried.
 //
-//  1. Before the first change, [Judge.Begin] asks the check and reads the sign of the service. Both pass.
-//  2. Before a late removal, [Judge.FindObjection] asks again. The check is worse, so the removal waits.
-//  3. At the end, [Judge.Ask] returns both answers. It has kept asking for the patience of the check, or until
-//     the service has failed for good.
-//  4. The supervisor undoes the run, and [Judge.AskAgain] tells whether that has helped.
-//  5. [Judge.Encode] saves for the next run that the check has passed.
-//
-// The judge decides nothing: package supervisor turns its answers into an undo.
+// For example, a manifest has check:site and service#web, and a run breaks the service's configuration:
+//  1. Before the first change, [Judge.Begin] runs both checks. They pass.
+//  2. Before pruning, [Judge.FindObjection] reruns them. They have regressed, so pruning is postponed.
+//  3. At the end, [Judge.Ask] retries until the patience runs out or the service has failed permanently.
+//  4. The supervisor rolls back, and [Judge.AskAgain] shows whether that helped.
+//  5. [Judge.Encode] returns the results to store for the next run.
 package verdict

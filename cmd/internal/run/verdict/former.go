@@ -6,13 +6,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A release may change its check too, such as the path of a URL. The new form then fails before the run, and would
-// judge nothing. So the former form stands in: the check is worse if that passed before, and both forms fail after.
+// A deployment may also edit its health check, such as the URL path. The new version then fails before the run, and could
+// never show a regression. So the check also counts as regressed if its previous version passed before the run, and both
+// versions fail afterwards.
 
-// formerPrefix and the id of an edited check are the key in Before that says that its former form has passed.
+// formerPrefix plus a check's id is the key in Before that marks its previous version as passed.
 const formerPrefix = "former "
 
-// askFormerForms asks the former form of each edited check that fails before the run.
+// askFormerForms runs the previous version of each edited check that fails before the run.
 func (j *Judge) askFormerForms(ctx context.Context) {
 	for _, a := range j.answers {
 		if a.IsSign || a.Status() != model.CheckFailed {
@@ -24,10 +25,10 @@ func (j *Judge) askFormerForms(ctx context.Context) {
 	}
 }
 
-// IsEdited reports whether only the former form of a check has passed before the run.
+// IsEdited reports whether an edited check passed before the run only in its previous version.
 func (j *Judge) IsEdited(id string) bool { return j.before[formerPrefix+id] }
 
-// askFormerForm adds the answer of its former form to an edited check that has failed.
+// askFormerForm sets a.Former by running the previous version of an edited check that failed.
 func (j *Judge) askFormerForm(ctx context.Context, a *Answer) {
 	a.Former = model.CheckUnasked
 	if a.Err == nil || !j.IsEdited(a.ID) || !j.run.Undoes() {

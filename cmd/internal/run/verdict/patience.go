@@ -10,14 +10,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Try returns why a check fails, or nil.
+// Try runs a health check up to c.Tries times, and returns nil once it passes, or the last error.
 func Try(ctx context.Context, c model.Check) error {
 	a := Answer{Check: c}
 	a.try(ctx)
 	return a.Err
 }
 
-// try asks a check until it passes, at most as often as its tries allow.
+// try runs the check until it passes, at most a.Tries times.
 func (a *Answer) try(ctx context.Context) {
 	for try := 1; ; try++ {
 		a.ask(ctx)
@@ -30,7 +30,7 @@ func (a *Answer) try(ctx context.Context) {
 	}
 }
 
-// wait asks again each second while a failed answer has patience left.
+// wait reruns failed checks every second until they pass or their `patience` runs out.
 func (j *Judge) wait(ctx context.Context, matters func(Answer) bool) {
 	for round := 0; ; round++ {
 		awaited := j.findAwaited(matters)
@@ -55,10 +55,10 @@ func (j *Judge) announce(a *Answer) {
 	j.run.Progress.Inform(a.ID + state + ": asking again for " + a.Patience.String())
 }
 
-// findAwaited returns the most patient answer that may still pass in time, or nil.
+// findAwaited returns the failed check with the longest `patience` that may still pass in time, or nil.
 func (j *Judge) findAwaited(matters func(Answer) bool) *Answer {
 	patient := j.listAnswers(j.isDecisive)
-	if len(patient) == 0 { // no other check may delay an undo
+	if len(patient) == 0 { // other checks must not delay a rollback
 		patient = j.listAnswers(func(a Answer) bool { return j.hasOwnPatience(a) && matters(a) })
 	}
 	slices.SortStableFunc(patient, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
@@ -76,8 +76,8 @@ func (j *Judge) listAnswers(isListed func(Answer) bool) []Answer {
 	return slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !isListed(a) })
 }
 
-// isDecisive reports whether an answer would cause an undo, or tells that the undo has not helped. Each such
-// answer has its patience.
+// isDecisive reports whether a failure would trigger a rollback, or shows that the rollback did not help. Such a check is
+// always retried for its `patience`.
 func (j *Judge) isDecisive(a Answer) bool {
 	if !j.run.Undoes() || !a.Undoes || !j.IsWorse(a) {
 		return false
@@ -85,8 +85,8 @@ func (j *Judge) isDecisive(a Answer) bool {
 	return j.isUndone || j.opts.MayUndo(a.ListUndone())
 }
 
-// hasOwnPatience reports whether a check with a patience that is written out fails after a change. That may
-// be a first start or a repair, which needs its time too.
+// hasOwnPatience reports whether a check with an explicit `patience` fails after a change. It is retried even if it did not
+// pass before, since a first start or a fix also takes time.
 func (j *Judge) hasOwnPatience(a Answer) bool {
 	if !j.hasActed || j.isUndone {
 		return false
@@ -94,7 +94,7 @@ func (j *Judge) hasOwnPatience(a Answer) bool {
 	return a.HasPatience && a.Patience > 0 && a.Status() == model.CheckFailed
 }
 
-// coversFailed reports whether a check covers the service of another answer, and that has failed for good.
+// coversFailed reports whether other is a permanently failed service that check a covers.
 func (a *Answer) coversFailed(other Answer) bool {
 	isFailedService := other.IsSign && other.Covers != nil && other.Patience == 0
 	if a.IsSign || !isFailedService {
@@ -103,7 +103,7 @@ func (a *Answer) coversFailed(other Answer) bool {
 	return a.ListUndone() == nil || slices.Contains(a.Covers, other.ID)
 }
 
-// askFailed asks again for what is worse, or has a patience of its own.
+// askFailed reruns the checks that regressed, or that fail and have an explicit `patience`.
 func (j *Judge) askFailed(ctx context.Context) {
 	signs := sync.OnceValue(func() []Answer { return j.readSigns(ctx) })
 	for i := range j.answers {
@@ -120,7 +120,7 @@ func (j *Judge) askFailed(ctx context.Context) {
 	}
 }
 
-// Pause waits, and returns an error when the context ends first.
+// Pause sleeps for d. It returns ctx.Err() if ctx is done first.
 func Pause(ctx context.Context, d time.Duration) error {
 	select {
 	case <-ctx.Done():

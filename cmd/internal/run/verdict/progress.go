@@ -6,13 +6,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// await tells the progress that the run waits for a check while ask runs.
+// await shows check id in the progress display while ask runs.
 func (j *Judge) await(id string, ask func()) {
 	defer j.run.Progress.Await(id)()
 	ask()
 }
 
-// passes asks the former form of a check, for as many good answers as the check needs.
+// passes reports whether form, the previous version of c, passes c.Passes times in a row.
 func (j *Judge) passes(ctx context.Context, c model.Check, form model.FactReader) bool {
 	c.Spec = form
 	former := Answer{Check: c}

@@ -13,14 +13,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// sudo skips a line that it cannot parse. So the admins may keep their access while a rule is lost.
+// sudo skips lines that it cannot parse, so a rule can be lost even though the admins still have access.
 
-// CheckSudoers is the id of the sign that the run has brought no syntax error into a declared file of sudoers.
+// CheckSudoers is the id of the built-in check that the run added no syntax error to a declared sudoers file.
 const CheckSudoers = model.CheckPrefix + "settle/sudoers"
 
 const (
 	sudoers = "/etc/sudoers"
-	// wasBrokenPrefix and a path are a key of Before. An undo would not repair such a file.
+	// wasBrokenPrefix plus a path is the key in Before for a file that was already invalid, which a rollback would not fix.
 	wasBrokenPrefix = CheckSudoers + " failed for "
 	visudoTimeout   = 30 * time.Second
 )
@@ -28,11 +28,12 @@ const (
 // SudoersError is the first error that visudo finds in a file.
 type SudoersError struct {
 	File    string
-	Message string   // of visudo, with the place and without the text of the line
-	Writers []string // the ids of the resources that declare content of the file
+	Message string   // from visudo, with file and line number but not the line's text
+	Writers []string // ids of the resources that write the file
 }
 
-// FindSudoersErrors returns the errors in the files of sudoers that some resources write. Without such a file it starts no process.
+// FindSudoersErrors returns the errors in the sudoers files that resources write. If they write none, it does not run
+// visudo.
 func FindSudoersErrors(ctx context.Context, resources []model.Resource) (found []SudoersError) {
 	writers := listSudoersWriters(resources)
 	if len(writers) == 0 {
@@ -50,7 +51,7 @@ func FindSudoersErrors(ctx context.Context, resources []model.Resource) (found [
 	return found
 }
 
-// listSudoersWriters returns the ids of the resources that declare content of sudoers, by path.
+// listSudoersWriters maps each declared sudoers path to the ids of the resources that write it.
 func listSudoersWriters(resources []model.Resource) map[string][]string {
 	writers := map[string][]string{}
 	for i := range resources {
@@ -67,18 +68,19 @@ func listSudoersWriters(resources []model.Resource) map[string][]string {
 // visudoError matches an error with its file and line, as sudo and sudo-rs print it.
 var visudoError = model.Pattern(`(?m)^(?:visudo: )?((/[^:\n]+):\d+:.*)`)
 
-// visudoWarning matches the warnings that have the form of an error. sudo-rs skips the settings of sudo that it lacks.
+// visudoWarning matches warnings that are formatted like errors. sudo-rs ignores the sudo settings that it does not
+// support.
 var visudoWarning = model.Pattern(`referenced but not defined|: cycle in |unknown setting`)
 
-// askVisudo checks all files that sudo reads, because they share their aliases. Without visudo it finds nothing.
+// askVisudo checks all sudoers files together, because they share aliases. It returns nil if visudo is missing.
 func askVisudo(ctx context.Context) (found []SudoersError) {
-	program, err := exec.LookPath("/usr/sbin/visudo") // the PATH of cron lacks that directory
+	program, err := exec.LookPath("/usr/sbin/visudo") // cron's PATH lacks /usr/sbin
 	if err != nil {
 		program = "visudo"
 	}
 	ctx, cancel := context.WithTimeout(ctx, visudoTimeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, program, "-c", "-f", sudoers) // without -f it also refuses modes that sudo accepts
+	cmd := exec.CommandContext(ctx, program, "-c", "-f", sudoers) // without -f, visudo rejects file modes that sudo accepts
 	cmd.Env = append(os.Environ(), "LC_ALL=C")
 	output, err := cmd.CombinedOutput()
 	if err == nil {
@@ -94,7 +96,7 @@ func askVisudo(ctx context.Context) (found []SudoersError) {
 	return found
 }
 
-// mayWriteSudoers reports whether a manifest declares content of sudoers, or may do so once it has its facts.
+// mayWriteSudoers reports whether m writes a sudoers file, or may do so once its facts are read.
 func mayWriteSudoers(m *model.Manifest) bool {
 	waits := func(r model.Resource) bool {
 		_, isWaiting := r.Spec.(*model.Waiting)
@@ -103,8 +105,8 @@ func mayWriteSudoers(m *model.Manifest) bool {
 	return len(listSudoersWriters(m.Resources)) > 0 || slices.ContainsFunc(m.Resources, waits)
 }
 
-// readSudoers returns the sign CheckSudoers, which covers the writers of the wrong files. Its first reading
-// passes, and notes which files are wrong already.
+// readSudoers runs the CheckSudoers check, which covers the resources that wrote invalid files. The first call always
+// passes, and records which files are already invalid.
 func (j *Judge) readSudoers(ctx context.Context) []Answer {
 	m := j.run.FindWhole()
 	if !mayWriteSudoers(m) {

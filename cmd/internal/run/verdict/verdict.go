@@ -12,45 +12,47 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Before has what passed before the first change of a run, by id. Access, WasRunning and IsEdited have keys of their own.
+// Before records, by id, which health checks passed before a run's first change. Access, WasRunning and IsEdited store
+// prefixed keys in it too.
 type Before = map[string]bool
 
-// Options are what a judge needs beside its run.
+// Options configures a Judge.
 type Options struct {
-	Last      []byte // of Encode, from the last run
-	Inherited Before // of an earlier run that has had no verdict; may be nil
+	Last      []byte // result of Encode in the previous run
+	Inherited Before // baseline from an earlier, unverified run; may be nil
 
-	// Only a run that undoes needs the other fields.
+	// Access and the following fields are needed only with automatic rollback.
 	Access Access
-	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
+	// MayUndo reports whether rolling back the given resources would change anything. If not, retrying their failed check
+	// is pointless.
 	MayUndo func(covers []string) bool
-	// FindFormer returns the form in which a check has last passed, or nil unless the check has been edited since.
+	// FindFormer returns the version of a health check that last passed, or nil if the check was not edited since.
 	FindFormer func(model.Check) model.FactReader
 }
 
-// Judge is the judge of one run.
+// Judge runs the health checks of one run, and detects regressions.
 type Judge struct {
 	run  *scope.Run
 	opts Options
-	last map[string]bool // of the checks that have ever passed: whether they passed last time
+	last map[string]bool // latest result of each check that has ever passed
 
 	mu       sync.Mutex
 	before   Before // nil before the first change
 	answers  []Answer
-	askedAt  time.Time // when the patience of the answers began
-	isFresh  bool      // nothing has acted since the answers
+	askedAt  time.Time // start of the retry period
+	isFresh  bool      // no change was made since answers were collected
 	hasActed bool
 	isUndone bool
 }
 
-// New returns the judge of a run.
+// New returns the Judge for a run.
 func New(run *scope.Run, opts Options) *Judge {
 	j := &Judge{run: run, opts: opts, last: map[string]bool{}, before: opts.Inherited}
-	_ = json.Unmarshal(opts.Last, &j.last) // without it, each check counts as new
+	_ = json.Unmarshal(opts.Last, &j.last) // on error, every check counts as new
 	return j
 }
 
-// Begin is called before a resource acts. The first call asks what passes.
+// Begin is called before each change. The first call records which health checks pass.
 func (j *Judge) Begin(ctx context.Context) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -64,7 +66,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 		return
 	}
 	j.before = Before{}
-	// A check that has failed last time is likely to fail again, and its tries would delay the repair.
+	// Do not retry a check that failed last time: it will probably fail again, and would delay the fix.
 	j.answers = j.askChecks(ctx, func(id string) bool { return j.last[id] })
 	j.answers = append(j.answers, j.readSigns(ctx)...)
 	j.isFresh = true
@@ -72,7 +74,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 	for _, a := range all {
 		j.before[a.ID] = j.countsAsPassed(a)
 	}
-	if j.run.Recorder != nil && !j.run.Undoes() { // the hold of settle undo needs to know which services ran
+	if j.run.Recorder != nil && !j.run.Undoes() { // an undo hold after `settle undo` needs the running services
 		all = append(all, j.readSignsOf(ctx, func(t model.Type) bool { return t.Name == "service" })...)
 	}
 	for _, a := range all {
@@ -93,30 +95,30 @@ func (j *Judge) countsAsPassed(a Answer) bool {
 	return a.Err == nil && !a.IsYoung
 }
 
-// Before returns what passed before the first change. It is nil until then.
+// Before returns which health checks passed before the first change, or nil if they have not run yet.
 func (j *Judge) Before() Before { return j.before }
 
-// WasRunning reports whether the process of a service ran before the first change.
-// A service can pass without running, as an idle sshd does behind its socket. Only a run that records its changes reads this.
+// WasRunning reports whether a service had a process before the first change. A service can be healthy without one, like an
+// idle socket-activated sshd. The result is set only if the run records changes for undo.
 func (j *Judge) WasRunning(id string) bool { return j.before[undo.RunningPrefix+id] }
 
-// IsWorse reports whether something passed before the run's first change, and fails now.
+// IsWorse reports whether a health check regressed: it passed before the run's first change, and fails now.
 func (j *Judge) IsWorse(a Answer) bool {
 	return a.Status() == model.CheckFailed && (j.before[a.ID] || a.Former == model.CheckFailed)
 }
 
-// ListWorse returns those of some answers that are worse.
+// ListWorse returns the results that are regressions.
 func (j *Judge) ListWorse(answers []Answer) []Answer {
 	return slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return !j.IsWorse(a) })
 }
 
-// Ask returns the answers as the machine is now. It keeps asking for those that have patience (patience.go).
-// A run without a change reads no signs.
+// Ask returns the current health check results, retrying failures while their `patience` lasts. A run without changes skips
+// the built-in checks.
 func (j *Judge) Ask(ctx context.Context) []Answer {
 	return j.ask(ctx, func(Answer) bool { return true })
 }
 
-// ask is Ask for a caller to whom only some of the answers matter that are not worse.
+// ask is like Ask, but waits for a failure that is not a regression only if matters returns true for it.
 func (j *Judge) ask(ctx context.Context, matters func(Answer) bool) []Answer {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -132,17 +134,17 @@ func (j *Judge) ask(ctx context.Context, matters func(Answer) bool) []Answer {
 	return slices.Clone(j.answers)
 }
 
-// Expire says that the checks have changed since the last answers.
+// Expire discards the cached results, so that the next Ask reruns the health checks.
 func (j *Judge) Expire() { j.isFresh = false }
 
-// AskAgain returns new answers, after an undo.
+// AskAgain reruns the health checks after a rollback.
 func (j *Judge) AskAgain(ctx context.Context) []Answer {
 	j.isUndone = true
 	j.Expire()
 	return j.Ask(ctx)
 }
 
-// askChecks asks each check, with all of its tries where getsTries says so.
+// askChecks runs the manifest's health checks. A check gets its `tries` only if getsTries returns true.
 func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
 	for _, c := range j.run.FindWhole().Checks {
 		a := Answer{Check: c}
@@ -159,7 +161,7 @@ func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (
 	return answers
 }
 
-// skips reports whether a check is not asked: with --no-guards, or when the run has none of the resources that it covers.
+// skips reports whether c is not run: with --no-guards, or if none of the resources that it covers is selected.
 func (j *Judge) skips(c model.Check) bool {
 	if j.run.SkipGuards {
 		return true
@@ -171,11 +173,11 @@ func (j *Judge) skips(c model.Check) bool {
 	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
 }
 
-// readSigns reads the signs. A run that does not undo reads only those of a lock-out.
+// readSigns runs the built-in health checks. Without automatic rollback, it runs only the lockout checks.
 func (j *Judge) readSigns(ctx context.Context) []Answer {
 	signs := j.readSignsOf(ctx, func(t model.Type) bool {
 		if t.LocksOut {
-			return !j.run.HasLogin // a real login tells more
+			return !j.run.HasLogin // a real login is the better test
 		}
 		return j.run.Undoes()
 	})
@@ -198,34 +200,34 @@ func (j *Judge) readSignsOf(ctx context.Context, isAsked func(model.Type) bool) 
 	return answers
 }
 
-// FindObjection returns the id of the answer that keeps a late removal from acting, or "".
+// FindObjection returns the id of a failed health check that must postpone pruning at the end of the run, or "".
 func (j *Judge) FindObjection(ctx context.Context) string {
 	if !j.run.IsPlan {
 		j.mu.Lock()
 		j.askBefore(ctx)
 		j.mu.Unlock()
 	}
-	answers := j.ask(ctx, j.objects) // the removal may be the repair of any other check
+	answers := j.ask(ctx, j.objects) // do not wait for other checks: pruning may fix them
 	if at := slices.IndexFunc(answers, j.objects); at >= 0 {
 		return answers[at].ID
 	}
 	return ""
 }
 
-// objects reports whether an answer keeps a late removal from acting.
+// objects reports whether result a must postpone pruning.
 func (j *Judge) objects(a Answer) bool {
-	if a.ID == model.CheckPort { // the refresh of sshd may follow the removals
+	if a.ID == model.CheckPort { // sshd may be refreshed only after pruning
 		return false
 	}
 	if a.IsSign {
 		return j.run.Undoes() && j.IsWorse(a)
 	}
 	_, hasEverPassed := j.last[a.ID]
-	isUnproven := a.Status() == model.CheckFailed && !hasEverPassed // the successor may not work yet
+	isUnproven := a.Status() == model.CheckFailed && !hasEverPassed // the replacement may not work yet
 	return j.IsWorse(a) || isUnproven
 }
 
-// ListLastAnswers returns the answers that the judge has been given last, without asking.
+// ListLastAnswers returns the latest results without running any check.
 func (j *Judge) ListLastAnswers() []Answer { return j.answers }
 
 // Encode returns Options.Last for the next run, or nil.
@@ -244,6 +246,6 @@ func (j *Judge) Encode() []byte {
 	if len(last) == 0 {
 		return nil
 	}
-	text, _ := json.Marshal(last) // it has only booleans
+	text, _ := json.Marshal(last) // cannot fail: only booleans
 	return text
 }
