@@ -7,17 +7,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Answers is what the last settle check has found by asking. Only new keys may be added.
+// Answers is the stored result of the last `settle check`. Existing JSON keys must not change.
 type Answers struct {
 	Time   time.Time     `json:"time"`
 	Faults []model.Fault `json:"faults,omitempty"`
-	// Failing has the time since which each question fails, also one that is no fault of its own.
+	// Failing records when each failing check began to fail, even if it is not reported as a separate fault.
 	Failing map[string]time.Time `json:"failing,omitempty"`
-	// AccessPassed is when the test of the key access has last found nothing.
+	// AccessPassed is when the `access` login test last passed.
 	AccessPassed time.Time `json:"access_passed,omitzero"`
 }
 
-// DecodeAnswers reverses Encode. A damaged text has no answers.
+// DecodeAnswers parses the output of Encode. Corrupt input yields empty Answers.
 func DecodeAnswers(text []byte) (a Answers) {
 	if json.Unmarshal(text, &a) != nil {
 		return Answers{}
@@ -25,8 +25,8 @@ func DecodeAnswers(text []byte) (a Answers) {
 	return a
 }
 
-// Encode returns the text for the state.
+// Encode returns a as JSON for the state directory.
 func (a *Answers) Encode() []byte {
-	text, _ := json.Marshal(a) // it has no value that JSON lacks
+	text, _ := json.Marshal(a) // cannot fail for these types
 	return text
 }

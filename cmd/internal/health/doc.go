@@ -1,14 +1,14 @@
-// Package health has the data of settle status and settle check, and the rules that need nothing else. It does no IO.
+// Package health defines the data of `settle status` and `settle check`. It does no I/O. Package run stores the data,
+// package examine reads it on a host, and report/render formats it. Start in status.go or questions.go.
 //
-// The two commands are one pipeline, which passes through the state of a host:
+// A "question" is a stored health check: a check, an alert, a service or an object with `health`. A "fault" is a current
+// problem that needs a person. The data passes through the host's state directory:
+//   - An apply stores the [Questions], as chosen by [Apply.Update].
+//   - `settle check` runs them, inspects past runs, returns [Faults] and stores its [Answers].
+//   - `settle status` runs no checks. It returns a [Status] with the last apply's outcome and the last faults.
 //
-//	an apply       stores the [Questions]: its checks, alerts, services and objects with health. [Apply.Update] decides which.
-//	settle check   asks them, and looks at the runs. It returns [Faults], and stores its [Answers].
-//	settle status  asks no question. It returns a [Status]: how the last apply has ended, and the faults of the last check.
+// Packages examine and timer are separate because run and the reports import this one. Over ssh, the controller receives
+// each host's result as JSON.
 //
-// Package examine does the work of both commands on a host, and package timer asks systemd. They are packages of their
-// own, because the run and the reports import this one. Over ssh, the operator receives the JSON of each host.
-// The reports only word and arrange it: [Status.Judge] and [Faults.Judge] choose the word for a host.
-//
-// Questions and Answers are stored, and the JSON of Status and Faults is public. So only new keys may be added.
+// Questions and Answers are stored, and the JSON of Status and Faults is public, so existing keys must not change.
 package health

@@ -7,24 +7,24 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Faults is what settle check has found on one host, and its JSON object.
+// Faults is the result of `settle check` on one host, and its JSON output.
 type Faults struct {
 	Host     string    `json:"host"`
-	Manifest string    `json:"manifest"` // its name, or without one its path
+	Manifest string    `json:"manifest"` // its name, or its path if it has none
 	ExitCode int       `json:"exit_code"`
-	Error    string    `json:"error"`         // why the host was not asked
-	Time     time.Time `json:"time,omitzero"` // by the clock of the host
+	Error    string    `json:"error"`         // why the host could not be checked
+	Time     time.Time `json:"time,omitzero"` // by the host's clock
 
-	Questions int           `json:"questions"` // that were asked
+	Questions int           `json:"questions"` // number of checks that were run
 	Faults    []model.Fault `json:"faults"`
-	Pending   []model.Fault `json:"pending,omitempty"`   // alerts that have not failed for their time yet
-	NotAsked  []string      `json:"not_asked,omitempty"` // ids
+	Pending   []model.Fault `json:"pending,omitempty"`   // alerts failing for less than their `for` duration
+	NotAsked  []string      `json:"not_asked,omitempty"` // ids of the checks that were not run
 
 	IsApplying bool `json:"applying,omitempty"`
 	IsPaused   bool `json:"paused,omitempty"`
 }
 
-// Judge returns the word for a person.
+// Judge returns the host state to display.
 func (h *Faults) Judge() HostState {
 	switch {
 	case h.ExitCode == exit.Later:

@@ -7,12 +7,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// These phrases are here because a fault has a text, which the host words. The reports use them too.
+// These messages are formatted here because the host puts them in fault texts. The reports use them too.
 
-// HoldAdvice says how a hold ends. The correction comes first, because --again brings the bad change back.
+// HoldAdvice tells the user how to end an undo hold. It suggests a fix first, because --again reapplies the rolled-back
+// change.
 const HoldAdvice = "correct the manifest and apply; if you have fixed the cause elsewhere, apply --again repeats the change"
 
-// DescribeHold says what an undo has taken back, or returns "".
+// DescribeHold describes the changes blocked by undo holds, or returns "".
 func (h *Status) DescribeHold() string {
 	if h.Held == nil {
 		return ""
@@ -38,7 +39,7 @@ func describeUndone(h *model.SingleHold) string {
 	return text
 }
 
-// ListSome names one or two ids, and counts a longer list: the line of a host is short.
+// ListSome formats ids for a one-line status: "a", "a and b", or "a and 2 more".
 func ListSome(ids []string) string {
 	if len(ids) > 2 {
 		return fmt.Sprintf("%s and %d more", ids[0], len(ids)-1)

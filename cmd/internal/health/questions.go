@@ -10,28 +10,28 @@ import (
 
 const format = "settle.questions/v1"
 
-// Questions are what an apply has stored for settle check, of one manifest.
+// Questions are the health checks of one manifest that an apply stored for `settle check`.
 type Questions struct {
-	Name      string // the identity of the state
+	Name      string // the manifest's identity in the state directory
 	Questions []model.Question
-	Secrets   Sums // of the secrets that an answer may show
+	Secrets   Sums // digests for redacting secrets in check output
 }
 
-// file is Questions as the state has it. Only new keys may be added.
+// file is the stored format of Questions. Existing JSON keys must not change.
 type file struct {
 	Format    string   `json:"format"`
 	Name      string   `json:"name"`
 	Questions []entry  `json:"questions,omitempty"`
-	Programs  []string `json:"programs,omitempty"` // the objects of one type share its copy
+	Programs  []string `json:"programs,omitempty"` // type scripts, each stored once
 	Secrets   Sums     `json:"secrets,omitzero"`
 }
 
 type entry struct {
 	model.Question
-	ProgramNumber int `json:"program,omitempty"` // in Programs, from 1
+	ProgramNumber int `json:"program,omitempty"` // 1-based index into Programs
 }
 
-// DecodeQuestions reverses Encode. It returns nil for a text that is empty or damaged, or has another format.
+// DecodeQuestions parses the output of Encode. It returns nil if text is empty, corrupt or in another format.
 func DecodeQuestions(text []byte) *Questions {
 	var f file
 	if json.Unmarshal(text, &f) != nil || f.Format != format {
@@ -47,7 +47,7 @@ func DecodeQuestions(text []byte) *Questions {
 	return s
 }
 
-// Encode returns the text for the state, which is nil for nil.
+// Encode returns s as JSON for the state directory, or nil if s is nil.
 func (s *Questions) Encode() []byte {
 	if s == nil {
 		return nil
@@ -59,21 +59,21 @@ func (s *Questions) Encode() []byte {
 		}
 		f.Questions = append(f.Questions, entry{q, slices.Index(f.Programs, q.Program) + 1})
 	}
-	text, _ := json.Marshal(f) // it has no value that JSON lacks
+	text, _ := json.Marshal(f) // cannot fail for these types
 	return text
 }
 
-// Asks reports whether settle check asks a check as the last apply has asked it.
+// Asks reports whether `settle check` runs the same version of check id as the last apply did.
 func (s *Questions) Asks(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id && q.Form != nil && !q.IsFormer })
 }
 
-// Has reports whether a question has an id. Nil has none.
+// Has reports whether a check with the given id is stored. s may be nil.
 func (s *Questions) Has(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id })
 }
 
-// HasMonitor reports whether the manifest has the timer of the role monitor. Nil has none.
+// HasMonitor reports whether the manifest includes the timer of the `monitor` role. s may be nil.
 func (s *Questions) HasMonitor() bool {
 	isTimer := func(q model.Question) bool { return strings.HasPrefix(q.ID, "service#settle-monitor-") }
 	return s != nil && slices.ContainsFunc(s.Questions, isTimer)

@@ -9,65 +9,65 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// HostState is the word that settle status has for a host.
+// HostState is the one-word state that `settle status` shows for a host.
 type HostState string
 
-// The states of a host. The first four say how the last apply without a selection has ended.
+// The host states. The first four give the outcome of the last full apply, one without --only or tags.
 const (
 	HostOK          HostState = "ok"
 	HostFailed      HostState = "failed"
-	HostHeld        HostState = "held"     // an undo has taken changes back, and applies skip them
-	HostDeferred    HostState = "deferred" // a helper has put its work off
-	HostNew         HostState = "new"      // there is no such apply
+	HostHeld        HostState = "held"     // applies skip changes that were rolled back
+	HostDeferred    HostState = "deferred" // a `provision` helper asked to be retried later
+	HostNew         HostState = "new"      // no full apply has run yet
 	HostUnreachable HostState = "unreachable"
 	HostUnknown     HostState = "unknown"  // its state could not be read
-	HostFaulty      HostState = "faulty"   // shown in place of ok
-	HostMistaken    HostState = "mistaken" // shown in place of any other state
+	HostFaulty      HostState = "faulty"   // replaces HostOK if there are faults
+	HostMistaken    HostState = "mistaken" // the wrong machine was reached; replaces any other state
 )
 
-// Status is the line of one host in settle status, and its JSON object.
+// Status is the result of `settle status` for one host, and its JSON output.
 type Status struct {
 	Host     string    `json:"host"`
 	State    HostState `json:"state"`
 	ExitCode int       `json:"exit_code"`
-	Error    string    `json:"error"`         // of the last apply, or why the state is not known
-	Time     time.Time `json:"time,omitzero"` // when the state was read, by the clock of the host
+	Error    string    `json:"error"`         // the last apply's error, or why the state is unknown
+	Time     time.Time `json:"time,omitzero"` // when the state was read, by the host's clock
 
-	Last      *model.RunRecord `json:"last"`              // apply without a selection
-	IsRefused bool             `json:"refused,omitempty"` // that apply has ended before its first resource
-	Problem   *model.Pos       `json:"problem,omitempty"` // because the manifest has a problem here
-	Failed    []string         `json:"failed,omitempty"`  // ids of its resources and checks
+	Last      *model.RunRecord `json:"last"`              // the last apply without --only or tags
+	IsRefused bool             `json:"refused,omitempty"` // Last ended before its first resource
+	Problem   *model.Pos       `json:"problem,omitempty"` // position of the manifest error that refused Last
+	Failed    []string         `json:"failed,omitempty"`  // ids of the resources and checks that failed in Last
 
-	Rejected *model.RefusedRun `json:"rejected,omitempty"` // an apply that was refused for a mistake of its caller
+	Rejected *model.RefusedRun `json:"rejected,omitempty"` // an apply refused because of its caller's mistake
 
-	KnownAs    string `json:"known_as,omitempty"` // the other name under which the machine was applied
-	Twin       string `json:"twin,omitempty"`     // another manifest of the machine, which may be the former name of this one
-	IsMistaken bool   `json:"mistaken,omitempty"` // as in identity.Visit.IsMistaken
+	KnownAs    string `json:"known_as,omitempty"` // another inventory name that the machine was applied as
+	Twin       string `json:"twin,omitempty"`     // another manifest on the host, possibly this one's previous name
+	IsMistaken bool   `json:"mistaken,omitempty"` // see identity.Visit.IsMistaken
 
-	Behind      int  `json:"behind,omitempty"`          // commits of this checkout after that of Last
-	LacksCommit bool `json:"not_in_checkout,omitempty"` // this checkout does not descend from it
+	Behind      int  `json:"behind,omitempty"`          // commits in the local checkout since Last's commit
+	LacksCommit bool `json:"not_in_checkout,omitempty"` // the local checkout does not descend from Last's commit
 
 	Held           *model.Held      `json:"held,omitempty"`
-	Partial        *model.RunRecord `json:"partial,omitempty"` // the last run, if it had a selection
+	Partial        *model.RunRecord `json:"partial,omitempty"` // the last run, if it had --only or tags
 	Running        *model.RunRecord `json:"running,omitempty"`
 	Pause          *journal.Pause   `json:"pause,omitempty"`
-	Owed           []string         `json:"owed,omitempty"`     // ids of the subscribers
-	Repaired       []string         `json:"repaired,omitempty"` // ids, of the last 24 hours
+	Owed           []string         `json:"owed,omitempty"`     // ids of the resources with a pending refresh
+	Repaired       []string         `json:"repaired,omitempty"` // ids of resources whose drift was corrected in the last 24 hours
 	IsOutOfService bool             `json:"out_of_service,omitempty"`
 	NeedsReboot    bool             `json:"reboot_due,omitempty"`
 	Timer          *TimerStatus     `json:"timer,omitempty"`
 
-	Kept           []model.LeftBehind `json:"kept,omitempty"`            // firewall rules whose removal could close ssh
-	DifferingFacts []string           `json:"differing_facts,omitempty"` // other hosts read another value
+	Kept           []model.LeftBehind `json:"kept,omitempty"`            // orphaned firewall rules whose removal could block ssh
+	DifferingFacts []string           `json:"differing_facts,omitempty"` // facts for which other hosts read a different value
 
-	Faults      []model.Fault `json:"faults,omitempty"`       // that the last settle check has found by asking
-	Checked     time.Time     `json:"checked,omitzero"`       // when it has found them
-	FailedUnits []string      `json:"failed_units,omitempty"` // declared ones, and the services of declared timers
+	Faults      []model.Fault `json:"faults,omitempty"`       // checks that failed in the last `settle check`
+	Checked     time.Time     `json:"checked,omitzero"`       // when Faults were found
+	FailedUnits []string      `json:"failed_units,omitempty"` // failed declared units, including services of declared timers
 
-	Runs []runinfo.PastRun `json:"runs,omitempty"` // newest first; only for the page
+	Runs []runinfo.PastRun `json:"runs,omitempty"` // newest first; only for HTML output
 }
 
-// Judge returns the word for a person. The JSON keeps the result of the apply.
+// Judge returns the host state to display. The JSON output keeps State, the outcome of the apply.
 func (h *Status) Judge() HostState {
 	if h.IsMistaken {
 		return HostMistaken
@@ -78,7 +78,7 @@ func (h *Status) Judge() HostState {
 	return h.State
 }
 
-// NeedsAttention reports whether settle status --quiet shows the host.
+// NeedsAttention reports whether `settle status --quiet` shows the host.
 func (h *Status) NeedsAttention() bool {
 	switch {
 	case h.ExitCode != exit.OK, h.Judge() == HostFaulty:
@@ -94,7 +94,7 @@ func NewUnknown(reason string) Status {
 	return Status{State: HostUnknown, ExitCode: exit.Failed, Error: reason}
 }
 
-// TimerState says how an enabled timer is doing.
+// TimerState is the health of an enabled systemd timer.
 type TimerState string
 
 // The states of a timer.
@@ -102,10 +102,10 @@ const (
 	TimerOK      TimerState = "ok"
 	TimerFailed  TimerState = "failed"
 	TimerStopped TimerState = "stopped"
-	TimerSilent  TimerState = "silent" // it was due, and no apply has followed
+	TimerSilent  TimerState = "silent" // it fired, but no apply followed
 )
 
-// TimerStatus describes the enabled timer of a manifest.
+// TimerStatus describes the systemd timer that applies a manifest.
 type TimerStatus struct {
 	Unit    string     `json:"unit"`
 	Service string     `json:"service"`

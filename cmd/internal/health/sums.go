@@ -11,19 +11,19 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// Sums hide the secrets of a manifest in a short text, although the state does not hold them.
-// A command may print any of them, and its last line leaves the host in a message.
+// Sums holds salted digests of a manifest's secrets, to redact them without storing them. A check command may print any
+// secret, and its last line of output leaves the host in a message.
 type Sums struct {
 	Salt string `json:"salt"`
-	// Lengths has the length of each form of a secret, by the sum of its first maxHead bytes.
+	// Lengths maps the digest of a secret's first maxHead bytes to its full length, for each form in secret.ListForms.
 	Lengths map[string]int `json:"lengths"`
 }
 
-// maxHead bounds the sums that Redact makes at each place of a text.
+// maxHead limits how many digests Redact computes at each offset.
 const maxHead = 32
 
-// next returns the sums of some secrets, with these too if the apply keeps former questions. It keeps the salt, so
-// that a converged apply writes nothing.
+// next returns the digests of secrets, plus those in s if keepsFormer is true. It reuses the salt, so that an apply without
+// changes writes nothing.
 func (s Sums) next(secrets []string, keepsFormer bool) Sums {
 	next := Sums{Salt: cmp.Or(s.Salt, rand.Text()), Lengths: map[string]int{}}
 	if keepsFormer {
@@ -44,7 +44,7 @@ func (s Sums) sum(head string) string {
 	return base64.StdEncoding.EncodeToString(sum[:9])
 }
 
-// Redact replaces each secret by ***, also one of which the text has only the first maxHead bytes.
+// Redact replaces each secret in text with ***, even if only its first maxHead bytes appear.
 func (s Sums) Redact(text string) string {
 	if len(s.Lengths) == 0 {
 		return text
@@ -66,7 +66,7 @@ func (s Sums) Redact(text string) string {
 	return b.String()
 }
 
-// measureAt returns the length of the longest secret with which a text begins, or 0.
+// measureAt returns the length of the longest secret at the start of text, or 0.
 func (s Sums) measureAt(text string) (length int) {
 	for n := secret.MinLength; n <= min(len(text), maxHead); n++ {
 		length = max(length, s.Lengths[s.sum(text[:n])])

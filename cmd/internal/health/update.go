@@ -9,18 +9,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Apply is what an apply knows at its end.
+// Apply is the outcome of an apply, from which Update derives the health checks to store.
 type Apply struct {
-	Manifest *model.Manifest // the whole one
+	Manifest *model.Manifest // including unselected resources
 	Types    []model.Type
 	Report   *model.Report
 	Secrets  []string
 
-	IsWhole bool // it has no selection, and has come to its end
-	IsHeld  bool // it skips a change that was undone, so the machine is not meant to be as the manifest says
+	IsWhole bool // it ran to the end, without --only or tags
+	IsHeld  bool // it skipped a rolled-back change, so the host may differ from the manifest
 }
 
-// Update returns the questions after an apply. former and the result are nil until a whole apply has stored some.
+// Update returns the health checks to store after an apply, given the previous ones. Both are nil until the first full
+// apply.
 func (a *Apply) Update(former *Questions) *Questions {
 	u := update{Apply: *a, knowsAll: a.IsWhole, former: map[string]model.Question{}, results: map[string]*model.ResourceReport{}, answers: map[string]model.CheckStatus{}}
 	switch {
@@ -53,11 +54,11 @@ func (a *Apply) Update(former *Questions) *Questions {
 
 func mayPrint(q model.Question) bool { return q.Kind != model.AskService && q.Form != nil }
 
-// update is the work of one Update.
+// update is the working state of one Update call.
 type update struct {
 	Apply
-	knowsAll bool                      // the report has all resources, even if a change is held
-	former   map[string]model.Question // those that are not decided yet
+	knowsAll bool                      // the report covers all resources, even under an undo hold
+	former   map[string]model.Question // previous checks not yet kept or replaced
 	results  map[string]*model.ResourceReport
 	answers  map[string]model.CheckStatus
 
@@ -77,13 +78,14 @@ func (u *update) keep(id string) {
 	}
 }
 
-// isAsDeclared reports whether the apply has left a resource as the manifest says, or a guard has kept it from that.
+// isAsDeclared reports whether resource id succeeded in the apply, which includes being stopped by a guard.
 func (u *update) isAsDeclared(id string) bool {
 	r := u.results[id]
 	return r != nil && (r.Status == model.Stable || r.Status == model.Changed)
 }
 
-// addResources adds the services and the objects with health. One that a guard has left alone need not work.
+// addResources stores checks for services and for objects with `health`. A resource stopped by a guard is omitted, since it
+// is not expected to work.
 func (u *update) addResources() {
 	for _, t := range u.Types {
 		if t.ListQuestions == nil {
@@ -100,7 +102,7 @@ func (u *update) addResources() {
 	}
 }
 
-// addChecks adds the checks that have passed or are new, and the alerts.
+// addChecks stores the health checks that passed or are new, and the alerts.
 func (u *update) addChecks() {
 	upstream := u.listAskedUpstream()
 	for _, c := range u.Manifest.Checks {
@@ -121,7 +123,7 @@ func (u *update) addChecks() {
 		switch {
 		case u.IsWhole && (alert.Spec != nil || !isKnown):
 			u.add(newQuestion(alert, upstream))
-		case !isKnown && u.knowsAll && !u.waitsForResource(alert): // a hold may stand for weeks
+		case !isKnown && u.knowsAll && !u.waitsForResource(alert): // an undo hold may last for weeks
 			u.add(newQuestion(alert, upstream))
 		default:
 			u.keep(alert.ID)
@@ -129,7 +131,8 @@ func (u *update) addChecks() {
 	}
 }
 
-// waitsForResource reports whether the apply has left out a resource that an alert covers, or one of its instance.
+// waitsForResource reports whether a resource that the alert covers, or one in its role instance, was not applied
+// successfully.
 func (u *update) waitsForResource(alert model.Alert) bool {
 	instance := path.Dir(strings.TrimPrefix(alert.ID, model.AlertPrefix))
 	for id, r := range u.results {
@@ -141,7 +144,7 @@ func (u *update) waitsForResource(alert model.Alert) bool {
 	return false
 }
 
-// listAskedUpstream returns the resources with a question that each resource waits for directly.
+// listAskedUpstream maps each resource id to its direct dependencies that have a stored check.
 func (u *update) listAskedUpstream() map[string][]string {
 	isAsked, upstream := map[string]bool{}, map[string][]string{}
 	for _, q := range u.next {
@@ -174,8 +177,8 @@ func newQuestion(a model.Alert, upstream map[string][]string) model.Question {
 	return q
 }
 
-// keepUnreached keeps the former questions of which the apply has learned nothing. An apply that knows all
-// resources may have pruned what a question asks for, also while a change is held.
+// keepUnreached keeps the previous checks whose resources the apply did not reach. A full apply drops checks that are no
+// longer declared, even under an undo hold, because their objects may have been pruned.
 func (u *update) keepUnreached() {
 	for id := range u.former {
 		hasLeft := u.knowsAll && u.results[id] == nil
