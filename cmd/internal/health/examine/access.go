@@ -13,17 +13,18 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// accessInterval is how long a test of access counts that has found nothing. The test takes seconds.
+// accessInterval is how long a passed login test is cached. The test takes seconds.
 const accessInterval = time.Hour
 
-// accessTest is the test of the key access, as the last apply has accepted it.
+// accessTest repeats the login test for the `access` section that the last apply accepted.
 type accessTest struct {
 	memory tested.Memory
 	now    time.Time
-	passed time.Time // when it has last found nothing; zero when it is due
+	passed time.Time // when it last passed; zero if it must run again
 }
 
-// newAccessTest takes the time at which the test has last passed, and that of the last change by an apply.
+// newAccessTest returns a login test that reuses the pass at time passed, if that is recent and later than changed, the
+// last change by an apply.
 func newAccessTest(store journal.Store, passed, changed, now time.Time) *accessTest {
 	t := &accessTest{memory: tested.DecodeMemory(store.ReadAccess()), now: now}
 	if age := now.Sub(passed); age >= 0 && age < accessInterval && passed.After(changed) {
@@ -39,7 +40,8 @@ func (t *accessTest) count() int {
 	return 1
 }
 
-// ask returns the failures by id. A result that is unknown is none.
+// ask runs the login test unless a pass is cached, and returns the failures by check id. An unknown result is not a
+// failure.
 func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]error {
 	if t.memory.List == nil || !t.passed.IsZero() {
 		return nil
@@ -61,13 +63,13 @@ func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]erro
 
 func (t *accessTest) test(ctx context.Context, w resources.World) map[string]error {
 	list := *t.memory.List
-	list.Login = false // a login each hour would fill the logs, and hide the real ones
+	list.Login = false // an hourly real login would flood the logs and hide real ones
 	machine := lockout.NewMachine(w)
 	rows := machine.TestAccess(ctx, &list)
 	return judgeAccess(rows, machine.FindViolations(ctx, &list, t.memory))
 }
 
-// judgeAccess returns the failures by id, each with its first reason.
+// judgeAccess converts login test results to errors by check id. Each error gives only the first reason.
 func judgeAccess(rows model.AccessRows, violations model.Openings) map[string]error {
 	reasons := map[string][]string{}
 	for _, row := range rows {

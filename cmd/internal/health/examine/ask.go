@@ -15,26 +15,26 @@ import (
 )
 
 const (
-	// answerTime is the limit for one question, with all its tries.
+	// answerTime is the timeout for one health check, including all its tries.
 	answerTime = time.Minute
-	// grace is the time between TERM and KILL after that.
+	// grace is the delay between SIGTERM and SIGKILL after a timeout.
 	grace = 2 * time.Second
-	// maxAtOnce bounds the processes, and still lets many questions wait side by side.
+	// maxAtOnce limits how many checks run concurrently.
 	maxAtOnce = 32
-	// maxText is the length of the text of a fault, in bytes.
+	// maxText is the maximum length of a fault's message, in bytes.
 	maxText = 400
 )
 
 var errNoAnswer = errors.New("no answer within 60 seconds")
 
-// failure is a question that has failed.
+// failure is a stored health check that failed.
 type failure struct {
 	model.Question
 	text  string
 	since time.Time
 }
 
-// askAll asks the questions side by side, and returns the failures in the order of their ids.
+// askAll runs the stored health checks concurrently, and returns the failures sorted by id.
 func askAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
 	w.Grace = grace
 	asker := resources.NewTable(w).Asker
@@ -69,7 +69,7 @@ func askAll(ctx context.Context, w resources.World, all []model.Question, access
 			note(model.Question{ID: id}, err)
 		}
 	})
-	for id, err := range asker.AskServices(ctx, services) { // its manager has a shorter limit
+	for id, err := range asker.AskServices(ctx, services) { // the service manager has its own, shorter timeout
 		note(model.Question{ID: id, Kind: model.AskService}, err)
 	}
 	beside.Wait()
@@ -85,7 +85,8 @@ func ask(ctx context.Context, asker resources.Asker, q model.Question) error {
 	return verdict.Try(ctx, model.Check{Spec: spec, Tries: q.Tries, TrySleep: q.TrySleep, Passes: q.Passes})
 }
 
-// askInTime gives a question answerTime. It does not wait for a process that no signal ends, as on a dead mount.
+// askInTime runs ask with the timeout answerTime. It does not wait for an unkillable process, such as one stuck on a dead
+// mount.
 func askInTime(ctx context.Context, ask func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
@@ -101,9 +102,9 @@ func askInTime(ctx context.Context, ask func(context.Context) error) error {
 	return errNoAnswer
 }
 
-// shorten returns a text as one line without secrets.
+// shorten redacts text, truncates it and collapses it to one line.
 func shorten(text string, secrets health.Sums) string {
-	const margin = 64 // a secret that begins before the cut has to be seen, and is then hidden to its end
+	const margin = 64 // extra bytes, to recognize a secret that straddles the cut
 	isLong := len(text) > maxText+margin
 	if isLong {
 		text = text[:maxText+margin]

@@ -13,11 +13,11 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// FindFaults asks this machine about one manifest. The result lacks the name of the host. It calls warn when the answers
-// cannot be saved, which is to be expected on a full disk.
+// FindFaults runs the stored health checks of one manifest on this host. The caller fills in Host. It calls warn if the
+// results cannot be saved, as on a full disk.
 func FindFaults(ctx context.Context, store journal.Store, w resources.World, now time.Time, warn func(error)) health.Faults {
 	h := health.Faults{Manifest: store.Identity, Time: now, Faults: []model.Fault{}}
-	if err := store.FindUntrusted(); err != nil { // its questions are commands
+	if err := store.FindUntrusted(); err != nil { // stored checks are commands, so the state must be trusted
 		h.ExitCode, h.Error = exit.Failed, err.Error()
 		return h
 	}
@@ -58,13 +58,13 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	return h
 }
 
-// NewUnapplied returns the fault of a machine that has no questions.
+// NewUnapplied returns the fault for a host that has no stored health checks.
 func NewUnapplied(now time.Time, why string) model.Fault {
 	return model.Fault{ID: idQuestions, Since: now, Text: why + ": settle check needs one apply of the whole manifest, by settle 0.6 or later"}
 }
 
-// FindDeclaring returns the identity of the manifest that has stored a question with an id, or "".
-// Of several, it is the one that was applied last.
+// FindDeclaring returns the identity of the manifest that stored the check id, or "". If several did, the most recently
+// applied wins.
 func FindDeclaring(dir, id string) string {
 	for _, text := range (journal.Store{Dir: dir}).ReadAllQuestions() {
 		if stored := health.DecodeQuestions(text); stored.Has(id) {

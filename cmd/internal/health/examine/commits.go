@@ -7,7 +7,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 )
 
-// CompareCommits finds how far the hosts are behind the checkout of a directory. It asks git once for each commit.
+// CompareCommits sets how many commits each host is behind the git checkout in dir. It queries git once per distinct
+// commit.
 func CompareCommits(ctx context.Context, all []health.Status, dir string) {
 	byCommit := map[string][]*health.Status{}
 	for i := range all {

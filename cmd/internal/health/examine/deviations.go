@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// addDeviations adds where a host differs from the project, although its apply may have ended well.
+// addDeviations adds the ways in which a host can differ from the project even after a successful apply.
 func (p *past) addDeviations(h *health.Status, store journal.Store) {
 	visit := identity.DecodeVisit(store.ReadVisit())
 	h.DifferingFacts = visit.Differing
@@ -19,7 +19,8 @@ func (p *past) addDeviations(h *health.Status, store journal.Store) {
 	h.Kept = p.listKept(store)
 }
 
-// listKept returns the firewall rules that the last apply has kept, without those that settle has forgotten since.
+// listKept returns the orphaned firewall rules that the last apply did not remove, except those whose record was dropped
+// since.
 func (p *past) listKept(store journal.Store) []model.LeftBehind {
 	return slices.DeleteFunc(store.ReadKeptGates(), func(l model.LeftBehind) bool {
 		return l.IsOfOther || !slices.ContainsFunc(p.snap.Memory().Creations, func(c *model.Creation) bool { return c.ID == l.ID })

@@ -1,9 +1,10 @@
-// Package examine is the work of settle status and settle check on one host. It loads no resource, and takes no lock.
+// Package examine implements `settle status` and `settle check` on one host. cmd/settle calls it. It loads no resources and
+// takes no lock.
 //
-// [ReadStatus] derives a status from the state, and writes nothing. status.go decides the state of the host and the exit
-// code, timer.go how its timer is doing, and repairs.go what counts as repaired.
+// [ReadStatus] derives a status from the state directory, and writes nothing. status.go chooses the host state and exit
+// code, timer.go checks the systemd timer, and repairs.go finds corrected drift.
 //
-// [FindFaults] asks the questions that the last apply has stored, and writes only its own answers. ask.go asks, access.go
-// repeats the test of the key access, and runs.go adds the faults of the runs and gives one fault for each cause.
-// resources/questions.go leads to the types that answer.
+// [FindFaults] runs the health checks ("questions") that the last apply stored, and writes only their results. ask.go runs
+// them through resources/questions.go, access.go repeats the `access` login test, and runs.go adds faults from past runs
+// and merges faults that share a cause.
 package examine

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/resources/service"
 )
 
-// addFaults adds what the last settle check has found, and the declared units that systemd reports as failed.
+// addFaults adds the faults from the last `settle check`, and the declared units that systemd reports as failed.
 func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
 	stored := health.DecodeQuestions(store.ReadQuestions())
 	if stored == nil {
@@ -21,7 +21,7 @@ func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
 	answers := health.DecodeAnswers(store.ReadAnswers())
 	isAppliedSince := h.State == health.HostOK && h.Last.Started.After(answers.Time)
 	h.Faults = slices.DeleteFunc(answers.Faults, func(f model.Fault) bool {
-		if strings.HasPrefix(f.ID, model.CheckPrefix+"settle/") { // only some applies test access
+		if strings.HasPrefix(f.ID, model.CheckPrefix+"settle/") { // not every apply repeats the login test
 			return false
 		}
 		question := strings.TrimPrefix(strings.TrimPrefix(f.ID, downPrefix), service.DisabledPrefix)
@@ -37,6 +37,6 @@ func addFaults(ctx context.Context, h *health.Status, store journal.Store) {
 		}
 	}
 	h.FailedUnits = slices.DeleteFunc(timer.ListFailed(ctx, declared), func(unit string) bool {
-		return h.Timer != nil && unit == h.Timer.Service && h.Timer.State == health.TimerOK // an apply has followed its rejection
+		return h.Timer != nil && unit == h.Timer.Service && h.Timer.State == health.TimerOK // a later apply superseded the timer's rejected run
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listRepaired returns the ids of the resources that had drifted, and that a run has put right since some time.
+// listRepaired returns the ids of the resources whose drift a run has corrected since the given time.
 func (p *past) listRepaired(since time.Time) (ids []string) {
 	for i := range p.runs {
 		run := &p.runs[i]
@@ -30,8 +30,8 @@ func (p *past) listRepaired(since time.Time) (ids []string) {
 	return slices.Compact(ids)
 }
 
-// repeats reports whether a timer has applied the commit that the run before it had applied in full. A person
-// may have edited the project without a commit.
+// repeats reports whether a timer's run reapplied the commit that the previous run applied fully and successfully. Manual
+// runs do not count, because they may include uncommitted edits.
 func repeats(run, before *model.RunRecord) bool {
 	if run.Timer == "" || run.Commit == "" {
 		return false

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// The ids of the faults of the runs. A resource that has failed has its own id.
+// The ids of faults that concern runs. A failed resource uses its own id.
 const (
 	idHeld      = "run:held"
 	idManifest  = "run:manifest"
@@ -23,23 +23,24 @@ const (
 	idQuestions = "run:questions"
 )
 
-// downPrefix begins the id of an outage whose resource or check has also failed in the last apply. A monitor tells of each id once.
+// downPrefix marks a current outage whose resource or check also failed in the last apply. The outage needs a distinct id,
+// because a monitor reports each id only once.
 const downPrefix = "down:"
 
 const (
 	maxApply = time.Hour
-	maxWait  = 2 * time.Hour  // of a pull, from an apply to its push
-	maxPause = 24 * time.Hour // without an end
-	// maxLag is how long after a fault a check may begin to fail because of it. An alert may follow days later.
+	maxWait  = 2 * time.Hour  // limit for a pull that waits for an applied commit to be pushed
+	maxPause = 24 * time.Hour // limit for a pause without an end time
+	// maxLag is how long after a fault a check may start failing and still be attributed to it. Alerts have no such limit.
 	maxLag = 10 * time.Minute
 )
 
-// runs is what the state says of the applies.
+// runs holds the faults and status derived from past applies.
 type runs struct {
 	faults               []model.Fault
-	held                 []string // the ids of the resources that the fault of a hold stands for
+	held                 []string // ids of the resources that an undo hold's fault covers
 	isApplying, isPaused bool
-	changed              time.Time // the end of the last run that has changed something
+	changed              time.Time // end of the last run that made changes
 }
 
 func findRunFaults(store journal.Store, stored *health.Questions, now time.Time) *runs {
@@ -72,8 +73,8 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 	return r
 }
 
-// addHolds adds a fault for each run with a hold. described has an entry for each of holds. The id of a fault
-// does not change when another hold ends, because a monitor reports each id once.
+// addHolds adds a fault for each run that has an undo hold. described[i] describes holds[i]. A fault's id does not change
+// when another hold ends, because a monitor reports each id once.
 func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time.Time) {
 	for n, hold := range holds {
 		if slices.ContainsFunc(holds[:n], func(earlier *undo.Hold) bool { return earlier.Run == hold.Run }) {
@@ -89,7 +90,7 @@ func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time
 	}
 }
 
-// findLastChange returns the end of the last run that has changed something, or zero.
+// findLastChange returns the end of the last run that changed something or failed, or zero.
 func (p *past) findLastChange() time.Time {
 	for _, run := range slices.Backward(p.runs) {
 		if !run.Converged() {
@@ -99,7 +100,7 @@ func (p *past) findLastChange() time.Time {
 	return time.Time{}
 }
 
-// findWait returns since when pulls wait for the commit of a person, or zero.
+// findWait returns since when pulls have waited for a manually applied commit to be pushed, or zero.
 func findWait(h *health.Status) time.Time {
 	if h.Rejected == nil {
 		return time.Time{}
@@ -108,11 +109,11 @@ func findWait(h *health.Status) time.Time {
 }
 
 func (r *runs) add(id string, since time.Time, text string) {
-	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, health.Sums{})}) // the state has it redacted
+	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, health.Sums{})}) // stored messages are already redacted
 }
 
-// addFailed adds the resources that have failed in the last apply, and such checks as are not asked again.
-// A hold tells of a run that was undone.
+// addFailed adds faults for the resources that failed in the last apply, and for failed checks that `settle check` does not
+// rerun. A rolled-back run is reported through its undo hold instead.
 func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended time.Time) {
 	if report.Undo != nil && len(r.held) > 0 {
 		return
@@ -130,7 +131,8 @@ func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended t
 	}
 }
 
-// judge turns the failures of questions into faults, one for each cause. An alert is pending until its time is up.
+// judge turns failed checks into faults, one per root cause. An alert is pending until it has failed for its `for`
+// duration.
 func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model.Fault) {
 	isOfCheck := func(f failure) bool { return f.Kind == model.AskCheck }
 	ofResources := slices.DeleteFunc(slices.Clone(failures), isOfCheck)
@@ -152,8 +154,8 @@ func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model
 	return faults, pending
 }
 
-// listWaiting returns the ids of the alerts that fail because the manifest does not load. Their time begins anew
-// when it loads again, so that a pull has its two hours for the next try.
+// listWaiting returns the ids of the alerts that fail because the manifest does not load. Their `for` duration restarts
+// once it loads, so that a pull gets its full two hours to retry.
 func (r *runs) listWaiting() []string {
 	if fault := findFault(r.faults, idManifest); fault != nil {
 		return fault.Also
@@ -161,12 +163,12 @@ func (r *runs) listWaiting() []string {
 	return nil
 }
 
-// findCause returns the fault that explains a failure, or nil. down has the faults of what is down now.
-// A resource that has failed or was skipped in an apply explains nothing: its former version may run on for weeks.
+// findCause returns the fault that explains f, or nil. down lists the current outages. A resource that failed or was
+// skipped in an apply is no cause, since its previous version may keep running for weeks.
 func (r *runs) findCause(f failure, down []model.Fault) *model.Fault {
 	for _, id := range f.Causes {
 		cause := findFault(down, id)
-		if cause == nil && isPullTimer(id) { // each pull of a manifest that does not load fails
+		if cause == nil && isPullTimer(id) { // every pull fails while the manifest does not load
 			cause = findFault(r.faults, idManifest)
 		}
 		if cause != nil && !f.isLateFor(cause) {
@@ -176,7 +178,7 @@ func (r *runs) findCause(f failure, down []model.Fault) *model.Fault {
 	return nil
 }
 
-// isLateFor reports whether a check has begun to fail too long after a fault to be its effect.
+// isLateFor reports whether a check began to fail too long after cause to be explained by it.
 func (f *failure) isLateFor(cause *model.Fault) bool {
 	return strings.HasPrefix(f.ID, model.CheckPrefix) && f.since.Sub(cause.Since) > maxLag
 }

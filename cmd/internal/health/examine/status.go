@@ -14,17 +14,17 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// rebootFlag is the file by which the packages of Debian and Ubuntu ask for a reboot.
+// rebootFlag is the file that Debian and Ubuntu packages create to request a reboot.
 const rebootFlag = "/run/reboot-required"
 
-// StatusOptions say what ReadStatus cannot find in the state.
+// StatusOptions configures ReadStatus.
 type StatusOptions struct {
 	Now            time.Time
-	IsOutOfService bool // the command after of a rollout is owed
-	WithRuns       bool // add the history with its reports, for the page
+	IsOutOfService bool // a rollout's `after` command is still pending for this host
+	WithRuns       bool // include past runs and their reports, for HTML output
 }
 
-// past is what the state has of earlier runs.
+// past is the stored history of earlier runs.
 type past struct {
 	snap    *journal.Snapshot
 	runs    []model.RunRecord  // oldest first
@@ -32,7 +32,7 @@ type past struct {
 	holds   undo.Holds
 }
 
-// ReadStatus returns the status of this machine for one manifest, without the name of the host.
+// ReadStatus returns this host's status for one manifest. The caller fills in Host.
 func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) health.Status {
 	h, p := readRuns(store, o.Now)
 	if p == nil {
@@ -51,7 +51,7 @@ func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) healt
 	return h
 }
 
-// readRuns returns what the state says of the applies. past is nil for a state that cannot be read.
+// readRuns derives a status from the stored runs. The returned *past is nil if the state cannot be read.
 func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 	snap, err := store.Read()
 	if err != nil {
@@ -72,7 +72,7 @@ func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 	return h, p
 }
 
-// addLastApply sets the state by the last apply without a selection.
+// addLastApply sets the host state from the last apply without --only or tags.
 func (p *past) addLastApply(h *health.Status) {
 	h.Last = p.snap.LastWhole()
 	h.Rejected = p.findRefusedAfter(h.Last, isRejection)
@@ -101,7 +101,8 @@ func judgeRun(run *model.RunRecord) health.HostState {
 	return health.HostFailed
 }
 
-// isRejection reports whether the caller was at fault: by an older checkout or plan, or by a command line that a person has typed.
+// isRejection reports whether a run was refused through its caller's fault: an outdated checkout or plan, or a mistyped
+// command line.
 func isRejection(r *model.RefusedRun) bool {
 	if !r.WaitsSince.IsZero() {
 		return true
@@ -109,10 +110,11 @@ func isRejection(r *model.RefusedRun) bool {
 	return *r.ExitCode == exit.Stale || *r.ExitCode == exit.Usage && r.Timer == ""
 }
 
-// isFailure reports whether a refusal says something about the host. Meeting a lock or a pause does not.
+// isFailure reports whether a refused run counts as a failure of the host. Hitting a lock or a pause does not.
 func isFailure(r *model.RefusedRun) bool { return *r.ExitCode != exit.Later && !isRejection(r) }
 
-// findRefusedAfter returns the newest whole apply of a kind that was refused after a run, which may be nil.
+// findRefusedAfter returns the newest refused full apply that followed last and satisfies isOfKind, or nil. last may be
+// nil.
 func (p *past) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.RefusedRun) bool) *model.RefusedRun {
 	id := ""
 	if last != nil {
@@ -126,16 +128,16 @@ func (p *past) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.Refu
 	return nil
 }
 
-// readReport returns the stored report of a run, or nil. A converged run has none. The run may be nil.
+// readReport returns the stored report of run, or nil. A successful run without changes stores none. run may be nil.
 func (p *past) readReport(run *model.RunRecord) *model.Report {
 	if run == nil || run.Converged() {
 		return nil
 	}
-	_, report, _ := p.snap.Report(run.Run) // the journal has the result, and a report adds only details
+	_, report, _ := p.snap.Report(run.Run) // a report only adds detail, so ignore errors
 	return report
 }
 
-// addReport adds what only the report of the last apply has.
+// addReport copies the last apply's error and failed ids from its report.
 func addReport(h *health.Status, report *model.Report) {
 	h.Error = report.Error
 	for i := range report.Resources {
@@ -150,7 +152,8 @@ func addReport(h *health.Status, report *model.Report) {
 	}
 }
 
-// addLaterRun adds the newest run, if that is still running or had a selection. The hold tells of an undo.
+// addLaterRun adds the newest run if it is still running or had --only or tags. An undo is reported through its undo hold
+// instead.
 func (p *past) addLaterRun(h *health.Status) {
 	if len(p.runs) == 0 {
 		return
@@ -163,12 +166,13 @@ func (p *past) addLaterRun(h *health.Status) {
 	}
 }
 
-// addHolds adds what undos have taken back. The host is held if the next whole apply would skip that.
+// addHolds adds the undo holds, which block rolled-back changes. The state becomes HostHeld if they apply to the next full
+// apply.
 func addHolds(h *health.Status, holds undo.Holds) {
 	var all []model.SingleHold
 	for _, hold := range holds {
 		held := hold.Describe(hold.ListHeld())
-		held.Again = 0 // the status does not tell how a hold ends
+		held.Again = 0 // the status does not show how a hold ends
 		if hold.IsOfLockOut {
 			held.Worse = []string{model.CheckLogin}
 		}
@@ -190,7 +194,7 @@ func addDueWork(h *health.Status, memory model.Memory) {
 	h.NeedsReboot = err == nil || len(memory.Reboots) > 0
 }
 
-// chooseExitCode returns 1 for a host that needs a person, and 75 for one on which an apply has to wait.
+// chooseExitCode returns 1 if the host needs attention, 75 if an apply would have to wait, and otherwise 0.
 func chooseExitCode(h *health.Status) int {
 	switch {
 	case h.State == health.HostFailed, h.State == health.HostHeld:
@@ -205,10 +209,10 @@ func chooseExitCode(h *health.Status) int {
 	return exit.OK
 }
 
-// maxResources bounds the reports that one host sends for the page. Older runs have only their summary.
+// maxResources limits the resource results that one host sends for HTML output. Older runs get only a summary.
 const maxResources = 20_000
 
-// listRuns returns the history with its reports, newest run first.
+// listRuns returns the past runs with their reports, newest first.
 func (p *past) listRuns() (runs []runinfo.PastRun) {
 	resources := 0
 	for _, record := range slices.Backward(p.runs) {

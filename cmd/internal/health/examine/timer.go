@@ -15,7 +15,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// judgeTimer returns how the timer of the manifest is doing, or nil if none is enabled. rejected is as in health.Status.
+// judgeTimer returns the status of the timer that applies the manifest, or nil if none is enabled. rejected is
+// health.Status.Rejected.
 func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.RefusedRun) *health.TimerStatus {
 	heard := p.findTimerRun()
 	unit := heard.Timer
@@ -32,15 +33,16 @@ func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.
 	return &health.TimerStatus{Unit: unit, Service: found.Service, State: chooseTimerState(found, &heard, rejected)}
 }
 
-// chooseTimerState compares what systemd knows of a timer with the last run that was heard of it.
+// chooseTimerState compares systemd's view of a timer with heard, the timer's last recorded run.
 func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *model.RefusedRun) health.TimerState {
-	isHeard := !heard.Started.Before(found.Tried) // else the last try has not come as far as settle
-	// During a rollout, a timer has an older checkout. That is past when an apply has followed.
+	isHeard := !heard.Started.Before(found.Tried) // otherwise the last activation never reached settle
+	// During a rollout, a timer's run may be rejected for its older checkout. That no longer matters once another apply has
+	// followed.
 	isPastRejection := rejected == nil && heard.ExitCode != nil && *heard.ExitCode == exit.Stale
 	switch {
 	case found.IsStopped:
 		return health.TimerStopped
-	case isHeard && isPastRejection: // systemd keeps the failure until the next try
+	case isHeard && isPastRejection: // systemd shows the failure until the next activation
 	case found.HasFailed:
 		return health.TimerFailed
 	case !found.IsRunning && !isHeard:
@@ -49,8 +51,8 @@ func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *mode
 	return health.TimerOK
 }
 
-// findTimerRun returns the last run of a timer. If no run names a timer,
-// it returns the last local run: the timer may start a release that does not record it.
+// findTimerRun returns the last run started by a timer. If there is none, it returns the last local run, because the timer
+// may start a settle version that does not record timers.
 func (p *past) findTimerRun() (heard model.RunRecord) {
 	runs := slices.Clone(p.runs)
 	for i := range p.refused {
@@ -65,7 +67,8 @@ func (p *past) findTimerRun() (heard model.RunRecord) {
 	return heard
 }
 
-// askPackaged returns the packaged timer if it may be meant for a manifest that it has never applied, and else nil.
+// askPackaged returns the state of the packaged settle.timer if it may be meant for this manifest, which it has never
+// applied. Otherwise it returns nil.
 func askPackaged(ctx context.Context, identity string) *timer.State {
 	text, err := bounded.ReadFile(timer.PackagedManifest, bounded.Text)
 	name := project.RecoverHead(manifests.Source{Bytes: text}).PlainName
@@ -73,20 +76,20 @@ func askPackaged(ctx context.Context, identity string) *timer.State {
 		return nil
 	}
 	found := timer.Ask(ctx, timer.Packaged)
-	if os.IsNotExist(err) && found != nil && found.HasStarted { // a drop-in has given it another manifest
+	if os.IsNotExist(err) && found != nil && found.HasStarted { // a systemd drop-in points it at another manifest
 		return nil
 	}
 	return found
 }
 
-// pullPrefix begins the name of a timer of the role pull.
+// pullPrefix begins the names of the `pull` role's timers.
 const pullPrefix = "job-settle-pull-"
 
-// isPullTimer reports whether an id is that of the timer of the role pull.
+// isPullTimer reports whether resource id is a timer of the `pull` role.
 func isPullTimer(id string) bool { return strings.HasPrefix(id, "service#"+pullPrefix) }
 
-// askPulling returns the timer of the role pull that the manifest has enabled, or nil. No run names that timer
-// until one of its fetches has succeeded.
+// askPulling returns the manifest's enabled `pull` timer, or nil. No run records that timer until one of its fetches
+// succeeds.
 func (p *past) askPulling(ctx context.Context) (string, *timer.State) {
 	for _, created := range p.snap.Memory().Creations {
 		unit := strings.TrimPrefix(created.ID, "service#")
