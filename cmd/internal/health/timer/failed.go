@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// ListFailed returns the units that systemd reports as failed, and that are among some units or are started by one of them.
-// It returns nil when systemd does not answer.
+// ListFailed returns the failed systemd units that are in declared, or are triggered by a unit in declared. It returns nil
+// if systemd does not respond.
 func ListFailed(ctx context.Context, declared []string) (failed []string) {
 	if _, err := os.Stat("/run/systemd/system"); err != nil || len(declared) == 0 {
 		return nil

@@ -1,4 +1,5 @@
-// Package timer finds the timer that has started this process, and asks systemd how a timer is doing.
+// Package timer queries systemd about timers and failed units. Package run calls [FindOwn] to record which timer started
+// it, and package examine calls [Ask] and [ListFailed].
 package timer
 
 import (
@@ -11,10 +12,11 @@ import (
 	"time"
 )
 
-// Variable marks a run of cron, or of another scheduler that settle cannot recognise.
+// Variable is the environment variable that marks a run as started by cron, or by another scheduler that settle cannot
+// detect.
 const Variable = "SETTLE_TIMER"
 
-// The timer that the packages install, and the manifest that it applies.
+// The timer that settle's OS packages install, and the manifest that it applies.
 const (
 	Packaged         = "settle.timer"
 	PackagedManifest = "/etc/settle/settle.yaml"
@@ -22,11 +24,11 @@ const (
 
 const suffix = ".timer"
 
-// enabledDirs have the links that enable a unit.
+// enabledDirs contain the symlinks that enable systemd units.
 var enabledDirs = []string{"/etc/systemd/system", "/run/systemd/system"}
 
-// FindOwn returns the timer that has started this process, or "". The service of a timer counts also when
-// a person has started it, because it does the same then.
+// FindOwn returns the timer that started this process, or "". Starting a timer's service by hand counts too, because the
+// service then does the same work.
 func FindOwn() string {
 	if name := os.Getenv(Variable); name != "" {
 		return name
@@ -37,7 +39,7 @@ func FindOwn() string {
 	if unit := os.Getenv("TRIGGER_UNIT"); strings.HasSuffix(unit, suffix) {
 		return unit
 	}
-	groups, _ := os.ReadFile("/proc/self/cgroup") // without it, the run counts as that of a person
+	groups, _ := os.ReadFile("/proc/self/cgroup") // on error, the run counts as manual
 	for line := range strings.Lines(string(groups)) {
 		name, isService := strings.CutSuffix(path.Base(strings.TrimSpace(line)), ".service")
 		if isService && isInstalled(name+suffix) {
@@ -53,7 +55,7 @@ func isInstalled(unit string) bool {
 			return true
 		}
 	}
-	return isEnabled(unit) // the instance of a template has only that link
+	return isEnabled(unit) // an instance of a template unit has only its enabling symlink
 }
 
 func isEnabled(unit string) bool {
@@ -68,17 +70,17 @@ func isEnabled(unit string) bool {
 	return false
 }
 
-// State is what systemd knows of an enabled timer.
+// State is systemd's view of an enabled timer and its service.
 type State struct {
 	Service    string
 	IsStopped  bool      // the timer will not start the service
-	IsRunning  bool      // the service is at work
-	HasFailed  bool      // the last run of the service
-	HasStarted bool      // the conditions of the service held at the last try
-	Tried      time.Time // when systemd last tried to start the service; zero if not since the boot
+	IsRunning  bool      // the service is running now
+	HasFailed  bool      // the service's last run failed
+	HasStarted bool      // the service's start conditions were met at the last attempt
+	Tried      time.Time // last attempt to start the service; zero if none since boot
 }
 
-// Ask returns the state of a timer. It returns nil for a timer that is not enabled, and when systemd does not answer.
+// Ask returns the state of a timer, or nil if the timer is not enabled or systemd does not respond.
 func Ask(ctx context.Context, unit string) *State {
 	if !strings.HasSuffix(unit, suffix) || !isEnabled(unit) {
 		return nil
@@ -100,7 +102,7 @@ func Ask(ctx context.Context, unit string) *State {
 func showUnit(ctx context.Context, unit string) map[string]string {
 	cmd := exec.CommandContext(ctx, "systemctl", "show", "--property=Unit,ActiveState,MainPID,ConditionResult,ConditionTimestamp", "--", unit)
 	cmd.Env = append(os.Environ(), "TZ=UTC", "LC_ALL=C")
-	out, _ := cmd.Output() // the caller misses the properties
+	out, _ := cmd.Output() // on error, the properties are missing
 	properties := map[string]string{}
 	for line := range strings.Lines(string(out)) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
