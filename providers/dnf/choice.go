@@ -9,15 +9,15 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// offerFormat makes dnf repoquery print one line for each version of a package. Its tabs are
-// real ones, because dnf5 expands only \n. dnf 4 adds a newline of its own.
+// offerFormat makes dnf repoquery print one line per package version. It contains literal tabs, because dnf5 expands only
+// \n. dnf 4 adds an extra newline.
 const offerFormat = "%{name}\t%{epoch}:%{version}-%{release}\t%{arch}\t%{repoid}\\n"
 
-// offered is one line of offerFormat.
+// offered is one parsed line of offerFormat.
 type offered struct{ name, version, arch, repository string }
 
-// Offers returns what the cached package index knows of the names. A name that it
-// does not know is missing from the map. The map is nil when a repository has no index.
+// Offers returns the available versions of the named packages from the cached index. Unknown names are absent from the map.
+// The map is nil if a repository has no cached index.
 func (m Manager) Offers(ctx context.Context, names []string) (map[string]packages.Offer, error) {
 	rows, err := m.repoquery(ctx, names...)
 	if err != nil && strings.Contains(err.Error(), "no cache for") {
@@ -27,7 +27,7 @@ func (m Manager) Offers(ctx context.Context, names []string) (map[string]package
 		return nil, err
 	}
 	native, err := m.Query(ctx, "rpm", "-q", "--qf", "%{ARCH}", "rpm")
-	if err != nil { // rpm itself came from another package manager
+	if err != nil { // rpm itself was installed by another package manager
 		native, err = m.Query(ctx, "rpm", "--eval", "%{_target_cpu}")
 	}
 	if err != nil {
@@ -43,8 +43,8 @@ func (m Manager) Offers(ctx context.Context, names []string) (map[string]package
 	return offers, m.addProviders(ctx, offers, slices.DeleteFunc(slices.Clone(names), packages.IsGroup))
 }
 
-// browse returns the words of a command that reads the cached index. These commands ignore
-// versionlock, so the versions that it excludes are passed on.
+// browse returns the argv of a dnf command that reads the cached index. These commands ignore versionlock, so its
+// exclusions are passed as --exclude.
 func (m Manager) browse(words ...string) []string {
 	argv := []string{"dnf", "-q", "-C", "--setopt=exit_on_lock=True", "--setopt=color=never"}
 	for _, spec := range readLocks().excluded {
@@ -69,14 +69,14 @@ func parseOffered(output string) []offered {
 	return rows
 }
 
-// ParseOffers reads the output of dnf repoquery in offerFormat. dnf also answers
-// with packages that provide a name, so only the names that were asked for are kept.
+// ParseOffers parses dnf repoquery output in offerFormat. dnf also lists packages that merely provide a name, so only the
+// requested names are kept.
 func ParseOffers(output string, names []string) map[string]packages.Offer {
 	return makeOffers(parseOffered(output), names, "")
 }
 
-// makeOffers returns the offers for names. A name without an architecture means the native one
-// or noarch; with native "" it means any.
+// makeOffers returns the offers for names. A name without an architecture matches native or noarch, or any architecture if
+// native is "".
 func makeOffers(rows []offered, names []string, native string) map[string]packages.Offer {
 	byName := map[string][]offered{}
 	for _, row := range rows {
@@ -105,7 +105,7 @@ func makeOffer(rows []offered, arch, native string) packages.Offer {
 				}
 				o.Arch[row.version] = row.arch
 			}
-		case !isWanted && row.arch == "i686" && native == "x86_64": // the only other one that it can run
+		case !isWanted && row.arch == "i686" && native == "x86_64": // the only foreign architecture that x86_64 can run
 			o.Provides = []string{JoinName(row.name, row.arch)}
 		}
 	}
@@ -116,8 +116,8 @@ func makeOffer(rows []offered, arch, native string) packages.Offer {
 	return o
 }
 
-// applyPriorities lets dnf name the candidate of each package that several repositories have:
-// a preferred one wins also with a lower version.
+// applyPriorities queries dnf for the candidate version of each package that is in several repositories, because a
+// higher-priority repository wins even with a lower version.
 func (m Manager) applyPriorities(ctx context.Context, offers map[string]packages.Offer, rows []offered) error {
 	first, isContested := map[string]string{}, map[string]bool{}
 	for _, row := range rows {
@@ -156,8 +156,8 @@ func (m Manager) applyPriorities(ctx context.Context, offers map[string]packages
 	return nil
 }
 
-// parseList reads the output of dnf list: NAME.ARCH, version and repository of each package.
-// dnf 4 breaks a line after a word that is too long.
+// parseList parses the output of dnf list: NAME.ARCH, version and repository of each package. dnf 4 wraps the line after a
+// long field.
 func parseList(output string) []offered {
 	var rows []offered
 	words := strings.Fields(output)
@@ -173,7 +173,7 @@ func parseList(output string) []offered {
 // addProviders adds an offer for each unknown name that other packages provide.
 func (m Manager) addProviders(ctx context.Context, offers map[string]packages.Offer, names []string) error {
 	unknown := slices.DeleteFunc(slices.Clone(names), func(name string) bool { _, ok := offers[name]; return ok })
-	if len(unknown) > 1 { // most often nothing provides any of them, which one process tells
+	if len(unknown) > 1 { // usually nothing provides any of them, which one query can confirm
 		if rows, err := m.repoquery(ctx, "--whatprovides="+strings.Join(unknown, ",")); len(rows) == 0 {
 			return err
 		}
@@ -194,7 +194,7 @@ func (m Manager) addProviders(ctx context.Context, offers map[string]packages.Of
 	return nil
 }
 
-// Inspect returns the package that a .rpm file holds.
+// Inspect returns the name, version and architecture of an .rpm file.
 func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, error) {
 	text, err := m.Query(ctx, "rpm", "-qp", "--nosignature", "--nomanifest", "--qf", queryFormat, path)
 	if err != nil {
@@ -206,7 +206,7 @@ func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, er
 	return packages.Package{}, fmt.Errorf("%s holds no package", path)
 }
 
-// AddsSource reports whether an .rpm file has a .repo file, or a script that names their directory.
+// AddsSource reports whether an .rpm file may add a repository: its files or scripts mention yum.repos.d.
 func (m Manager) AddsSource(ctx context.Context, path string) bool {
 	text, err := m.Query(ctx, "rpm", "-qp", "--nosignature", "--nomanifest", "--list", "--scripts", path)
 	return err != nil || strings.Contains(text, "yum.repos.d")

@@ -12,11 +12,11 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// A group is handled as a package with the name @ID and one version.
+// groupVersion is the placeholder version of a group, which is treated as a package named @ID.
 const groupVersion = "group"
 
-// listGroups4 prints the installed groups of dnf 4. Its command "group list" would lack a group while
-// the index lacks it, as after "dnf clean all".
+// listGroups4 is a Python script that prints the installed groups under dnf 4. "dnf group list" omits groups that are
+// missing from the index, as after "dnf clean all".
 const listGroups4 = `import dnf
 for item in dnf.Base().history.group.search_by_pattern("%"):
     print("(%s)" % item.getCompsGroupItem().getGroupId())`
@@ -31,7 +31,7 @@ func parseGroups(output string) (names []string) {
 	return names
 }
 
-// findPython returns the command that runs dnf 4, and nothing for dnf5, which is compiled.
+// findPython returns the argv of the Python interpreter that runs dnf 4, or nil for dnf5, which is compiled.
 func findPython() ([]string, error) {
 	const path = "/usr/bin/dnf"
 	if target, _ := filepath.EvalSymlinks(path); filepath.Base(target) == "dnf5" {
@@ -63,7 +63,7 @@ func (m Manager) Groups(ctx context.Context) (packages.Table, error) {
 	return table, err
 }
 
-// addGroups adds an offer for each of the names that is a group of the index.
+// addGroups adds an offer for each name that is a group in the index.
 func (m Manager) addGroups(ctx context.Context, offers map[string]packages.Offer, names []string) error {
 	if !slices.ContainsFunc(names, packages.IsGroup) {
 		return nil
@@ -74,7 +74,7 @@ func (m Manager) addGroups(ctx context.Context, offers map[string]packages.Offer
 	}
 	argv := m.browse("group", "list", "--hidden")
 	if python != nil {
-		argv = append(argv, "ids") // --ids excludes --hidden
+		argv = append(argv, "ids") // the flag --ids cannot be combined with --hidden
 	}
 	text, err := m.query(ctx, argv...)
 	if err != nil && !strings.Contains(err.Error(), "No group data") {
@@ -88,7 +88,7 @@ func (m Manager) addGroups(ctx context.Context, offers map[string]packages.Offer
 	return nil
 }
 
-// listGroupChanges returns the changes of the groups of a request. dnf's table has only their titles.
+// listGroupChanges returns a change for each group in a request. dnf's transaction table shows only group titles, not ids.
 func listGroupChanges(r packages.Request) (changes []packages.Change) {
 	for _, t := range r.Install {
 		changes = append(changes, packages.Change{Name: t.Name, New: groupVersion})

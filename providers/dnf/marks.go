@@ -13,15 +13,15 @@ import (
 
 const (
 	versionlock = "/etc/dnf/plugins/versionlock.list"
-	// dnf5 keeps its locks of versions elsewhere, in TOML.
+	// dnf5 stores its version locks in a separate TOML file.
 	versionlock5 = "/etc/dnf/versionlock.toml"
 )
 
 // locks are the entries of versionlock.
 type locks struct {
-	held     []string // names that stay at a version
-	builtIn  []string // names that have any entry with dnf5, where versionlock is not a plugin
-	excluded []string // versions that are never installed, as dnf takes them
+	held     []string // packages held at one version
+	builtIn  []string // packages with any entry in dnf5's built-in versionlock
+	excluded []string // versions that are never installed, as dnf package specs
 }
 
 func readLocks() locks {
@@ -37,8 +37,8 @@ func readLocks() locks {
 	return l
 }
 
-// parseLocks5 reads the file of dnf5. It allows a version that fits any entry of its name, so
-// a name is held only when each of its entries names one version.
+// parseLocks5 parses dnf5's versionlock file. dnf5 allows a version that matches any entry for the package, so a package
+// counts as held only if all its entries specify an exact version.
 func parseLocks5(text string) locks {
 	var l locks
 	var loose []string
@@ -61,7 +61,7 @@ func parseLocks5(text string) locks {
 	return l
 }
 
-// tomlValue returns the string of the first line that sets a key.
+// tomlValue returns the string value from the first line that sets key.
 func tomlValue(text, key string) string {
 	for line := range strings.Lines(text) {
 		if name, value, _ := strings.Cut(line, "="); strings.TrimSpace(name) == key {
@@ -71,7 +71,7 @@ func tomlValue(text, key string) string {
 	return ""
 }
 
-// among returns the names, without their architectures, that are in one of the lists.
+// among returns the names that appear in any of the lists, without their architecture suffix.
 func among(names []string, lists ...[]string) []string {
 	var found []string
 	for _, name := range names {
@@ -83,10 +83,10 @@ func among(names []string, lists ...[]string) []string {
 	return found
 }
 
-// Hold keeps packages at their installed version with versionlock, or takes the locks away.
+// Hold locks packages at their installed version with versionlock, or unlocks them if hold is false.
 func (m Manager) Hold(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error) {
 	l := readLocks()
-	if old := among(names, l.held, l.builtIn); len(old) > 0 { // a lock names a version: that of an older one has to go
+	if old := among(names, l.held, l.builtIn); len(old) > 0 { // an existing lock may be for an older version
 		exit, err := m.change(ctx, stage, append([]string{"dnf", "-q", "-C", "versionlock", "delete"}, old...)...)
 		if err != nil || !hold {
 			return exit, err
@@ -102,19 +102,18 @@ func (m Manager) Hold(ctx context.Context, hold bool, names []string, stage mode
 	return exit, err
 }
 
-// MarksStamp returns a text that changes whenever Automatic may answer otherwise.
+// MarksStamp returns a cache key that changes whenever the result of Automatic may change.
 func (m Manager) MarksStamp() string {
 	return m.Files("/var/lib/dnf/history.sqlite", "/var/lib/dnf/history.sqlite-wal", "/usr/lib/sysimage/libdnf5/packages.toml")
 }
 
-// Automatic returns the packages that came as dependencies, and that autoremove takes once
-// nothing needs them.
+// Automatic returns the packages that were installed as dependencies, which autoremove removes once unused.
 func (m Manager) Automatic(ctx context.Context) (packages.Table, error) {
 	text, err := m.query(ctx, "dnf", "-q", "-C", "--setopt=exit_on_lock=True", "--disablerepo=*",
 		"repoquery", "--installed", "--qf", "%{name}\t%{arch}\t%{reason}\\n")
 	table := packages.Table{}
 	for line := range strings.Lines(text) {
-		fields := strings.Split(line, "\t") // dependency, weak-dependency; with dnf5 Dependency, Weak Dependency
+		fields := strings.Split(line, "\t") // the reason is "dependency" or "weak-dependency"; dnf5 capitalizes it
 		if len(fields) == 3 && strings.Contains(strings.ToLower(fields[2]), "dependency") {
 			table[fields[0]] = append(table[fields[0]], packages.Package{Name: fields[0], Arch: fields[1]})
 		}
@@ -122,17 +121,17 @@ func (m Manager) Automatic(ctx context.Context) (packages.Table, error) {
 	return table, err
 }
 
-// MarkManual marks packages as installed on purpose.
+// MarkManual marks packages as manually installed.
 func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
 	return m.mark(ctx, "install", "user", names, stage)
 }
 
-// MarkAutomatic marks packages as dependencies.
+// MarkAutomatic marks packages as installed as dependencies.
 func (m Manager) MarkAutomatic(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
 	return m.mark(ctx, "remove", "dependency", names, stage)
 }
 
-// mark sets a mark, for which dnf5 has a word of its own.
+// mark runs dnf mark with the subcommand word, or word5 under dnf5.
 func (m Manager) mark(ctx context.Context, word, word5 string, names []string, stage model.Stage) (model.Exit, error) {
 	version, err := m.Query(ctx, "dnf", "--version")
 	if err != nil {

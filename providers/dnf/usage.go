@@ -6,12 +6,12 @@ import (
 	"strings"
 )
 
-// FindHolders returns the installed packages that have each of the paths.
+// FindHolders returns the installed packages that own each of the paths.
 func (m Manager) FindHolders(ctx context.Context, paths []string) (map[string][]string, error) {
-	const most = 500 // words of one command line
+	const most = 500 // paths per command line
 	holders := map[string][]string{}
 	for chunk := range slices.Chunk(paths, most) {
-		// rpm answers by package and not by path, and its exit code counts the paths without one.
+		// rpm lists all files of each owning package, and its exit code is the number of unowned paths.
 		exit, err := m.Ask(ctx, m.Command(append([]string{"rpm", "-qf", "--qf", `[%{=NAME} %{FILENAMES}\n]`, "--"}, chunk...)))
 		if err != nil {
 			return nil, err
@@ -26,7 +26,7 @@ func (m Manager) FindHolders(ctx context.Context, paths []string) (map[string][]
 	return holders, nil
 }
 
-// ListFiles returns the paths that installed packages have.
+// ListFiles returns the paths owned by the named installed packages.
 func (m Manager) ListFiles(ctx context.Context, names []string) ([]string, error) {
 	text, err := m.Query(ctx, append([]string{"rpm", "-ql", "--"}, names...)...)
 	return strings.Split(text, "\n"), err
