@@ -16,18 +16,18 @@ import (
 	"github.com/settle-cm/settle/providers/internal/selinux"
 )
 
-// ListForAnsible returns the names for which ForAnsible may have a value.
+// ListForAnsible returns the fact names that ForAnsible supports.
 func ListForAnsible() []string {
 	return strings.Fields(`fqdn local mounts selinux machine_id service_mgr python python_version distribution_version distribution_minor_version
 		processor_count processor_cores processor_threads_per_core processor_vcpus virtualization_type virtualization_role
 		env fips user_id user_dir`)
 }
 
-// ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
-// does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
-// The fact python is a map[string]string of executable and version. The fact local is an error, or a
-// map[string]any from the name of each file in facts.d to its text or an error. The facts selinux and env are a
-// map[string]string, and mounts is a list of such maps.
+// ForAnsible returns the Ansible fact with the given name, for facts that cannot be derived from Host. It returns nil for
+// other names, and if the value is unavailable. The result is a string or an int, except:
+//   - python is a map[string]string with executable and version.
+//   - local is an error, or a map[string]any from each file name in facts.d to its content or an error.
+//   - selinux and env are a map[string]string, and mounts is a list of such maps.
 func ForAnsible(ctx context.Context, name string) any {
 	root := os.DirFS("/")
 	if name == "mounts" {
@@ -46,8 +46,8 @@ func ForAnsible(ctx context.Context, name string) any {
 	return findFullNameForAnsible(ctx, host)
 }
 
-// describeLogin returns the facts about the user who runs settle. The environment has only the variables that
-// are the same under a timer as in a shell, so that a file does not depend on who starts the run.
+// describeLogin returns the facts about the user who runs settle. env contains only variables that are the same under a
+// timer and in a shell, so that rendered files do not depend on how the run was started.
 func describeLogin(name string) any {
 	me, err := user.LookupId(strconv.Itoa(os.Geteuid()))
 	switch {
@@ -109,7 +109,8 @@ func readForAnsible(root fs.FS, name string) any {
 	return text
 }
 
-// pointRelease returns Debian's version with its point release, which os-release lacks, and "" elsewhere.
+// pointRelease returns Debian's version including the point release, which os-release omits. It returns "" on other
+// distributions.
 func pointRelease(root fs.FS) string {
 	id, _, version := release(cmp.Or(readText(root, "etc/os-release"), readText(root, "usr/lib/os-release")))
 	if full := readText(root, "etc/debian_version"); id == "debian" && strings.HasPrefix(full, version+".") {
@@ -118,8 +119,8 @@ func pointRelease(root fs.FS) string {
 	return ""
 }
 
-// virtualizationForAnsible returns the two cases that Host does not tell apart: a guest of
-// OpenStack, and bare metal that can run guests.
+// virtualizationForAnsible detects the two cases that Ansible distinguishes and Host does not: an OpenStack guest, and a
+// bare-metal KVM host.
 func virtualizationForAnsible(root fs.FS) (kind, role string) {
 	switch ours := virtualization(root, "", ""); {
 	case ours == "kvm" && strings.HasPrefix(readText(root, "sys/class/dmi/id/product_name"), "OpenStack"):
@@ -130,9 +131,10 @@ func virtualizationForAnsible(root fs.FS) (kind, role string) {
 	return "", ""
 }
 
-// countProcessors returns the numbers of sockets, of cores in one, of threads in one, and of all threads.
+// countProcessors returns the number of sockets, cores per socket, threads per core and total threads, keyed by Ansible
+// fact name.
 func countProcessors(root fs.FS) map[string]int {
-	if _, err := fs.Stat(root, "proc/xen"); err == nil || runtime.GOARCH == "s390x" { // Ansible counts in other ways there
+	if _, err := fs.Stat(root, "proc/xen"); err == nil || runtime.GOARCH == "s390x" { // Ansible counts differently on these platforms
 		return nil
 	}
 	sockets, first, listed := map[string]bool{}, map[string]int{}, 0
@@ -153,13 +155,13 @@ func countProcessors(root fs.FS) map[string]int {
 	return map[string]int{"processor_count": count, "processor_cores": cores, "processor_threads_per_core": threads, "processor_vcpus": count * cores * threads}
 }
 
-// chooseFullName returns the first of the names of an address that has a dot, as Python's getfqdn does.
+// chooseFullName returns the first name that contains a dot, or else the first name, like Python's getfqdn.
 func chooseFullName(names []string) string {
 	return names[max(0, slices.IndexFunc(names, func(name string) bool { return strings.Contains(name, ".") }))]
 }
 
-// reverseInHosts returns the names on the first line of a hosts file that has the address of a name,
-// nil when no line has the name.
+// reverseInHosts resolves name to an address in a hosts file, and returns the names on the first line with that address. It
+// returns nil if name is not listed.
 func reverseInHosts(hosts, name string) []string {
 	first := map[string][]string{}
 	for line := range strings.Lines(hosts) {
@@ -178,7 +180,7 @@ func reverseInHosts(hosts, name string) []string {
 	return nil
 }
 
-// reverseInDNS returns the names of the address of a name, or the name itself when it has none.
+// reverseInDNS resolves name and returns the reverse DNS names of its address, or name itself if there are none.
 func reverseInDNS(ctx context.Context, name string) ([]string, error) {
 	ctx, stop := context.WithTimeout(ctx, nameLimit)
 	defer stop()

@@ -9,8 +9,8 @@ import (
 
 const localFacts = "etc/ansible/facts.d"
 
-// readLocalFacts returns the text of each file of local facts by its name, or the error that stands in
-// its place. It returns an error in place of the map when the directory cannot be read.
+// readLocalFacts returns a map from the name of each .fact file to its content, or to the error from reading it. If the
+// directory cannot be read, it returns an error instead of the map.
 func readLocalFacts(root fs.FS) any {
 	entries, err := fs.ReadDir(root, localFacts)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/providers/internal/mounttable"
 )
 
-// describeMounts returns Ansible's fact mounts, or nil. It has no free space, which changes from call to call.
+// describeMounts returns the Ansible fact mounts, or nil. It omits free space, which changes from call to call.
 func describeMounts(ctx context.Context, root fs.FS) any {
 	mounts := listMounts(root)
 	if mounts == nil {
@@ -27,13 +27,13 @@ func describeMounts(ctx context.Context, root fs.FS) any {
 		}
 		return mounts
 	})
-	if err != nil { // a server does not answer, and the measuring still has the first list
+	if err != nil { // a mount hangs, and the stuck goroutine still owns the first list
 		return listMounts(root)
 	}
 	return measured
 }
 
-// listMounts returns the mounts of devices and servers. It returns nil where the kernel does not list them.
+// listMounts returns the mounts of devices and network file systems, or nil if the kernel does not list them.
 func listMounts(root fs.FS) []map[string]string {
 	table := readText(root, "proc/self/mounts")
 	if table == "" {
@@ -46,7 +46,7 @@ func listMounts(root fs.FS) []map[string]string {
 			continue
 		}
 		m := map[string]string{"device": mounttable.Unescape(f[0]), "mount": mounttable.Unescape(f[1]), "fstype": f[2], "options": mounttable.Unescape(f[3])}
-		if bound[m["mount"]] { // Ansible misses a path with a space too
+		if bound[m["mount"]] { // misses paths with spaces, as Ansible does
 			m["options"] += ",bind"
 		}
 		if uuid := uuids[followDevice(root, m["device"])]; uuid != "" {
@@ -78,17 +78,17 @@ func findBindMounts(root fs.FS) map[string]bool {
 	return bound
 }
 
-// listUUIDs returns the UUIDs of the file systems, by their devices.
+// listUUIDs maps each device to the UUID of its file system.
 func listUUIDs(root fs.FS) map[string]string {
 	uuids := map[string]string{}
-	links, _ := fs.ReadDir(root, "dev/disk/by-uuid") // a machine without udev has none
+	links, _ := fs.ReadDir(root, "dev/disk/by-uuid") // missing on a machine without udev
 	for _, link := range links {
 		uuids[followDevice(root, "/dev/disk/by-uuid/"+link.Name())] = link.Name()
 	}
 	return uuids
 }
 
-// followDevice returns the device that a link of udev leads to, and any other name as it is.
+// followDevice resolves a udev symlink to its device. Any other name is returned unchanged.
 func followDevice(root fs.FS, device string) string {
 	target, err := fs.ReadLink(root, strings.TrimPrefix(device, "/"))
 	if err != nil {

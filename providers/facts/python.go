@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// describePython returns the fact python or python_version, nil when it is not known.
+// describePython returns the fact python or python_version, or nil if it is unknown.
 func describePython(root fs.FS, name string) any {
 	switch executable, version := findPython(root); {
 	case name == "python" && version != "":
@@ -20,8 +20,8 @@ func describePython(root fs.FS, name string) any {
 	return nil
 }
 
-// findPython returns the path and the version of the system's Python, and "" for both without one. The name of
-// the program has two numbers of the version. The third is a string in the program or its library, and may be missing.
+// findPython returns the path and version of the system Python, or "" for both. Major and minor version come from the
+// binary's name. The patch version is searched for in the binary or libpython, and may be missing.
 func findPython(root fs.FS) (executable, version string) {
 	executable = "usr/bin/python3"
 	if info, err := fs.Lstat(root, "usr/libexec/platform-python"); err == nil && !info.IsDir() && strings.Contains(readText(root, "etc/os-release"), "platform:el8") {
@@ -36,7 +36,7 @@ func findPython(root fs.FS) (executable, version string) {
 	full := regexp.MustCompile(regexp.QuoteMeta(version) + `\.\d+\x00`)
 	libraries, _ := fs.Glob(root, "usr/lib*/libpython"+version+"*.so.1.0") // the pattern is valid
 	for _, name := range append([]string{program}, libraries...) {
-		code, _ := fs.ReadFile(root, name) // without it the number is missing
+		code, _ := fs.ReadFile(root, name) // if unreadable, the patch version is omitted
 		if found := slices.Compact(full.FindAllString(string(code), -1)); len(found) == 1 {
 			return "/" + executable, strings.TrimSuffix(found[0], "\x00")
 		}
@@ -44,7 +44,7 @@ func findPython(root fs.FS) (executable, version string) {
 	return "/" + executable, version
 }
 
-// followLinks returns the file that a chain of links ends at, "" for none.
+// followLinks resolves a chain of symlinks. It returns "" if the target does not exist.
 func followLinks(root fs.FS, name string) string {
 	const most = 10
 	for range most {

@@ -7,7 +7,8 @@ import (
 	"sync"
 )
 
-// Rename returns Host and ForAnsible as they answer once the machine has another name.
+// Rename wraps the functions Host and ForAnsible so that they return the facts that the machine will have once its hostname
+// is name.
 func Rename(ctx context.Context, name string, host func() (map[string]any, error), ansible func(string) any) (func() (map[string]any, error), func(string) any) {
 	renamed := sync.OnceValues(func() (map[string]any, error) {
 		all, err := host()

@@ -13,23 +13,23 @@ import (
 	"github.com/shirou/gopsutil/v4/net"
 )
 
-// Flags of a route, and of an IPv6 address that is temporary, in conflict, deprecated or tentative.
+// Route flags, and the mask for an IPv6 address that is temporary, duplicate, deprecated or tentative.
 const (
 	routeIsUp      = 0x1
 	routeRejects   = 0x200
 	addressIsUnfit = 0x01 | 0x08 | 0x20 | 0x40
 )
 
-// readText returns the beginning of a file without the space around it, "" when it cannot be read.
-// The routing table of a router has hundreds of megabytes.
+// readText returns up to 1 MiB of a file with surrounding whitespace trimmed, or "" if it cannot be read. The limit matters
+// because a router's routing table can be hundreds of megabytes.
 func readText(root fs.FS, name string) string {
 	const limit = 1 << 20
 	f, err := root.Open(name)
 	if err != nil {
 		return ""
 	}
-	defer func() { _ = f.Close() }()                // only read
-	data, _ := io.ReadAll(io.LimitReader(f, limit)) // the part that could be read is enough
+	defer func() { _ = f.Close() }()                // opened read-only
+	data, _ := io.ReadAll(io.LimitReader(f, limit)) // a partial read is good enough
 	return strings.TrimSpace(string(data))
 }
 
@@ -40,7 +40,7 @@ type route struct {
 	flags, metric uint64
 }
 
-// bestRoute returns the usable route with the lowest metric, the zero value for none.
+// bestRoute returns the usable route with the lowest metric, or the zero value.
 func bestRoute(routes []route) (best route) {
 	for _, r := range routes {
 		if r.flags&routeIsUp != 0 && r.flags&routeRejects == 0 && (best.device == "" || r.metric < best.metric) {
@@ -51,7 +51,7 @@ func bestRoute(routes []route) (best route) {
 }
 
 func parseNumber(text string, base int) uint64 {
-	n, _ := strconv.ParseUint(text, base, 32) // the kernel has written it
+	n, _ := strconv.ParseUint(text, base, 32) // kernel output is well-formed
 	return n
 }
 
@@ -81,8 +81,8 @@ func defaultIPv4(root fs.FS, interfaces net.InterfaceStatList) string {
 	return first
 }
 
-// defaultIPv6 returns a lasting address of the device of the default route, a public one before a
-// private one. It returns "" without one.
+// defaultIPv6 returns a stable IPv6 address of the default route's interface, or "". It prefers a public address to a
+// private one.
 func defaultIPv6(root fs.FS) string {
 	var routes []route
 	for line := range strings.Lines(readText(root, "proc/net/ipv6_route")) {
@@ -94,7 +94,7 @@ func defaultIPv6(root fs.FS) string {
 	var addresses []netip.Addr
 	for line := range strings.Lines(readText(root, "proc/net/if_inet6")) {
 		if f := strings.Fields(line); len(f) > 5 && f[5] == device && parseNumber(f[4], 16)&addressIsUnfit == 0 {
-			data, _ := hex.DecodeString(f[0]) // the kernel has written it
+			data, _ := hex.DecodeString(f[0]) // kernel output is well-formed
 			if a, ok := netip.AddrFromSlice(data); ok && a.IsGlobalUnicast() {
 				addresses = append(addresses, a)
 			}
@@ -103,5 +103,5 @@ func defaultIPv6(root fs.FS) string {
 	if len(addresses) == 0 {
 		return ""
 	}
-	return slices.MinFunc(addresses, netip.Addr.Compare).String() // 2000::/3 is below fc00::/7, and the file has no fixed order
+	return slices.MinFunc(addresses, netip.Addr.Compare).String() // public 2000::/3 sorts before private fc00::/7; file order varies
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// describeSELinux returns Ansible's fact selinux.
+// describeSELinux returns the Ansible fact selinux.
 func describeSELinux(root fs.FS, isOn bool) map[string]string {
 	if !isOn {
 		return map[string]string{"status": "disabled"}

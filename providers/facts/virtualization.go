@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// firmwareNames are what hypervisors call themselves in the tables of the firmware, with our names for them.
+// firmwareNames maps hypervisor names in the DMI tables to values of the virtualization fact.
 var firmwareNames = [][2]string{
 	{"KVM", "kvm"},
 	{"QEMU", "kvm"},
@@ -21,8 +21,8 @@ var firmwareNames = [][2]string{
 	{"BHYVE", "bhyve"},
 }
 
-// virtualization returns the innermost kind of container or virtual machine that this system runs
-// in, "" on bare metal. system and role are the guess of gopsutil, which misses most guests.
+// virtualization returns the innermost kind of container or virtual machine that this system runs in, or "" on bare metal.
+// system and role come from gopsutil, which fails to detect most guests.
 func virtualization(root fs.FS, system, role string) string {
 	exists := func(name string) bool {
 		_, err := fs.Stat(root, name)
@@ -39,7 +39,7 @@ func virtualization(root fs.FS, system, role string) string {
 		return manager
 	case role == "guest" && system != "":
 		return system
-	case system == "xen": // the domain that controls the hardware
+	case system == "xen": // dom0, which controls the hardware
 		return ""
 	}
 	return hypervisor(root)
@@ -50,7 +50,7 @@ func hypervisor(root fs.FS) string {
 	product := readText(root, "sys/class/dmi/id/product_name")
 	firmware := product + "\n" + readText(root, "sys/class/dmi/id/sys_vendor")
 	for _, name := range firmwareNames {
-		if strings.Contains(firmware, name[0]) && !strings.Contains(product, ".metal") { // a cloud rents out whole machines too
+		if strings.Contains(firmware, name[0]) && !strings.Contains(product, ".metal") { // clouds also offer bare-metal instances
 			return name[1]
 		}
 	}
