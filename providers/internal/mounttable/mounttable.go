@@ -1,11 +1,12 @@
-// Package mounttable reads the fields of the kernel's tables of mounts.
+// Package mounttable decodes fields of kernel mount tables such as /proc/self/mounts, for the facts, files and selinux
+// providers.
 package mounttable
 
 import "strings"
 
-// Unescape returns a field without the kernel's escapes.
+// Unescape decodes the kernel's octal escapes in a field, such as \040 for a space.
 func Unescape(field string) string {
-	if !strings.Contains(field, `\`) { // a replacer builds a large table
+	if !strings.Contains(field, `\`) { // fast path: building a Replacer is expensive
 		return field
 	}
 	return strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`, `\043`, "#", `\054`, ",").Replace(field)
