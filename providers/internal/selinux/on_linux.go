@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// IsOn reports whether SELinux is enforcing or permissive. As for libselinux, it is off
-// in a container that sees the kernel's files read-only, or has no configuration.
+// IsOn reports whether SELinux is enforcing or permissive. As in libselinux, it counts as off if selinuxfs is read-only or
+// the configuration is missing, as in a container.
 var IsOn = sync.OnceValue(func() bool {
 	var fs unix.Statfs_t
 	return unix.Statfs(kernelFiles, &fs) == nil && uint32(fs.Type) == unix.SELINUX_MAGIC && //nolint:gosec // a magic number has 32 bits

@@ -15,34 +15,34 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// answers holds what matchpathcon has said, for as long as the files that it reads are the same.
+// answers caches the results of matchpathcon until the policy files change.
 type answers struct {
 	sync.Mutex
 	expected     []func() []disk.Entry
-	labels       map[disk.Entry]string // "" where the policy has none
-	failure      error                 // so that each further entry starts no process
+	labels       map[disk.Entry]string // "" if the policy has no label
+	failure      error                 // cached, so that later lookups start no process
 	customizable []string
-	contexts     string // the directory of the policy's files
-	version      string // of these files
+	contexts     string // directory of the policy files
+	version      string // result of readVersion when the cache was reset
 }
 
 var policy answers
 
-// Expect adds a list of entries to the next question, so that one process answers for all of them.
+// Expect registers files whose labels may be needed later, so that one matchpathcon call covers them all.
 func Expect(list func() []disk.Entry) {
 	policy.Lock()
 	defer policy.Unlock()
 	policy.expected = append(policy.expected, list)
 }
 
-// Prepare asks for entries at once, before they are needed one by one.
+// Prepare looks up the labels of entries in one batch, and caches them.
 func Prepare(entries []disk.Entry) {
 	if len(entries) > 0 && IsOn() {
-		_, _ = policy.find(entries[0], entries...) // the next question reports the error
+		_, _ = policy.find(entries[0], entries...) // the next lookup reports the error
 	}
 }
 
-// FindProgram returns the path of matchpathcon, or "". Without it, the policy has no label for any path.
+// FindProgram returns the path of matchpathcon, or "". If it is missing, all lookups return no label.
 func FindProgram() string {
 	for _, dir := range []string{"/usr/sbin", "/sbin", "/usr/bin"} {
 		if path, err := exec.LookPath(dir + "/matchpathcon"); err == nil {
@@ -52,14 +52,14 @@ func FindProgram() string {
 	return ""
 }
 
-// isCustomizable reports whether restorecon leaves a label alone. It follows a call of find.
+// isCustomizable reports whether restorecon leaves a label alone. find must have been called first.
 func (a *answers) isCustomizable(label string) bool {
 	a.Lock()
 	defer a.Unlock()
 	return slices.Contains(a.customizable, disk.TypeOf(label))
 }
 
-// find returns the label of the policy for an entry, or "". It also stores those of the others.
+// find returns the policy's label for e, or "". It also looks up and caches the labels of others.
 func (a *answers) find(e disk.Entry, others ...disk.Entry) (string, error) {
 	a.Lock()
 	defer a.Unlock()
@@ -85,7 +85,7 @@ func (a *answers) find(e disk.Entry, others ...disk.Entry) (string, error) {
 	return a.labels[e], nil
 }
 
-// readVersion returns a string that changes with the file contexts: an earlier resource may add one.
+// readVersion returns a string that changes with the file_contexts files, which an earlier resource may modify.
 func (a *answers) readVersion() string {
 	version := fmt.Appendln(nil, a.contexts)
 	for _, suffix := range []string{"", ".local", ".homedirs", ".subs", ".subs_dist"} {
@@ -98,20 +98,20 @@ func (a *answers) readVersion() string {
 
 func (a *answers) reset() {
 	name := "targeted"
-	text, _ := os.ReadFile(config) // matchpathcon reports a policy that is missing
+	text, _ := os.ReadFile(config) // matchpathcon reports a missing policy
 	for line := range strings.Lines(string(text)) {
 		if key, value, _ := strings.Cut(line, "="); strings.EqualFold(strings.TrimSpace(key), "SELINUXTYPE") {
 			name = strings.TrimSpace(value)
 		}
 	}
 	a.contexts = filepath.Join(filepath.Dir(config), name, "contexts")
-	text, _ = os.ReadFile(a.contexts + "/customizable_types") // a policy need not have any
+	text, _ = os.ReadFile(a.contexts + "/customizable_types") // the file is optional
 	a.version, a.labels, a.customizable = a.readVersion(), map[disk.Entry]string{}, strings.Fields(string(text))
 	a.failure = nil
 }
 
-// group returns the entries without an answer, and the directories of new entries, by the kind that
-// matchpathcon has to be told. That is "" for all that exist.
+// group returns the uncached entries, plus the parent directories of new entries, keyed by the file type to pass to
+// matchpathcon -m. The key is "" for entries that exist.
 func (a *answers) group(entries []disk.Entry) map[string][]disk.Entry {
 	groups, seen := map[string][]disk.Entry{}, map[disk.Entry]bool{}
 	kinds := map[fs.FileMode]disk.Kind{0: disk.Regular, fs.ModeDir: disk.Directory, fs.ModeSymlink: disk.Link}
@@ -134,9 +134,9 @@ func (a *answers) group(entries []disk.Entry) map[string][]disk.Entry {
 	return groups
 }
 
-// ask stores the labels of entries of one kind.
+// ask runs matchpathcon for entries of one file type, and caches the labels.
 func (a *answers) ask(kind string, entries []disk.Entry) error {
-	const maxBytes, pointer = 512 << 10, 9 // a quarter of the usual limit for arguments
+	const maxBytes, pointer = 512 << 10, 9 // a quarter of the usual ARG_MAX
 	for len(entries) > 0 {
 		args, count := []string{"-N", "-n"}, 0
 		if kind != "" {

@@ -1,5 +1,8 @@
-// Package selinux says which label an entry should have. It asks matchpathcon, because restorecon
-// knows no path that does not exist yet. Like restorecon, it judges only the type of a label.
+// Package selinux determines the SELinux label that a file should have. providers/files uses it to label files, and
+// providers/facts to detect SELinux. Start with ChooseType (new files) and FindDrift (existing files).
+//
+// It queries the policy with matchpathcon, because restorecon cannot handle paths that do not exist yet. Like restorecon,
+// it compares only the type field of a label.
 package selinux
 
 import (
@@ -20,8 +23,8 @@ const (
 	config      = "/etc/selinux/config"
 )
 
-// ChooseType returns the type of a new entry in a directory with a label, or "" when the entry inherits.
-// The path has no link on its way. See disk.Labelling for byPolicy.
+// ChooseType returns the SELinux type for a new file, or "" if the file should inherit its directory's type. above is the
+// directory's label. e.Path must not pass through a symlink. See disk.Labelling for byPolicy.
 func ChooseType(e disk.Entry, above string, byPolicy bool) (string, error) {
 	label, err := policy.find(e)
 	if label == "" || byPolicy && !isKept(filepath.Dir(e.Path), above) {
@@ -34,8 +37,8 @@ func ChooseType(e disk.Entry, above string, byPolicy bool) (string, error) {
 	return disk.TypeOf(label), nil
 }
 
-// FindDrift returns the type that an entry with a label lacks, or "". That is the declared type, or without
-// one the type that restorecon would set.
+// FindDrift returns the SELinux type that a file should have, or "" if its label is already correct. The wanted type is
+// declared if that is set, and otherwise the type that restorecon would set.
 func FindDrift(e disk.Entry, label, declared string) (want string, err error) {
 	if want = declared; want == "" {
 		usual, err := policy.find(e)
@@ -47,20 +50,20 @@ func FindDrift(e disk.Entry, label, declared string) (want string, err error) {
 	if hasType(label, want) {
 		return "", nil
 	}
-	mounts, _ := os.ReadFile("/proc/self/mounts") // read anew, because the run may mount something
+	mounts, _ := os.ReadFile("/proc/self/mounts") // not cached, because the run may mount something
 	if declared == "" && !takesLabels(string(mounts), e.Path) {
 		return "", nil
 	}
 	return want, nil
 }
 
-// isKept reports whether the label of a path stays although the policy has another. In a home that the
-// policy does not know, sshd reads the keys only with the type that someone has set by hand.
+// isKept reports whether a label is kept even if the policy specifies another. That covers customizable types, and
+// ssh_home_t under .ssh: in a home unknown to the policy, sshd can read the keys only with that hand-set type.
 func isKept(path, label string) bool {
 	return policy.isCustomizable(label) || disk.TypeOf(label) == "ssh_home_t" && strings.Contains(path+"/", "/.ssh/")
 }
 
-// takesLabels reports whether a table of mounts has a path on a file system that stores labels, and is writable.
+// takesLabels reports whether path is on a writable file system that supports labels, according to the mount table mounts.
 func takesLabels(mounts, path string) (takes bool) {
 	longest := 0
 	for line := range strings.Lines(mounts) {
@@ -73,7 +76,7 @@ func takesLabels(mounts, path string) (takes bool) {
 	return takes
 }
 
-// hasType reports whether a label has a type, which may be an alias.
+// hasType reports whether label has the named type, or a type for which name is an alias.
 func hasType(label, name string) bool {
 	if disk.TypeOf(label) == name {
 		return true
@@ -82,7 +85,7 @@ func hasType(label, name string) bool {
 	return err == nil && other == label
 }
 
-// WithType returns a label with another type, as the kernel spells it.
+// WithType returns label with its type replaced by name, in the kernel's canonical form.
 func WithType(label, name string) (string, error) {
 	parts := strings.Split(label, ":")
 	if len(parts) < 3 {
@@ -96,14 +99,14 @@ func WithType(label, name string) (string, error) {
 	return label, nil
 }
 
-// IsValid reports whether the policy knows a label.
+// IsValid reports whether a label is valid under the loaded policy.
 func IsValid(label string) bool {
 	_, isValid := validate(label)
 	return isValid
 }
 
-// validate returns a label as the kernel spells it, and whether the policy knows it. Setting a label does
-// not tell that: root may store any, and the entry then counts as unlabelled.
+// validate returns the canonical form of a label, and whether it is valid under the policy. Setting the label would not
+// show that: root can store any label, and the file then counts as unlabelled.
 func validate(label string) (spelled string, isValid bool) {
 	file, err := os.OpenFile(kernelFiles+"/context", os.O_RDWR, 0)
 	if err != nil {
@@ -111,7 +114,7 @@ func validate(label string) (spelled string, isValid bool) {
 	}
 	defer file.Close()
 	if _, err := file.WriteString(label + "\x00"); err != nil {
-		return label, !errors.Is(err, syscall.EINVAL) // a confined user may not ask
+		return label, !errors.Is(err, syscall.EINVAL) // a confined user may lack permission for this query
 	}
 	answer := make([]byte, os.Getpagesize())
 	n, err := file.Read(answer)
