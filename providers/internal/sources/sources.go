@@ -1,5 +1,6 @@
-// Package sources remembers from which sources a package index was last read, and when.
-// Neither apt nor dnf records that: their files also change in an update that fails.
+// Package sources records when the package index was last updated successfully, and from which repository files
+// ("sources"). The apt and dnf providers need this because the package managers' own files also change in a failed update.
+// Start with Record.
 package sources
 
 import (
@@ -14,21 +15,21 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// pending is the line of a record whose update has not succeeded.
+// pending is the line in a Record that marks an update that started but has not succeeded.
 const pending = "pending"
 
-// Record is a file beside a package index. Its time is that of the last successful update,
-// and its lines name the files that this update has read.
+// Record is a file stored next to a package index. Its modification time is the time of the last successful update, and its
+// lines list the repository files that the update read.
 type Record struct {
 	Path     string
-	Patterns []string // match the files that name repositories
+	Patterns []string // globs for the repository files
 }
 
-// List returns the files that name repositories now.
+// List returns the current repository files with their checksums.
 func (r Record) List() []packages.Source {
 	var all []packages.Source
 	for _, pattern := range r.Patterns {
-		paths, _ := filepath.Glob(pattern) // the patterns are the program's own, and well-formed
+		paths, _ := filepath.Glob(pattern) // the patterns are constants, and well-formed
 		for _, path := range paths {
 			if text, err := os.ReadFile(path); err == nil {
 				all = append(all, packages.Source{Path: path, Sum: fmt.Sprintf("%x", sha256.Sum256(text))})
@@ -38,8 +39,8 @@ func (r Record) List() []packages.Source {
 	return all
 }
 
-// Changed returns the sources that the last successful update has not read. Without a
-// record, these are the files that were written after since.
+// Changed returns the repository files that are new or changed since the last successful update. If the record is missing,
+// it returns the files written after since.
 func (r Record) Changed(since time.Time) []packages.Source {
 	lines, ok := r.read()
 	return slices.DeleteFunc(r.List(), func(s packages.Source) bool {
@@ -50,8 +51,8 @@ func (r Record) Changed(since time.Time) []packages.Source {
 	})
 }
 
-// Time returns the time of the last successful update, and whether a later one has failed or
-// was killed. Without a record it is the zero time.
+// Time returns the time of the last successful update, and whether a later update failed or was killed. If the record is
+// missing, it returns the zero time.
 func (r Record) Time() (last time.Time, failedSince bool) {
 	lines, ok := r.read()
 	info, err := os.Stat(r.Path)
@@ -61,11 +62,11 @@ func (r Record) Time() (last time.Time, failedSince bool) {
 	return info.ModTime(), slices.Contains(lines, pending)
 }
 
-// Begin keeps the facts that an update destroys: when the index
-// was read, and which of the sources it lacks.
+// Begin is called before an update. It saves what a failed update would obscure: the time of the last successful update,
+// and which repository files are missing from the index.
 func (r Record) Begin(last time.Time, all, lacking []packages.Source) error {
 	if last.IsZero() {
-		last = time.Unix(1, 0) // Chtimes takes the zero time for "unchanged"
+		last = time.Unix(1, 0) // Chtimes treats the zero time as "leave unchanged"
 	}
 	if err := r.write(pending+"\n", all, lacking); err != nil {
 		return err
@@ -73,10 +74,10 @@ func (r Record) Begin(last time.Time, all, lacking []packages.Source) error {
 	return os.Chtimes(r.Path, last, last)
 }
 
-// Succeed records an update that has read all sources except the lacking ones.
+// Succeed records a successful update that read all repository files except lacking.
 func (r Record) Succeed(all, lacking []packages.Source) error { return r.write("", all, lacking) }
 
-// write writes in place: a record that is cut short only causes one more update.
+// write is not atomic, because a truncated record only causes an extra update.
 func (r Record) write(text string, all, lacking []packages.Source) error {
 	var b strings.Builder
 	b.WriteString(text)
@@ -90,7 +91,7 @@ func (r Record) write(text string, all, lacking []packages.Source) error {
 		err = os.WriteFile(r.Path, []byte(b.String()), 0o644)
 	}
 	if err == nil {
-		err = os.Chmod(r.Path, 0o644) // a plan without root reads it, whatever the umask is
+		err = os.Chmod(r.Path, 0o644) // a non-root plan must be able to read it, whatever the umask
 	}
 	if err != nil {
 		return fmt.Errorf("record the update of the index: %w", err)
@@ -105,7 +106,8 @@ func (r Record) read() (lines []string, ok bool) {
 
 func format(s packages.Source) string { return s.Sum + " " + s.Path }
 
-// Unread returns the error of an update that has left sources unread.
+// Unread wraps an update's error with packages.ErrUnreadSource and the unread repository files. If there are none, it
+// returns err.
 func Unread(unread []packages.Source, err error) error {
 	if len(unread) == 0 {
 		return err
@@ -124,5 +126,5 @@ type unreadError struct {
 
 func (e unreadError) Unwrap() error { return e.error }
 
-// UnreadFiles returns the files that name the unread sources.
+// UnreadFiles returns the repository files that the update did not read.
 func (e unreadError) UnreadFiles() []string { return e.paths }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// ChangeTime returns when a file was last changed on this machine, the zero time for a
-// missing one. Its time of modification would not do: dpkg, rpm and cp -p set it back.
+// ChangeTime returns the ctime of a file, or the zero time if it is missing. The mtime is unreliable, because dpkg, rpm and
+// cp -p backdate it.
 func ChangeTime(path string) time.Time {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {
