@@ -6,12 +6,12 @@ import (
 	"path/filepath"
 )
 
-// FindManifestOf returns the name or the path of the manifest whose history in a state directory has a run, or "".
+// FindManifestOf returns the name or path of the manifest that a run belongs to, or "". dir is the state directory.
 func FindManifestOf(dir, run string) string {
-	entries, _ := os.ReadDir(dir) // the caller has read a backup there
+	entries, _ := os.ReadDir(dir) // the caller already read a backup from dir
 	for _, entry := range entries {
 		var report struct{ Name, Manifest string }
-		text, _ := readFile(filepath.Join(locateIn(dir, entry.Name(), runsDir), run+".json")) // the other manifests lack it
+		text, _ := readFile(filepath.Join(locateIn(dir, entry.Name(), runsDir), run+".json")) // exists for only one manifest
 		switch {
 		case json.Unmarshal(text, &report) != nil:
 		case report.Name != "":

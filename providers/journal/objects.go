@@ -6,15 +6,15 @@ import "os"
 // leave them alone. An empty list removes the file.
 func (j *Journal) SaveObjects(text []byte) error { return j.store.saveEntry(objectsFile, text) }
 
-// SaveStanding saves what the next pruning has to know about this run.
+// SaveStanding saves the results of this run that the next run needs for pruning.
 func (j *Journal) SaveStanding(text []byte) error { return j.store.saveEntry(standingFile, text) }
 
-// ReadStanding returns the text of SaveStanding, or nil. Without it, every failure counts as new.
+// ReadStanding returns the data saved by SaveStanding. If it returns nil, every failure counts as new.
 func (s Store) ReadStanding() []byte { return s.readEntry(standingFile) }
 
-// ReadOtherObjects returns the texts of SaveObjects of all other identities.
+// ReadOtherObjects returns the data that all other manifests saved with SaveObjects.
 func (s Store) ReadOtherObjects() (texts [][]byte) {
-	entries, _ := os.ReadDir(s.Dir) // without a state directory there are no others
+	entries, _ := os.ReadDir(s.Dir) // the state directory may not exist yet
 	for _, entry := range entries {
 		if !entry.IsDir() || entry.Name() == escape(s.Identity) {
 			continue

@@ -8,23 +8,23 @@ import (
 	"syscall"
 )
 
-// hasPrivateGroup reports whether the group of a file is its owner's alone. Most
-// distributions give each user such a group, and with it the umask 002.
+// hasPrivateGroup reports whether a file's group contains only the file's owner. Most distributions create such a group for
+// each user, and then use umask 002.
 func hasPrivateGroup(path string, info fs.FileInfo) bool {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
 		return false
 	}
-	// With an access list, the group's bits stand for every user on the list.
+	// With an ACL, the group bits are a mask for every user in the ACL.
 	if _, err := syscall.Getxattr(path, "system.posix_acl_access", nil); err == nil {
 		return false
 	}
-	passwd, _ := os.ReadFile("/etc/passwd") // without these files no group is known to be private
+	passwd, _ := os.ReadFile("/etc/passwd") // if unreadable, no group counts as private
 	groups, _ := os.ReadFile("/etc/group")
 	return isPrivateGroup(string(passwd), string(groups), stat.Uid, stat.Gid)
 }
 
-// isPrivateGroup reports whether a group has the name of a user, and no other member.
+// isPrivateGroup reports whether group gid is named after user uid and has no other member.
 func isPrivateGroup(passwd, groups string, uid, gid uint32) bool {
 	user, group := strconv.Itoa(int(uid)), strconv.Itoa(int(gid))
 	name := ""

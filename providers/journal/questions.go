@@ -8,15 +8,16 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// SaveQuestions saves what settle check has to ask. An empty text removes the file.
+// SaveQuestions saves the health checks that `settle check` runs. Empty text removes the file.
 func (j *Journal) SaveQuestions(text []byte) error { return j.store.saveEntry(questionsFile, text) }
 
-// ReadQuestions returns the text of SaveQuestions, or nil. Without it, settle check asks for an apply.
+// ReadQuestions returns the data saved by SaveQuestions. If it returns nil, `settle check` reports that an apply is needed
+// first.
 func (s Store) ReadQuestions() []byte { return s.readEntry(questionsFile) }
 
-// ReadAllQuestions returns the texts of SaveQuestions of all identities, that of the last apply first.
+// ReadAllQuestions returns the data that all manifests saved with SaveQuestions, most recently applied first.
 func (s Store) ReadAllQuestions() (texts [][]byte) {
-	entries, _ := os.ReadDir(s.Dir) // without a state directory there are none
+	entries, _ := os.ReadDir(s.Dir) // the state directory may not exist yet
 	applied := map[string]time.Time{}
 	for _, entry := range entries {
 		if info, err := os.Stat(locateIn(s.Dir, entry.Name(), journalFile)); err == nil {
@@ -32,10 +33,10 @@ func (s Store) ReadAllQuestions() (texts [][]byte) {
 	return texts
 }
 
-// SaveAnswers saves what settle check has found. It needs no lock, because no apply reads the file.
+// SaveAnswers saves the results of `settle check`. It needs no lock, because applies never read the file.
 func (s Store) SaveAnswers(text []byte) error {
 	return replace.File(s.Locate(answersFile), text, 0o600)
 }
 
-// ReadAnswers returns the text of SaveAnswers, or nil. Without it, each fault counts as new.
+// ReadAnswers returns the data saved by SaveAnswers. If it returns nil, every fault counts as new.
 func (s Store) ReadAnswers() []byte { return s.readEntry(answersFile) }

@@ -12,20 +12,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// keptRefusals is how many refused runs are kept of each sort. So the runs of a long pause displace no failure.
+// keptRefusals is the number of refused runs kept per category (see nameSort), so that runs refused during a long pause do
+// not evict failures.
 const keptRefusals = 20
 
-// Exists reports whether the identity has a directory in the state.
+// Exists reports whether the manifest has a directory in the state directory.
 func (s Store) Exists() bool {
 	_, err := os.Stat(s.Path())
 	return err == nil
 }
 
-// LastWhole returns the last apply of all resources that is not running, or nil.
+// LastWhole returns the last full (unfiltered) apply that is no longer running, or nil.
 func (p *Snapshot) LastWhole() *model.RunRecord { return model.LastWhole(p.records, p.activeRun()) }
 
-// SaveRefused stores a run that has ended before its first resource. Such a run may not have the lock, so each
-// has a file of its own. A number in front of the name gives their order.
+// SaveRefused stores a run that ended before its first resource. Such a run may not hold the lock, so each gets its own
+// file. A numeric prefix orders the files.
 func (s Store) SaveRefused(run model.RefusedRun) error {
 	if err := s.prepare(); err != nil {
 		return err
@@ -34,7 +35,7 @@ func (s Store) SaveRefused(run model.RefusedRun) error {
 	if err := makeDir(dir); err != nil {
 		return s.explain("save state", dir, err)
 	}
-	if snap, err := s.Read(); err == nil { // a damaged journal may be the cause of the refusal
+	if snap, err := s.Read(); err == nil { // the run may have been refused because the journal is corrupt
 		if last := model.LastWhole(snap.records, run.Run); last != nil {
 			run.Follows = last.Run
 		}
@@ -45,7 +46,7 @@ func (s Store) SaveRefused(run model.RefusedRun) error {
 	}
 	names, number, sort := s.listRefused(), 0, nameSort(&run)
 	if len(names) > 0 {
-		_, _ = fmt.Sscanf(names[len(names)-1], "%d_", &number) // listRefused has checked the form
+		_, _ = fmt.Sscanf(names[len(names)-1], "%d_", &number) // listRefused validated the format
 	}
 	path := filepath.Join(dir, fmt.Sprintf("%08d_%s%s", number+1, run.Run, sort))
 	if err := replaceFile(path, text); err != nil {
@@ -58,7 +59,8 @@ func (s Store) SaveRefused(run model.RefusedRun) error {
 	return err
 }
 
-// nameSort returns the end of the file name that the refused runs of one sort share.
+// nameSort returns the file name suffix for a refused run's category: "partial" for a filtered run, otherwise its exit
+// code.
 func nameSort(run *model.RefusedRun) string {
 	if run.IsPartial {
 		return ".partial.json"
@@ -69,7 +71,7 @@ func nameSort(run *model.RefusedRun) string {
 var refusedName = model.Pattern(`^\d{8}_.+\.json$`)
 
 func (s Store) listRefused() (names []string) {
-	entries, _ := os.ReadDir(s.Locate(refusedDir)) // most manifests have none
+	entries, _ := os.ReadDir(s.Locate(refusedDir)) // the directory usually does not exist
 	for _, entry := range entries {
 		if refusedName().MatchString(entry.Name()) {
 			names = append(names, entry.Name())
@@ -78,7 +80,7 @@ func (s Store) listRefused() (names []string) {
 	return names
 }
 
-// ReadRefused returns the runs of SaveRefused, oldest first. It leaves out a file that is damaged.
+// ReadRefused returns the runs saved by SaveRefused, oldest first. It skips corrupt files.
 func (s Store) ReadRefused() (runs []model.RefusedRun) {
 	for _, name := range s.listRefused() {
 		var run model.RefusedRun

@@ -11,44 +11,45 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// finalMark follows in the marker of a name that was given up on the way back to a former one. Its checkouts
-// all have renamed_from, and must not take the state again.
+// finalMark is appended to the rename marker of name B when a manifest is renamed from A to B and back to A. Checkouts that
+// still use B have `renamed_from: A`, and must not take over the state again.
 const finalMark = "\nfinal"
 
-// Named returns the store of another identity in the same state directory.
+// Named returns the store of another manifest in the same state directory.
 func (s Store) Named(identity string) Store {
 	s.Identity = identity
 	return s
 }
 
-// HasState reports whether an apply has run under the identity.
+// HasState reports whether the manifest has been applied under this name.
 func (s Store) HasState() bool {
 	info, err := os.Lstat(s.Locate(journalFile))
 	return err == nil && info.Size() > 0 || s.hasReports()
 }
 
-// IsIdleSince reports whether the identity has a journal to which nothing has been written since a time.
+// IsIdleSince reports whether the journal exists and was last written before since.
 func (s Store) IsIdleSince(since time.Time) bool {
 	info, err := os.Lstat(s.Locate(journalFile))
 	return err == nil && info.ModTime().Before(since)
 }
 
-// markerFile returns the marker of a name that a manifest has given up. The marker holds the new name.
+// markerFile returns the path of the rename marker, which contains the manifest's new name.
 func (s Store) markerFile() string { return filepath.Join(s.Locate(renamedDir), escape(s.Identity)) }
 
-// ReadNewName returns the name for which the identity was given up, or "".
+// ReadNewName returns the name that this manifest was renamed to, or "".
 func (s Store) ReadNewName() string {
-	text, _ := readFile(s.markerFile()) // most names have none
+	text, _ := readFile(s.markerFile()) // usually there is no marker
 	return strings.TrimSuffix(string(text), finalMark)
 }
 
-// IsGivenUpForGood reports whether the identity was given up on the way back to its own former name.
+// IsGivenUpForGood reports whether the manifest was renamed from this name back to its previous name. Such a name cannot
+// take over the state again.
 func (s Store) IsGivenUpForGood() bool {
-	text, _ := readFile(s.markerFile()) // as above
+	text, _ := readFile(s.markerFile()) // usually there is no marker
 	return strings.HasSuffix(string(text), finalMark)
 }
 
-// FollowRenames returns the store that has the state of the identity by now.
+// FollowRenames follows rename markers, and returns the store that now has this manifest's state.
 func (s Store) FollowRenames() Store {
 	for seen := map[string]bool{}; !seen[s.Identity]; {
 		seen[s.Identity] = true
@@ -59,13 +60,14 @@ func (s Store) FollowRenames() Store {
 	return s
 }
 
-// MayGoTo reports whether the identity has a state that is not promised to another name than this one.
+// MayGoTo reports whether the store has state that may be moved to identity: no rename marker points to a different name.
 func (s Store) MayGoTo(identity string) bool {
 	name := s.ReadNewName()
 	return s.HasState() && (name == "" || name == identity)
 }
 
-// GiveUp says that an identity without a state is given up for another one, unless it has been given up for a third.
+// GiveUp marks this name as renamed to identity. It does nothing if the store has state, or was already renamed to a third
+// name.
 func (s Store) GiveUp(identity string) error {
 	if name := s.ReadNewName(); name != "" && name != identity || s.HasState() {
 		return nil
@@ -95,8 +97,8 @@ func (s Store) markRenamed(identity string) error {
 	return nil
 }
 
-// Rename gives the whole state to an identity that has none, and keeps the lock. The marker comes first, and
-// one rename of the directory follows. So after a kill the former name is refused, and the new name finds the state.
+// Rename moves the whole state to identity, which must have none, and keeps the lock. It writes the rename marker first,
+// and then renames the directory in one step. So after a crash the old name is refused, and the new name finds the state.
 func (j *Journal) Rename(identity string) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -114,9 +116,10 @@ func (j *Journal) Rename(identity string) error {
 	return nil
 }
 
-// makeRoom removes what an identity without a state has, such as its refused runs. Its pause goes to the state that is coming.
+// makeRoom deletes the files of a store that has no state, such as refused runs, so that coming can take its name. An
+// existing pause is moved to coming.
 func (s Store) makeRoom(coming Store) error {
-	if s.ReadNewName() == "" { // else the pause is that of moveTo
+	if s.ReadNewName() == "" { // otherwise the pause was written by leavePause
 		if err := os.Rename(s.pauseFile(false), coming.pauseFile(false)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
@@ -127,7 +130,8 @@ func (s Store) makeRoom(coming Store) error {
 	return os.RemoveAll(s.markerFile())
 }
 
-// Retire ends a state whose objects another identity has adopted. It stays beside its marker, under the id of that run.
+// Retire archives a state whose objects were adopted by the manifest identity. The directory is moved next to the rename
+// marker, with the run id as a suffix.
 func (j *Journal) Retire(identity, run string) error {
 	if err := j.store.markRenamed(identity); err != nil {
 		return err
@@ -135,7 +139,7 @@ func (j *Journal) Retire(identity, run string) error {
 	return j.store.moveTo(j.store.markerFile()+"."+run, identity)
 }
 
-// moveTo moves the directory of a state that has got a new name.
+// moveTo moves the state directory of a renamed manifest to path.
 func (s Store) moveTo(path, identity string) error {
 	err := os.Rename(s.Path(), path)
 	if err == nil {
@@ -148,9 +152,9 @@ func (s Store) moveTo(path, identity string) error {
 	return nil
 }
 
-// leavePause stops settle 0.5, which knows no marker.
+// leavePause pauses the old name to stop settle 0.5, which does not read rename markers.
 func (s Store) leavePause(identity string) {
 	if pause, _ := s.readPause(false); pause == nil && makeDir(s.Path()) == nil {
-		_ = s.pause(Pause{By: "settle", Reason: "the manifest has been renamed to " + identity, Since: time.Now()}, false) // the marker is enough for this release
+		_ = s.pause(Pause{By: "settle", Reason: "the manifest has been renamed to " + identity, Since: time.Now()}, false) // newer releases only need the marker
 	}
 }

@@ -1,25 +1,26 @@
 package journal
 
-// SaveHold saves what an undo has taken back, for the applies that must not repeat it. An empty text removes the file.
+// SaveHold saves the undo holds, which block later applies from repeating a rolled-back change. Empty text removes the
+// file.
 func (j *Journal) SaveHold(text []byte) error { return j.store.saveEntry(holdFile, text) }
 
-// ReadHold returns the text of SaveHold, or nil. Without it, the change is tried and judged again.
+// ReadHold returns the data saved by SaveHold. If it returns nil, rolled-back changes are applied and verified again.
 func (s Store) ReadHold() []byte { return s.readEntry(holdFile) }
 
-// SaveChecks saves the last answers of the checks. An empty text removes the file.
+// SaveChecks saves the latest health check results. Empty text removes the file.
 func (j *Journal) SaveChecks(text []byte) error { return j.store.saveEntry(checksFile, text) }
 
-// ReadChecks returns the text of SaveChecks, or nil. Without it, each check counts as new.
+// ReadChecks returns the data saved by SaveChecks. If it returns nil, every health check counts as new.
 func (s Store) ReadChecks() []byte { return s.readEntry(checksFile) }
 
-// SaveCheckForms saves the form in which each check has last passed. An empty text removes the file.
+// SaveCheckForms saves the definition with which each health check last passed. Empty text removes the file.
 func (j *Journal) SaveCheckForms(text []byte) error { return j.store.saveEntry(checkFormsFile, text) }
 
-// ReadCheckForms returns the text of SaveCheckForms, or nil. Without it, an edited check counts as new.
+// ReadCheckForms returns the data saved by SaveCheckForms. If it returns nil, an edited health check counts as new.
 func (s Store) ReadCheckForms() []byte { return s.readEntry(checkFormsFile) }
 
-// SaveAccess saves the last test of the key access. An empty text removes the file.
+// SaveAccess saves the latest login test results for the manifest's `access` section. Empty text removes the file.
 func (j *Journal) SaveAccess(text []byte) error { return j.store.saveEntry(accessFile, text) }
 
-// ReadAccess returns the text of SaveAccess, or nil. Without it, the list counts as new.
+// ReadAccess returns the data saved by SaveAccess. If it returns nil, the `access` section counts as new.
 func (s Store) ReadAccess() []byte { return s.readEntry(accessFile) }

@@ -1,7 +1,7 @@
 package journal
 
-// SaveVisit saves under which name, and from which commit, the manifest was applied over ssh.
+// SaveVisit saves the inventory host name and the commit with which the manifest was applied over ssh.
 func (j *Journal) SaveVisit(text []byte) error { return j.store.saveEntry(visitFile, text) }
 
-// ReadVisit returns the text of SaveVisit, or nil. Without it, the next apply counts as the first.
+// ReadVisit returns the data saved by SaveVisit. If it returns nil, the next apply counts as the first.
 func (s Store) ReadVisit() []byte { return s.readEntry(visitFile) }
