@@ -12,13 +12,12 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// unsupervised is the state of a service whose program has outlived supervise-daemon. OpenRC
-// cannot stop that program, and a start would run a second one.
+// unsupervised is the state of a service whose process outlived supervise-daemon. OpenRC cannot stop that process, and
+// starting the service would run a second one.
 const unsupervised = "unsupervised"
 
-// readSupervised completes a started unit from the files of supervise-daemon. The status tells only
-// whether the supervisor runs, not whether its program does.
-// A service whose program has ended does not count as running.
+// readSupervised updates u from the state files of supervise-daemon, because OpenRC's status shows only whether the
+// supervisor runs. A service whose own process has exited does not count as running.
 func readSupervised(u *units.Unit) {
 	child, _ := readValue(u.ID, "child_pid")
 	if child == 0 {
@@ -35,8 +34,8 @@ func readSupervised(u *units.Unit) {
 	}
 }
 
-// readValue returns a number that OpenRC keeps for a started service, and when it was written.
-// It is 0 without one.
+// readValue returns a number that OpenRC stores for a started service, and when it was written. It returns 0 if there is
+// none.
 func readValue(name, key string) (int, time.Time) {
 	path := filepath.Join("/run/openrc/options", name, key)
 	text, readErr := os.ReadFile(path)
@@ -44,21 +43,21 @@ func readValue(name, key string) (int, time.Time) {
 	if readErr != nil || err != nil {
 		return 0, time.Time{}
 	}
-	n, _ := strconv.Atoi(strings.TrimSpace(string(text))) // it is empty while it is written
+	n, _ := strconv.Atoi(strings.TrimSpace(string(text))) // the file is empty while being written
 	return n, info.ModTime()
 }
 
-// isGone reports whether a process has ended. A zombie has.
+// isGone reports whether a process has exited. A zombie counts as exited.
 func isGone(pid int) bool {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if errors.Is(err, os.ErrNotExist) {
-		_, err = os.Stat("/proc/1") // with hidepid, a user sees only processes of their own
+		_, err = os.Stat("/proc/1") // with hidepid, other users' processes are invisible
 		return err == nil
 	}
 	return strings.HasPrefix(string(stat[strings.LastIndex(string(stat), ")")+1:]), " Z")
 }
 
-// refuseOrphan returns the error about the program of an unsupervised service.
+// refuseOrphan returns the error for a service whose process outlived supervise-daemon.
 func refuseOrphan(name string) error {
 	child, _ := readValue(name, "child_pid")
 	return fmt.Errorf("supervise-daemon is gone, and its program still runs as pid %d: end that process, then apply again", child)
