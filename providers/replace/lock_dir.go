@@ -2,7 +2,8 @@ package replace
 
 import "os"
 
-// LockDir waits for the lock of a directory. It serves where a lock file must not be left, as in a user's project.
+// LockDir locks a directory, waiting if necessary. Use it where no lock file may be left behind, such as in a user's
+// project.
 func LockDir(dir string) (unlock func(), err error) {
 	file, err := os.Open(dir)
 	if err != nil {
@@ -12,5 +13,5 @@ func LockDir(dir string) (unlock func(), err error) {
 		_ = file.Close() // nothing was written
 		return nil, err
 	}
-	return func() { _ = file.Close() }, nil // closing it ends the lock
+	return func() { _ = file.Close() }, nil // closing the file releases the lock
 }
