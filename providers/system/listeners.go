@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// ListListeners returns the TCP addresses on which anything listens, and for each whether a process holds it.
-// It is empty where the system does not tell.
+// ListListeners returns all listening TCP addresses, each mapped to whether process pid has it open. The map is empty if
+// /proc/net is unavailable.
 func ListListeners(pid int) map[netip.AddrPort]bool {
 	const listening, inode = "0A", 9
 	held, found := map[string]bool{}, map[netip.AddrPort]bool{}
 	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid)) // the pattern is valid
 	for _, file := range files {
-		target, _ := os.Readlink(file) // it may have been closed
+		target, _ := os.Readlink(file) // the descriptor may have been closed
 		held[target] = true
 	}
 	for _, table := range []string{"tcp", "tcp6"} {
@@ -32,7 +32,7 @@ func ListListeners(pid int) map[netip.AddrPort]bool {
 	return found
 }
 
-// parseListener reads an address as the kernel prints it: in hexadecimal words of the machine's byte order.
+// parseListener parses an address from /proc/net/tcp, which consists of hexadecimal words in native byte order.
 func parseListener(text string) netip.AddrPort {
 	const digits = 8
 	host, port, _ := strings.Cut(text, ":")

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// ListPorts returns the ports on which a process listens, such as tcp/0050. It is empty where the
-// system does not tell.
+// ListPorts returns the ports that any process listens on, in hexadecimal, such as tcp/0050. The map is empty if /proc/net
+// is unavailable.
 func ListPorts() map[string]bool {
 	const listening, unconnected = "0A", "07" // the states of include/net/tcp_states.h
 	ports := map[string]bool{}
