@@ -9,10 +9,10 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// unitFiles reads the files of units as a run will leave them.
+// unitFiles reads unit files as they will be after the run's remaining changes.
 type unitFiles model.ComingFiles
 
-// readUnit returns the settings in a section of a unit and of its drop-ins.
+// readUnit returns the settings in one section of a unit file and its drop-ins.
 func (f unitFiles) readUnit(unit, section string) map[string][]string {
 	settings := map[string][]string{}
 	readSection(f.readMain(unit), section, settings)
@@ -23,7 +23,8 @@ func (f unitFiles) readUnit(unit, section string) map[string][]string {
 	return settings
 }
 
-// readMain returns the main file of a unit. Pruning removes a file that overrides another one, and keeps the last.
+// readMain returns the content of a unit's main file. It skips files that the run will remove, unless no other file
+// remains, because pruning keeps a unit's last file.
 func (f unitFiles) readMain(unit string) (text string) {
 	for _, name := range []string{unit, units.Template(unit)} {
 		for _, dir := range directories {
@@ -49,7 +50,7 @@ func (f unitFiles) read(path string) (text string, ok bool) {
 	return string(data), err == nil
 }
 
-// list returns the paths in a directory.
+// list returns the paths that a directory will contain after the run.
 func (f unitFiles) list(dir string) (paths []string) {
 	entries, _ := os.ReadDir(dir) // most units have no drop-ins
 	for _, e := range entries {

@@ -11,14 +11,14 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// AskedLinks returns the links that systemctl enable makes for a unit and for the units of its
-// Also=, by their paths in /etc/systemd/system. systemctl cannot tell that without making them.
+// AskedLinks returns the symlinks that systemctl enable would create for a unit and its Also= units, relative to
+// /etc/systemd/system. systemctl cannot list them without creating them.
 func AskedLinks(unit string) []string {
 	var links []string
 	for todo, next := []string{unit}, 0; next < len(todo); next++ {
 		var texts []string
 		for _, path := range append([]string{findFragment(todo[next])}, findDropIns(todo[next])...) {
-			text, _ := os.ReadFile(path) // a file that cannot be read asks for nothing
+			text, _ := os.ReadFile(path) // an unreadable file requests no symlinks
 			texts = append(texts, string(text))
 		}
 		own, also := parseInstall(todo[next], texts)
@@ -33,13 +33,13 @@ func AskedLinks(unit string) []string {
 	return slices.Compact(links)
 }
 
-// HasLink reports whether a link of AskedLinks exists.
+// HasLink reports whether a symlink returned by AskedLinks exists.
 func HasLink(link string) bool {
 	_, err := os.Readlink(filepath.Join(directories[0], link))
 	return err == nil
 }
 
-// removeLink removes a link of AskedLinks, and reports that in the words of systemctl.
+// removeLink removes a symlink returned by AskedLinks, and returns the message that systemctl would print.
 func removeLink(link string) (string, error) {
 	if !HasLink(link) {
 		return "", nil
@@ -51,7 +51,7 @@ func removeLink(link string) (string, error) {
 	return fmt.Sprintf("Removed %q.\n", path), nil
 }
 
-// findDropIns returns the drop-ins of a unit and of its template, in the order in which they count.
+// findDropIns returns the drop-ins of a unit and its template, in the order in which systemd applies them.
 func findDropIns(unit string) []string { return unitFiles{}.findDropIns(unit) }
 
 func (f unitFiles) findDropIns(unit string) []string {
@@ -60,7 +60,7 @@ func (f unitFiles) findDropIns(unit string) []string {
 		if name == "" {
 			continue
 		}
-		for _, dir := range directories[:4] { // the last one is the fourth, or a link to it
+		for _, dir := range directories[:4] { // skip /lib, which is /usr/lib or a symlink to it
 			for _, path := range f.list(filepath.Join(dir, name+".d")) {
 				if base := filepath.Base(path); isDropIn(base) && byName[base] == "" {
 					byName[base] = path
@@ -75,13 +75,13 @@ func (f unitFiles) findDropIns(unit string) []string {
 	return paths
 }
 
-// isDropIn reports whether systemd reads a file of this name in a directory of drop-ins.
+// isDropIn reports whether systemd reads a file with this name from a drop-in directory.
 func isDropIn(name string) bool {
 	return strings.HasSuffix(name, ".conf") && !strings.HasPrefix(name, ".")
 }
 
-// parseInstall returns the links that the [Install] sections in the files of a unit ask for, and
-// the units that are enabled with it. It leaves out names with a specifier of the machine, such as %H.
+// parseInstall returns the symlinks and the Also= units that the [Install] sections in texts specify. It omits names with
+// host-specific specifiers, such as %H.
 func parseInstall(unit string, texts []string) (links, also []string) {
 	values := map[string][]string{}
 	for _, text := range texts {
@@ -117,14 +117,14 @@ func parseInstall(unit string, texts []string) (links, also []string) {
 	return links, expand("Also")
 }
 
-// newSpecifiers replaces the specifiers that follow from the name of a unit.
+// newSpecifiers returns a replacer for the specifiers derived from a unit's name, such as %i.
 func newSpecifiers(unit string) *strings.Replacer {
 	name := strings.TrimSuffix(unit, units.Suffix(unit))
 	prefix, instance, _ := strings.Cut(name, "@")
 	return strings.NewReplacer("%n", unit, "%N", name, "%p", prefix, "%i", instance, "%j", prefix[strings.LastIndex(prefix, "-")+1:])
 }
 
-// readSection adds the values in a section of a file to values. An empty value resets its key.
+// readSection adds the settings in one section of a unit file to values. An empty value resets its key.
 func readSection(text, section string, values map[string][]string) {
 	inside, begun := false, ""
 	for line := range strings.Lines(text) {

@@ -16,13 +16,13 @@ import (
 // startedProgram matches the program of each command in the property ExecStart.
 var startedProgram = model.Pattern(`\{ path=(/[^;]*) ;`)
 
-// ListNeeds returns the objects without which each of the units cannot run: its file, its programs, its accounts and its
-// environment files, and the same of the units that it requires, with those units.
+// ListNeeds returns the objects that each unit needs in order to run: its unit file, programs, accounts and environment
+// files. Required units and their needs are included recursively.
 func (m Manager) ListNeeds(ctx context.Context, timeout time.Duration, names []string) (map[string][]model.Object, error) {
 	return m.ListNeedsAfter(ctx, timeout, names, model.ComingFiles{})
 }
 
-// ListNeedsAfter is ListNeeds for the unit files as a run will leave them.
+// ListNeedsAfter is like ListNeeds, but reads unit files as they will be after the run.
 func (m Manager) ListNeedsAfter(ctx context.Context, timeout time.Duration, names []string, coming model.ComingFiles) (map[string][]model.Object, error) {
 	needs, root := map[string][]model.Object{}, map[string]string{}
 	for _, name := range names {
@@ -53,8 +53,9 @@ func (m Manager) ListNeedsAfter(ctx context.Context, timeout time.Duration, name
 	return needs, nil
 }
 
-// listNeeded returns the programs, accounts and environment files of a unit, and for a timer those of the unit that it starts.
-// It reads the files, because systemd has not loaded their changes yet. loaded is the property ExecStart.
+// listNeeded returns the programs, accounts and environment files of a unit or, for a timer, of the unit that it starts. It
+// reads the unit files, because systemd has not loaded the changes yet. loaded is the ExecStart property from systemctl
+// show.
 func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 	if name, isTimer := strings.CutSuffix(unit, ".timer"); isTimer {
 		started := append(f.readUnit(unit, "Timer")["Unit"], name+".service")
@@ -75,14 +76,14 @@ func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 		}
 	}
 	for key, kind := range map[string]string{"User": model.ObjectUser, "Group": model.ObjectGroup} {
-		if names := settings[key]; len(names) > 0 { // the last one counts
+		if names := settings[key]; len(names) > 0 { // the last assignment wins
 			list = append(list, model.Object{Kind: kind, Name: newSpecifiers(unit).Replace(names[len(names)-1])})
 		}
 	}
 	for _, name := range strings.Fields(strings.Join(settings["SupplementaryGroups"], " ")) {
 		list = append(list, model.GroupObject(name))
 	}
-	if !isKnown { // a generator has made the unit, or only systemd knows a specifier
+	if !isKnown { // a generated unit, or a specifier that only systemd can expand
 		for _, match := range startedProgram().FindAllStringSubmatch(loaded, -1) {
 			list = append(list, model.PathObject(match[1]))
 		}
@@ -92,7 +93,7 @@ func (f unitFiles) listNeeded(unit, loaded string) (list []model.Object) {
 
 var commandKeys = []string{"ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecReload", "ExecStop", "ExecStopPost"}
 
-// findNeededPath returns the file without which a setting fails, or "".
+// findNeededPath returns the file that a unit setting requires, or "".
 func findNeededPath(key, value string) string {
 	if key == "EnvironmentFile" && !strings.HasPrefix(value, "-") {
 		return value
@@ -101,7 +102,7 @@ func findNeededPath(key, value string) string {
 		return ""
 	}
 	parts := firstWord().FindStringSubmatch(value)
-	if strings.Contains(parts[1], "-") && key != "ExecStart" { // a service is nothing without its main program
+	if strings.Contains(parts[1], "-") && key != "ExecStart" { // "-" makes a command optional, but the main program is always needed
 		return ""
 	}
 	program := strings.Trim(parts[2], `"'`)
@@ -116,10 +117,11 @@ func findNeededPath(key, value string) string {
 	return ""
 }
 
-// firstWord matches the prefixes of a command, and its program.
+// firstWord matches the prefix characters and the program of an Exec* command line.
 var firstWord = model.Pattern(`^([-@:+!|]*)("[^"]*"|'[^']*'|\S*)`)
 
-// findBaseFile returns the file of a unit with the lowest precedence: the unit outlives a file that only overrides another one.
+// findBaseFile returns a unit's file with the lowest precedence. Only that file is essential: the unit survives the removal
+// of an override.
 func findBaseFile(unit string) model.Object {
 	for _, name := range []string{units.Template(unit), unit} {
 		for _, dir := range slices.Backward(directories) {

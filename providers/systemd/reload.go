@@ -13,11 +13,11 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// Directories returns the directories that hold unit files.
+// Directories returns the directories that contain unit files.
 func Directories() []string { return slices.Clone(directories) }
 
-// IsUnitFile reports whether systemd reads the entry at an absolute path when it loads units: a
-// unit file, a drop-in, a link in NAME.wants, a directory of these, or the target of systemctl link.
+// IsUnitFile reports whether systemd reads an absolute path when it loads units: a unit file, a drop-in, a symlink in
+// NAME.wants, a directory of these, or the target of systemctl link.
 func IsUnitFile(path string) bool {
 	for _, dir := range directories {
 		rest, found := strings.CutPrefix(path, dir)
@@ -39,7 +39,7 @@ func IsUnitFile(path string) bool {
 // reloadTimeout is the time that systemd gives its generators.
 const reloadTimeout = 90 * time.Second
 
-// Reload has systemd load all unit files. It does nothing where systemd does not run.
+// Reload runs systemctl daemon-reload. It does nothing if systemd is not running.
 func (m Manager) Reload(ctx context.Context) error {
 	if _, err := m.Do(ctx, model.Stage{}, reloadTimeout, "daemon-reload", ""); err != nil {
 		return fmt.Errorf("systemd has not loaded the change: %w; run systemctl daemon-reload", err)
@@ -47,11 +47,11 @@ func (m Manager) Reload(ctx context.Context) error {
 	return nil
 }
 
-// witness is a unit without a file. From systemd 255 on, NeedDaemonReload is yes for every unit
-// once any unit was enabled or disabled without a reload, and so it is for this one.
+// witness is a unit without a file, queried to detect a global NeedDaemonReload. Since systemd 255, enabling or disabling
+// any unit without a reload sets that property on every unit.
 const witness = "init.scope"
 
-// lastLoad returns when systemd began to load all units, or now if it does not tell.
+// lastLoad returns when systemd last began loading all units, or the current time if that is unknown.
 func lastLoad() time.Time {
 	info, err := os.Stat("/run/systemd/systemd-units-load")
 	if err != nil {
@@ -60,8 +60,8 @@ func lastLoad() time.Time {
 	return info.ModTime()
 }
 
-// lastModified returns the latest change of the files of a unit. A generated file does not
-// count, because each reload writes it.
+// lastModified returns the newest modification time of a unit's files. It ignores generated files, because every reload
+// rewrites them.
 func lastModified(paths []string) (latest time.Time) {
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil && info.ModTime().After(latest) && !strings.HasPrefix(path, "/run/systemd/generator") {
