@@ -21,7 +21,7 @@ const (
 	grace = 2 * time.Second
 	// maxAtOnce limits how many checks run concurrently.
 	maxAtOnce = 32
-	// maxText is the maximum length of a fault's message, in bytes.
+	// maxText is the length in bytes to which a long fault message is truncated.
 	maxText = 400
 )
 

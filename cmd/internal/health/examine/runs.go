@@ -40,7 +40,7 @@ type runs struct {
 	faults               []model.Fault
 	held                 []string // ids of the resources that an undo hold's fault covers
 	isApplying, isPaused bool
-	changed              time.Time // end of the last run that made changes
+	changed              time.Time // end of the last run that changed something or failed
 }
 
 func findRunFaults(store journal.Store, stored *health.Questions, now time.Time) *runs {
