@@ -1,5 +1,5 @@
-// Package accounts translates between the names and the ids of users and groups, for all
-// types. Accounts belong to the machine, so the process has one cache of them.
+// Package accounts translates between the names and ids of users and groups, with one cache for the whole process. Resource
+// types such as file, exec and user call it. Start at [ID].
 package accounts
 
 import (
@@ -18,7 +18,7 @@ var (
 	ids map[model.Object]uint32
 )
 
-// Forget drops the cache. Call it after a program that may have changed accounts.
+// Forget clears the cache. Call it after running a program that may have changed accounts.
 func Forget() {
 	mu.Lock()
 	defer mu.Unlock()
@@ -32,8 +32,8 @@ func UID(name string) (uint32, error) { return ID(model.UserObject(name)) }
 // GID returns the id of a group that is given by name or number.
 func GID(name string) (uint32, error) { return ID(model.GroupObject(name)) }
 
-// ID returns the id of a user or a group. A number that is not a name is its own id. The error
-// is a model.MissingAccountError.
+// ID returns the id of a user or group. A number that is not an account name is taken as the id. The error is a
+// model.MissingAccountError.
 func ID(account model.Object) (uint32, error) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -51,7 +51,7 @@ func ID(account model.Object) (uint32, error) {
 	return uint32(id), nil
 }
 
-// lookUp returns the id of an account as text, or its name when there is no such account.
+// lookUp returns an account's id as a string, or its name if there is no such account.
 func lookUp(account model.Object) string {
 	if account.Kind == model.ObjectGroup {
 		if g, err := user.LookupGroup(account.Name); err == nil {
@@ -73,8 +73,8 @@ func lookUp(account model.Object) string {
 	return account.Name
 }
 
-// ForeseeID is ID after the earlier resources of a plan. It returns nil without an error for a
-// new account whose id the system is going to choose.
+// ForeseeID is like ID, but includes the planned changes of earlier resources. It returns nil, nil for a new account whose
+// id the system will choose.
 func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
 	outcome, foreseen := ahead.Of(account)
 	if foreseen && outcome.Absent {
@@ -97,13 +97,13 @@ func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
 	return nil, err
 }
 
-// Foresee returns an error unless an account exists after the earlier resources of a plan.
+// Foresee returns an error if the account will not exist after the planned changes of earlier resources.
 func Foresee(ahead *model.Foresight, account model.Object) error {
 	_, err := ForeseeID(ahead, account)
 	return err
 }
 
-// Advise adds the next step to the error about a missing account.
+// Advise adds a suggested fix to a missing-account error.
 func Advise(err error) error {
 	if missing, ok := errors.AsType[model.MissingAccountError](err); ok {
 		return fmt.Errorf("%w: declare it with the type %s, or require the resource that creates it", err, missing.Kind)

@@ -6,15 +6,15 @@ import (
 	"sync"
 )
 
-// directory asks the name service for the accounts that are not in /etc/passwd and /etc/group.
-// The released program is static, so os/user reads only these files.
+// directory caches getent lookups of accounts that are not in /etc/passwd or /etc/group. Release binaries are static, so
+// os/user reads only those files.
 var directory struct {
 	sync.Mutex
 	getent  func(database, key string) string
-	answers map[[2]string]string // also the empty ones
+	answers map[[2]string]string // includes empty results
 }
 
-// Use sets the function that returns the output of getent, or "" when it finds nothing.
+// Use sets the function that runs getent. It must return getent's output, or "" if nothing is found.
 func Use(getent func(database, key string) string) {
 	directory.Lock()
 	defer directory.Unlock()
@@ -27,7 +27,7 @@ func forgetAnswers() {
 	directory.answers = nil
 }
 
-// ask returns the first line of an answer.
+// ask returns the first line of getent's output, cached.
 func ask(database, key string) string {
 	directory.Lock()
 	defer directory.Unlock()
@@ -43,7 +43,6 @@ func ask(database, key string) string {
 	return answer
 }
 
-// askUser returns the user of a name or a uid, or nil.
 func askUser(key string) *user.User {
 	if f := strings.Split(ask("passwd", key), ":"); len(f) >= 7 {
 		return &user.User{Username: f[0], Uid: f[2], Gid: f[3], HomeDir: f[5]}
@@ -51,7 +50,6 @@ func askUser(key string) *user.User {
 	return nil
 }
 
-// askGroup returns the group of a name or a gid, or nil.
 func askGroup(key string) *user.Group {
 	if f := strings.Split(ask("group", key), ":"); len(f) >= 3 {
 		return &user.Group{Name: f[0], Gid: f[2]}
@@ -59,7 +57,7 @@ func askGroup(key string) *user.Group {
 	return nil
 }
 
-// ListMembers returns the users that a group lists.
+// ListMembers returns a group's members, as reported by getent.
 func ListMembers(group string) []string {
 	if f := strings.Split(ask("group", group), ":"); len(f) >= 4 {
 		return strings.Fields(strings.ReplaceAll(f[3], ",", " "))
@@ -67,7 +65,7 @@ func ListMembers(group string) []string {
 	return nil
 }
 
-// askGroups returns the gids of the groups that list a user.
+// askGroups returns the gids of a user's supplementary groups.
 func askGroups(name string) []string {
 	return strings.Fields(strings.TrimPrefix(ask("initgroups", name), name))
 }

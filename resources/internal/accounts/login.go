@@ -9,13 +9,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Login has the ids and the home with which a process runs as a user.
+// Login has the ids and home directory needed to run a process as a user.
 type Login struct {
 	Name, Home string
 	model.Credential
 }
 
-// FindLogin returns the login of a name or a uid. The uid may be one without an account.
+// FindLogin looks up a user by name or uid. A uid need not have an account.
 func FindLogin(name string) (*Login, error) {
 	u, err := lookUpUser(name)
 	if err != nil {
@@ -45,10 +45,10 @@ func lookUpUser(name string) (*user.User, error) {
 	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
 		return nil, model.MissingAccountError{Object: model.UserObject(name)}
 	}
-	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid needs no name
+	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid without an account
 }
 
-// listGroups returns the user's supplementary groups. A user without a name has none.
+// listGroups returns the user's supplementary groups. A uid without an account has none.
 func listGroups(u *user.User) []uint32 {
 	ids, err := u.GroupIds()
 	if err != nil {
