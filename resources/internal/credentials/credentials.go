@@ -1,4 +1,5 @@
-// Package credentials guesses which files and lines hold a secret. It prefers a false alarm to a miss, and cannot be complete.
+// Package credentials detects secrets in files by heuristics, preferring false positives to misses. It cannot find every
+// secret. Package survey uses it for `settle capture`. Start at [Finder].
 package credentials
 
 import (
@@ -20,7 +21,7 @@ var (
 	privateKey = model.Pattern(`PRIVATE KEY|AGE-SECRET-KEY-|OpenVPN Static key`)
 	hash       = model.Pattern(`\$(1|2[abxy]?|5|6|7|y|apr1|argon2\w*|pbkdf2[\w-]*)\$[\w./$=,+]{12}|\{(S?SHA\d*|S?MD5|PLAIN|CRYPT)\}\S|SCRAM-SHA-256\$`)
 
-	// Each group of these is a value.
+	// In the next three patterns, each capture group is a secret value.
 	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?i:mysql|mariadb|7z|(?:un)?rar\b).* -p` + quoted +
 		`|\b(?:(?:sshpass|mongo\w*|login)\b.* -p|redis-cli\b.* -a|(?:\w+_[ps]ub|ipmitool|sqlcmd|(?:un)?zip)\b.* -P|ldap\w+\b.* -w|openssl\b.* -k\b) ?` + quoted +
 		`|(?: -[uU] ?| -[a-zA-Z46#]{1,7}[uU] ?|\buser[ =]|\bauth[ =])["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
@@ -31,26 +32,27 @@ var (
 		`(?:["']?\]?[ \t]*(?:=>|:=|=|:-|:)|["'],|["']?>|["'] +value=)[ \t]*(?:["']?\$\{\w+:?[-=])?` + quoted)
 	spaced = model.Pattern(`(?i)` + keyword + `[ \t]+` + quoted)
 
-	// harmless matches a switch, a small number, an address, a path or a variable.
+	// harmless matches values that are not secret: booleans, small numbers, addresses, paths and variables.
 	harmless = model.Pattern(`(?i)^(yes|no|on|off|true|false|none|null|required|requisite|optional|sufficient|files|compat|all|localhost|[=:{(\[*-]|-?\d{1,5}[a-z]{0,2}|` +
 		`\d+(\.\d+){3}([/:]\d+)?|-?::1?|(\w+:)?(~|\./|/|//)[\w./:$@{}%*-]*|\$[{(].*|\$[a-z_]+|\$\d|\[success=.*)$`)
 	public   = model.Pattern(`(?s)-----BEGIN (CERTIFICATE|PGP PUBLIC|PUBLIC|DH PARAM).*?-----END|\b(ssh|ecdsa)-[\w-]+ AAAA\S+|sha\d+[:-]\S+`)
 	longWord = model.Pattern(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+]{12,}`)
-	// continued matches the line break within a command, a call or a value of YAML.
+	// continued matches a line break inside a shell command, function call or YAML value.
 	continued = model.Pattern(`(?:\\|([(,]|(?i:password|secret|token):)(?: *[|>]-?)?)\r?\n[ \t]*`)
-	// chosen matches a password as people choose them: a word with a number.
+	// chosen matches a typical human-chosen password: a word with digits.
 	chosen = model.Pattern(`^[\w!#$&*+?-]*([A-Z][a-z]{3,}[!#_-]?\d|[A-Z][a-z]*\d[a-z][a-zA-Z]{2}|[a-z]{5}[!#]?\d\d)[\w!#$&*+?-]*$`)
-	// literal matches a password that would pass for a number or a variable.
+	// literal matches a password assignment whose value looks like a number or a variable.
 	literal   = model.Pattern(`(?i)^pass(word)? *= *(["']?\d{4}|'\$\w)`)
 	technical = model.Pattern(`(?i)chacha|curve|nistp|prime|ffdhe|sntrup|mlkem|group\d|base\d|sha-?\d|imap4|apache|latin|python|server|^[$-]`)
 	notSecret = model.Pattern(`NOPASSWD|(proxy|fastcgi|uwsgi)_pass|password_(encryption|cost)`)
 	isComment = model.Pattern(`^\s*(#|;|//|\*|/\*)`)
 )
 
-// Finder remembers the secrets that it has seen, and finds them again where no keyword tells.
+// Finder detects secrets. It remembers their values, to recognize them in other files even without a keyword such as
+// "password".
 type Finder struct{ values []string }
 
-// Add remembers values. A short one or a plain word would be found everywhere.
+// Add remembers secret values. It skips short values and plain words, which would match everywhere.
 func (f *Finder) Add(values ...string) {
 	for _, v := range values {
 		isWord := !strings.ContainsFunc(v, func(r rune) bool { return !unicode.IsLetter(r) })
@@ -83,7 +85,7 @@ func HasSecretName(name string) bool {
 	return secretName().MatchString(path.Base(name)) && path.Dir(name) != "/etc/pam.d"
 }
 
-// Judge returns why a text counts as secret, or "".
+// Judge returns the reason why text is considered secret, or "".
 func (f *Finder) Judge(text string) string {
 	switch {
 	case slices.ContainsFunc(f.values, func(v string) bool { return strings.Contains(text, v) }):
@@ -109,17 +111,17 @@ func looksChosen(word string) bool {
 	return len(word) >= 8 && chosen().MatchString(word) && !technical().MatchString(word)
 }
 
-// IsPublic reports whether a text has nothing but certificates and public keys.
+// IsPublic reports whether text contains only certificates and public keys.
 func IsPublic(text string) bool { return onlyPublic().MatchString(text) }
 
 var onlyPublic = model.Pattern(`^(\s*(-----BEGIN (CERTIFICATE|PUBLIC KEY|DH PARAMETERS)-----[\w\s+/=]+-----END [A-Z ]+-----|(ssh|ecdsa)-[\w-]+ AAAA[\w+/=]+( \S+)?))+\s*$`)
 
-// HasLogin reports whether a text has a URL with a password or a token.
+// HasLogin reports whether text contains a URL with a password or token.
 func HasLogin(text string) bool { return login().MatchString(text) }
 
 var login = model.Pattern(`https?://[^\s/@]+@|://[^\s/:@]*:[^\s/@]+@|[?&]\w*(token|key|secret)=`)
 
-// IsPlainSetting reports whether all words of a line after the first are switches, small numbers, addresses or paths.
+// IsPlainSetting reports whether a line is a key followed only by booleans, small numbers, addresses or paths.
 func IsPlainSetting(line string) bool {
 	words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"',;", r) })
 	return len(words) > 1 && !slices.ContainsFunc(words[1:], func(word string) bool { return !harmless().MatchString(word) })
@@ -145,7 +147,7 @@ func listValues(text string) (values []string) {
 	return values
 }
 
-// looksRandom reports whether a word changes between digits, small and capital letters more often than names do.
+// looksRandom reports whether a word alternates between digits, lower case and upper case more often than a name would.
 func looksRandom(word string) bool {
 	class := func(c byte) byte { return c >> 5 }
 	changes := 0
