@@ -1,4 +1,4 @@
-// Package group is the resource type for local groups.
+// Package group implements the `group` resource type for local groups. Package resources registers it. Start at [Type].
 package group
 
 import (
@@ -36,7 +36,7 @@ func Type(db *passwd.Database) model.Type {
 	}
 }
 
-// group is one resource as declared.
+// group is a declared group resource.
 type group struct {
 	db     *passwd.Database
 	name   string
@@ -58,7 +58,7 @@ func decode(db *passwd.Database, b *model.Body) model.Spec {
 	} else {
 		b.Owns(property, spec.Account, model.Whole)
 	}
-	if g.gid != nil && !g.absent { // others may name it by its number
+	if g.gid != nil && !g.absent { // other resources may refer to the group by gid
 		b.Provides(model.GroupObject(passwd.FormatID(*g.gid)))
 	}
 	if !b.Off {
@@ -68,9 +68,9 @@ func decode(db *passwd.Database, b *model.Body) model.Spec {
 	return spec.Drive()
 }
 
-// find returns the group as the earlier resources of a plan will leave it, or nil.
+// find returns the existing group, or nil if it is missing or an earlier resource plans to remove it.
 func (g *group) find(t *passwd.Table, ahead *model.Foresight) *passwd.Group {
-	if outcome, _ := ahead.Of(model.GroupObject(g.name)); outcome.Absent { // it goes with its user
+	if outcome, _ := ahead.Of(model.GroupObject(g.name)); outcome.Absent { // e.g. removed along with its user
 		return nil
 	}
 	return t.Group(g.name)
@@ -124,7 +124,7 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 	}
 }
 
-// foresee sets the outcome of a new or renumbered group. It fails when the gid is taken.
+// foresee records the planned state of a new or renumbered group. It fails if the gid is taken.
 func (g *group) foresee(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
 	if g.gid == nil {
 		c.Leaves = []model.Outcome{{Object: c.Account}}
@@ -159,7 +159,7 @@ func (g *group) delete(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 	return nil
 }
 
-// listPrimary returns the users that will still have a group as their primary one.
+// listPrimary returns the users whose primary group will still be g.
 func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (names []string) {
 	for _, u := range t.Users() {
 		if u.GID != g.GID {
@@ -172,7 +172,7 @@ func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (name
 	return names
 }
 
-// listStrangers returns the members of a group that will still exist, and that no resource declares.
+// listStrangers returns the group's members that will still exist and that no resource declares.
 func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []string {
 	return slices.DeleteFunc(slices.Clone(g.Members), func(name string) bool {
 		outcome, _ := ahead.Of(model.UserObject(name))
@@ -180,7 +180,7 @@ func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []
 	})
 }
 
-// remove returns the step for a group that settle has created, and that has left the manifest.
+// remove returns the step that prunes a group that settle created and the manifest no longer declares.
 func remove(db *passwd.Database, left model.Leftover) model.Spec {
 	g := &group{name: left.Name, absent: true}
 	decide := func(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {

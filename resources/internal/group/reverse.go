@@ -8,12 +8,12 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// description is a group without its members. A membership is a way into the machine, so it returns with its user.
+// description is the undo snapshot of a group. Memberships grant access, so they are restored with each user instead.
 type description struct {
 	GID uint32 `json:"gid"`
 }
 
-// noteReversal names what a change of the group touches. The group has to return before its members.
+// noteReversal lists the objects to snapshot for undo. The group comes first, since it must be restored before its members.
 func noteReversal(t *passwd.Table, c *passwd.Change) {
 	if !c.NeedsReversal() {
 		return
@@ -28,7 +28,7 @@ func noteReversal(t *passwd.Table, c *passwd.Change) {
 	}
 }
 
-// Reverser describes groups, and brings them back.
+// Reverser returns the functions that snapshot and restore groups for undo.
 func Reverser(db *passwd.Database) model.Reverser {
 	return model.Reverser{
 		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
@@ -63,7 +63,8 @@ func (g *group) restore(former *description, t *passwd.Table, ahead *model.Fores
 		c.Leave(fmt.Sprintf("its gid %s now belongs to the group %s", gid, holder.Name))
 		return nil
 	}
-	// groupdel would refuse while it is the primary group of a user, who goes later.
+	// The group that has the gid is to be removed, but groupdel would fail while it is the primary group of a user who is
+	// removed later. Rename it instead.
 	c.Create()
 	c.Differs("gid", "", gid)
 	c.Displace(other)
