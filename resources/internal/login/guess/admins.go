@@ -14,26 +14,27 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// Access is the rules of sshd and sudo at one moment.
+// Access is a snapshot of the accounts and the sshd and sudo configuration.
 type Access struct {
 	*passwd.Table
 	Refusal error // why sshd would not start
 
 	db       *passwd.Database
 	config   sshd.Config
-	client   string // see findClient
+	client   string // the caller's ssh client address
 	rules    *sudo.Rules
-	listings map[string]sudo.Listing // by the words that name a user
+	listings map[string]sudo.Listing // cache, keyed by the user's names that occur in sudoers
 }
 
-// ReadAccess returns nil where the local files do not tell who the admins are: without root, without sshd, or with a directory service.
+// ReadAccess reads the local files. It returns nil if they cannot show who the admins are: without root, without sshd, or
+// with a directory service.
 func ReadAccess(ctx context.Context, env *kit.Env, db *passwd.Database) *Access {
 	if !env.Root || hasDirectoryService() {
 		return nil
 	}
 	refusal := sshd.Check(ctx, env)
 	_, err := os.Stat(sshd.ConfigFile)
-	if err != nil && refusal == nil { // there is no sshd, or it has its files elsewhere
+	if err != nil && refusal == nil { // no sshd, or its configuration is elsewhere
 		return nil
 	}
 	t, err := db.Inquire(ctx).ReadAnew()
@@ -52,16 +53,17 @@ func (a *Access) JudgeLogin(u *passwd.User, groups []string) sshd.Login {
 	return a.config.Judge(u.Name, groups).JudgeLogin(u.UID)
 }
 
-// directorySource matches a source of users other than files. RHEL names sss also where it is not set up.
+// directorySource matches a directory service in nsswitch.conf. It omits sss, which RHEL lists even when unconfigured.
 var directorySource = model.Pattern(`(?m)^passwd:[^#\n]*\b(ldap|winbind|nis|oslogin|aad|authd|himmelblau|kanidm)\b`)
 
 func hasDirectoryService() bool {
-	sources, _ := os.ReadFile("/etc/nsswitch.conf") // files are the default
+	sources, _ := os.ReadFile("/etc/nsswitch.conf") // if unreadable, the default is local files
 	_, err := os.Stat("/etc/sssd/sssd.conf")
 	return err == nil || directorySource().Match(sources)
 }
 
-// JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
+// JudgeSudo returns an error if a user cannot become root through sudo or doas. Users who match the same rules share one
+// sudo query.
 func (a *Access) JudgeSudo(ctx context.Context, u *passwd.User, groups []string, hasPassword func(*passwd.User) bool) error {
 	names := []string{u.Name, "#" + passwd.FormatID(u.UID)}
 	for _, group := range groups {

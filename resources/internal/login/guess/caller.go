@@ -16,13 +16,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// listSudo returns the rules of a user. A sudo that fails lists none.
+// listSudo returns the output of sudo --list for a user, ignoring failures.
 func listSudo(q passwd.Inquiry, user string) sudo.Listing {
 	exit, _ := q.Query(sudo.ListCommand(user)...)
 	return sudo.Listing(exit.Reply)
 }
 
-// FindGrant asks sudo about a user, because only sudo knows all sources of its rules.
+// FindGrant returns what a user needs to become root. It runs sudo, since rules may come from sources other than local
+// files.
 func FindGrant(c *passwd.Change, user string) sudo.Grant {
 	switch {
 	case user == os.Getenv("DOAS_USER"):
@@ -33,7 +34,8 @@ func FindGrant(c *passwd.Change, user string) sudo.Grant {
 	return listSudo(c.Inquiry, user).Grant()
 }
 
-// ReadSigns returns the sign that the user behind sudo may still log in and use it. Without such a user it starts no process.
+// ReadSigns runs the built-in health check that the user who started settle through sudo can still log in and use sudo.
+// Without such a user it runs nothing.
 func ReadSigns(ctx context.Context, env *kit.Env, db *passwd.Database) []model.Sign {
 	if !env.Root {
 		return nil
@@ -49,7 +51,7 @@ func ReadSigns(ctx context.Context, env *kit.Env, db *passwd.Database) []model.S
 	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err, IsFinal: true}}
 }
 
-// findClient returns the address from which the caller has logged in over ssh, or "".
+// findClient returns the caller's ssh client address, or "".
 func findClient() string {
 	address, _, _ := strings.Cut(findConnection(), " ")
 	return address
@@ -57,10 +59,10 @@ func findClient() string {
 
 func findConnection() string { return cmp.Or(os.Getenv("SSH_CONNECTION"), kit.FindConnection()) }
 
-// HasClient reports whether the caller has logged in over ssh.
+// HasClient reports whether the user who runs settle is logged in over ssh.
 func HasClient() bool { return findClient() != "" }
 
-// askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
+// askSSHD returns an error if AllowUsers, DenyGroups or a similar sshd list excludes the user.
 func askSSHD(ctx context.Context, db *passwd.Database, name string) error {
 	groups, err := listGroups(ctx, db, name)
 	if err != nil {
@@ -79,7 +81,7 @@ func listGroups(ctx context.Context, db *passwd.Database, name string) ([]string
 	if err != nil {
 		return nil, err
 	}
-	if u := t.User(name); u != nil && !u.Remote { // the directory service knows the other groups
+	if u := t.User(name); u != nil && !u.Remote { // a directory user's groups are not all known locally
 		return append([]string{t.GroupName(u.GID)}, t.Memberships(name)...), nil
 	}
 	return nil, nil
@@ -90,7 +92,7 @@ func HasLostSudo(c *passwd.Change, user string) bool {
 	return !c.IsBlind() && sudo.IsInstalled() && user != os.Getenv("DOAS_USER") && askSudo(c.Inquiry, user) != nil
 }
 
-// askSudo returns why a user cannot run settle as root through sudo.
+// askSudo returns an error if a user cannot run settle as root through sudo.
 func askSudo(q passwd.Inquiry, name string) error {
 	err := askForCommand(q, name)
 	if err != nil {
@@ -101,7 +103,7 @@ func askSudo(q passwd.Inquiry, name string) error {
 		return err
 	}
 	u, today := t.User(name), int(time.Now().Unix()/(24*60*60))
-	if u == nil || u.Remote { // the directory service judges its accounts
+	if u == nil || u.Remote { // no local expiry data to check
 		return nil
 	}
 	if u.Expires > 0 && u.Expires <= today {
@@ -120,23 +122,23 @@ func askSudo(q passwd.Inquiry, name string) error {
 	return err
 }
 
-// askForCommand asks whether the rules allow settle, or the command that sudo has started, such as a shell.
+// askForCommand returns an error unless sudo allows the user to run settle, or SUDO_COMMAND (such as a shell).
 func askForCommand(q passwd.Inquiry, name string) error {
 	ask := func(command ...string) (model.Exit, error) {
 		return q.Query(append(sudo.ListCommand(name, "--user", "root", "--"), command...)...)
 	}
-	self, _ := os.Executable() // the other command remains
+	self, _ := os.Executable() // on error, SUDO_COMMAND is still tried
 	exit, err := ask(self)
-	said, _, _ := strings.Cut(exit.Output, "\n") // about the other command it could show a secret
+	said, _, _ := strings.Cut(exit.Output, "\n") // first query only: SUDO_COMMAND may contain a secret
 	if command := strings.Fields(os.Getenv("SUDO_COMMAND")); err == nil && exit.Code != 0 && len(command) > 0 {
 		exit, err = ask(command...)
 	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("run sudo: %w", err)
-	case exit.Signal == "" && exit.Code == 0, strings.Contains(exit.Output, "must have a tty"): // requiretty hides the answer
+	case exit.Signal == "" && exit.Code == 0, strings.Contains(exit.Output, "must have a tty"): // requiretty prevents the query
 		return nil
-	case strings.Contains(said, "is not allowed to execute"): // sudo-rs blames root
+	case strings.Contains(said, "is not allowed to execute"): // sudo-rs wrongly names root in this message
 		said = ""
 	}
 	return errors.New(strings.TrimSuffix("sudo does not let "+name+" run settle as root: "+said, ": "))

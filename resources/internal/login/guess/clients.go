@@ -11,27 +11,29 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// acceptedLogin matches what sshd logs of a login, with the address of the client.
+// acceptedLogin matches sshd's log line for a successful login, and captures the client address.
 var acceptedLogin = model.Pattern(`(?m)^Accepted \S+ for \S+ from ([\da-f.:]+)\S* port `)
 
-// reach is model.Reach.
+// reach implements model.Reach.
 type reach struct {
 	*Access
 	user   string
 	groups []string
-	keys   []string // the list of from= of each key
+	keys   []string // each key's from= address list
 }
 
-// NewReach returns from where sshd admits a user. keys has the list of addresses of each key or password, or "*".
+// NewReach returns the client addresses from which sshd admits a user. keys has the allowed address list, or "*", for each
+// key or password.
 func (a *Access) NewReach(user string, groups, keys []string) model.Reach {
 	return &reach{a, user, groups, keys}
 }
 
-// ListClients searches the same lines as the firewalls do in Python, which a machine may lack.
+// ListClients returns the caller's address and the addresses of the user's recent logins. The firewall types run the same
+// journal search in Python, which may not be installed.
 func (r *reach) ListClients(ctx context.Context) []string {
 	pattern := `--grep=^Accepted \S+ for \Q` + r.user + `\E from `
 	argv := append(strings.Fields("timeout 2 stdbuf -oL journalctl -qr -n20 -ocat --since=-30d -tsshd -tsshd-session _UID=0"), pattern)
-	exit, _ := r.db.Inquire(ctx).Query(argv...) // without a journal, no login is known
+	exit, _ := r.db.Inquire(ctx).Query(argv...) // without a journal, no logins are found
 	clients := strings.Fields(r.client)
 	for _, login := range acceptedLogin().FindAllSubmatch(exit.Reply, -1) {
 		clients = append(clients, string(login[1]))
@@ -83,7 +85,7 @@ func (r *reach) Keeps(former []string) bool {
 	return true
 }
 
-// FindExclusion returns the setting of sshd that keeps a user out who comes from the address of the caller, or "".
+// FindExclusion returns the sshd keyword that would reject the user from the caller's client address, or "".
 func (a *Access) FindExclusion(u *passwd.User, groups []string) string {
 	return a.config.ResolveClient(a.client).Judge(u.Name, groups).JudgeLogin(u.UID).Excludes
 }

@@ -1,3 +1,5 @@
-// Package guess tells from the files of sshd and sudo who can log in, and whether a change takes that from the
-// user who runs settle. Add no rules here: package probe asks the real programs.
+// Package guess estimates from the sshd and sudo configuration who can log in, and whether a change would lock out the
+// caller (the user who runs settle). Packages resources and user call it. Start at [ReadAccess].
+//
+// Add no rules here: package probe tests logins against the real programs.
 package guess

@@ -16,12 +16,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// ExplainLockOut returns why settle undo leaves an object.
+// ExplainLockOut returns the message for a rollback that is skipped because it could lock out the user who runs settle.
 func ExplainLockOut(name string) string {
 	return name + " runs settle, and could lose access; let another admin undo this"
 }
 
-// GuardGates returns the reverser of paths, for which settle undo leaves the files of sudo and sshd that its caller needs.
+// GuardGates wraps the reverser for paths, so that `settle undo` does not roll back sudoers, sshd or authorized_keys files
+// if that would lock out its caller.
 func GuardGates(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
 		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" && filepath.Base(r.Name) != "authorized_keys" {
@@ -31,7 +32,8 @@ func GuardGates(db *passwd.Database, paths model.Reverser) model.Reverser {
 	}}
 }
 
-// gateReturn judges the files as the whole undo leaves them, because a rule may return in another file.
+// gateReturn is the undo step for a file that controls access. It considers all files that the undo restores, since a rule
+// may move between files.
 type gateReturn struct {
 	model.Spec
 	db    *passwd.Database
@@ -39,7 +41,7 @@ type gateReturn struct {
 	paths model.Reverser
 }
 
-// Check keeps a file that the caller needs, and warns where that is not known.
+// Check skips the rollback if it would lock out the caller, and warns if that is uncertain.
 func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := g.Spec.Check(ctx, ask)
 	caller := passwd.CallerBehindSu()
@@ -49,7 +51,7 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	if err != nil || !d.Act || caller == "" {
 		return d, err
 	}
-	groups, _ := listGroups(ctx, g.db, caller) // rules that name the user are judged without them
+	groups, _ := listGroups(ctx, g.db, caller) // on error, only rules for the user are evaluated
 	isNeeded, warnings := false, []string(nil)
 	switch program := model.FindGrantor(g.ret.Name); {
 	case program == "":
@@ -69,13 +71,14 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	return d, nil
 }
 
-// judgeKeys warns when the caller loses a key, because settle cannot know which ones the caller still has.
+// judgeKeys warns if the rollback removes any of the caller's authorized keys, since it is unknown which private keys the
+// caller has.
 func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
 	t, err := g.db.Read(ctx, model.Ask{}, passwd.Names{})
 	if err != nil || t.User(caller) == nil || g.ret.Name != filepath.Join(t.User(caller).Home, ".ssh/authorized_keys") {
 		return nil
 	}
-	now, _ := os.ReadFile(g.ret.Name) // a missing file loses no key
+	now, _ := os.ReadFile(g.ret.Name) // a missing file has no keys to lose
 	if len(sshkeys.Without(sshkeys.Lines(string(now)), sshkeys.Lines(string(kit.FormerContent(g.ret.Former))))) == 0 {
 		return nil
 	}
@@ -116,11 +119,11 @@ func (g *gateReturn) judgeSudo(ctx context.Context, caller string, groups []stri
 	}
 	best, returning := 1, g.listReturningRules()
 	for _, rule := range returning {
-		if rule.User != model.Anyone { // an alias may lack the caller
+		if rule.User != model.Anyone { // an alias may not include the caller
 			best = max(best, rank(rule))
 		}
 	}
-	now, _ := g.paths.Describe(ctx, g.ret.Subject, "") // the step has just read the file
+	now, _ := g.paths.Describe(ctx, g.ret.Subject, "") // Check has just read the file successfully
 	for _, rule := range now.Grants {
 		if rank(rule) > 0 && !slices.Contains(returning, rule) {
 			isNeeded = isNeeded || rank(rule) > best
@@ -130,7 +133,8 @@ func (g *gateReturn) judgeSudo(ctx context.Context, caller string, groups []stri
 	return isNeeded, warnings
 }
 
-// listReturningRules leaves out other files with a dot in their name, as sudo does.
+// listReturningRules returns the rules in the files that the undo restores. Like sudo, it skips files with a dot in their
+// name, except this step's file.
 func (g *gateReturn) listReturningRules() (rules []model.Grant) {
 	for name, former := range g.ret.Paths {
 		if name == g.ret.Name || !strings.Contains(filepath.Base(name), ".") {
@@ -140,7 +144,7 @@ func (g *gateReturn) listReturningRules() (rules []model.Grant) {
 	return rules
 }
 
-// rankSudoRule returns 3 for a rule that runs settle without a password, 2 for one with a password, and else 1.
+// rankSudoRule returns 3 if a rule allows running settle without a password, 2 if with a password, and otherwise 1.
 func rankSudoRule(rule string) int {
 	switch {
 	case !regexp.MustCompile(`[ =:,)]ALL(,| #| \d)|(?i:settle)`).MatchString(rule):

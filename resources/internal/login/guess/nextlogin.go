@@ -11,12 +11,12 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// DescribeClosedLogin returns the note of a plan that closes the login by which the operator has come.
+// DescribeClosedLogin formats the note for a plan that would break the controller's ssh login.
 func DescribeClosedLogin(cause string) string {
 	return "this closes the present login: " + cause + "; with undo: auto, the apply goes back unless --next-login names the new login"
 }
 
-// ForeseeClosedLogin returns a note if a declared setting of sshd closes the operator's login once a plan is applied.
+// ForeseeClosedLogin returns a note if applying the declared sshd settings would break the controller's ssh login.
 func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, d sshd.Declaration, ahead *model.Foresight) []string {
 	user := env.Login
 	if user == "" {
@@ -41,16 +41,16 @@ func ForeseeClosedLogin(ctx context.Context, env *kit.Env, db *passwd.Database, 
 	return nil
 }
 
-// listLastingGroups returns the groups of a user, or nil when they are not known or a plan changes the account.
+// listLastingGroups returns a user's groups, or nil if they are unknown or the plan changes the account.
 func listLastingGroups(ctx context.Context, db *passwd.Database, user string, ahead *model.Foresight) []string {
 	if _, changes := ahead.Of(model.UserObject(user)); changes {
 		return nil
 	}
-	groups, _ := listGroups(ctx, db, user) // without them, no list of groups keeps the user out
+	groups, _ := listGroups(ctx, db, user) // on error, AllowGroups and DenyGroups are ignored
 	return groups
 }
 
-// findExcludingKeyword returns the setting that keeps the caller out as a user, or "".
+// findExcludingKeyword returns the sshd keyword that would reject user from the caller's client address, or "".
 func findExcludingKeyword(config sshd.Config, user string, groups []string) string {
 	s := config.ResolveClient(findClient()).Judge(user, groups)
 	if user == "root" && s.RefusesRoot() {
