@@ -14,14 +14,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// refusal is why an admin does not get in. Any other error says that the test cannot tell.
+// refusal is an error meaning that the login is definitely refused. Any other error means that the test is inconclusive.
 type refusal string
 
 func (r refusal) Error() string { return string(r) }
 
 func isRefusal(err error) bool { return errors.As(err, new(refusal)) }
 
-// needAll returns the answer of conditions that all have to hold. One refusal decides, whatever else is unknown.
+// needAll combines the results of tests that must all pass. A refusal takes precedence over an inconclusive result.
 func needAll(answers ...error) (answer error) {
 	for _, err := range slices.Backward(answers) {
 		if err != nil && (isRefusal(err) || !isRefusal(answer)) {
@@ -31,7 +31,7 @@ func needAll(answers ...error) (answer error) {
 	return answer
 }
 
-// needOne tries some ways until one works. They are refused only if each of them is. There has to be a way.
+// needOne calls try for each way until one succeeds. It returns a refusal only if all are refused. ways must not be empty.
 func needOne[W any](ways []W, try func(W) error) (answer error) {
 	for _, way := range ways {
 		err := try(way)
@@ -45,17 +45,17 @@ func needOne[W any](ways []W, try func(W) error) (answer error) {
 	return answer
 }
 
-// tester is one test. It asks each question about the machine once.
+// tester is the state of one access test. It caches what it reads from the host.
 type tester struct {
 	logsIn   bool
 	accounts func() (*passwd.Table, error)
 	daemon   func() (*daemon, error)
 	firewall func() ([]ruleset, error)
-	sudo     map[string]func() (sudoStart, error) // askSudo, by admin
-	turns    chan struct{}                        // bounds the accounts that are tested at one time
+	sudo     map[string]func() (sudoStart, error) // cached askSudo result, by admin
+	turns    chan struct{}                        // semaphore limiting concurrently tested accounts
 }
 
-// newTester returns a tester that knows the local accounts, and some others.
+// newTester returns a tester for the local accounts and the given users.
 func newTester(ctx context.Context, env *kit.Env, users []string) *tester {
 	return &tester{
 		turns:    make(chan struct{}, 4*runtime.NumCPU()),
@@ -68,7 +68,7 @@ func newTester(ctx context.Context, env *kit.Env, users []string) *tester {
 	}
 }
 
-// Test returns a row for each admin and each address, in the order of the lists.
+// Test tests each admin's login from each address, and returns one row per pair, in the order of the lists.
 func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRows {
 	t := newTester(ctx, env, list.Admins)
 	t.logsIn = list.Login
@@ -81,7 +81,7 @@ func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRow
 	for i, from := range addresses {
 		all.Go(func() {
 			for j, err := range t.testAddress(ctx, from, list.Admins) {
-				if ctx.Err() != nil { // a program that was stopped has refused nobody
+				if ctx.Err() != nil { // a cancelled program's failure is not a refusal
 					err = context.Cause(ctx)
 				}
 				rows[j*len(addresses)+i] = newRow(list.Admins[j], from, err)
@@ -103,7 +103,6 @@ func newRow(admin, from string, err error) model.AccessRow {
 	return row
 }
 
-// testAddress returns the answer for each admin from one address.
 func (t *tester) testAddress(ctx context.Context, from string, admins []string) []error {
 	p, unreached := t.findPath(ctx, from)
 	defer p.close()
@@ -123,7 +122,7 @@ func (t *tester) testAddress(ctx context.Context, from string, admins []string) 
 	return answers
 }
 
-// testAdmin tests what differs between the admins. A path without doors leaves sshd out.
+// testAdmin tests an admin's account, sudo rights and ssh login. It skips the login if p has no reachable sshd address.
 func (t *tester) testAdmin(ctx context.Context, name string, p path) error {
 	u, err := t.findUser(name)
 	if err != nil {
@@ -154,9 +153,9 @@ func (t *tester) findUser(name string) (*passwd.User, error) {
 	return table.User(name), table.ShadowErr
 }
 
-// path is how one address reaches sshd.
+// path is the simulated network and the sshd addresses that one client can reach.
 type path struct {
-	wire  *wire // it has no firewall: a limit of connections must not count those of the test
+	wire  *wire // no firewall here, so that rate limits do not block the test
 	doors []door
 }
 
@@ -166,8 +165,8 @@ func (p path) close() {
 	}
 }
 
-// findPath returns the doors that the firewall leaves open to an address. If that cannot be told, it returns
-// all doors with the error. The caller closes the path, also after an error.
+// findPath finds the sshd addresses that a client can reach through the firewall. If the firewall test is inconclusive, it
+// returns all of them with the error. The caller must close the path, even after an error.
 func (t *tester) findPath(ctx context.Context, from string) (p path, _ error) {
 	client, isFound := chooseClient(from, nil)
 	if !isFound {
@@ -197,7 +196,7 @@ func (t *tester) findPath(ctx context.Context, from string) (p path, _ error) {
 	return p, t.passNextDoors(ctx, r, d.nextDoors)
 }
 
-// passNextDoors returns an error unless a client would reach the doors that sshd has after its next start.
+// passNextDoors returns an error unless the client can reach sshd at the addresses it will use after a restart.
 func (t *tester) passNextDoors(ctx context.Context, r route, next []door) error {
 	if next == nil {
 		return nil

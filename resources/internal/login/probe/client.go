@@ -10,11 +10,12 @@ import (
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
 )
 
-// internet has the networks of the sample addresses, which are reserved for documentation. The first client
-// of IPv4 is model.DefaultAccessFrom.
+// internet lists the documentation networks that represent internet clients. The first IPv4 client is
+// model.DefaultAccessFrom.
 var internet = []string{"198.51.100.0/24", "2001:db8:ffff::/64"}
 
-// chooseClient returns the first address of a network that lies in none of some others, and is not the machine's own.
+// chooseClient returns the first address in a network that is not in avoided. Unless the network is a single address, it
+// also skips the host's own addresses.
 func chooseClient(text string, avoided []string) (_ netip.Addr, isFound bool) {
 	network := sshd.ParseNetwork(text)
 	client := network.Addr()
@@ -27,7 +28,7 @@ func chooseClient(text string, avoided []string) (_ netip.Addr, isFound bool) {
 			taken = append(taken, netip.PrefixFrom(own, own.BitLen()))
 		}
 	}
-	if client.BitLen()-network.Bits() > 1 { // the first address names the network
+	if client.BitLen()-network.Bits() > 1 { // skip the network address
 		client = client.Next()
 	}
 	for network.Contains(client) {
@@ -45,15 +46,15 @@ func findLast(network netip.Prefix) netip.Addr {
 	for bit := network.Bits(); bit < 8*len(octets); bit++ {
 		octets[bit/8] |= 0x80 >> (bit % 8)
 	}
-	last, _ := netip.AddrFromSlice(octets) // it has the length of an address
+	last, _ := netip.AddrFromSlice(octets) // the length is valid
 	return last
 }
 
-// findRouteOfStranger is findRoute for a client who must stay out. On a machine without a route to that
-// client, it is taken to arrive as the admins do, who come from some addresses.
+// findRouteOfStranger is findRoute for a client that should be refused. If the host has no route to it, the route to an
+// admin address in from is used.
 func findRouteOfStranger(ctx context.Context, client netip.Addr, from []string) (route, error) {
 	r, err := findRoute(ctx, client)
-	if err == nil && r.servers[0].IsLinkLocalUnicast() { // a router is announced, but the machine has no address
+	if err == nil && r.servers[0].IsLinkLocalUnicast() { // a router is advertised, but the host has no global address
 		return route{}, errNoRoute
 	}
 	if !errors.Is(err, errNoRoute) {
@@ -72,10 +73,10 @@ func findRouteOfStranger(ctx context.Context, client netip.Addr, from []string) 
 	return route{}, errNoRoute
 }
 
-// carrierNAT has the addresses of VPNs such as Tailscale.
+// carrierNAT is the address range used by VPNs such as Tailscale.
 var carrierNAT = netip.MustParsePrefix("100.64.0.0/10")
 
-// dropInner drops the private addresses of other devices, such as that of a VPN. A stranger has no route to them.
+// dropInner removes the private addresses of other interfaces, such as a VPN's, which an outside client cannot reach.
 func (r route) dropInner() route {
 	r.own = slices.DeleteFunc(slices.Clone(r.own), func(own netip.Addr) bool {
 		return (own.IsPrivate() || carrierNAT.Contains(own)) && !slices.Contains(r.servers, own)
@@ -83,7 +84,7 @@ func (r route) dropInner() route {
 	return r
 }
 
-// listPresentDoors returns the doors that a client finds now, whatever a boot would make of them.
+// listPresentDoors returns the sshd addresses that the client can connect to now, even if sshd would not start at boot.
 func (t *tester) listPresentDoors(r route) ([]door, error) {
 	d, err := t.daemon()
 	if d == nil {

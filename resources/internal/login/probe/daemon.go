@@ -17,10 +17,10 @@ import (
 	"github.com/settle-cm/settle/providers/system"
 )
 
-// door is an address on which an sshd listens.
+// door is an address and port on which sshd listens.
 type door struct {
 	at      netip.AddrPort
-	options []string // of its command line, as far as they configure it
+	options []string // sshd's command-line options that affect its configuration
 }
 
 func addDoor(doors []door, d door) []door {
@@ -34,13 +34,14 @@ func hasDoor(doors []door, at netip.AddrPort) bool {
 	return slices.ContainsFunc(doors, func(d door) bool { return d.at == at })
 }
 
-// daemon is the ssh server of the machine.
+// daemon describes the host's ssh server.
 type daemon struct {
 	doors     []door
-	nextDoors []door // those after its next start; nil unless one of doors closes then
+	nextDoors []door // addresses after a restart; nil unless a current address would close
 }
 
-// findDaemon refuses an sshd that does not listen now, or would not after a boot. If it listens, it is returned all the same.
+// findDaemon finds where sshd listens. It returns a refusal if sshd is not listening, or would not after a reboot; in the
+// second case it also returns the daemon.
 func findDaemon(ctx context.Context) (*daemon, error) {
 	switch {
 	case runtime.GOOS != "linux":
@@ -56,7 +57,7 @@ func findDaemon(ctx context.Context) (*daemon, error) {
 	}
 	d := &daemon{doors: awaitDoors(ctx, units.isStarted)}
 	if len(d.doors) == 0 && len(units.sockets) > 0 {
-		_ = os.Mkdir("/run/sshd", 0o755) // systemd makes it for the first connection; sshd reports its absence
+		_ = os.Mkdir("/run/sshd", 0o755) // systemd creates it on the first connection; if this fails, sshd reports it
 	}
 	for _, at := range units.sockets {
 		d.doors = addDoor(d.doors, door{at: at})
@@ -66,7 +67,7 @@ func findDaemon(ctx context.Context) (*daemon, error) {
 		return nil, refusal("sshd does not listen")
 	case units.isKnown && !units.isEnabled:
 		return d, refusal("sshd does not start at boot")
-	case len(units.sockets) > 0: // the files of sshd do not say where it listens
+	case len(units.sockets) > 0: // socket activation: sshd_config does not determine the addresses
 		return d, nil
 	}
 	return d, d.readNextDoors(ctx)
@@ -78,7 +79,7 @@ func (d *daemon) readNextDoors(ctx context.Context) error {
 		if hasDoor(next, present.at) {
 			continue
 		}
-		s, err := readSettings(ctx, append([]string{"-C", fmt.Sprint("lport=", present.at.Port())}, present.options...)) // Match LocalPort needs it
+		s, err := readSettings(ctx, append([]string{"-C", fmt.Sprint("lport=", present.at.Port())}, present.options...)) // lport is required by Match LocalPort
 		if err != nil {
 			return err
 		}
@@ -94,7 +95,7 @@ func (d *daemon) readNextDoors(ctx context.Context) error {
 	return nil
 }
 
-// awaitDoors gives a started sshd some time to listen. A reload closes its sockets for a moment.
+// awaitDoors waits briefly for a started sshd to listen, since a reload closes its sockets for a moment.
 func awaitDoors(ctx context.Context, isStarted bool) []door {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
@@ -110,7 +111,7 @@ func awaitDoors(ctx context.Context, isStarted bool) []door {
 	}
 }
 
-// listDoors returns where the processes of sshd listen. Those of containers are no way into the machine.
+// listDoors returns the addresses on which sshd processes listen, ignoring those in containers.
 func listDoors() (doors []door) {
 	own, _ := os.Readlink("/proc/self/ns/pid")
 	processes, _ := filepath.Glob("/proc/[0-9]*") // the pattern is valid
@@ -136,13 +137,14 @@ func listDoors() (doors []door) {
 
 var listenerTitle = model.Pattern(`^(?:sshd: )?/\S*sshd\b(.*?)(?: \[listener\].*)?$`)
 
-// parseTitle returns the options in the title of a process. That of a session, which only forwards ports, is no listener.
+// parseTitle extracts the command-line options from an sshd process title. Session processes, which listen only for port
+// forwarding, do not count as listeners.
 func parseTitle(title string) (options []string, isListener bool) {
 	found := listenerTitle().FindStringSubmatch(strings.ReplaceAll(title, "\x00", " "))
 	if found == nil {
 		return nil, false
 	}
-	for _, option := range strings.Split(found[1], " -")[1:] { // the title has lost the quotes
+	for _, option := range strings.Split(found[1], " -")[1:] { // the title has no quoting
 		switch option = strings.TrimSpace(option); {
 		case option == "4", option == "6":
 			options = append(options, "-"+option)
@@ -153,10 +155,10 @@ func parseTitle(title string) (options []string, isListener bool) {
 	return options, true
 }
 
-// unitState is what systemd says of sshd.
+// unitState is the state of sshd's systemd units.
 type unitState struct {
 	isKnown, isEnabled bool
-	isStarted          bool // the service
+	isStarted          bool // the service unit is active
 	sockets            []netip.AddrPort
 }
 
@@ -169,7 +171,7 @@ func readUnits(ctx context.Context) (unitState, error) {
 	return parseUnits(shown), err
 }
 
-// parseUnits needs the services before their sockets.
+// parseUnits parses the output of systemctl show, in which services must precede their sockets.
 func parseUnits(shown string) (state unitState) {
 	isUnusable := map[string]bool{}
 	for block := range strings.SplitSeq(strings.TrimSpace(shown), "\n\n") {
@@ -192,7 +194,7 @@ func parseUnits(shown string) (state unitState) {
 	return state
 }
 
-// parseUnit returns the properties of a unit. Listen has a line for each address.
+// parseUnit returns a unit's properties, joining repeated ones such as Listen with spaces.
 func parseUnit(shown string) map[string]string {
 	unit := map[string]string{}
 	for line := range strings.Lines(shown) {

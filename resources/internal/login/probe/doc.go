@@ -1,18 +1,18 @@
-// Package probe tests whether an admin can log in from an address and become root. It asks the system's own
-// programs, and sends no packet outside of the network namespaces that it makes.
+// Package probe tests whether an admin can log in from an address and become root. It runs the system's own programs, and
+// sends no packet outside the network namespaces that it creates. Package resources calls it for the manifest's `access`
+// section. Start at [Test].
 //
-// Take ana, from 203.0.113.10:
+// For admin ana and address 203.0.113.10, the steps are:
 //
-//  1. sshd listens on 0.0.0.0:22, and starts at boot (daemon.go).
-//  2. The machine answers that address through eth0, as 192.0.2.5 (route.go).
-//  3. Two empty namespaces stand in for the client and for eth0 (wire.go). The second gets a copy of the
-//     kernel's firewall, and a connection to port 22 passes that (firewall.go).
-//  4. Over another such connection, a private sshd -i is offered ana's public key, and asks for a signature
-//     (sshd.go and visit.go). That sshd runs on the machine itself, so it reaches a directory service.
-//  5. sudo says that ana may run a shell (sudo.go).
+//  1. Check that sshd listens and starts at boot (daemon.go). Each listening address and port is a "door".
+//  2. Find the interface and local address that the client would reach (route.go).
+//  3. Simulate the client and that interface in two network namespaces, the "wire" (wire.go). Load a copy of the firewall
+//     there, and connect to the port (firewall.go).
+//  4. Offer ana's public key to a temporary sshd -i, which requests a signature if it accepts the key (sshd.go, visit.go).
+//     That sshd uses the host's network, so it can reach a directory service.
+//  5. Check that sudo lets ana run a shell (sudo.go).
 //
-// The other direction uses the same parts: [FindOpenings] tries the accounts that are no admins (others.go), and
-// the addresses that the firewall should refuse (openings.go).
+// [FindOpenings] tests the opposite: that other accounts (others.go) and other addresses (openings.go) are refused.
 //
-// A namespace lives only as long as a thread of settle, and sshd ends with its connection. So a kill leaves nothing.
+// A namespace ends with its thread, and sshd with its connection, so killing settle leaves nothing to clean up.
 package probe

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// dropPatience is the time after which a packet counts as dropped. A wire delivers it at once.
+// dropPatience is the timeout after which a packet counts as dropped. The simulated network delivers immediately.
 const dropPatience = 700 * time.Millisecond
 
 // ruleset is a part of the kernel's firewall, with the command that loads it.
@@ -22,8 +22,8 @@ type ruleset struct {
 	loader []string
 }
 
-// passFirewall returns an open door for each port that a copy of the firewall lets the client reach. If that
-// cannot be told, it returns all doors with the error.
+// passFirewall returns one sshd address for each port that the client can reach through a copy of the firewall. If the test
+// is inconclusive, it returns all addresses with the error.
 func (t *tester) passFirewall(ctx context.Context, r route, doors []door) (open []door, _ error) {
 	rules, err := t.firewall()
 	if err != nil {
@@ -37,7 +37,7 @@ func (t *tester) passFirewall(ctx context.Context, r route, doors []door) (open 
 		return doors, err
 	}
 	defer w.close()
-	if err = w.knock(ctx, doors[0].at, programLimit); err == nil { // so a later failure is the work of the rules
+	if err = w.knock(ctx, doors[0].at, programLimit); err == nil { // connect without rules first, so a later failure is due to the rules
 		err = loadFirewall(ctx, w.inside, rules, r)
 	}
 	if err != nil {
@@ -77,9 +77,9 @@ func loadFirewall(ctx context.Context, n *namespace, rules []ruleset, r route) e
 	return nil
 }
 
-// addDevices returns the commands of ip that make the other devices which nft has to find.
+// addDevices returns ip commands that create the other network interfaces named in nft rules.
 func addDevices(rules []ruleset, present string) (lines []string) {
-	devices, _ := net.Interfaces() // nft reports one that is missing
+	devices, _ := net.Interfaces() // on error, nft reports the missing interface
 	for i, device := range devices {
 		namesDevice := func(set ruleset) bool { return set.loader[0] == "nft" && strings.Contains(set.text, device.Name) }
 		if device.Name != "lo" && device.Name != present && slices.ContainsFunc(rules, namesDevice) {
@@ -89,8 +89,8 @@ func addDevices(rules []ruleset, present string) (lines []string) {
 	return lines
 }
 
-// readFirewall returns the rules of the kernel. nft cannot load all that iptables has written, so iptables
-// copies each table that it understands, and nft the others.
+// readFirewall dumps the kernel's firewall rules. nft cannot load everything that iptables writes, so iptables dumps each
+// table that it understands, and nft the rest.
 func readFirewall(ctx context.Context) (rules []ruleset, _ error) {
 	copied, needsNFT := map[string]bool{}, exists("/run/firewalld/firewalld.pid")
 	for _, family := range []string{"ip", "ip6"} {
@@ -122,10 +122,11 @@ func readFirewall(ctx context.Context) (rules []ruleset, _ error) {
 	return slices.DeleteFunc(rules, func(set ruleset) bool { return set.text == "" }), nil
 }
 
-// listIptables returns the variants of iptables that may have rules. To ask an unused legacy one would load its modules.
+// listIptables returns the iptables variants that may have rules. It skips an unused legacy variant, since running it would
+// load its kernel modules.
 func listIptables(family string) (programs []string) {
 	plain := family + "tables"
-	legacy, _ := os.ReadFile("/proc/net/" + family + "_tables_names") // it is missing without the module
+	legacy, _ := os.ReadFile("/proc/net/" + family + "_tables_names") // missing if the module is not loaded
 	if len(legacy) > 0 && isInstalled(plain+"-legacy-save") {
 		programs = append(programs, plain+"-legacy")
 	}
@@ -138,7 +139,7 @@ func listIptables(family string) (programs []string) {
 	return programs
 }
 
-// addSets puts the sets of addresses before the rules that name them.
+// addSets prepends the ipsets if any rule refers to one.
 func addSets(ctx context.Context, rules []ruleset) ([]ruleset, error) {
 	namesSet := func(set ruleset) bool {
 		return strings.Contains(set.text, "-m set ") || strings.Contains(set.text, "-j SET ")
@@ -155,7 +156,7 @@ var (
 	foreignTable = model.Pattern("(?m)^# Table `(\\w+)' .*incompatible")
 )
 
-// cutTables returns the tables in the output of iptables-save, without those that it says are for nft to read.
+// cutTables returns the tables in iptables-save output, except those marked as readable only by nft.
 func cutTables(saved string) (text string, names []string, hasOthers bool) {
 	isForeign := map[string]bool{}
 	for _, found := range foreignTable().FindAllStringSubmatch(saved, -1) {
@@ -170,7 +171,8 @@ func cutTables(saved string) (text string, names []string, hasOthers bool) {
 	return text, names, len(isForeign) > 0
 }
 
-// cutRuleset returns the output of nft without some tables. A table with an owner would go when nft ends.
+// cutRuleset removes the already copied tables from nft output. It also removes the owner flag, which would delete a table
+// when nft exits.
 func cutRuleset(listed string, copied map[string]bool) string {
 	var kept strings.Builder
 	isKept := false

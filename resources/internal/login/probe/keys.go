@@ -13,11 +13,11 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// authorizedKey is a key in a file of a user.
+// authorizedKey is a key in a user's authorized_keys file.
 type authorizedKey struct {
 	ssh.PublicKey
 	user, file, comment string
-	hasSources          bool // it has the option from
+	hasSources          bool // has a from= option
 }
 
 func (k authorizedKey) describe() string {
@@ -27,14 +27,15 @@ func (k authorizedKey) describe() string {
 	return fmt.Sprintf("%s (%.60q)", ssh.FingerprintSHA256(k), k.comment)
 }
 
-// readKeys returns the keys in the files of a user that have no forced command. sshd takes the first line that fits.
+// readKeys returns a user's authorized keys that have no forced command. As in sshd, the first matching line for a key
+// wins.
 func readKeys(settings sshd.Settings, u *passwd.User) (keys []authorizedKey, hasAuthority bool) {
 	isForced := map[string]bool{}
 	for _, file := range listKeyFiles(settings, u) {
-		text, _ := os.ReadFile(file) // it then has no keys
+		text, _ := os.ReadFile(file) // an unreadable file has no keys
 		for {
 			key, comment, options, rest, err := ssh.ParseAuthorizedKey(text)
-			if err != nil { // no key is left
+			if err != nil {
 				break
 			}
 			text = rest
@@ -60,7 +61,7 @@ func hasOption(options []string, name string) bool {
 func listKeyFiles(settings sshd.Settings, u *passwd.User) (files []string) {
 	const maxSize = 1 << 20
 	for _, pattern := range settings.KeyFilesOf(u.Name, u.Home, u.UID) {
-		names, _ := filepath.Glob(pattern) // sshd expands patterns since version 10
+		names, _ := filepath.Glob(pattern) // sshd expands globs since OpenSSH 10
 		for _, name := range names {
 			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() < maxSize {
 				files = append(files, name)

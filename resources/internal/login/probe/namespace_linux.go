@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// namespace is a thread with a namespace of its own. Sockets and processes that the thread creates lie in it.
+// namespace is an OS thread in its own Linux namespace. Sockets and processes created on the thread inherit the namespace.
 type namespace struct {
 	thread int
 	work   chan func()
@@ -18,7 +18,7 @@ type namespace struct {
 // newNetwork returns an empty network namespace.
 func newNetwork() (*namespace, error) { return newNamespace(syscall.CLONE_NEWNET) }
 
-// newMountsWithout returns a mount namespace that differs from the machine's only in that some sockets do not answer.
+// newMountsWithout returns a mount namespace in which the given Unix sockets are hidden.
 func newMountsWithout(sockets []string) (*namespace, error) {
 	return newMounts(func() (err error) {
 		for _, socket := range sockets {
@@ -30,7 +30,7 @@ func newMountsWithout(sockets []string) (*namespace, error) {
 	})
 }
 
-// newMountsWith returns a mount namespace in which a directory has only some files, in memory.
+// newMountsWith returns a mount namespace in which dir is a tmpfs containing only the given files.
 func newMountsWith(dir string, files map[string]string) (*namespace, error) {
 	return newMounts(func() error {
 		err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "mode=0755")
@@ -49,7 +49,7 @@ func newMounts(mount func() error) (*namespace, error) {
 		return nil, err
 	}
 	err = n.do(func() error {
-		if err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, ""); err != nil { // so no mount gets out
+		if err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, ""); err != nil { // keep mounts from propagating to the host
 			return err
 		}
 		return mount()
@@ -70,10 +70,11 @@ func newNamespace(kind int) (*namespace, error) {
 	return n, nil
 }
 
-// serve never unlocks a thread that it has changed, so the thread ends with it.
+// serve creates the namespace and runs the functions sent to n.work. It leaves the thread locked, so that the thread exits
+// with the goroutine.
 func (n *namespace) serve(kind int, made chan<- error) {
 	runtime.LockOSThread()
-	if syscall.Gettid() == syscall.Getpid() { // the first thread never ends, and /proc/self shows its namespaces
+	if syscall.Gettid() == syscall.Getpid() { // avoid the main thread: it never exits, and /proc/self shows its namespaces
 		defer runtime.UnlockOSThread()
 		madeElsewhere := make(chan error)
 		go n.serve(kind, madeElsewhere)
@@ -91,7 +92,7 @@ func (n *namespace) serve(kind int, made chan<- error) {
 	}
 }
 
-// do calls a function on the thread.
+// do runs work on the namespace's thread.
 func (n *namespace) do(work func() error) error {
 	done := make(chan error)
 	n.work <- func() { done <- work() }
@@ -100,7 +101,7 @@ func (n *namespace) do(work func() error) error {
 
 func (n *namespace) close() { close(n.work) }
 
-// isolate gives a program a session of its own, and has a cancellation end its children too.
+// isolate runs cmd in its own session, so that cancellation also kills its children.
 func isolate(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

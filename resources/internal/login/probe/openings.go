@@ -15,7 +15,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// Survey reads the keys of some admins, and the rules that open sshd to some addresses. It leaves out what it cannot read.
+// Survey reads the admins' authorized keys, and the firewall rules that open sshd to specific addresses. It omits what it
+// cannot read.
 func Survey(ctx context.Context, env *kit.Env, admins []string) model.AccessSurvey {
 	t, config := newTester(ctx, env, admins), sshd.ReadOwn()
 	survey := model.AccessSurvey{Keys: map[string][]string{}, NarrowRules: t.listNarrowRules()}
@@ -32,7 +33,7 @@ func Survey(ctx context.Context, env *kit.Env, admins []string) model.AccessSurv
 	return survey
 }
 
-// listKeyPlaces goes by the files of sshd, so it starts no process.
+// listKeyPlaces returns a user's authorized keys and their files, without running sshd.
 func (t *tester) listKeyPlaces(config sshd.Config, u *passwd.User) (places []model.KeyPlace) {
 	keys, _ := readKeys(config.Judge(u.Name, t.listGroups(u)), u)
 	for _, key := range keys {
@@ -48,13 +49,13 @@ func listFingerprints(places []model.KeyPlace) (fingerprints []string) {
 	return fingerprints
 }
 
-// listGroups returns the names of the groups of a user that the tester has found.
 func (t *tester) listGroups(u *passwd.User) []string {
-	table, _ := t.accounts() // it has the user
+	table, _ := t.accounts() // succeeded when u was looked up
 	return append([]string{table.GroupName(u.GID)}, table.Memberships(u.Name)...)
 }
 
-// FindOpenings returns the ways in that a query asks for: those of the accounts, and then those of the firewall.
+// FindOpenings returns the unwanted access that q searches for: first accounts that can become root over ssh, then
+// addresses that the firewall admits.
 func FindOpenings(ctx context.Context, env *kit.Env, q model.OpeningQuery) model.Openings {
 	t := newTester(ctx, env, q.Accounts)
 	networks := q.Addresses
@@ -71,7 +72,7 @@ func FindOpenings(ctx context.Context, env *kit.Env, q model.OpeningQuery) model
 	return slices.Concat(found...)
 }
 
-// conclude returns an opening for the answer of a test, or none for a refusal.
+// conclude converts a test result into an opening (unwanted access), or into nothing if access was refused.
 func conclude(o model.Opening, answer error) model.Openings {
 	switch {
 	case isRefusal(answer):
@@ -84,7 +85,7 @@ func conclude(o model.Opening, answer error) model.Openings {
 	return model.Openings{o}
 }
 
-// testStranger tests that the firewall closes sshd to an address of a network which the admins do not come from.
+// testStranger tests that the firewall blocks ssh from an address in network that is not one of the admins' addresses.
 func (t *tester) testStranger(ctx context.Context, network string, from []string) model.Openings {
 	client, isFound := chooseClient(network, from)
 	if !isFound {
@@ -95,7 +96,7 @@ func (t *tester) testStranger(ctx context.Context, network string, from []string
 	if err != nil {
 		return conclude(o, err)
 	}
-	if r.device == "lo" { // the machine itself is no stranger
+	if r.device == "lo" { // the client is the host itself
 		return nil
 	}
 	doors, err := t.listPresentDoors(r.dropInner())

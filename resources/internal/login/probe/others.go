@@ -19,21 +19,21 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// The other accounts are tested as the admins are, but never logged in. The firewall is left out: it
-// does not know who comes.
+// Non-admin accounts are tested like admins, but are never logged in. The firewall is skipped, since it cannot distinguish
+// users.
 
-// othersTest is the test of the accounts of a query.
+// othersTest tests whether non-admin accounts can become root over ssh.
 type othersTest struct {
 	*tester
 	query  model.OpeningQuery
 	config sshd.Config
 	rules  *sudo.Rules
-	rights sync.Map       // by sudo.Rules.Classify: the result of listRights, as a function that asks once
-	paths  func() []tried // one for each address from which the accounts are tried
+	rights sync.Map       // cached listRights calls, keyed by sudo.Rules.Classify
+	paths  func() []tried // one per client address
 	made   []tried
 }
 
-// tried is a path, or why there is none.
+// tried is a path to sshd, or the error from setting it up.
 type tried struct {
 	path
 	err error
@@ -72,8 +72,7 @@ func (t *tester) testOthers(ctx context.Context, q model.OpeningQuery) model.Ope
 	return slices.Concat(found...)
 }
 
-// makePaths returns a path from each address of the admins, and from the internet. A machine with none of
-// these routes is tried from itself.
+// makePaths sets up a path to sshd from each admin address and from the internet. If none is routable, it uses 127.0.0.1.
 func (o *othersTest) makePaths(ctx context.Context) []tried {
 	for _, network := range slices.Concat(o.query.From, internet) {
 		if p := o.makePath(ctx, network); !errors.Is(p.err, errNoRoute) {
@@ -107,7 +106,8 @@ func (o *othersTest) close() {
 	}
 }
 
-// listQuestions returns what to try on an account: "" for any key or password, and the keys of the query that it has.
+// listQuestions returns the credentials to try on an account: "" for any key or password, and the fingerprints in the query
+// that the account has.
 func (o *othersTest) listQuestions(u *passwd.User) (keys []string) {
 	q := &o.query
 	if slices.Contains(q.Accounts, u.Name) || q.TriesAllLocal && !slices.Contains(q.Allowed, u.Name) {
@@ -149,7 +149,7 @@ func (o *othersTest) testAccount(ctx context.Context, u *passwd.User) (found mod
 	return found
 }
 
-// askSudo asks once for all users whom the rules name alike.
+// askSudo returns an error unless u can become root. Users who match the same sudo rules share one query.
 func (o *othersTest) askSudo(ctx context.Context, u *passwd.User) error {
 	if u.UID == 0 {
 		return nil
@@ -159,26 +159,26 @@ func (o *othersTest) askSudo(ctx context.Context, u *passwd.User) error {
 		return err
 	}
 	class := o.rules.Classify(u.Name, u.UID, o.listGroups(u))
-	if u.Remote { // the directory service knows the other groups
+	if u.Remote { // a directory user's groups are not all known locally
 		class = u.Name
 	}
-	commands := append([]string{"/usr/bin/env"}, shells...) // a rule for all but the shells allows it
+	commands := append([]string{"/usr/bin/env"}, shells...) // env catches rules that allow everything except shells
 	ask, _ := o.rights.LoadOrStore(class, sync.OnceValues(func() (sudo.Listing, error) { return listRights(ctx, u, root, commands) }))
 	listing, err := ask.(func() (sudo.Listing, error))()
 	if isRefusal(err) && listing.HasRuleForRoot() { // most programs can be made to start a shell
 		err = errors.New("sudo lets it run some commands as root, which settle does not judge; if you trust them, list it under others")
 	}
-	if isRefusal(err) || u.Password == "" || listing.MayGiveFreeShell() { // PAM may take an empty password
+	if isRefusal(err) || u.Password == "" || listing.MayGiveFreeShell() { // PAM may accept an empty password
 		return err
 	}
 	return needAll(judgePassword(listing, u, root), err)
 }
 
-// findWayIn returns an error unless sshd lets the user in with the key of an opening, or without one in any way.
-// It then says how.
+// findWayIn returns nil if sshd accepts the user with o.Key, or with any method if o.Key is empty. It records the method in
+// o.
 func (v *visitor) findWayIn(ctx context.Context, o *model.Opening) error {
 	if err := v.readSettings(ctx); err != nil {
-		return errors.New(err.Error()) // the running sshd has its former settings
+		return errors.New(err.Error()) // not a refusal: the running sshd still has its old settings
 	}
 	unknown := v.judgeSession()
 	if isRefusal(unknown) {
@@ -225,7 +225,7 @@ func (v *visitor) tryKeys(ctx context.Context, keys []authorizedKey, o *model.Op
 	})
 }
 
-// judgeOtherProofs judges what the test cannot offer: a password, a certificate, and the keys of a program.
+// judgeOtherProofs evaluates the login methods that the test cannot try: passwords, certificates and AuthorizedKeysCommand.
 func (v *visitor) judgeOtherProofs(hasAuthority bool, o *model.Opening) error {
 	s := v.settings
 	isEmpty := v.user.Password == "" && s.Get("permitemptypasswords") == "yes"
@@ -252,10 +252,10 @@ func adviseClosing(u *passwd.User) string {
 	return fmt.Sprintf("give its user locked: true, as in: - user: [%s: {locked: true}]", strconv.Quote(u.Name))
 }
 
-// declareAbsent returns the resource that takes a key out of its file.
+// declareAbsent returns a manifest snippet that removes a key from its file.
 func declareAbsent(key authorizedKey) string {
 	body := base64.StdEncoding.EncodeToString(key.Marshal())
-	if key.Type() == ssh.KeyAlgoRSA { // it is long, and ends with its modulus
+	if key.Type() == ssh.KeyAlgoRSA { // RSA keys are long, so match only the end of the modulus
 		body = body[max(0, len(body)-40):]
 	}
 	return fmt.Sprintf("- line: [%s: {path: %s, match: '%s', ensure: absent, multiple: all}]",

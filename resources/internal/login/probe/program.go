@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// The programs start through os/exec, on the thread of the caller. So they inherit its namespaces, and rules that
-// are meant for a copy of the firewall cannot reach the real one.
+// Programs are started with os/exec on the calling thread, so they inherit its namespaces. This keeps rules meant for the
+// firewall copy away from the real firewall.
 
 const programLimit = 30 * time.Second
 
@@ -41,7 +41,7 @@ func newCommand(ctx context.Context, argv ...string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// failure is the error of a program that has ended by itself, with its standard error.
+// failure is the error for a non-zero exit status, with the program's standard error.
 type failure struct{ program, said string }
 
 func (f failure) Error() string { return f.program + ": " + cmp.Or(firstLine(f.said), "it fails") }

@@ -10,12 +10,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A sudo that asks for a password is killed at its prompt. If its input ended, PAM would count a wrong password,
-// and pam_faillock would lock the admin out.
+// sudo is killed when it prompts for a password. On EOF, PAM would count a failed attempt, and pam_faillock could lock the
+// admin out.
 
 const prompt = "settle-access-prompt"
 
-// promptWatch collects the output of a command, and calls a function once when that has the prompt.
+// promptWatch collects a command's output, and calls onPrompt once when the sudo prompt appears.
 type promptWatch struct {
 	mutex    sync.Mutex
 	text     strings.Builder
@@ -36,7 +36,7 @@ func (w *promptWatch) Write(more []byte) (int, error) {
 // processStatus matches the start of /proc/PID/stat, with the pid, the name and the parent.
 var processStatus = model.Pattern(`(?s)^(\d+) \((.*)\) \S (\d+) `)
 
-// killSudo ends each sudo that descends from a process.
+// killSudo kills every sudo process that descends from ancestor.
 func killSudo(ancestor int) {
 	children, names := map[int][]int{}, map[int]string{}
 	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid

@@ -12,17 +12,17 @@ import (
 	"strings"
 )
 
-// route is how the machine answers a client. The test takes the client to arrive in the same way.
+// route is the host's route to a client. The test assumes that the client's packets arrive the same way.
 type route struct {
 	client  netip.Addr
 	device  string
-	servers []netip.Addr // the addresses of that device, the one of the route first
+	servers []netip.Addr // the interface's addresses, the route's source address first
 	own     []netip.Addr // all addresses of the machine
-	// neighbour is the next hop, if the machine has to discover it by ICMPv6. A firewall can drop that.
+	// neighbour is the next hop if it needs ICMPv6 neighbour discovery, which a firewall can block.
 	neighbour netip.Addr
 }
 
-// maxServers bounds the addresses of a device that are tried.
+// maxServers limits how many addresses of an interface are tried.
 const maxServers = 8
 
 const errNoRoute = refusal("the machine has no route to this address")
@@ -47,7 +47,7 @@ func findRoute(ctx context.Context, client netip.Addr) (route, error) {
 	return r.addDevice(cmp.Or(found[0].Gateway, client))
 }
 
-// addDevice completes a route with what its device has.
+// addDevice fills in the interface's other addresses and the IPv6 next hop.
 func (r route) addDevice(nextHop netip.Addr) (route, error) {
 	device, err := net.InterfaceByName(r.device)
 	if err != nil {
@@ -66,7 +66,7 @@ func (r route) addDevice(nextHop netip.Addr) (route, error) {
 }
 
 func listAddresses(read func() ([]net.Addr, error)) (addresses []netip.Addr) {
-	list, _ := read() // the address of the route remains
+	list, _ := read() // on error, only the route's source address is used
 	for _, a := range list {
 		if network, err := netip.ParsePrefix(a.String()); err == nil {
 			addresses = append(addresses, network.Addr())
@@ -75,7 +75,7 @@ func listAddresses(read func() ([]net.Addr, error)) (addresses []netip.Addr) {
 	return addresses
 }
 
-// listDoors returns the doors of sshd to which the client can connect, each with an address of the machine.
+// listDoors returns the sshd addresses that the client can connect to, with wildcards expanded to the host's addresses.
 func (r route) listDoors(all []door) (doors []door, _ error) {
 	var names []string
 	for _, d := range all {
@@ -90,7 +90,7 @@ func (r route) listDoors(all []door) (doors []door, _ error) {
 	return doors, nil
 }
 
-// listServers returns the addresses under which the client reaches a listening socket.
+// listServers returns the addresses at which the client can reach a listening socket.
 func (r route) listServers(listening netip.Addr) []netip.Addr {
 	switch {
 	case listening.Is4() != r.client.Is4():

@@ -11,9 +11,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file names the rules of the firewall that let a client in, or keep one out. It decides no result.
+// This file identifies the firewall rule that admits or blocks a client. That affects only messages, not test results.
 
-// blameBan adds to the refusal of a firewall that fail2ban has banned the client. The jail may be that of another port.
+// blameBan extends a firewall refusal if fail2ban has banned the client. The jail may be for a port other than sshd's.
 func blameBan(ctx context.Context, client netip.Addr, closed error) error {
 	if !isRefusal(closed) || !exists("/run/fail2ban/fail2ban.sock") {
 		return closed
@@ -26,14 +26,14 @@ func blameBan(ctx context.Context, client netip.Addr, closed error) error {
 }
 
 var (
-	// narrowRule matches a rule of iptables or nft that accepts some ports from some addresses.
+	// narrowRule matches an iptables or nft rule that accepts specific ports from specific source addresses.
 	narrowRule = model.Pattern(`(?m)^\s*(.*(?: -s |saddr ).*dports? ([\d{}, :-]+).*(?i:accept).*)$`)
 	nftCounter = model.Pattern(` counter packets \d+ bytes \d+`)
 )
 
-// listNarrowRules returns the rules that open a port of sshd to some addresses.
+// listNarrowRules returns the firewall rules that open an sshd port to specific addresses.
 func (t *tester) listNarrowRules() []string {
-	rules, _ := t.firewall() // the rows of the admins tell of an error
+	rules, _ := t.firewall() // Test reports this error
 	return selectNarrow(rules, func(port string) bool {
 		d, _ := t.daemon()
 		return d != nil && slices.ContainsFunc(d.doors, func(d door) bool { return strconv.Itoa(int(d.at.Port())) == port })
@@ -55,9 +55,10 @@ func isSeparator(c rune) bool { return c < '0' || c > '9' }
 
 const narrowIt = "delete that rule, or limit it to the addresses of from"
 
-// findAdmittingRule tells by which rule a client reaches a door. It knocks on a copy of the firewall, and reads the counters.
+// findAdmittingRule identifies the firewall rule that lets the client reach sshd. It connects through a copy of the
+// firewall, and reads the packet counters.
 func (t *tester) findAdmittingRule(ctx context.Context, r route, d door) model.Advice {
-	rules, _ := t.firewall() // the client has passed them
+	rules, _ := t.firewall() // passFirewall has already read them
 	counted, err := countKnock(ctx, r, d, rules)
 	if err != nil {
 		return model.Advice{Message: "through a rule that settle cannot name", Suggestion: narrowIt}
@@ -78,7 +79,7 @@ func (t *tester) findAdmittingRule(ctx context.Context, r route, d door) model.A
 
 var nftAccept = model.Pattern(`(?m) accept( comment ".*")?$`)
 
-// countKnock returns each part of a copy of the firewall after one connection, with counters.
+// countKnock makes one connection through a copy of the firewall, and returns the rulesets with their packet counters.
 func countKnock(ctx context.Context, r route, d door, rules []ruleset) (counted []string, _ error) {
 	var listers [][]string
 	rules = slices.Clone(rules)
@@ -117,12 +118,12 @@ func countKnock(ctx context.Context, r route, d door, rules []ruleset) (counted 
 var (
 	// countedRule matches a rule of iptables or nft that has accepted a packet.
 	countedRule = model.Pattern(`^\[[1-9]\d*:\d+\] (-A .* -j ACCEPT)$|^\s*(.* counter packets [1-9]\d* bytes \d+ accept\b.*)`)
-	// isOfAnswer matches the rules and chains that see the later packets of a connection.
+	// isOfAnswer matches rules and chains that handle packets after a connection's first.
 	isOfAnswer = model.Pattern(`(?i)established|output|icmp`)
 	isOfNew    = model.Pattern(`(?i)\bnew\b.*dport|dport.*\bnew\b`)
 )
 
-// findCountedRule returns the first rule that has accepted the start of a connection, or "".
+// findCountedRule returns the first rule that accepted a new connection, or "".
 func findCountedRule(counted string) string {
 	chain := ""
 	for line := range strings.Lines(counted) {

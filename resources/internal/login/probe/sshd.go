@@ -25,7 +25,7 @@ func readSettings(ctx context.Context, options []string) (none sshd.Settings, _ 
 	return sshd.Parse(out), err
 }
 
-// visitor is one user at one door.
+// visitor tests one user's login at one sshd address.
 type visitor struct {
 	user     *passwd.User
 	wire     *wire
@@ -35,7 +35,7 @@ type visitor struct {
 	settings sshd.Login
 }
 
-// readSettings asks sshd for the settings of the connection.
+// readSettings runs sshd -T for this user and connection.
 func (v *visitor) readSettings(ctx context.Context) error {
 	connection := fmt.Sprintf("user=%s,addr=%s,host=%[2]s,laddr=%s,lport=%d", v.user.Name, v.wire.client, v.door.at.Addr(), v.door.at.Port())
 	settings, err := readSettings(ctx, append([]string{"-C", connection}, v.door.options...))
@@ -43,7 +43,7 @@ func (v *visitor) readSettings(ctx context.Context) error {
 	return err
 }
 
-// test returns an error unless sshd lets the admin in.
+// test returns nil if sshd admits the admin.
 func (v *visitor) test(ctx context.Context) error {
 	if err := v.readSettings(ctx); err != nil {
 		return err
@@ -55,7 +55,7 @@ func (v *visitor) test(ctx context.Context) error {
 	return needAll(answer, v.logIn(ctx))
 }
 
-// offerKeys gives each key a connection of its own, so that MaxAuthTries does not decide.
+// offerKeys offers each of the user's keys on a separate connection, to avoid hitting MaxAuthTries.
 func (v *visitor) offerKeys(ctx context.Context) error {
 	keys, hasAuthority := readKeys(v.settings.Settings, v.user)
 	if len(keys) > 0 && v.beginsWithPlainKey() {
@@ -81,7 +81,7 @@ func (v *visitor) offerKeys(ctx context.Context) error {
 	return refusal("the user has no key for a shell in " + v.settings.Get("authorizedkeysfile"))
 }
 
-// beginsWithPlainKey reports whether sshd looks at a key that is no certificate before any other proof.
+// beginsWithPlainKey reports whether sshd accepts a public key (not a certificate) as the first authentication method.
 func (v *visitor) beginsWithPlainKey() bool {
 	beginsWithKey := func(list string) bool { return list == "any" || strings.HasPrefix(list, "publickey") }
 	isPlain := func(algorithm string) bool { return !strings.Contains(algorithm, "-cert-") }
@@ -91,7 +91,7 @@ func (v *visitor) beginsWithPlainKey() bool {
 	return slices.ContainsFunc(v.settings.ListWords("authenticationmethods"), beginsWithKey) && slices.ContainsFunc(v.listAlgorithms(), isPlain)
 }
 
-// listAlgorithms returns the signatures that sshd accepts.
+// listAlgorithms returns the signature algorithms that sshd accepts.
 func (v *visitor) listAlgorithms() []string {
 	return strings.Split(cmp.Or(v.settings.Get("pubkeyacceptedalgorithms"), v.settings.Get("pubkeyacceptedkeytypes")), ",")
 }
@@ -103,7 +103,7 @@ func (v *visitor) mayUsePassword() bool {
 	return v.mayHavePassword() && v.settings.TakesPasswords && !isRefused
 }
 
-// judgeSession judges the settings that sshd applies only after it has seen a signature.
+// judgeSession checks the settings that sshd applies only after verifying a signature, which offering a key does not reach.
 func (v *visitor) judgeSession() error {
 	switch s := v.settings; {
 	case v.user.UID == 0 && s.RefusesRoot():

@@ -15,19 +15,19 @@ import (
 
 const pamDir = "/etc/pam.d/"
 
-// shells are the commands of which one makes a user root.
+// shells lists the commands that give a root shell if sudo allows any of them.
 var shells = []string{"/bin/sh", "/bin/bash", "/bin/su", "/bin/su -"}
 
-// sudoStart is how a login of the test starts sudo.
+// sudoStart is how a test login runs sudo.
 type sudoStart int
 
 const (
-	withoutSudo  sudoStart = iota // the user is root, gets no shell from sudo, or may be asked for another proof than a password
-	withFreeSudo                  // sudo runs each command without a password
-	untilPrompt                   // sudo may ask for a password, which the test does not have
+	withoutSudo  sudoStart = iota // the user is root, gets no shell from sudo, or may need a second factor
+	withFreeSudo                  // sudo needs no password
+	untilPrompt                   // sudo may prompt for a password; the test stops there
 )
 
-// askSudo returns an error unless sudo gives a user a shell. It runs no command.
+// askSudo returns an error unless sudo gives the user a root shell. It only runs sudo --list.
 func (t *tester) askSudo(ctx context.Context, name string) (sudoStart, error) {
 	u, err := t.findUser(name)
 	if err != nil || u.UID == 0 {
@@ -46,13 +46,13 @@ func (t *tester) askSudo(ctx context.Context, name string) (sudoStart, error) {
 		return withoutSudo, err
 	case isFree:
 		return withFreeSudo, nil
-	case hasOtherProof(): // it may ring the admin's telephone
+	case hasOtherProof(): // a second factor might ring the admin's phone
 		return withoutSudo, nil
 	}
 	return untilPrompt, nil
 }
 
-// listRights returns the rules of a user, or an error unless they allow one of some commands.
+// listRights returns a user's sudo rules, with an error if they allow none of commands.
 func listRights(ctx context.Context, u, root *passwd.User, commands []string) (sudo.Listing, error) {
 	listing, err := listSudo(ctx, u, root)
 	if isFull, _ := listing.AllowsAll(); err == nil && !isFull {
@@ -67,7 +67,7 @@ func listRights(ctx context.Context, u, root *passwd.User, commands []string) (s
 	return listing, err
 }
 
-// judgePassword refuses rules that ask for a password which does not exist.
+// judgePassword returns a refusal if sudo requires a password that is not set.
 func judgePassword(listing sudo.Listing, u, root *passwd.User) error {
 	switch asks, asksForRoot := listing.AsksForPassword(); {
 	case !asks:
@@ -82,13 +82,13 @@ func judgePassword(listing sudo.Listing, u, root *passwd.User) error {
 
 func canAnswer(u *passwd.User) bool { return u.Remote || user.HasPassword(u) || hasOtherProof() }
 
-// listSudo asks for the rules of a user, or whether they allow a command.
+// listSudo runs sudo --list, to list a user's rules or to test whether they allow command.
 func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (sudo.Listing, error) {
 	if !isInstalled("sudo") {
 		return "", refusal("sudo is not installed")
 	}
 	ask := run
-	if user.IsExpired(root) && exists(pamDir) { // PAM would refuse root as the caller
+	if user.IsExpired(root) && exists(pamDir) { // PAM would reject the expired root account that runs sudo
 		ask = runWithoutPAM
 	}
 	out, err := ask(ctx, "", sudo.ListCommand(u.Name, command...)...)
@@ -102,7 +102,7 @@ func listSudo(ctx context.Context, u, root *passwd.User, command ...string) (sud
 	return "", refusal("sudo gives the user no shell" + inBrackets(firstLine(sudoChatter().ReplaceAllString(failed.said, ""))))
 }
 
-// runWithoutPAM runs sudo in a mount namespace in which PAM takes each account.
+// runWithoutPAM runs sudo in a mount namespace whose PAM configuration permits every account.
 func runWithoutPAM(ctx context.Context, input string, argv ...string) (out string, _ error) {
 	const permit = "account required pam_permit.so\n"
 	mounts, err := newMountsWith(pamDir, map[string]string{"sudo": permit, "other": permit})
@@ -117,7 +117,8 @@ func runWithoutPAM(ctx context.Context, input string, argv ...string) (out strin
 	return out, err
 }
 
-// sudoChatter matches the lines that name no cause. sudo-rs blames root for the refusal of another user.
+// sudoChatter matches sudo messages that do not explain a refusal. In sudo-rs they also wrongly name root as the refused
+// user.
 var sudoChatter = model.Pattern(`(?m)^.*(unable to resolve host|is not allowed to|may not run sudo).*$`)
 
 func inBrackets(detail string) string {
@@ -129,7 +130,7 @@ func inBrackets(detail string) string {
 
 var otherProof = model.Pattern(`(?m)^-?auth\s[^#\n]*pam_(ssh_agent|rssh|ussh|u2f|yubico|krb5|ldap|radius|tacplus|duo|google|oath)`)
 
-// hasOtherProof reports whether PAM may let sudo take something else than the local password.
+// hasOtherProof reports whether PAM may authenticate sudo by something other than the local password.
 func hasOtherProof() bool {
 	return slices.ContainsFunc([]string{"sudo", "common-auth", "system-auth"}, func(name string) bool {
 		text, _ := os.ReadFile(pamDir + name) // each system has only some of these

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ufwChain matches a rule that a user has given to ufw, with its count of packets.
+// ufwChain matches a user-defined ufw rule in iptables-save output, with its packet count.
 var ufwChain = model.Pattern(`(?m)^\[(\d+):\d+\] -A (ufw6?-user-input) (.*)`)
 
 func readUFWRules(chain string) string {
@@ -18,12 +18,12 @@ func readUFWRules(chain string) string {
 	if strings.HasPrefix(chain, "ufw6") {
 		file = "/etc/ufw/user6.rules"
 	}
-	text, _ := os.ReadFile(file) // the rule then keeps the name of iptables
+	text, _ := os.ReadFile(file) // on error, the rule is reported in iptables syntax
 	return string(text)
 }
 
-// findUFWRule names the rule of ufw that has accepted a packet. The file of a chain has its rules in the
-// order of the kernel, each below a comment with what ufw was told.
+// findUFWRule identifies the ufw rule that accepted a packet. ufw's rules file lists the iptables rules in kernel order,
+// each below a "tuple" comment with the original ufw rule.
 func findUFWRule(counted string, readRules func(chain string) string) (_ model.Advice, isFound bool) {
 	loaded := ufwChain().FindAllStringSubmatch(counted, -1)
 	at := slices.IndexFunc(loaded, func(rule []string) bool {
@@ -41,18 +41,19 @@ func findUFWRule(counted string, readRules func(chain string) string) (_ model.A
 			told = append(told, tuple)
 		}
 	}
-	if len(told) != len(loaded) { // somebody has changed the one without the other
+	if len(told) != len(loaded) { // the file and the kernel are out of sync
 		return model.Advice{}, false
 	}
 	return describeTuple(strings.Fields(told[at]))
 }
 
-// describeTuple takes the words "ACTION PROTOCOL PORT TO SOURCE_PORT FROM [PROFILE SOURCE_PROFILE] in[_INTERFACE]".
+// describeTuple describes a ufw rule, given the fields "ACTION PROTOCOL PORT TO SOURCE_PORT FROM [PROFILE SOURCE_PROFILE]
+// in[_INTERFACE]".
 func describeTuple(words []string) (_ model.Advice, isValid bool) {
 	if len(words) != 7 && len(words) != 9 {
 		return model.Advice{}, false
 	}
-	action, _, _ := strings.Cut(words[0], "_") // the rest says what is logged
+	action, _, _ := strings.Cut(words[0], "_") // the suffix is the logging option
 	protocol, port, to, from := words[1], words[2], words[3], words[5]
 	if len(words) == 9 && words[6] != "-" {
 		protocol, port = "any", strings.ReplaceAll(words[6], "%20", " ")

@@ -24,20 +24,20 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// visit is one connection to a private sshd.
+// visit is one connection to a temporary sshd.
 type visit struct {
-	options []string   // of sshd, beyond those of its door
-	key     ssh.Signer // nil only names the user
-	command string     // to run after a login; only a visit with a command reaches the logs
+	options []string   // extra sshd options, added to door.options
+	key     ssh.Signer // if nil, only the user name is sent
+	command string     // run after login; only visits with a command appear in the system logs
 
-	isGreeted bool   // sshd has shown its host key
-	isInside  bool   // it has taken the signature, and PAM has admitted the account
-	log       string // of sshd
-	output    string // of the command
-	err       error  // of the client
+	isGreeted bool   // sshd sent its host key
+	isInside  bool   // authentication succeeded, including PAM's account check
+	log       string // sshd's log
+	output    string // the command's output
+	err       error  // the ssh client's error
 }
 
-// offer shows sshd a public key, which logs nobody in. Without a key it only asks whether sshd refuses the user.
+// offer offers sshd a public key without logging in. If key is nil, it tests only whether sshd rejects the user name.
 func (v *visitor) offer(ctx context.Context, key ssh.PublicKey) error {
 	offered, c := &offeredKey{key: key}, &visit{}
 	if key != nil {
@@ -61,7 +61,7 @@ func (v *visitor) offer(ctx context.Context, key ssh.PublicKey) error {
 	return refusal("sshd accepts no key of the user" + inBrackets(findComplaint(c.log)))
 }
 
-// offeredKey is a public key without its private half. sshd asks for a signature only if it accepts the key.
+// offeredKey is an ssh.Signer without a private key. Sign is called only if sshd accepts the public key.
 type offeredKey struct {
 	key        ssh.PublicKey
 	isAccepted bool
@@ -79,7 +79,7 @@ func (o *offeredKey) SignWithAlgorithm(random io.Reader, data []byte, _ string) 
 	return o.Sign(random, data)
 }
 
-// logIn logs the user in with a new key that only this sshd takes, and has the shell run a command.
+// logIn logs the user in with a one-time key that only the temporary sshd accepts, and runs a command.
 func (v *visitor) logIn(ctx context.Context) error {
 	if exists("/run/nologin") {
 		return errors.New("the machine takes no logins while it starts or stops")
@@ -103,19 +103,19 @@ func (v *visitor) logIn(ctx context.Context) error {
 	return v.judgeLogin(c)
 }
 
-// word is what the shell of a login prints.
+// word is the marker that the test login's command prints.
 const word = "settle-access-test"
 
-// judgeLogin returns why a visit with a command has not made the user root, or nil.
+// judgeLogin returns an error if the test login did not get a root shell.
 func (v *visitor) judgeLogin(c *visit) error {
 	switch {
 	case c.err == nil && strings.Contains(c.output, word):
 		return nil
 	case v.sudo == untilPrompt && awaitsPerson().MatchString(c.output):
 		return nil
-	case strings.Contains(c.log, "Partial publickey"), strings.Contains(c.output, "Password change required"): // a person goes on from here
+	case strings.Contains(c.log, "Partial publickey"), strings.Contains(c.output, "Password change required"): // a real user could continue interactively
 		return nil
-	case c.isInside && enforcesSELinux(): // its policy gives a session only to the sshd of the service
+	case c.isInside && enforcesSELinux(): // the policy allows sessions only for the sshd service
 		return nil
 	case c.isInside:
 		return refusal("the login gets no shell as root" + inBrackets(cmp.Or(findComplaint(c.output), findComplaint(c.log))))
@@ -145,7 +145,8 @@ func (v *visitor) newKey() (_ ssh.Signer, err error) {
 	return ssh.NewSignerFromSigner(private)
 }
 
-// visit starts a private sshd, and talks to it. An error says that the visit has not taken place.
+// visit starts a temporary sshd and connects to it. It returns an error only if the attempt could not be completed; the
+// outcome is stored in c.
 func (v *visitor) visit(ctx context.Context, c *visit) error {
 	ctx, cancel := context.WithTimeout(ctx, programLimit)
 	defer cancel()
@@ -162,7 +163,7 @@ func (v *visitor) visit(ctx context.Context, c *visit) error {
 	}
 	c.err = c.talk(client, v.user.Name, sshd.Process.Pid)
 	client.Close()
-	_ = sshd.Wait() // it fails whenever its client leaves
+	_ = sshd.Wait() // sshd -i exits non-zero when its client disconnects
 	c.log = log.String()
 	if ctx.Err() != nil {
 		return fmt.Errorf("the private sshd has not answered within %s", programLimit)
@@ -170,12 +171,12 @@ func (v *visitor) visit(ctx context.Context, c *visit) error {
 	return nil
 }
 
-// startSSHD hands a connection to a new sshd. The first value of a setting counts, so those of the test come first.
+// startSSHD starts sshd -i on a connection. sshd uses the first value of each setting, so the test's options come first.
 func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, log io.Writer) (*exec.Cmd, error) {
 	defer server.Close()
-	argv := []string{"sshd", "-i", "-e", "-oLogLevel=DEBUG1", "-oPermitEmptyPasswords=no"} // PAM would count an empty one as wrong
+	argv := []string{"sshd", "-i", "-e", "-oLogLevel=DEBUG1", "-oPermitEmptyPasswords=no"} // PAM would count an empty password as a failed attempt
 	if strings.Contains(v.settings.Get("kexalgorithms"), "sntrup761") {
-		argv = append(argv, "-oKexAlgorithms=curve25519-sha256") // each ssh has the former, but Go's client lacks it
+		argv = append(argv, "-oKexAlgorithms=curve25519-sha256") // OpenSSH clients support sntrup761, but Go's does not
 	}
 	sshd, err := newCommand(ctx, slices.Concat(argv, c.options, v.door.options)...)
 	if err != nil {
@@ -187,8 +188,8 @@ func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, 
 	}
 	defer socket.Close()
 	sshd.Stdin, sshd.Stdout, sshd.Stderr = socket, socket, log
-	hidden := []string{"/dev/log"} // -e does not hold for hosts.deny, whose refusals fail2ban counts
-	if c.command != "" {           // logind would start the services of the user, which outlive the test and keep the account busy
+	hidden := []string{"/dev/log"} // hosts.deny refusals go to syslog despite -e, and fail2ban counts them
+	if c.command != "" {           // logind would start user services that outlive the test and keep the account busy
 		hidden = []string{"/run/dbus/system_bus_socket", "/run/systemd/io.systemd.Login"}
 	}
 	mounts, err := newMountsWithout(hidden)
@@ -199,11 +200,11 @@ func (v *visitor) startSSHD(ctx context.Context, c *visit, server *net.TCPConn, 
 	return sshd, mounts.do(sshd.Start)
 }
 
-// talk is the client of the sshd with a pid.
+// talk runs the ssh client against the temporary sshd, whose process id is pid.
 func (c *visit) talk(connection net.Conn, name string, pid int) error {
 	var isGreeted atomic.Bool
 	config := &ssh.ClientConfig{User: name, HostKeyCallback: func(string, net.Addr, ssh.PublicKey) error {
-		isGreeted.Store(true) // the server is a child of settle
+		isGreeted.Store(true) // any host key is fine: settle started the server
 		return nil
 	}}
 	algorithms := ssh.SupportedAlgorithms()
@@ -228,7 +229,7 @@ func (c *visit) talk(connection net.Conn, name string, pid int) error {
 		killSudo(pid)
 		input.Close()
 	}}
-	if !strings.Contains(c.command, prompt) { // a start-up file of the shell may read a line
+	if !strings.Contains(c.command, prompt) { // a shell startup file may block reading stdin
 		input.Close()
 	}
 	session.Stdout, session.Stderr = output, output
@@ -243,7 +244,7 @@ var (
 		`WARNING: connection from|User child|Starting session|Close session|Closing conn|Transferred|Read error|Environment:|  |sudo: unable to resolve)`)
 )
 
-// explainRefusal returns why the log of sshd says that it refuses a user with any key, or "".
+// explainRefusal searches sshd's log for a reason to reject the user regardless of key. It returns "" if there is none.
 func explainRefusal(log string) string {
 	if found := refusedUser().FindStringSubmatch(log); found != nil {
 		return "sshd refuses the user" + inBrackets(found[1])
@@ -254,20 +255,20 @@ func explainRefusal(log string) string {
 	return ""
 }
 
-// explainSilence returns the answer for an sshd that has not come as far as its host key.
+// explainSilence returns the test result for a connection that failed before sshd sent its host key.
 func explainSilence(c *visit) error {
 	unmatched, ok := errors.AsType[*ssh.AlgorithmNegotiationError](c.err)
 	if !ok {
 		return errors.New("the private sshd does not answer" + inBrackets(findComplaint(c.log)))
 	}
 	offer := strings.Join(unmatched.RequestedAlgorithms, ",")
-	if strings.Contains(offer, "umac") || strings.Contains(offer, "group18") { // ssh has these, but Go's client lacks them
+	if strings.Contains(offer, "umac") || strings.Contains(offer, "group18") { // OpenSSH clients support these, but Go's does not
 		return errors.New("the test has none of the algorithms of sshd" + inBrackets(offer))
 	}
 	return refusal("sshd offers only outdated algorithms" + inBrackets(offer))
 }
 
-// findComplaint returns the first line of a log that a good login lacks, or "".
+// findComplaint returns the first log line that does not occur in a successful login, or "".
 func findComplaint(log string) string {
 	for line := range strings.Lines(log) {
 		if text := strings.TrimSpace(line); text != "" && !chatter().MatchString(line) {

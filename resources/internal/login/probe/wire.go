@@ -10,10 +10,10 @@ import (
 	"time"
 )
 
-// wire is a model of the network: the client in one namespace, and the machine's device and addresses in another.
+// wire is a simulated network: the client in one namespace, and the host's interface and addresses in another.
 type wire struct {
 	client          netip.Addr
-	outside, inside *namespace // the same for a client on the machine itself
+	outside, inside *namespace // client and server side; identical for a local client
 	listeners       map[netip.AddrPort]*listener
 }
 
@@ -22,10 +22,10 @@ type listener struct {
 	turn   sync.Mutex // so that each caller accepts its own connection
 }
 
-// The ends know each other's hardware address, except for route.neighbour.
+// Each end has a static neighbour entry for the other's MAC address, unless route.neighbour is set.
 const insideHardware, outsideHardware = "02:00:00:00:00:01", "02:00:00:00:00:02"
 
-// newWire returns a wire that listens on some doors.
+// newWire creates a simulated network that listens on the given sshd addresses.
 func newWire(ctx context.Context, r route, doors []door) (_ *wire, err error) {
 	w := &wire{client: r.client, listeners: map[netip.AddrPort]*listener{}}
 	if w.inside, err = newNetwork(); err != nil {
@@ -90,7 +90,7 @@ func configure(ctx context.Context, n *namespace, lines []string) error {
 	return feed(ctx, n, strings.Join(lines, "\n")+"\n", "ip", "-batch", "-")
 }
 
-// feed runs a program in a namespace.
+// feed runs a program in a namespace, with input on stdin.
 func feed(ctx context.Context, n *namespace, input string, argv ...string) error {
 	return n.do(func() error {
 		_, err := run(ctx, input, argv...)
@@ -111,14 +111,14 @@ func (w *wire) listen(ctx context.Context, doors []door) error {
 	return nil
 }
 
-// connect returns both ends of a new connection from the client to a door.
+// connect opens a connection from the simulated client to at, and returns both ends.
 func (w *wire) connect(ctx context.Context, at netip.AddrPort, patience time.Duration) (client net.Conn, server *net.TCPConn, err error) {
 	l := w.listeners[at]
 	l.turn.Lock()
 	defer l.turn.Unlock()
 	dialer := net.Dialer{Timeout: patience, LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(w.client, 0))}
 	err = w.outside.do(func() (err error) {
-		client, err = dialer.DialContext(ctx, "tcp", at.String()) // for one literal address, it stays on this thread
+		client, err = dialer.DialContext(ctx, "tcp", at.String()) // dialing one literal address stays on this thread
 		return err
 	})
 	if err != nil {
@@ -132,13 +132,13 @@ func (w *wire) connect(ctx context.Context, at netip.AddrPort, patience time.Dur
 	return client, server, nil
 }
 
-// knock returns an error unless a connection to a door comes about.
+// knock returns nil if the simulated client can connect to at.
 func (w *wire) knock(ctx context.Context, at netip.AddrPort, patience time.Duration) error {
 	client, server, err := w.connect(ctx, at, patience)
 	if err != nil {
 		return err
 	}
-	_ = server.SetLinger(0) // a closing socket would keep the namespace alive
+	_ = server.SetLinger(0) // a lingering socket would keep the namespace alive
 	server.Close()
 	return client.Close()
 }
