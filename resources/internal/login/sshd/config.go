@@ -1,5 +1,8 @@
-// Package sshd reads the settings of the ssh server. [Settings] are what holds for one user. They come from the
-// files ([Config.Judge]), which a plan or an undo can foresee, or from sshd -T ([Parse]), which knows the client too.
+// Package sshd reads the ssh server's configuration for package resources and the account and login packages.
+//
+// Start at [Settings], the effective settings for one user. [Config.Judge] computes them from the files, which also works
+// for the files that a plan or an undo would write. [Parse] reads them from sshd -T, which also takes the client into
+// account.
 package sshd
 
 import (
@@ -17,7 +20,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// Dir has the configuration of the machine's own sshd, which begins in ConfigFile.
+// Dir and ConfigFile locate the host's sshd configuration.
 const (
 	Dir        = "/etc/ssh"
 	ConfigFile = Dir + "/sshd_config"
@@ -28,26 +31,26 @@ const queryLimit = time.Minute
 // Config has the lines of a configuration, in the order in which sshd reads them.
 type Config []Line
 
-// Line is a setting, with the criteria of the Match block that holds it.
+// Line is one setting, with the criteria of its enclosing Match block.
 type Line struct {
 	Key          string // in lower case
 	words, match []string
-	name, file   string // the keyword as it is written, and where
-	isForAll     bool   // it follows Match all, so it wins over the lines outside of blocks
-	line         string // as it is written
+	name, file   string // the keyword as written, and its file
+	isForAll     bool   // follows "Match all", so it overrides lines outside Match blocks
+	line         string // the raw line
 }
 
 // ReadOwn returns the configuration of the machine's own sshd.
 func ReadOwn() Config { return Read(ConfigFile, Dir) }
 
-// Cache has the result of ReadOwn. The zero value is empty.
+// Cache caches the result of ReadOwn. The zero value is ready to use.
 type Cache struct {
 	mutex  sync.Mutex
 	config *Config
 	readAt model.Moment
 }
 
-// Read reads the files again if the run has changed something since the last call.
+// Read returns the configuration, rereading it if the run has made changes since the last call.
 func (c *Cache) Read(now model.Moment) Config {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -57,18 +60,18 @@ func (c *Cache) Read(now model.Moment) Config {
 	return *c.config
 }
 
-// Read returns the settings of a file and of those that it includes from dir.
+// Read parses a configuration file and its includes. Relative includes are resolved against dir.
 func Read(file, dir string) Config { return Overlay(nil).Read(file, dir) }
 
-// Overlay has files that take the place of those on the disk.
+// Overlay maps paths to contents that are read instead of the files on disk.
 type Overlay map[string]model.Description
 
-// Read is the function Read, with these files.
+// Read is like the function [Read], but applies the overlay.
 func (p Overlay) Read(file, dir string) Config { return p.read(file, dir, nil, 0) }
 
 func (p Overlay) read(file, dir string, match []string, depth int) (settings Config) {
 	const deepest = 16
-	text, _ := os.ReadFile(file) // the defaults hold then
+	text, _ := os.ReadFile(file) // if unreadable, sshd's defaults apply
 	if former, ok := p[file]; ok {
 		text = kit.FormerContent(former)
 	}
@@ -100,7 +103,7 @@ func (p Overlay) listIncluded(patterns []string, dir string) (files []string) {
 		if !path.IsAbs(pattern) {
 			pattern = path.Join(dir, pattern)
 		}
-		found, _ := filepath.Glob(pattern) // a malformed pattern finds none
+		found, _ := filepath.Glob(pattern) // a malformed pattern matches nothing
 		for name := range p {
 			if ok, _ := path.Match(pattern, name); ok {
 				found = append(found, name)
@@ -111,11 +114,12 @@ func (p Overlay) listIncluded(patterns []string, dir string) (files []string) {
 	return files
 }
 
-// Check returns why sshd refuses its configuration. Its directory in /run may be missing while it is stopped, which it checks last.
+// Check runs sshd -t, and returns an error if the configuration is invalid. It ignores a missing /run/sshd, which is normal
+// while sshd is stopped, and which sshd checks last.
 func Check(ctx context.Context, env *kit.Env) error {
 	test := env.System([]string{"/usr/sbin/sshd", "-t"})
 	test.Timeout = queryLimit
-	exit, _ := env.Run(ctx, test) // without an answer, nothing is known to be wrong
+	exit, _ := env.Run(ctx, test) // if sshd cannot be run, assume no error
 	if exit.Code <= 0 || exit.Output == "" || strings.Contains(exit.Output, "privilege separation directory") {
 		return nil
 	}

@@ -13,20 +13,20 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// A setting is in effect if sshd -T prints nothing new when that line stands first in the configuration. So sshd
-// itself decides which spellings are equal, and which lists add up.
+// A setting is in effect if moving its line to the top of the configuration adds nothing to the output of sshd -T. That way
+// sshd itself decides which spellings are equivalent and which keywords accumulate.
 
-// Declaration is what one resource declares of the configuration of sshd.
+// Declaration is the part of sshd's configuration that one resource manages.
 type Declaration struct {
 	File     string
 	Text     *string // nil for the whole file
-	IsPlaced bool    // the resource names the line after which its text belongs
+	IsPlaced bool    // the resource sets `insert_after`
 }
 
-// IsOfThisMachine reports whether the file belongs to the machine's own sshd, and not to that of a chroot or an image.
+// IsOfThisMachine reports whether the file configures the host's sshd, rather than one in a chroot or image.
 func (d Declaration) IsOfThisMachine() bool { return strings.HasPrefix(d.File, ConfigFile) }
 
-// listGeneral returns the declared settings that are meant for all connections, as the file has them.
+// listGeneral returns the declared settings that are meant for all connections, as they appear in the file.
 func (d Declaration) listGeneral(all Config) (general Config) {
 	written := selectOwn(all, d.File, nil)
 	if len(written) == 0 { // sshd does not read the file
@@ -46,7 +46,7 @@ func (d Declaration) listGeneral(all Config) (general Config) {
 	return general
 }
 
-// FindIneffective names the declared settings that sshd does not apply, apart from those of FindOverrides.
+// FindIneffective returns notes about declared settings that sshd does not apply, except those that FindOverrides reports.
 func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
 	all := ReadOwn()
 	general := slices.DeleteFunc(d.listGeneral(all), func(s Line) bool {
@@ -78,7 +78,7 @@ func (d Declaration) FindIneffective(ctx context.Context, env *kit.Env) (notes [
 	return notes
 }
 
-// explainIneffective returns the likely cause and the remedy. It decides nothing.
+// explainIneffective returns the likely reason why sshd ignores a line, and a fix. It is used only for the message.
 func explainIneffective(all Config, s Line) string {
 	switch {
 	case !slices.ContainsFunc(all, func(read Line) bool { return read.file == s.file }):
@@ -89,7 +89,7 @@ func explainIneffective(all Config, s Line) string {
 	return "sshd takes the first value of a keyword; remove the earlier line"
 }
 
-// variants compares other configurations with the present one.
+// variants compares the effective settings of modified sshd configurations with the current one.
 type variants struct {
 	env     *kit.Env
 	flags   []string
@@ -97,14 +97,14 @@ type variants struct {
 	present []string // the lines that sshd prints for config
 }
 
-// newVariants returns nil when sshd does not print its settings.
+// newVariants returns nil if sshd cannot print its settings.
 func newVariants(ctx context.Context, env *kit.Env) *variants {
 	config, err := os.ReadFile(ConfigFile)
 	if err != nil {
 		return nil
 	}
-	// -G of OpenSSH 9.3 prints what -T does. It needs no /run/sshd, which is missing while sshd waits behind its socket.
-	// Match LocalPort needs a port, which not every sshd takes beside -G. No block names this port.
+	// -G (OpenSSH 9.3) prints the same as -T, but does not need /run/sshd, which is missing under socket activation. Match
+	// LocalPort needs a port, but not every sshd accepts -C with -G. Port 1 should match no block.
 	for _, flags := range [][]string{{"-G"}, {"-G", "-C", "lport=1"}, {"-T", "-C", "lport=1"}} {
 		p := &variants{env: env, flags: flags, config: string(config)}
 		p.present = p.listSettings(ctx, p.config)
@@ -115,14 +115,15 @@ func newVariants(ctx context.Context, env *kit.Env) *variants {
 	return nil
 }
 
-// differsWith reports whether a line would change a setting if it stood first. A line that sshd refuses there changes none.
+// differsWith reports whether prepending line to the configuration would change a setting. It returns false if sshd rejects
+// the result.
 func (p *variants) differsWith(ctx context.Context, line string) bool {
 	isNew := func(setting string) bool { return !slices.Contains(p.present, setting) }
 	return slices.ContainsFunc(p.listSettings(ctx, line+"\n"+p.config), isNew)
 }
 
 func (p *variants) listSettings(ctx context.Context, config string) []string {
-	cmd := p.env.System(append([]string{"/usr/sbin/sshd", "-f", "/dev/stdin"}, p.flags...)) // -o would show a secret to all users
+	cmd := p.env.System(append([]string{"/usr/sbin/sshd", "-f", "/dev/stdin"}, p.flags...)) // stdin, since -o could expose a secret in the process list
 	cmd.Stdin, cmd.Reply, cmd.Timeout = []byte(config), model.MaxReply, queryLimit
 	exit, err := p.env.Run(ctx, cmd)
 	if err != nil || exit.Code != 0 {
@@ -131,14 +132,14 @@ func (p *variants) listSettings(ctx context.Context, config string) []string {
 	return slices.Collect(strings.Lines(string(exit.Reply)))
 }
 
-// ListListenAddresses returns the declared values of ListenAddress, apart from host names. A missing port is 0.
+// ListListenAddresses returns the declared ListenAddress values, except host names. A missing port is 0.
 func (d Declaration) ListListenAddresses() (list []netip.AddrPort) {
 	for _, s := range d.listGeneral(ReadOwn()) {
 		if s.Key != "listenaddress" {
 			continue
 		}
 		host, ports := splitListenAddress(s.words[0], []string{"0"})
-		port, _ := strconv.ParseUint(ports[0], 10, 16) // the name of a service counts as missing
+		port, _ := strconv.ParseUint(ports[0], 10, 16) // a service name yields port 0
 		if address, err := netip.ParseAddr(host); err == nil {
 			list = append(list, netip.AddrPortFrom(address, uint16(port)))
 		}
@@ -146,7 +147,7 @@ func (d Declaration) ListListenAddresses() (list []netip.AddrPort) {
 	return list
 }
 
-// Declares reports whether the declaration has one of some keywords, in lower case, within a configuration.
+// Declares reports whether d sets any of the lower-case keywords. all is the complete configuration.
 func (d Declaration) Declares(all Config, keywords ...string) bool {
 	return slices.ContainsFunc(selectOwn(all, d.File, d.Text), func(s Line) bool { return slices.Contains(keywords, s.Key) })
 }

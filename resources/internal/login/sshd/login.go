@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// Login is how sshd lets one user in. Where a Match block leaves that open, it is assumed to.
+// Login describes how one user can authenticate. If a Match block makes a method uncertain, it is assumed to be allowed.
 type Login struct {
 	Settings
 	TakesKeys, TakesPasswords bool
-	HasOtherKeys              bool // of an authority or a program
-	NeedsPassword             bool // beside a key
-	SkipsPAM                  bool // sshd then refuses an account whose password is locked, also with a key
+	HasOtherKeys              bool // via a certificate authority or AuthorizedKeysCommand
+	NeedsPassword             bool // AuthenticationMethods requires a password, even with a key
+	SkipsPAM                  bool // UsePAM no: an account with a locked password is refused even with a key
 }
 
-// JudgeLogin returns what the settings mean for the user with a uid.
+// JudgeLogin derives the allowed login methods for the user with the given uid.
 func (s Settings) JudgeLogin(uid uint32) Login {
 	l := Login{Settings: s}
 	switch {
@@ -36,7 +36,7 @@ func (s Settings) JudgeLogin(uid uint32) Login {
 	return l
 }
 
-// RefusesRoot reports whether root gets no shell.
+// RefusesRoot reports whether PermitRootLogin denies root a shell.
 func (s Settings) RefusesRoot() bool {
 	return s.is("permitrootlogin", "", "no", "forced-commands-only")
 }
@@ -54,13 +54,13 @@ func (s Settings) is(key, byDefault string, values ...string) bool {
 	return !s.unknown[key] && slices.Contains(values, cmp.Or(s.value(key), byDefault))
 }
 
-// needs reports whether each list of AuthenticationMethods has a method.
+// needs reports whether every alternative in AuthenticationMethods includes method.
 func (s Settings) needs(method string) bool {
 	lists := strings.Fields(s.value("authenticationmethods"))
 	return len(lists) > 0 && !slices.ContainsFunc(lists, func(list string) bool { return !strings.Contains(list, method) })
 }
 
-// TakesType reports whether PubkeyAcceptedAlgorithms has a signature for a type of key.
+// TakesType reports whether PubkeyAcceptedAlgorithms allows keys of the given type.
 func (l *Login) TakesType(keyType string) bool {
 	list := cmp.Or(l.value("pubkeyacceptedalgorithms"), l.value("pubkeyacceptedkeytypes"), "*")
 	signatures := []string{keyType}

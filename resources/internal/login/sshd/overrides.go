@@ -11,13 +11,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// accumulates matches the keywords of which sshd takes every line.
+// accumulates matches the keywords for which sshd uses every line, not just the first.
 var accumulates = model.Pattern(`^(port|listenaddress|hostkey|hostcertificate|acceptenv|(allow|deny)(users|groups))$`)
 
-// synonyms has the former words of sshd, each with the present one.
+// synonyms replaces deprecated sshd keywords and values with their current names.
 var synonyms = strings.NewReplacer("challengeresponseauthentication", "kbdinteractiveauthentication", "without-password", "prohibit-password")
 
-// subject returns what a setting decides, and value how.
+// subject returns the line's normalized keyword, including the name of a Subsystem.
 func (s Line) subject() string {
 	if s.Key == "subsystem" {
 		return s.Key + " " + s.words[0]
@@ -29,7 +29,7 @@ func (s Line) value() string {
 	return synonyms.Replace(strings.ToLower(strings.Join(s.words, " ")))
 }
 
-// Foresee returns the files of sshd in dir that a plan changes, and nil when it does not know one.
+// Foresee returns the planned contents of the sshd files in dir that a plan changes, or nil if any is unpredictable.
 func Foresee(dir string, ahead *model.Foresight) Overlay {
 	left := Overlay{}
 	for _, o := range ahead.ListBelow(dir) {
@@ -39,15 +39,15 @@ func Foresee(dir string, ahead *model.Foresight) Overlay {
 		case o.Absent:
 			left[o.Name] = model.Description{}
 		case o.Content != nil && model.FindGrantor(o.Name) != "":
-			content, _ := o.Content() // its resource reports the error
+			content, _ := o.Content() // the file's resource reports the error
 			left[o.Name] = kit.DescribeContent(content)
 		}
 	}
 	return left
 }
 
-// FindOverrides names the settings of a file of sshd that have no effect, each with the file that wins. With a
-// text, only the settings in that part of the file count. ahead is what a plan will leave, and nil after an apply.
+// FindOverrides returns a message for each setting in file that another line overrides. If text is not nil, only that part
+// of the file is checked. ahead is the planned state, or nil after an apply.
 func FindOverrides(file string, text *string, ahead *model.Foresight) (findings []string) {
 	dir := strings.TrimSuffix(path.Dir(file), "/sshd_config.d")
 	left := Foresee(dir, ahead)
@@ -64,7 +64,7 @@ func FindOverrides(file string, text *string, ahead *model.Foresight) (findings 
 	return slices.Compact(findings)
 }
 
-// ListOwnPorts returns the values of Port that sshd reads in a file now. With a text, only those that it has too.
+// ListOwnPorts returns the Port values that sshd now reads from file. If text is not nil, they must also appear in text.
 func ListOwnPorts(file string, text *string) (ports []uint16) {
 	all := ReadOwn()
 	for _, s := range selectOwn(all, file, text) {
@@ -77,7 +77,7 @@ func ListOwnPorts(file string, text *string) (ports []uint16) {
 	return ports
 }
 
-// selectOwn returns the settings of a file, or those of a text that is a part of it.
+// selectOwn returns the settings in file, or only the settings in text if it is not nil.
 func selectOwn(all Config, file string, text *string) Config {
 	if text != nil {
 		all = Overlay{file: kit.DescribeContent(*text)}.Read(file, path.Dir(file))
@@ -85,8 +85,8 @@ func selectOwn(all Config, file string, text *string) Config {
 	return slices.DeleteFunc(slices.Clone(all), func(s Line) bool { return s.file != file })
 }
 
-// findWinner returns the file with the value that overrides a setting in each place where its file has it, else "".
-// A Match block is an exception that is meant, so it competes only with blocks of the same criteria.
+// findWinner returns the file that overrides the setting own, or "" if any occurrence of own in its file takes effect.
+// Match blocks are deliberate exceptions, so they compete only with blocks that have the same criteria.
 func findWinner(all Config, own Line) (file string) {
 	for _, s := range all {
 		if s.file != own.file || s.Key != own.Key || s.value() != own.value() || accumulates().MatchString(s.Key) {

@@ -9,7 +9,8 @@ import (
 	"strings"
 )
 
-// ListAddresses returns the addresses whose port the configuration of sshd in dir names. That of a host name has only its port.
+// ListAddresses returns the listen addresses for which the configuration in dir sets a port explicitly. For a host name,
+// only the port is filled in.
 func ListAddresses(dir string) (list []netip.AddrPort) {
 	return listAddresses(Read(dir+"/sshd_config", dir))
 }
@@ -34,7 +35,8 @@ func listAddresses(settings Config) (list []netip.AddrPort) {
 	return list
 }
 
-// splitListenAddress returns the host of a ListenAddress, with its own port or else the general ones.
+// splitListenAddress splits a ListenAddress value into host and ports. If the value has no port, it returns the general
+// ports.
 func splitListenAddress(value string, general []string) (host string, ports []string) {
 	host, port, err := net.SplitHostPort(value)
 	if err != nil {
@@ -43,7 +45,8 @@ func splitListenAddress(value string, general []string) (host string, ports []st
 	return host, []string{port}
 }
 
-// CheckListenAddresses returns an error when sshd is to listen only on addresses that the machine lacks. sshd -t accepts that.
+// CheckListenAddresses returns an error if sshd would listen only on addresses that the host does not have. sshd -t does
+// not detect that.
 func (c Config) CheckListenAddresses() (lacking error) {
 	for _, s := range c {
 		if s.Key != "listenaddress" {
@@ -51,10 +54,10 @@ func (c Config) CheckListenAddresses() (lacking error) {
 		}
 		host, _ := splitListenAddress(s.words[0], nil)
 		address := net.ParseIP(host) // nil for a name
-		if address.IsLoopback() {    // it lets no admin in, but may be all that is meant
+		if address.IsLoopback() {    // unreachable for admins, but may be intended
 			continue
 		}
-		own, _ := net.InterfaceAddrs() // without them, nothing is known to be wrong
+		own, _ := net.InterfaceAddrs() // on error, assume the address is valid
 		isOwn := func(a net.Addr) bool { return strings.HasPrefix(a.String(), address.String()+"/") }
 		if own == nil || !address.IsGlobalUnicast() || slices.ContainsFunc(own, isOwn) {
 			return nil
@@ -64,7 +67,7 @@ func (c Config) CheckListenAddresses() (lacking error) {
 	return lacking
 }
 
-// HasPort reports whether sshd is to listen on a port.
+// HasPort reports whether sshd is configured to listen on port.
 func (c Config) HasPort(port string) bool {
 	settings := c
 	if !slices.ContainsFunc(settings, func(s Line) bool { return s.Key == "port" }) {

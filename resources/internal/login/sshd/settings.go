@@ -9,22 +9,22 @@ import (
 	"strings"
 )
 
-// Settings are those of the ssh server for one user.
+// Settings are sshd's effective settings for one user.
 type Settings struct {
-	KeyFiles    []string // AuthorizedKeysFile, with its tokens
+	KeyFiles    []string // AuthorizedKeysFile, with tokens such as %h unexpanded
 	StrictModes bool
 	Passwords   bool // PasswordAuthentication
-	// Varies is set when a Match block or AuthorizedKeysCommand may bring keys from other files.
+	// Varies is set if a Match block or AuthorizedKeysCommand may supply keys from elsewhere.
 	Varies bool
-	// Excludes names the setting that keeps the user out, such as AllowUsers. It is "" without one.
+	// Excludes is the keyword that rejects the user, such as AllowUsers, or "".
 	Excludes string
 
 	values  map[string][]string // by keyword, in lower case
 	unknown map[string]bool     // the keywords that depend on the client
 }
 
-// Judge takes the first value of each keyword, and prefers those of Match blocks, as sshd does.
-// groups is nil when the user's groups are not known.
+// Judge computes the effective settings for a user. As in sshd, the first value of a keyword wins, and Match blocks take
+// precedence. groups is nil if unknown.
 func (c Config) Judge(user string, groups []string) Settings {
 	values, matched, unknown := map[string][]string{}, map[string][]string{}, map[string]bool{}
 	for _, setting := range c {
@@ -47,7 +47,7 @@ func (c Config) Judge(user string, groups []string) Settings {
 	return s
 }
 
-// Parse reads the output of sshd -T. It leaves Excludes to sshd, which refuses such a user itself.
+// Parse parses the output of sshd -T. It leaves Excludes empty, since a real connection to sshd detects that.
 func Parse(printed string) Settings {
 	values := map[string][]string{}
 	for line := range strings.Lines(printed) {
@@ -69,16 +69,16 @@ func newSettings(values map[string][]string, unknown map[string]bool) Settings {
 	return s
 }
 
-// ListWords returns the words of a setting. The key is in lower case.
+// ListWords returns a setting's arguments. key must be lower case.
 func (s Settings) ListWords(key string) []string { return s.values[key] }
 
-// Get returns a setting as one text.
+// Get returns a setting's arguments joined by spaces.
 func (s Settings) Get(key string) string { return strings.Join(s.values[key], " ") }
 
-// IsSet reports whether a setting has another value than none.
+// IsSet reports whether a setting has a value other than "none".
 func (s Settings) IsSet(key string) bool { return cmp.Or(s.Get(key), "none") != "none" }
 
-// findExclusion returns the list that keeps a user out from every address.
+// findExclusion returns the keyword, such as DenyUsers, that rejects a user from every address, or "".
 func findExclusion(values map[string][]string, user string, groups []string) string {
 	allowed := slices.Clone(values["allowusers"])
 	for i, pattern := range allowed {
@@ -117,7 +117,7 @@ func matchesUser(criteria []string, user string, groups []string) (applies, isKn
 	return isKnown, isKnown
 }
 
-// MatchesAny reports whether a name matches a pattern, and none matches a pattern that begins with "!".
+// MatchesAny reports whether any name matches a pattern, and no name matches a negated ("!") pattern.
 func MatchesAny(patterns []string, names ...string) (found bool) {
 	for _, pattern := range patterns {
 		pattern, isNegated := strings.CutPrefix(pattern, "!")
@@ -132,7 +132,7 @@ func MatchesAny(patterns []string, names ...string) (found bool) {
 	return found
 }
 
-// KeyFilesOf returns the absolute paths of the files with the keys of an account.
+// KeyFilesOf returns the absolute paths of an account's authorized_keys files.
 func (s Settings) KeyFilesOf(name, home string, uid uint32) (paths []string) {
 	tokens := strings.NewReplacer("%%", "%", "%h", home, "%u", name, "%U", strconv.FormatUint(uint64(uid), 10), "~/", home+"/")
 	for _, file := range s.KeyFiles {

@@ -9,13 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listOfAddresses matches patterns of addresses. It matches no host name, and no negation.
+// listOfAddresses matches a list of IP address patterns without host names or negations.
 var listOfAddresses = model.Pattern(`^(([\d.*?/]+|[\da-f]*:[\da-f:.*?/]*)(,|$))+$`)
 
-// HasNames reports whether a list of patterns may have more than addresses, such as a name or a negation.
+// HasNames reports whether a pattern list may contain more than IP addresses, such as a host name or a negation.
 func HasNames(list string) bool { return !listOfAddresses().MatchString(list) }
 
-// ResolveClient decides the patterns USER@ADDRESS of AllowUsers and DenyUsers for a client.
+// ResolveClient evaluates the USER@ADDRESS patterns in AllowUsers and DenyUsers for a client address. Matching patterns
+// become USER, and non-matching ones are blanked.
 func (c Config) ResolveClient(client string) Config {
 	address, err := netip.ParseAddr(client)
 	if err != nil || address.Zone() != "" {
@@ -24,7 +25,8 @@ func (c Config) ResolveClient(client string) Config {
 	return c.ResolveSource(client, HasNames)
 }
 
-// ResolveSource is ResolveClient for an address or a pattern. It leaves the lists that are unknown.
+// ResolveSource is like ResolveClient, but source may be a pattern. Address lists for which isUnknown returns true are left
+// unchanged.
 func (c Config) ResolveSource(source string, isUnknown func(list string) bool) Config {
 	settings := slices.Clone(c)
 	for n := range settings {
@@ -43,7 +45,7 @@ func (c Config) ResolveSource(source string, isUnknown func(list string) bool) C
 	return settings
 }
 
-// Covers reports whether a list of patterns has an address, or all addresses of another pattern.
+// Covers reports whether a pattern list matches source. If source is itself a pattern, all its addresses must match.
 func Covers(list, source string) (found bool) {
 	inner := ParseNetwork(source)
 	for pattern := range strings.SplitSeq(list, ",") {
@@ -58,7 +60,8 @@ func Covers(list, source string) (found bool) {
 	return found
 }
 
-// ParseNetwork takes an address, a network, or a pattern such as 10.1.*. For any other text, the result contains nothing.
+// ParseNetwork parses an address, a CIDR network, or a pattern such as 10.1.*. For anything else it returns an invalid
+// prefix.
 func ParseNetwork(text string) netip.Prefix {
 	address, err := netip.ParseAddr(text)
 	if err == nil {
