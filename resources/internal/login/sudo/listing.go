@@ -1,4 +1,5 @@
-// Package sudo reads what sudo allows: the [Listing] of sudo --list, and the files of its [Rules].
+// Package sudo parses what sudo and doas allow, for packages user, guess and probe. Start at [Listing], the output of sudo
+// --list, or [Rules], the configuration files.
 package sudo
 
 import (
@@ -10,11 +11,11 @@ import (
 // Grant is what a user needs to become root through sudo or doas.
 type Grant int
 
-// The grants.
+// Values of Grant.
 const (
-	GrantUnknown Grant = iota // sudo is missing, or may not be asked
+	GrantUnknown Grant = iota // sudo is missing, or could not be queried
 	GrantNone
-	GrantWithPassword // the user's own
+	GrantWithPassword // the user's own password
 	GrantWithoutPassword
 )
 
@@ -23,18 +24,18 @@ type Listing string
 
 const rulesBegin = " may run the following commands"
 
-// ListCommand returns the command that prints a Listing. With more arguments, it asks whether the rules allow a command.
+// ListCommand returns the argv that prints a Listing. If more names a command, sudo tests whether that command is allowed.
 func ListCommand(user string, more ...string) []string {
 	return append([]string{"sudo", "--non-interactive", "--list", "--other-user", user}, more...)
 }
 
 var (
-	// otherPassword matches the defaults with which sudo does not ask for the user's password.
+	// otherPassword matches the Defaults options under which sudo does not prompt for the user's own password.
 	otherPassword = model.Pattern(`[ ,](!authenticate|rootpw|targetpw|runaspw)\b`)
 	allCommands   = model.Pattern(`[ ,]ALL(,|$)`)
 )
 
-// Grant returns what the user needs. The last rule for all commands decides.
+// Grant returns what the user needs to become root. The last rule for ALL commands wins.
 func (l Listing) Grant() Grant {
 	defaults, rules, ok := strings.Cut(string(l), rulesBegin)
 	switch {
@@ -56,9 +57,9 @@ func (l Listing) Grant() Grant {
 }
 
 var (
-	// fullRule matches a rule of sudo --list that allows all commands as root. The last rule decides.
+	// fullRule matches a sudo --list rule that allows all commands as root.
 	fullRule = model.Pattern(`^\s*\((ALL|root)( : \w+)?\) (NOPASSWD: )?ALL$`)
-	// forRoot matches the settings for root as a target, after the word Defaults.
+	// forRoot matches the ">root" in a Defaults entry that applies to commands run as root.
 	forRoot = model.Pattern(`^>(\S+, )*(root|ALL)[ ,]`)
 )
 
@@ -70,17 +71,17 @@ func (l Listing) AllowsAll() (isAllowed, isFree bool) {
 	return isAllowed, isAllowed && strings.Contains(last, "NOPASSWD:")
 }
 
-// AsksForPassword reports whether sudo asks for a password before a shell as root, and whether it is that of root.
+// AsksForPassword reports whether sudo requires a password for a root shell, and whether it is root's password.
 func (l Listing) AsksForPassword() (asks, asksForRoot bool) {
 	defaults, rules, isListed := strings.Cut(string(l), rulesBegin)
 	asks, asksForRoot = parseDefaults(defaults)
 	return isListed && asks && Listing(rulesBegin+rules).Grant() == GrantWithPassword, asksForRoot
 }
 
-// parseDefaults reports whether sudo asks for a password before a shell as root, and for that of root. The last setting decides.
+// parseDefaults is AsksForPassword for the Defaults part of a listing. The last setting wins.
 func parseDefaults(listing string) (asks, asksForRoot bool) {
 	text, specific, _ := strings.Cut(listing, "Runas and Command-specific defaults")
-	for entry := range strings.SplitSeq(specific, " Defaults") { // sudo prints some of them in one line
+	for entry := range strings.SplitSeq(specific, " Defaults") { // sudo may print several entries on one line
 		if forRoot().MatchString(entry) {
 			text += " " + entry
 		}
@@ -93,12 +94,12 @@ func parseDefaults(listing string) (asks, asksForRoot bool) {
 	return isOn["authenticate"], isOn["rootpw"] || isOn["targetpw"] || isOn["runaspw"]
 }
 
-// Unwrap returns the listing as one line. sudo breaks long lines, also within a phrase.
+// Unwrap joins the listing into one line, since sudo wraps long lines even within a phrase.
 func (l Listing) Unwrap() Listing { return Listing(strings.Join(strings.Fields(string(l)), " ")) }
 
 var freeShell = model.Pattern(`NOPASSWD:[^()]*[ /](ALL|su|sh|bash)\b`)
 
-// MayGiveFreeShell reports whether any rule allows a shell without a password, whatever follows that rule.
+// MayGiveFreeShell reports whether any rule allows a shell without a password, ignoring later rules that may override it.
 func (l Listing) MayGiveFreeShell() bool { return freeShell().MatchString(string(l)) }
 
 var ruleForRoot = model.Pattern(rulesBegin + `.*\(([^():]*, )?(ALL|root|#0)\b`)

@@ -20,15 +20,15 @@ func IsInstalled() bool {
 	})
 }
 
-// Rules are the files of sudo and doas, without comments.
+// Rules contains the sudoers and doas.conf files, without comments.
 type Rules struct {
 	sudoers    string
-	sudo, doas []string    // their words
-	isComplete func() bool // sudo has no other rules, and names users only as Classify expects
-	lower      string      // sudoers in lower case, as sudo compares names
+	sudo, doas []string    // the files split into words
+	isComplete func() bool // there are no other rule sources, and no user syntax that Classify misses
+	lower      string      // sudoers in lower case, since sudo ignores case in names
 }
 
-// ReadRules reads the usual files.
+// ReadRules reads /etc/sudoers, /etc/sudoers.d and /etc/doas.conf.
 func ReadRules() *Rules {
 	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
 	r := parseRules(readFiles(append([]string{"/etc/sudoers"}, files...)...), hasOtherSource)
@@ -36,7 +36,8 @@ func ReadRules() *Rules {
 	return r
 }
 
-// otherNames matches another include than the usual one, a netgroup, a group by number or of a plugin, and an escaped name.
+// otherNames matches sudoers syntax that Classify cannot handle: includes, netgroups, numeric or plugin groups, and escaped
+// names.
 var otherNames = model.Pattern(`(?m)^\s*[#@]include|^[^#\n]*((^|[\s,=!"])\+\w|%[#:]|\\x)`)
 
 func parseRules(text string, hasOtherSource func() bool) *Rules {
@@ -56,7 +57,7 @@ func hasOtherSource() bool {
 	return err == nil || ldapSource().MatchString(readFiles("/etc/nsswitch.conf"))
 }
 
-// Classify returns the same text only for users who have the same rules.
+// Classify returns a cache key for a user. Users with the same key have the same sudo rules.
 func (r *Rules) Classify(user string, uid uint32, groups []string) string {
 	isMissing := func(name string) bool { return !strings.Contains(r.lower, strings.ToLower(name)) }
 	if !r.isComplete() || !isMissing(user) || !isMissing(fmt.Sprint("#", uid)) {
@@ -65,15 +66,16 @@ func (r *Rules) Classify(user string, uid uint32, groups []string) string {
 	return "%" + strings.Join(slices.DeleteFunc(slices.Clone(groups), isMissing), " %")
 }
 
-// NamesGroup reports whether a rule of sudo may name a group.
+// NamesGroup reports whether sudoers mentions the group.
 func (r *Rules) NamesGroup(group string) bool { return slices.Contains(r.sudo, "%"+group) }
 
-// IsInDoas reports whether a rule of doas has one of the names of a user.
+// IsInDoas reports whether doas.conf mentions any of names (a user's name, uid and groups).
 func (r *Rules) IsInDoas(names []string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(r.doas, name) })
 }
 
-// SelectNamed returns those of the names of a user that a rule of sudo has. Users with the same result have the same rules.
+// SelectNamed filters names (a user's name, uid and groups) to the ones that sudoers mentions. Users with the same result
+// have the same rules.
 func (r *Rules) SelectNamed(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return !slices.Contains(r.sudo, name) && !slices.Contains(r.sudo, "!"+name)
@@ -82,15 +84,15 @@ func (r *Rules) SelectNamed(names []string) []string {
 
 var nopass = model.Pattern(`(?m)^\s*permit\s[^#\n]*\bnopass\b`)
 
-// FindGrantOfDoas returns the grant of the user who has started settle through doas.
+// FindGrantOfDoas returns whether doas needs a password. Any nopass rule is assumed to cover the user who runs settle.
 func FindGrantOfDoas() Grant {
-	if rules, _ := os.ReadFile("/etc/doas.conf"); nopass().Match(rules) { // without the file no rule has it
+	if rules, _ := os.ReadFile("/etc/doas.conf"); nopass().Match(rules) { // a missing file has no nopass rule
 		return GrantWithoutPassword
 	}
 	return GrantWithPassword
 }
 
-// ruleComment matches a comment. #1000 is a uid.
+// ruleComment matches a sudoers comment, but not a uid such as #1000.
 var ruleComment = model.Pattern(`(?m)#([^\d\n].*)?$`)
 
 func dropComments(text string) string { return ruleComment().ReplaceAllString(text, "") }
@@ -108,16 +110,17 @@ func splitRules(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) })
 }
 
-// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not.
+// rootRule matches a sudo --list rule that gives a root shell, but not "su - postgres".
 var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
 
-// aliasOfRoot matches an alias of target users that includes root. sudo-rs does not expand it in its list.
+// aliasOfRoot matches a Runas_Alias that includes root. sudo-rs does not expand aliases in --list.
 var aliasOfRoot = model.Pattern(`(?m)^\s*Runas_Alias\s+(\w+)\s*=(?:.*[ ,])?(?:root|ALL)\b[^!\n]*$`)
 
-// defaults matches a line of settings for all users, or for those that it lists.
+// defaults matches a Defaults line, either global or for listed users.
 var defaults = model.Pattern(`(?m)^\s*Defaults(?::\s*((?:[^\s,]+\s*,\s*)*[^\s,]+))?[ \t]+(.*)`)
 
-// AsksForRoot reports whether sudo asks a user with some names for the password of root. The last setting counts.
+// AsksForRoot reports whether sudo prompts for root's password. names has the user's name, uid and groups. The last setting
+// wins.
 func (r *Rules) AsksForRoot(names []string) bool {
 	isOn := map[string]bool{}
 	for _, line := range defaults().FindAllStringSubmatch(r.sudoers, -1) {
@@ -134,7 +137,7 @@ func (r *Rules) AsksForRoot(names []string) bool {
 	return isOn["rootpw"] || isOn["targetpw"]
 }
 
-// GivesShell reports whether a listing has a rule that gives root's shell.
+// GivesShell reports whether any rule in a listing gives a root shell.
 func (r *Rules) GivesShell(l Listing) bool {
 	text := string(l.Unwrap())
 	for _, alias := range aliasOfRoot().FindAllStringSubmatch(r.sudoers, -1) {
