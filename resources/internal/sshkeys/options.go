@@ -40,7 +40,7 @@ func matches(expression string) func(string) bool {
 	return func(value string) bool { return pattern().MatchString(value) }
 }
 
-// hasWholeNetworks reports whether no network of a list has bits set after its prefix.
+// hasWholeNetworks reports whether no CIDR network in a list has host bits set.
 func hasWholeNetworks(list string) bool {
 	return !slices.ContainsFunc(strings.Split(list, ","), func(item string) bool {
 		network, err := netip.ParsePrefix(strings.TrimPrefix(item, "!"))
@@ -51,7 +51,7 @@ func hasWholeNetworks(list string) bool {
 // option matches the first option of a list: its name, an equals sign, and its value with quotes.
 var option = model.Pattern(`^([^=,]*)(?:(=)("(?:\\"|[^"])*"|[^,]*))?`)
 
-// checkOptions returns why sshd would ignore a key with these options.
+// checkOptions returns an error if sshd would ignore a key with these options.
 func checkOptions(options string) error {
 	var seen []string
 	for options != "" {
@@ -90,7 +90,7 @@ func checkOption(name string, hasValue bool, value string) error {
 		return model.NewAdvice(fmt.Sprintf("sshd ignores a key with the unknown option %q", name), advice)
 	case len(value) < 2 || value[0] != '"' || value[len(value)-1] != '"':
 		return model.NewAdvice("sshd ignores a key whose option "+name+" has no value in double quotes", example)
-	case strings.HasPrefix(name, "permit") && (value == `"none"` || value == `"any"`): // only sshd_config knows these
+	case strings.HasPrefix(name, "permit") && (value == `"none"` || value == `"any"`): // valid only in sshd_config
 		return model.NewAdvice("sshd ignores a key with "+name+"="+value, "write no-port-forwarding to allow none, or drop "+name+" to allow any")
 	case want.form != nil && !want.form(value[1:len(value)-1]):
 		return model.NewAdvice("sshd ignores a key with this value of "+name, example)

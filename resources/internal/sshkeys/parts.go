@@ -2,7 +2,7 @@ package sshkeys
 
 import "strings"
 
-// Fingerprint returns that of the key in a line, or "" for a line without a key.
+// Fingerprint returns the fingerprint of a line's key, or "" if there is no key.
 func Fingerprint(line string) string {
 	described, _ := Describe(KeyOf(line))
 	_, fingerprint, _ := strings.Cut(described, " ")
@@ -15,7 +15,7 @@ func OptionsOf(line string) string {
 	return options
 }
 
-// AddOptions puts options in front of those that a line has.
+// AddOptions prepends options to a line's existing options.
 func AddOptions(options, line string) string {
 	switch {
 	case options == "":

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ListReentries returns the keys that an account gains when the text of its file changes from present to next.
+// ListReentries returns the keys that an account gains when its authorized_keys changes from present to next.
 func ListReentries(account, present, next string) (reentries []model.Reentry) {
 	var known []string
 	for _, line := range Lines(present) {

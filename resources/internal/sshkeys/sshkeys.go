@@ -1,4 +1,5 @@
-// Package sshkeys reads and compares the lines of an authorized_keys file. It does no IO.
+// Package sshkeys parses and compares authorized_keys lines, mainly for the `user` and `authorized_key` types. It does no
+// IO. Start at [Describe].
 package sshkeys
 
 import (
@@ -14,20 +15,20 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// fieldsOf is the number of strings in a public key of each type, with the name of the type.
+// fieldsOf is the number of wire-format fields in a public key of each type, including the type name.
 var fieldsOf = map[string]int{
 	"ssh-ed25519": 2, "ssh-rsa": 3, "ssh-dss": 5,
 	"ecdsa-sha2-nistp256": 3, "ecdsa-sha2-nistp384": 3, "ecdsa-sha2-nistp521": 3,
 	"sk-ssh-ed25519@openssh.com": 3, "sk-ecdsa-sha2-nistp256@openssh.com": 4,
 }
 
-// splitWords splits a line as sshd does, which knows no other space than the blank and the tab.
+// splitWords splits a line as sshd does, ignoring Unicode spaces.
 func splitWords(line string) []string {
 	return strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n", c) })
 }
 
-// Describe returns a line with the key's fingerprint, as ssh-keygen -l prints it, in place
-// of the key. Its error says why sshd would not read the line as a key.
+// Describe returns the line with the key replaced by its fingerprint, as ssh-keygen -l prints it. It returns an error if
+// sshd would not parse the line as a key.
 func Describe(line string) (string, error) {
 	options, rest := cutOptions(strings.TrimSpace(line))
 	words := splitWords(rest)
@@ -57,7 +58,7 @@ func KeyOf(line string) string {
 	return strings.Join(words[:min(2, len(words))], " ")
 }
 
-// FindSources returns the list of the option from= of a line, or "*".
+// FindSources returns the value of a line's from= option, or "*" if there is none.
 func FindSources(line string) string {
 	options, _ := cutOptions(line)
 	_, rest, found := strings.Cut(","+strings.ToLower(options), `,from="`)
@@ -68,8 +69,7 @@ func FindSources(line string) string {
 	return list
 }
 
-// Check returns why a declared line is not one key. sshd would take a second key for the comment
-// of the first.
+// Check returns an error unless a line is exactly one valid key. sshd would treat a second key as the first key's comment.
 func Check(line string) error {
 	if hasSecondKey(line) {
 		return model.NewAdvice("two keys are on one line", "write a list, or begin a text of several lines with |; a file of several keys needs a line end after each")
@@ -81,7 +81,7 @@ func Check(line string) error {
 	return err
 }
 
-// CheckFirst returns why sshd would not take the key with which a line begins.
+// CheckFirst returns an error if sshd would reject the line's first key or its options.
 func CheckFirst(line string) error {
 	if _, err := Describe(line); err != nil {
 		return err
@@ -89,12 +89,12 @@ func CheckFirst(line string) error {
 	return checkOptions(OptionsOf(line))
 }
 
-// hasSecondKey also finds a key whose type is glued to the end of the first, or of its comment.
+// hasSecondKey reports whether a line has a second key, even with no space before it.
 func hasSecondKey(line string) bool {
 	_, rest := cutOptions(line)
 	words := strings.Fields(rest)
 	for i := 2; i < len(words); i++ {
-		blob, _ := base64.StdEncoding.DecodeString(words[i]) // another word has no fields
+		blob, _ := base64.StdEncoding.DecodeString(words[i]) // other words yield no fields
 		fields, _ := split(blob)
 		if len(fields) == 0 || !strings.HasSuffix(words[i-1], fields[0]) {
 			continue
@@ -106,7 +106,7 @@ func hasSecondKey(line string) bool {
 	return false
 }
 
-// findOddSpace returns the first space that sshd does not know, if a line would be a key with blanks in their place.
+// findOddSpace returns the first non-ASCII space in a line, if replacing such spaces with plain ones makes it a valid key.
 func findOddSpace(line string) (space rune, isOdd bool) {
 	plain := strings.Map(func(c rune) rune {
 		if c <= unicode.MaxASCII || !unicode.IsSpace(c) {
@@ -147,7 +147,7 @@ func cutOptions(line string) (options, rest string) {
 	return line, ""
 }
 
-// split returns the strings of the wire format, and whether they fill the blob.
+// split returns the length-prefixed strings in an SSH wire-format blob, and whether no bytes are left over.
 func split(blob []byte) (fields []string, whole bool) {
 	for len(blob) >= 4 && uint64(binary.BigEndian.Uint32(blob)) <= uint64(len(blob)-4) {
 		end := 4 + int(binary.BigEndian.Uint32(blob))
@@ -166,8 +166,8 @@ func Lines(text string) (lines []string) {
 	return lines
 }
 
-// Without describes the lines that are not among the others. A line that is not a key is
-// never shown: the file belongs to a user, and may hold anything.
+// Without returns the lines that are not in others, formatted by Describe. A line that is not a key becomes a placeholder,
+// since a user's file may contain anything.
 func Without(lines, others []string) (described []string) {
 	for _, line := range lines {
 		if slices.Contains(others, line) {
