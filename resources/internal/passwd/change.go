@@ -13,34 +13,34 @@ import (
 	"github.com/settle-cm/settle/resources/internal/login/sshd"
 )
 
-// Change is the work that makes one account as declared.
+// Change is the work needed to bring one account to its declared state.
 type Change struct {
 	kit.Change
 	Account  model.Object
-	Owner    func(model.Object) string // as in model.Ask
+	Owner    func(model.Object) string // see model.Ask.Owner
 	Programs []kit.Program
-	Prepare  func() error // goes before the programs; may be nil
-	// One of these may follow the programs, with the accounts as they are then. Amend returns
-	// one more program, or nil.
+	Prepare  func() error // runs before Programs; may be nil
+	// Amend or Finish, if set, runs after Programs with the updated accounts. Amend returns the argv of one more program,
+	// or nil.
 	Amend  func(*Table) []string
 	Finish func(context.Context, *Table, *model.Effect) error
-	Early  bool // as in model.Ask
+	Early  bool // see model.Ask.Early
 
 	Inquiry
-	// HandOver is that of kit.Env for this check. It may be nil.
+	// HandOver reports whether --next-login is set, and whether that login worked for another account. It may be nil.
 	HandOver func() (isMeant, hasWorked bool)
 
 	db  *Database
 	ask model.Ask
 }
 
-// Inquiry asks the machine, within the context of one check.
+// Inquiry runs read-only queries on the host, bound to one context.
 type Inquiry struct {
 	Query    func(argv ...string) (model.Exit, error) // runs a program that changes nothing
 	ReadAnew func() (*Table, error)
 }
 
-// Inquire returns an inquiry that ends with a context.
+// Inquire returns an Inquiry bound to ctx.
 func (db *Database) Inquire(ctx context.Context) Inquiry {
 	return Inquiry{
 		Query: func(argv ...string) (model.Exit, error) {
@@ -57,23 +57,22 @@ func (db *Database) Inquire(ctx context.Context) Inquiry {
 
 // ReadHelp returns what a program prints for --help, or "" if it cannot run.
 func (q Inquiry) ReadHelp(program string) string {
-	exit, _ := q.Query(program, "--help") // a missing program fails the change later
+	exit, _ := q.Query(program, "--help") // a missing program is reported when the change runs
 	return string(exit.Reply)
 }
 
-// SSHD returns the settings of the ssh server for a user, and its defaults on a machine without one.
-// groups is nil when the user's groups are not known.
+// SSHD returns sshd's settings for a user, or its defaults if sshd is not installed. groups is nil if unknown.
 func (c *Change) SSHD(user string, groups []string) sshd.Settings {
 	return c.db.sshd.Read(c.ask.Moment()).Judge(user, groups)
 }
 
-// IsBlind reports whether the check may not ask programs such as sudo.
+// IsBlind reports whether programs such as sudo cannot be queried: without root, or with --no-guards.
 func (c *Change) IsBlind() bool { return !c.db.env.Root || c.ask.SkipGuards }
 
-// Departure returns that of model.Ask, which is empty for a declared account.
+// Departure returns model.Ask.Departure, or the zero value if the account is still declared.
 func (c *Change) Departure() model.Departure { return *cmp.Or(c.ask.Departure, &model.Departure{}) }
 
-// FindProof is model.Ask.Proof. It returns "" in a plan.
+// FindProof returns the fingerprint in settle's ownership record for o. It returns "" in a plan, or if there is no record.
 func (c *Change) FindProof(o model.Object) string {
 	if c.ask.Proof == nil {
 		return ""
@@ -81,16 +80,16 @@ func (c *Change) FindProof(o model.Object) string {
 	return c.ask.Proof(o)
 }
 
-// Inspect returns the local accounts and an empty change, for a resource of another type that asks about them.
+// Inspect returns the local accounts and an empty Change, for other resource types that need to examine accounts.
 func (db *Database) Inspect(ctx context.Context) (*Table, *Change, error) {
 	t, err := db.Read(ctx, model.Ask{}, Names{})
 	return t, &Change{db: db}, err
 }
 
-// Run adds a program.
+// Run appends a command to c.Programs. It does not run it yet.
 func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
 
-// Remove makes the change the removal of the account with this id.
+// Remove marks the change as the removal of the account with this id.
 func (c *Change) Remove(id uint32) {
 	c.Change.Remove()
 	c.Binds = FormatID(id)
@@ -103,12 +102,13 @@ type Spec struct {
 	Names     Names // all accounts that Decide looks up
 	Timeout   time.Duration
 	Sensitive bool
-	// Decide fills in the change. It leaves Action empty when the account is as declared.
-	// ahead is nil in an apply.
+	// Decide compares the account with its declaration and fills in c, leaving Action empty if they match. ahead is the
+	// planned state, or nil in an apply.
 	Decide func(t *Table, ahead *model.Foresight, c *Change) error
 }
 
-// Drive returns the resource. It foresees what it reads and changes.
+// Drive returns the model.Spec that plans and applies s. It is marked Independent, so Decide must read and record planned
+// state.
 func (s *Spec) Drive() model.Spec {
 	return &kit.Driver{Facts: model.About{Independent: true}, Sensitive: s.Sensitive, Turn: &s.DB.changing, Compare: s.compare, Recompare: true}
 }
@@ -155,7 +155,8 @@ func (s *Spec) change(ctx context.Context, stage model.Stage, effect *model.Effe
 	}
 	t, readErr := s.DB.Read(ctx, model.Ask{}, Names{})
 	if readErr == nil && c.Action == model.ActionCreate && !t.has(s.Account) {
-		// settle has not created it, and must not remove one that someone else creates later
+		// Creation failed. Drop the ownership record, so that settle never prunes an account that someone else creates
+		// later.
 		effect.Traces = []model.Trace{{Object: s.Account, How: model.TraceGone}}
 	}
 	if err = cmp.Or(err, readErr); err != nil {
@@ -182,7 +183,7 @@ func (s *Spec) finish(ctx context.Context, stage model.Stage, effect *model.Effe
 	return nil
 }
 
-// RefuseRemote returns the error for a change of an account that a directory service has.
+// RefuseRemote returns the error for an attempt to change an account from a directory service.
 func RefuseRemote(c *Change) error {
 	return fmt.Errorf("%s comes from a directory service, and settle changes only local accounts: change it there (%s)", c.Account, model.DescribeCauses(c.Causes))
 }
@@ -206,8 +207,8 @@ var (
 	number    = model.Pattern(`^[0-9]+$`)
 )
 
-// DecodeName returns the name of the account: the property with the name of the type, or else the
-// name of the resource. property is the one to blame for it.
+// DecodeName returns the validated account name: the `user` or `group` property if set, otherwise the resource name.
+// property is where errors about the name are reported.
 func DecodeName(b *model.Body) (name, property string) {
 	const longest = 32
 	name, suggestion := b.Name, "name the resource after the account, or set "+b.Type
@@ -224,8 +225,8 @@ func DecodeName(b *model.Body) (name, property string) {
 	return name, property
 }
 
-// DecodeID returns the property uid or gid, nil when it is not given. No other resource may
-// declare the same id for a present account.
+// DecodeID returns the `uid` or `gid` property, or nil if it is not set. Unless the account is absent, it claims the id, so
+// that no other resource can declare it.
 func (db *Database) DecodeID(b *model.Body, property string) *uint32 {
 	const largest int64 = 1<<32 - 2
 	v, ok := b.Values[property]
@@ -244,15 +245,15 @@ func (db *Database) DecodeID(b *model.Body, property string) *uint32 {
 	return new(uint32(v.Int))
 }
 
-// Everyone is an object that every user provides. An absent group needs it, and so waits until
-// the users have left it.
+// Everyone returns a dependency target that every user resource provides. An absent group depends on it, so it is removed
+// after users have left it.
 func Everyone() model.Object { return model.UserObject("") }
 
-// UnknownID is the proof of an account that is about to be created. An empty proof would not be recorded.
+// UnknownID is the fingerprint recorded for an account before its id is known. An empty fingerprint would not be recorded.
 const UnknownID = ","
 
-// IsProof reports whether one of the proofs of a leftover is for this id. A proof is the id,
-// and a comma and more may follow. It lacks the id, as UnknownID does, when the run was killed before it knew the id.
+// IsProof reports whether the fingerprints in an ownership record match id. A fingerprint is the id, optionally followed by
+// a comma and more. If the newest has no id, because the run was killed while creating the account, any id matches.
 func IsProof(proofs []string, id uint32) bool {
 	for _, proof := range proofs {
 		if text, _, _ := strings.Cut(proof, ","); text == FormatID(id) {
@@ -262,7 +263,7 @@ func IsProof(proofs []string, id uint32) bool {
 	return len(proofs) > 0 && (proofs[len(proofs)-1] == "" || proofs[len(proofs)-1][0] == ',')
 }
 
-// undoRemoval returns model.Effect.Undo for an account that a table still has.
+// undoRemoval returns the model.Effect.Undo function that recreates a removed account from the table before.
 func (s *Spec) undoRemoval(before *Table) func(context.Context) error {
 	return func(ctx context.Context) error {
 		s.DB.changing.Lock()

@@ -22,49 +22,50 @@ const queryLimit = time.Minute
 
 var files = [...]string{"/etc/passwd", "/etc/group", "/etc/shadow"}
 
-// errNotAsked reports that only getent could answer, and no process may be started.
+// errNotAsked means that a lookup needs getent, but --no-guards forbids starting processes.
 var errNotAsked = errors.New("the directory service")
 
-// Names are the accounts that a resource is about.
+// Names lists the accounts that a resource needs to look up.
 type Names struct{ Users, Groups []string }
 
-// Database answers for all accounts of a run. It reads the files again when one of them
-// has changed, and asks a directory service for all expected names at once.
+// Database caches the host's accounts for one run. It rereads the files when they change, and looks up all expected names
+// in one getent call.
 type Database struct {
-	// changing is held while accounts change. The system's programs lock the files
-	// too, but wait for each other in steps of a second, and then give up.
+	// changing serializes account changes. useradd and the like lock the files too, but retry only once a second, and then
+	// give up.
 	changing sync.Mutex
 
 	env      *kit.Env
 	mutex    sync.Mutex
 	expected Names
-	declared map[string]bool       // whether the manifest wants a group present
+	declared map[string]bool       // declared groups; true means present
 	reserved map[model.Object]bool // the uids and gids that the manifest declares
 	table    *Table
 	versions [len(files)]fs.FileInfo
-	askedAt  model.Moment // of the answers of the directory service
+	askedAt  model.Moment // when the cached getent results were last reset
 
-	directories map[string]Directory // that file resources declare, by path
+	directories map[string]Directory // directories declared by file resources, by path
 	sshd        sshd.Cache
 
-	departing sync.Map // the proofs of the accounts that an undo removes
-	returning sync.Map // the former groups of the users that an undo brings back
-	endsLogin sync.Map // by the name of a declared user: func(User) bool
+	departing sync.Map // ownership fingerprints of the accounts that an undo removes
+	returning sync.Map // the groups that an undo restores, by user
+	endsLogin sync.Map // user name to func(User) bool; see DeclareLogin
 
-	// ExactGroups has the names of the declared users with only_groups.
+	// ExactGroups is the set of users declared with `only_groups`.
 	ExactGroups sync.Map
-	// GetsKeys has the names of the users to whom a resource of another type gives a key.
+	// GetsKeys is the set of users who get an ssh key from another type, such as `authorized_key`.
 	GetsKeys sync.Map
 }
 
-// Directory has the attributes that the manifest declares for a directory. The others are empty.
+// Directory has a directory's declared attributes. Undeclared attributes are zero.
 type Directory struct {
 	Owner, Group string
 	Mode         *uint32
-	Change       func(mode uint32) uint32 // a symbolic mode
+	Change       func(mode uint32) uint32 // applies a symbolic mode
 }
 
-// DeclareDirectory notes a declared directory, which may be a home. Its resource runs after the user.
+// DeclareDirectory records a declared directory. It may be a home directory, whose file resource runs after the user
+// resource.
 func (db *Database) DeclareDirectory(path, owner, group string, mode *uint32) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
@@ -88,12 +89,12 @@ func (db *Database) DeclaredDirectory(path string) (Directory, bool) {
 	return d, ok
 }
 
-// DeclareLogin notes how to tell that the resource of a user ends the logins of the account as it is.
+// DeclareLogin registers a function that reports whether the user's resource disables the existing account's logins.
 func (db *Database) DeclareLogin(name string, ends func(have User) bool) {
 	db.endsLogin.Store(name, ends)
 }
 
-// LosesLogin reports whether the manifest ends the logins of an account, whenever the turn of its resource is.
+// LosesLogin reports whether the manifest disables an account's logins at any point in the run.
 func (db *Database) LosesLogin(have *User) bool {
 	if have == nil {
 		return false
@@ -109,7 +110,7 @@ func (db *Database) ExpectedUsers() []string {
 	return slices.Clone(db.expected.Users)
 }
 
-// New returns the database for one run. It also lets package accounts ask the directory service.
+// New returns the database for one run. It also enables getent lookups in package accounts.
 func New(env *kit.Env) *Database {
 	db := &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}, directories: map[string]Directory{}}
 	accounts.Use(func(database, key string) string {
@@ -119,7 +120,7 @@ func New(env *kit.Env) *Database {
 	return db
 }
 
-// Expect notes names that Read will be asked for.
+// Expect registers names that Read will look up later, so that lookups can be batched.
 func (db *Database) Expect(names Names) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
@@ -142,14 +143,14 @@ func (db *Database) DeclaredGroup(name string) (present, declared bool) {
 	return present, declared
 }
 
-// forget makes the next Read read the files, however soon they were changed.
+// forget makes the next Read reread the files, even if their size and mtime are unchanged.
 func (db *Database) forget() {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
 	clear(db.versions[:])
 }
 
-// Read returns a table that is current and knows whether the names exist anywhere.
+// Read returns the current accounts. Names that are not local are looked up with getent.
 func (db *Database) Read(ctx context.Context, ask model.Ask, names Names) (*Table, error) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
@@ -157,7 +158,7 @@ func (db *Database) Read(ctx context.Context, ask model.Ask, names Names) (*Tabl
 		return nil, err
 	}
 	t := *db.table
-	if ask.Moment().IsAfter(db.askedAt) { // the machine may have joined a directory
+	if ask.Moment().IsAfter(db.askedAt) { // an earlier resource may have set up a directory service
 		db.askedAt = ask.Moment()
 		t.remoteUsers, t.remoteGroups = nil, nil
 	}
@@ -178,8 +179,8 @@ func (db *Database) Read(ctx context.Context, ask model.Ask, names Names) (*Tabl
 	return db.table, nil
 }
 
-// listUnknown returns the names to ask a directory service for: none while all wanted
-// names are known, else also the unknown ones that later resources will want.
+// listUnknown returns the names to look up with getent. If any wanted name is unknown, it adds the unknown names that later
+// resources will need.
 func listUnknown[T User | Group](wanted, expected []string, isLocal func(string) bool, asked map[string]*T) []string {
 	isKnown := func(name string) bool {
 		_, ok := asked[name]
@@ -197,7 +198,7 @@ func (db *Database) readFiles() error {
 	var now [len(files)]fs.FileInfo
 	same := db.versions[0] != nil
 	for i, path := range files {
-		now[i], _ = os.Stat(path) // reading it reports the error
+		now[i], _ = os.Stat(path) // ReadFile reports the error
 		same = same && isSameVersion(now[i], db.versions[i])
 	}
 	if same {
@@ -254,9 +255,9 @@ func (db *Database) askGroups(ctx context.Context, t *Table, names []string) (er
 	return err
 }
 
-// askFor returns the earlier answers together with those for the names. A directory may
-// answer with another spelling, such as Ana@EXAMPLE.ORG for ana. Only a query for one
-// name shows what such an answer belongs to, so then the open names are asked one by one.
+// askFor looks up names, and returns the results merged with earlier. A directory service may return another spelling, such
+// as Ana@EXAMPLE.ORG for ana. Such an entry cannot be matched within a batch, so the remaining names are then queried one
+// by one.
 func askFor[T User | Group](names []string, earlier map[string]*T, query func([]string) ([]*T, error), keys func(*T) [2]string) (map[string]*T, error) {
 	if len(names) == 0 {
 		return earlier, nil

@@ -19,32 +19,31 @@ func (db *Database) IsReserved(kind string, id uint32) bool {
 	return db.reserved[model.Object{Kind: kind, Name: FormatID(id)}]
 }
 
-// SpareUID returns the uid that useradd will give to a new user. The flags keep it from
-// taking one that the manifest declares for a later user.
+// SpareUID returns the uid that useradd will assign, and the flags that stop it from taking a reserved uid.
 func (db *Database) SpareUID(t *Table, system bool) (uid uint32, flags []string) {
 	return newPool(db, &t.users, "uid", system).choose(nil)
 }
 
-// SpareGID returns the same flags for a new group. useradd prefers the uid for the user's own
-// group; uid is nil for groupadd.
+// SpareGID returns the flags that stop groupadd or useradd from taking a reserved gid. uid is the gid that useradd prefers,
+// or nil for groupadd.
 func (db *Database) SpareGID(t *Table, system bool, uid *uint32) []string {
 	_, flags := newPool(db, &t.groups, "gid", system).choose(uid)
 	return flags
 }
 
-// IsSystemUID reports whether a uid is outside of the range that useradd gives to people.
+// IsSystemUID reports whether uid is below UID_MIN.
 func IsSystemUID(uid uint32) bool {
 	first, ok := ParseID(readSettings("/etc/login.defs", " \t")["UID_MIN"])
 	return ok && uid < first || !ok && uid < 1000
 }
 
-// pool is a range of login.defs from which useradd and groupadd take an id. They go upwards
-// from the highest one in use, and for system accounts downwards from the lowest.
+// pool is an id range from login.defs. useradd and groupadd allocate upwards from the highest id in use, or for system
+// accounts downwards from the lowest.
 type pool struct {
-	key        string // of the range, without _MIN and _MAX
+	key        string // the login.defs key, without _MIN or _MAX
 	low, high  int64
 	system     bool
-	used, kept map[int64]bool // kept ids are free, and the manifest declares them or a home or a leaver has them
+	used, kept map[int64]bool // kept: unused but reserved, by the manifest, a home directory or a removed user
 }
 
 func newPool[T User | Group](db *Database, entries *index[T], kind string, system bool) *pool {
@@ -79,8 +78,8 @@ func newPool[T User | Group](db *Database, entries *index[T], kind string, syste
 	return p
 }
 
-// choose returns the id that the program will take. While ids are kept, the flags narrow its range
-// to a run of spare ones: it still has a choice, for it skips the ids of a directory service.
+// choose predicts the id that useradd or groupadd will assign. If ids are reserved, the flags limit the program to a range
+// of free ids. It needs a range because it skips ids that a directory service uses.
 func (p *pool) choose(preferred *uint32) (id uint32, flags []string) {
 	begin, step := p.low, int64(1)
 	if p.system {
@@ -96,10 +95,10 @@ func (p *pool) choose(preferred *uint32) (id uint32, flags []string) {
 		next = p.prefer(int64(*preferred), next)
 	}
 	first := p.skip(next, step, false)
-	if !p.has(first) { // the end is reached, so it looks for a gap
+	if !p.has(first) { // end of the range: search for a gap from the start
 		first = p.skip(begin, step, false)
 	}
-	if len(p.kept) == 0 || !p.has(first) { // the program reports a full range
+	if len(p.kept) == 0 || !p.has(first) { // if the range is full, the program reports it
 		return uint32(first), nil
 	}
 	last := p.skip(first, step, true) - step
@@ -108,8 +107,8 @@ func (p *pool) choose(preferred *uint32) (id uint32, flags []string) {
 	}
 }
 
-// prefer returns the uid if useradd would take it as the gid, else next. For a system
-// account it also takes one below the range.
+// prefer returns uid if useradd would use it as the gid, otherwise next. For a system account, useradd also accepts a uid
+// below the range.
 func (p *pool) prefer(uid, next int64) int64 {
 	switch {
 	case p.used[uid] || uid > p.high || uid < p.low && !p.system:
@@ -122,7 +121,8 @@ func (p *pool) prefer(uid, next int64) int64 {
 
 func (p *pool) has(id int64) bool { return id >= p.low && id <= p.high }
 
-// skip passes the ids that are spare, or those that are not. It may end outside of the pool.
+// skip advances id past free ids if spare is true, otherwise past used and reserved ids. The result may be outside the
+// pool.
 func (p *pool) skip(id, step int64, spare bool) int64 {
 	for p.has(id) && spare != (p.used[id] || p.kept[id]) {
 		id += step

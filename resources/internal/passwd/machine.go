@@ -16,7 +16,8 @@ import (
 // Caller returns the user who started settle through sudo or doas, "" without one.
 func Caller() string { return cmp.Or(os.Getenv("SUDO_USER"), os.Getenv("DOAS_USER")) }
 
-// CallerBehindSu is Caller, but also finds the user of "sudo su -". That su clears the environment of its shell, and keeps its own.
+// CallerBehindSu is like Caller, but also finds the user behind "sudo su -". su clears its shell's environment, but still
+// has SUDO_USER in its own.
 func CallerBehindSu() string {
 	name := Caller()
 	if name != "" {
@@ -33,10 +34,10 @@ func CallerBehindSu() string {
 // GrantsSudo reports whether distributions let the members of a group use sudo.
 func GrantsSudo(group string) bool { return group == "sudo" || group == "wheel" }
 
-// Processes returns the running processes of a user, such as "pid 812 (nginx)". As userdel
-// does, it leaves out those with another root directory: a container has its own users.
+// Processes returns a user's running processes, such as "pid 812 (nginx)", except in the given systemd units. Like userdel,
+// it ignores processes with another root directory, since containers have their own users.
 func Processes(uid uint32, exceptOfUnits ...string) (list []string) {
-	entries, _ := os.ReadDir("/proc") // without it, userdel decides
+	entries, _ := os.ReadDir("/proc") // without /proc, rely on userdel's own check
 	root, _ := os.Stat("/")
 	for _, entry := range entries {
 		if _, ok := ParseID(entry.Name()); !ok {
@@ -47,7 +48,7 @@ func Processes(uid uint32, exceptOfUnits ...string) (list []string) {
 		if !slices.Contains(strings.Fields(status["Uid"]), FormatID(uid)) || strings.HasPrefix(status["State"], "Z") {
 			continue
 		}
-		groups, _ := os.ReadFile(dir + "/cgroup") // without it, the process counts
+		groups, _ := os.ReadFile(dir + "/cgroup") // if unreadable, the process is listed
 		isIn := func(unit string) bool {
 			return strings.Contains(strings.ReplaceAll(string(groups), "\n", "/"), "/"+unit+"/")
 		}
@@ -61,11 +62,11 @@ func Processes(uid uint32, exceptOfUnits ...string) (list []string) {
 	return list
 }
 
-// Defaults are what useradd chooses on this machine.
+// Defaults are useradd's defaults on this host.
 type Defaults struct {
-	Homes    string // the directory of new homes
+	Homes    string // parent directory of new homes
 	HomeMode uint32
-	Skeleton []Copied // what it copies into a new home
+	Skeleton []Copied // what useradd copies into a new home
 	Ages     bool     // a new password has to be changed after PASS_MAX_DAYS
 }
 
@@ -88,7 +89,7 @@ func ReadDefaults() Defaults {
 		d.Ages = days >= 0 && days < noAgeing
 	}
 	skeleton := cmp.Or(useradd["SKEL"], "/etc/skel")
-	entries, _ := os.ReadDir(skeleton) // useradd copies nothing then
+	entries, _ := os.ReadDir(skeleton) // if unreadable, useradd copies nothing
 	for _, entry := range entries {
 		if info, err := entry.Info(); err == nil {
 			d.Skeleton = append(d.Skeleton, Copied{path.Join(skeleton, entry.Name()), info.Mode()})
@@ -97,8 +98,7 @@ func ReadDefaults() Defaults {
 	return d
 }
 
-// readSettings reads lines of a key, one of the separators and a value. A file that cannot
-// be read has none.
+// readSettings parses a file of key-value lines, split at any of separators. An unreadable file yields an empty map.
 func readSettings(file, separators string) map[string]string {
 	text, _ := os.ReadFile(file)
 	settings := map[string]string{}

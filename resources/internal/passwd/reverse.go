@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Subject returns an account as the subject of a change. The reversers have the names of the kinds.
+// Subject returns the undo target for an account. Its reverser is named after the account's kind.
 func Subject(account model.Object) model.Subject {
 	s := model.Subject{Object: account, Reverser: account.Kind, IsGate: true}
 	if account.Kind == model.ObjectUser {
@@ -20,10 +20,11 @@ func Subject(account model.Object) model.Subject {
 	return s
 }
 
-// NeedsReversal reports whether the change has to say how it is taken back.
+// NeedsReversal reports whether c.Reversal must be set, so that the change can be rolled back.
 func (c *Change) NeedsReversal() bool { return c.ask.NeedsReversal && c.Action != model.NoAction }
 
-// Describe reads the accounts anew, and describes what find returns. That is nil for an absent account.
+// Describe rereads the accounts, and returns the result of find as an undo snapshot. find returns nil for an absent
+// account.
 func Describe[T any](ctx context.Context, db *Database, names Names, find func(*Table) (*T, error)) (model.Description, error) {
 	db.changing.Lock()
 	defer db.changing.Unlock()
@@ -40,7 +41,7 @@ func Describe[T any](ctx context.Context, db *Database, names Names, find func(*
 	return model.Description{IsAbsent: found == nil, State: state, Sum: fmt.Sprintf("%x", sha256.Sum256(state))}, err
 }
 
-// Return returns the step that compares an account with its description.
+// Return returns the undo step for an account, which decodes the snapshot and passes it to decide.
 func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *Table, *model.Foresight, *Change) error) model.Spec {
 	return (&Spec{DB: db, Account: r.Object, Names: names, Decide: func(t *Table, ahead *model.Foresight, c *Change) error {
 		var former T
@@ -52,18 +53,20 @@ func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *T
 	}}).Drive()
 }
 
-// Leave drops the work of a change, and says why the account stays as it is.
+// Leave cancels the change, and records the reason why the account is kept as it is.
 func (c *Change) Leave(reason string) {
 	c.Decision, c.Programs = model.Decision{Keep: reason}, nil
 }
 
-// Displace notes that another account goes, because it has the id. A step with a secret shows no diff, so this is a cause.
+// Displace records that the account other is removed to free its id. This is reported as a cause, since a step with a
+// secret shows no diff.
 func (c *Change) Displace(other model.Object) {
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account, Property: "the " + other.Kind + " " + other.Name + " with its id"})
 	c.Leaves = append(c.Leaves, model.Outcome{Object: other, Absent: true})
 }
 
-// Regroup notes the groups that an undo gives back to a user. The files of sshd return before them.
+// Regroup records the groups that an undo will restore for a user. The sshd files are restored earlier, and their lockout
+// check needs these groups.
 func (db *Database) Regroup(user string, groups []string) { db.returning.Store(user, groups) }
 
 // FindReturningGroups returns what Regroup has noted.
@@ -73,7 +76,8 @@ func (db *Database) FindReturningGroups(user string) (groups []string, isNoted b
 	return groups, isNoted
 }
 
-// Depart notes that an undo removes an account with one of the proofs. It would go last, but gives its id to an account that returns.
+// Depart records that an undo will remove an account if it matches proofs. Removals normally run last, but a restored
+// account may need the id earlier.
 func (db *Database) Depart(account model.Object, proofs []string) {
 	db.departing.Store(account, proofs)
 }
@@ -85,9 +89,9 @@ func (db *Database) Departs(account model.Object, id uint32) bool {
 	return IsProof(proofs, id)
 }
 
-// ListRanges returns the ranges of a user in /etc/subuid or /etc/subgid, as usermod takes them.
+// ListRanges returns a user's ranges in /etc/subuid or /etc/subgid, in usermod's FIRST-LAST format.
 func ListRanges(file, user string) (ranges []string) {
-	text, _ := os.ReadFile(file) // a machine may have none
+	text, _ := os.ReadFile(file) // the file may be missing
 	for _, f := range records(string(text), 3) {
 		first, hasFirst := ParseID(f[1])
 		count, _ := ParseID(strings.TrimSpace(f[2]))

@@ -1,6 +1,8 @@
-// Package passwd is the provider of the types user and group. It reads the local accounts from
-// /etc/passwd, /etc/group and /etc/shadow, asks getent for those of a directory service, and
-// runs the programs that change them.
+// Package passwd reads and changes accounts, mainly for the `user` and `group` types. It reads /etc/passwd, /etc/group and
+// /etc/shadow, runs getent for "remote" accounts from a directory service such as LDAP, and runs programs such as useradd.
+// Start at [Database] and [Spec].
+//
+// The "caller" is the user who runs settle through sudo or doas. A "leaver" is a user who was removed from the manifest.
 package passwd
 
 import (
@@ -19,14 +21,14 @@ type User struct {
 	Home     string
 	Shell    string
 	Password string // the field of /etc/shadow: a hash, "*" or "", with "!" in front when it is locked
-	Expires  int    // the day since 1970 on which the account expires; Never without one
-	Remote   bool   // a directory service has it
+	Expires  int    // expiry in days since 1970, or Never
+	Remote   bool   // from a directory service
 
-	PasswordSet int // the day of the last change of the password; 0 demands a change, and Never is an empty field
+	PasswordSet int // day of the last password change; 0 forces a change; Never if unset
 	Ageing      Ageing
 }
 
-// Ageing holds the numbers of days that limit a password. An empty field is Never.
+// Ageing has the password ageing fields of /etc/shadow, in days. An empty field is Never.
 type Ageing [4]int
 
 // The fields of Ageing, in the order of /etc/shadow.
@@ -37,10 +39,10 @@ const (
 	InactiveDays
 )
 
-// NoLimits is the Ageing of an account without any.
+// NoLimits is the Ageing with all fields unset.
 var NoLimits = Ageing{Never, Never, Never, Never}
 
-// PasswordEnds returns the last day before the password has to be changed, or 0 without one.
+// PasswordEnds returns the last day on which the password is valid, or 0 if it does not expire.
 func (u *User) PasswordEnds() int {
 	if age := u.Ageing[MaxDays]; u.PasswordSet > 0 && age >= 0 && age < noAgeing {
 		return u.PasswordSet + age
@@ -48,33 +50,33 @@ func (u *User) PasswordEnds() int {
 	return 0
 }
 
-// noAgeing is the smallest maximum age of a password that the system's programs take for none.
+// noAgeing is the maximum password age from which the system's programs treat it as unlimited.
 const noAgeing = 10000
 
 // Never is User.Expires of an account that does not expire.
 const Never = -1
 
-// Group is one group.
+// Group is a Unix group.
 type Group struct {
 	Name    string
 	GID     uint32
 	Members []string
-	Remote  bool // a directory service has it
+	Remote  bool // from a directory service
 }
 
-// Table holds the accounts at one moment. It is never changed, so resources share it.
+// Table is an immutable snapshot of the accounts, shared between resources.
 type Table struct {
-	// ShadowErr is why passwords and expiry dates are not known, nil when they are.
+	// ShadowErr is the error from reading /etc/shadow. If it is set, passwords and expiry dates are unknown.
 	ShadowErr error
 
 	users        index[User]
 	groups       index[Group]
 	memberships  map[string][]string // the names of local groups, by member
-	remoteUsers  map[string]*User    // by the name that was asked for; nil for a missing one
+	remoteUsers  map[string]*User    // by queried name; nil if not found
 	remoteGroups map[string]*Group
 }
 
-// index holds entries in the order of their file. Of two equal names or ids the first counts.
+// index stores entries in file order. For duplicate names or ids, the first entry wins.
 type index[T User | Group] struct {
 	all    []*T
 	byName map[string]*T
@@ -126,8 +128,8 @@ func Parse(passwd, group, shadow string) *Table {
 	return t
 }
 
-// records returns the fields of the lines that have enough of them. It leaves out
-// comments, and the lines with + and - that stand for entries of NIS.
+// records splits text into colon-separated records. It skips comments, lines with too few fields, and NIS lines starting
+// with + or -.
 func records(text string, fields int) (list [][]string) {
 	for line := range strings.SplitSeq(text, "\n") {
 		if f := strings.Split(line, ":"); len(f) >= fields && !strings.ContainsAny(line[:1], "#+-") {
@@ -157,16 +159,16 @@ func parseGroups(text string) (groups []*Group) {
 	return groups
 }
 
-// ParseID reads a uid or gid.
+// ParseID parses a uid or gid.
 func ParseID(text string) (uint32, bool) {
 	id, err := strconv.ParseUint(text, 10, 32)
 	return uint32(id), err == nil
 }
 
-// FormatID returns a uid or gid as text.
+// FormatID formats a uid or gid.
 func FormatID(id uint32) string { return strconv.FormatUint(uint64(id), 10) }
 
-// User returns the user of a name, or nil.
+// User returns the user with the given name, or nil.
 func (t *Table) User(name string) *User {
 	if u := t.users.byName[name]; u != nil {
 		return u
@@ -174,7 +176,7 @@ func (t *Table) User(name string) *User {
 	return t.remoteUsers[name]
 }
 
-// Group returns the group of a name or a gid, or nil.
+// Group returns the group with the given name or gid, or nil.
 func (t *Table) Group(name string) *Group {
 	if g := t.localGroup(name); g != nil {
 		return g

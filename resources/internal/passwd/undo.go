@@ -8,8 +8,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// listRecreation returns the programs that bring back a removed account. They fail when its
-// successor has taken the id after all.
+// listRecreation returns the commands that recreate a removed account. They fail if another account has taken its id.
 func listRecreation(account model.Object, before, now *Table) (list []kit.Program) {
 	addGroup := func(g *Group) {
 		list = append(list, kit.Program{Argv: []string{"groupadd", "--gid", FormatID(g.GID), g.Name}})
