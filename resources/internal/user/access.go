@@ -16,9 +16,9 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// warnOfAccess says why the declared keys do not open the account, or why others do.
+// warnOfAccess warns if sshd would not accept the declared keys, or would also accept undeclared keys.
 func (c *comparison) warnOfAccess(home string) {
-	if c.locked != nil && *c.locked { // no key is meant to open it
+	if c.locked != nil && *c.locked { // a locked account should accept no key
 		return
 	}
 	server, own := c.readSSHD(), path.Join(home, keyDirectory, keyFile)
@@ -31,7 +31,7 @@ func (c *comparison) warnOfAccess(home string) {
 	if len(c.keys) == 0 {
 		return
 	}
-	if server.Excludes != "" { // a later resource may add the user
+	if server.Excludes != "" { // only a note: a later resource may allow the user
 		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", server.Excludes, c.name))
 	}
 	if slices.Contains(files, own) {
@@ -44,10 +44,10 @@ func (c *comparison) warnOfAccess(home string) {
 	c.warnOfExpiry()
 }
 
-// readSSHD returns the settings of sshd for the user. A plan does not know them after a change of its files.
+// readSSHD returns sshd's settings for the user. If the plan changes /etc/ssh, they are marked as uncertain.
 func (c *comparison) readSSHD() sshd.Settings {
 	var groups []string
-	if !c.have.Remote { // the directory service knows the other groups
+	if !c.have.Remote { // a directory user's groups are not all known locally
 		groups = c.listGroups()
 	}
 	server := c.SSHD(c.name, groups)
@@ -57,14 +57,14 @@ func (c *comparison) readSSHD() sshd.Settings {
 	return server
 }
 
-// listGroups returns the groups that the user has or gets.
+// listGroups returns the user's current and declared groups.
 func (c *comparison) listGroups() []string {
 	return slices.Concat([]string{c.primaryGroup()}, c.groups, c.table.Memberships(c.name))
 }
 
-// containsKeys reports whether a file has all declared keys, or a resource that may put them there.
+// containsKeys reports whether file contains all declared keys, or is managed by a resource that may add them.
 func (c *comparison) containsKeys(file string) bool {
-	f, _ := c.env.ReadFile(nil, file) // sshd may not read it either
+	f, _ := c.env.ReadFile(nil, file) // an unreadable file has no keys
 	return c.isDeclaredFile(file) || len(sshkeys.Without(c.keys, sshkeys.Lines(f.Text))) == 0
 }
 
@@ -72,7 +72,7 @@ func (c *comparison) isDeclaredFile(file string) bool {
 	return c.Owner != nil && c.Owner(model.PathObject(file)) != ""
 }
 
-// findFaultOfHome returns why sshd takes no key from the home, or "".
+// findFaultOfHome returns why the home's permissions make sshd ignore its keys, or "".
 func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 	fault := c.findClosedWay(home)
 	if fault == "" && server.StrictModes {
@@ -83,8 +83,8 @@ func (c *comparison) findFaultOfHome(home string, server sshd.Settings) string {
 
 func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
 
-// warnOfOtherKeys names the undeclared keys in another file that sshd reads. The file stays: it may
-// hold the key of a hosting provider. A file outside of the home is the admin's own, and gets a note.
+// warnOfOtherKeys warns about undeclared keys in another file that sshd reads. The file is kept, since it may contain a
+// hosting provider's key. A file outside the home is the admin's, and gets only a note.
 func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
 	found, err := c.env.Disk.Look(file)
 	if err != nil || found.Kind == disk.Missing || path.Base(found.Target) == keyFile || c.isDeclaredFile(file) {
@@ -108,13 +108,13 @@ func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
 	}
 }
 
-// directory is a directory as this run will leave it. Owner and group are names, or else numbers.
+// directory is a directory's owner, group and mode after this run. owner and group are names or numeric ids.
 type directory struct {
 	owner, group string
 	mode         uint32
 }
 
-// foreseeDirectory returns a directory with the attributes that a file resource declares for it.
+// foreseeDirectory returns a directory's attributes, overridden by any that a file resource declares.
 func (c *comparison) foreseeDirectory(at string, isHome bool) (d directory, ok bool) {
 	found, err := c.lookAtHome(at)
 	switch {
@@ -147,7 +147,8 @@ func (c *comparison) hasUID(uid uint32) bool {
 	return next != nil && *next == uid || c.Action != model.ActionCreate && c.have.UID == uid
 }
 
-// findClosedWay describes a directory that the user may not enter: sshd reads the keys as the user.
+// findClosedWay returns a message if the user cannot enter the home or a parent directory. sshd reads the keys as that
+// user.
 func (c *comparison) findClosedWay(home string) string {
 	for at := home; at != path.Dir(at) && !c.hasUID(0); at = path.Dir(at) {
 		if d, ok := c.foreseeDirectory(at, at == home); ok && !c.mayEnter(d) && !hasAccessList(at) {
@@ -165,10 +166,10 @@ func (c *comparison) mayEnter(d directory) bool {
 	case d.mode&others != 0:
 		return true
 	}
-	return d.mode&group != 0 && (slices.Contains(c.listGroups(), d.group) || c.have.Remote) // the directory service knows the other groups
+	return d.mode&group != 0 && (slices.Contains(c.listGroups(), d.group) || c.have.Remote) // a directory user's groups are not all known locally
 }
 
-// findDistrust describes a home in which StrictModes makes sshd ignore the keys.
+// findDistrust returns a message if the home's owner or mode violates sshd's StrictModes.
 func (c *comparison) findDistrust(home string) string {
 	const group, others = 0o020, 0o002
 	switch d, ok := c.foreseeDirectory(home, true); {
@@ -181,21 +182,21 @@ func (c *comparison) findDistrust(home string) string {
 	return ""
 }
 
-// isTrustedGroup reports whether sshd lets a group write to the home. Only that of Debian and its
-// descendants does, for a group with no other member.
+// isTrustedGroup reports whether sshd tolerates a home that is writable by this group. Only Debian-based builds do, and
+// only if the group has no other member.
 func (c *comparison) isTrustedGroup(name string) bool {
 	_, err := os.Stat("/etc/debian_version")
 	g := c.table.Group(name)
 	return err == nil && name == c.primaryGroup() && (g == nil || !c.isShared(g))
 }
 
-// warnOfExpiry warns of an account that sshd refuses because of its age.
+// warnOfExpiry warns if account or password expiry blocks ssh logins.
 func (c *comparison) warnOfExpiry() {
 	if c.isExpired() && c.locked == nil {
 		c.Notes = append(c.Notes, "the account has expired, so no key opens it: set locked to true or false")
 	}
 	hasPassword := strings.Trim(cmp.Or(c.password, c.have.Password), "!*") != ""
-	if hasPassword || c.have.PasswordEnds() == 0 || c.wantsLock() || c.changes("password_max_days") { // warnOfAgeing speaks of a change
+	if hasPassword || c.have.PasswordEnds() == 0 || c.wantsLock() || c.changes("password_max_days") { // warnOfAgeing covers a changed maximum age
 		return
 	}
 	advice := "; set password_max_days: -1"

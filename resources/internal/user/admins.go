@@ -19,7 +19,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// readAdmins is model.Type.ReadAdmins.
+// readAdmins implements model.Type.ReadAdmins.
 func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins []model.Admin) {
 	access := guess.ReadAccess(ctx, env, db)
 	if access == nil {
@@ -45,7 +45,7 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 	return admins
 }
 
-// findReach returns from where a user can log in.
+// findReach returns the client addresses from which the user can log in.
 func (c *comparison) findReach(access *guess.Access) model.Reach {
 	u := &c.have
 	server := access.JudgeLogin(u, c.listGroups())
@@ -63,7 +63,8 @@ func (c *comparison) findReach(access *guess.Access) model.Reach {
 	return access.NewReach(u.Name, c.listGroups(), lists)
 }
 
-// judgeLogin returns why sshd refuses the user, and whether the account itself is closed.
+// judgeLogin returns an error if sshd would refuse the user. isClosed means that the account is disabled or has no
+// credentials.
 func (c *comparison) judgeLogin(access *guess.Access) (isClosed bool, _ error) {
 	u := &c.have
 	if c.isClosedByEntry() {
@@ -71,13 +72,14 @@ func (c *comparison) judgeLogin(access *guess.Access) (isClosed bool, _ error) {
 	}
 	server := access.JudgeLogin(u, c.listGroups())
 	keys := c.readShellKeys(server.KeyFilesOf(u.Name, u.Home, u.UID), &server)
-	// The configuration may name other files or types than those of the keys.
+	// Also look in the default key file: if sshd_config merely ignores that file or its key types, the account is not
+	// disabled.
 	isClosed = keys == nil && !server.HasOtherKeys && (!isHash(u.Password) || !server.TakesPasswords) &&
 		c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}, &sshd.Login{}) == nil
 	return isClosed, cmp.Or(access.Refusal, c.explainRefusal(server, keys))
 }
 
-// explainRefusal returns why the settings of sshd keep the user out, who has keys in some files.
+// explainRefusal returns an error if sshd's settings reject the user. keys lists the user's files with usable keys.
 func (c *comparison) explainRefusal(server sshd.Login, keys []kit.File) error {
 	u := &c.have
 	hasKey, hasPassword := len(keys) > 0 || server.HasOtherKeys, isHash(u.Password) && server.TakesPasswords
@@ -105,12 +107,12 @@ func (c *comparison) isClosedByEntry() bool {
 	return refusesLogin(c.have.Shell) || c.isExpired() || isShutOut(c.have, isHash(c.have.Password))
 }
 
-// ExplainClosed returns why the entry of an account ends its logins, whatever sshd says, or "".
+// ExplainClosed returns why an account's passwd or shadow entry prevents all logins, or "".
 func ExplainClosed(u *passwd.User) string {
 	switch {
 	case refusesLogin(u.Shell):
 		return "the shell is " + u.Shell
-	case u.Remote: // the directory service judges its accounts
+	case u.Remote: // no local expiry data to check
 		return ""
 	case IsExpired(u):
 		return "the account is locked or has expired"
@@ -120,16 +122,17 @@ func ExplainClosed(u *passwd.User) string {
 	return ""
 }
 
-// IsExpired reports whether a local account has expired, as by locked: true.
+// IsExpired reports whether a local account has expired, as with `locked: true`.
 func IsExpired(u *passwd.User) bool { return (&comparison{have: *u}).isExpired() }
 
 // HasPassword reports whether a local account has a password that works.
 func HasPassword(u *passwd.User) bool { return isHash(u.Password) }
 
-// readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
+// readShellKeys returns the files that contain a key without a forced command. On cloud images, root's key often only
+// prints which user to log in as.
 func (c *comparison) readShellKeys(paths []string, server *sshd.Login) (files []kit.File) {
 	for _, at := range paths {
-		f, _ := c.env.ReadFile(nil, at) // sshd may not read it either
+		f, _ := c.env.ReadFile(nil, at) // an unreadable file has no keys
 		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return givesShell(line, server) }) {
 			files = append(files, f)
 		}
@@ -142,7 +145,7 @@ func givesShell(line string, server *sshd.Login) bool {
 	return sshkeys.CheckFirst(line) == nil && !strings.Contains(line, `command="`) && server.TakesType(keyType)
 }
 
-// judgeKeyFiles returns why sshd takes none of the files, because of their owners and modes.
+// judgeKeyFiles returns an error if sshd would ignore all the files because of ownership or permissions.
 func (c *comparison) judgeKeyFiles(files []kit.File, server sshd.Login) (err error) {
 	const readable, writableByOthers = 0o044, 0o002
 	for _, f := range files {

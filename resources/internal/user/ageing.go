@@ -12,12 +12,12 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// ageingFields are the properties of password ageing with the flags of chage, in the order of passwd.Ageing.
+// ageingFields pairs the password ageing properties with their chage flags, in the order of passwd.Ageing.
 var ageingFields = [len(passwd.Ageing{})]struct{ property, flag string }{
 	{"password_min_days", "--mindays"}, {"password_max_days", "--maxdays"}, {"password_warn_days", "--warndays"}, {"password_inactive_days", "--inactive"},
 }
 
-// ageing holds the declared numbers of days. A nil field is not declared.
+// ageing has the declared password ageing limits, in days. A nil element is not declared.
 type ageing [len(ageingFields)]*int
 
 func decodeAgeing(b *model.Body) (days ageing) {
@@ -37,13 +37,13 @@ func decodeAgeing(b *model.Body) (days ageing) {
 	return days
 }
 
-// setsLimit reports whether the declared ageing can end logins.
+// setsLimit reports whether the declared ageing can eventually block logins.
 func (a ageing) setsLimit() bool {
 	return slices.ContainsFunc([]*int{a[passwd.MaxDays], a[passwd.InactiveDays]}, func(days *int) bool { return days != nil && *days != passwd.Never })
 }
 
-// compareAgeing compares the ageing of the password. isRenewed says that this change sets the
-// password, which starts its age again. It leaves the future ageing in c.have for later checks.
+// compareAgeing compares the password ageing, and stores the new values in c.have for later checks. isRenewed means that
+// this change sets the password, which resets its age.
 func (c *comparison) compareAgeing(isRenewed bool) {
 	if c.ageing == (ageing{}) {
 		return
@@ -78,7 +78,7 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 	}
 }
 
-// setsDays reports whether chage has to set a field of the ageing. A field that it cannot set is an obstacle.
+// setsDays reports whether chage must set an ageing field. If this chage cannot set it, an error is added to c.Obstacles.
 func (c *comparison) setsDays(field int) bool {
 	days := c.ageing[field]
 	if days == nil {
@@ -103,8 +103,8 @@ func (c *comparison) lacksMinDays() bool {
 	return strings.Contains(help, "--maxdays") && !strings.Contains(help, "--mindays")
 }
 
-// judgeRemovedPassword treats a password that goes while its maximum age stays as a new maximum without a password.
-// Unless the guards are strict, that is only a note.
+// judgeRemovedPassword handles removing a password that keeps its maximum age: the user could not renew it, and would be
+// locked out. Unless c.isStrict is set, this only adds a note.
 func (c *comparison) judgeRemovedPassword() {
 	if !c.removesPassword() || c.expires {
 		return
@@ -119,35 +119,37 @@ func (c *comparison) judgeRemovedPassword() {
 	}
 	c.have.PasswordSet = int(today())
 	c.expires = c.have.PasswordEnds() != 0
-	if !c.changes("password_max_days") && !c.changes("password_inactive_days") { // else compareAgeing has warned
+	if !c.changes("password_max_days") && !c.changes("password_inactive_days") { // otherwise compareAgeing has already warned
 		c.warnOfAgeing()
 	}
 }
 
-// keepsPassword reports whether the user will have a password, which passwd asks for before it takes a new one.
+// keepsPassword reports whether the user will have a usable password. passwd requires the old password to set a new one.
 func (c *comparison) keepsPassword() bool {
 	return !c.wantsLock() && isHash(cmp.Or(c.password, strings.TrimLeft(c.have.Password, "!")))
 }
 
-// isShutOut reports whether a password has expired, and its user cannot change it.
+// isShutOut reports whether a password has expired and the user can no longer change it.
 func isShutOut(u passwd.User, hasPassword bool) bool {
 	overdue, inactive := int(today())-u.PasswordEnds(), u.Ageing[passwd.InactiveDays]
 	return u.PasswordEnds() != 0 && overdue > 0 && (!hasPassword || inactive != passwd.Never && overdue > inactive)
 }
 
-// stopsCommands reports whether ageing stops commands over ssh: now, or later without a password to change.
+// stopsCommands reports whether password expiry blocks commands over ssh now, or will later because there is no password to
+// renew.
 func stopsCommands(u passwd.User, hasPassword bool) bool {
 	return u.PasswordEnds() != 0 && (!hasPassword || int64(u.PasswordEnds()) < today())
 }
 
-// noteExpired names a password that has expired under the declared ageing. warnOfExpiry speaks of an account without one.
+// noteExpired adds a note if the password has already expired. warnOfExpiry covers accounts without a password.
 func (c *comparison) noteExpired() {
 	if c.keepsPassword() && stopsCommands(c.have, true) {
 		c.Notes = append(c.Notes, "the password has expired, which also stops logins by key and cron jobs; to start its age again, run: chage --lastday $(date +%F) "+c.name)
 	}
 }
 
-// warnOfAgeing says what a new maximum age does to the logins of the user. PAM also applies it to keys and cron jobs.
+// warnOfAgeing reports how a new maximum password age affects the user's logins. PAM also applies it to key logins and cron
+// jobs.
 func (c *comparison) warnOfAgeing() {
 	ends := c.have.PasswordEnds()
 	if ends == 0 || c.locked != nil && *c.locked {

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	noPassword = "*"      // unlike "!", sshd does not take it for a locked account
+	noPassword = "*"      // unlike "!", sshd does not treat this as a locked account
 	firstHuman = 1000     // the lowest uid and gid that distributions give to people
-	ownGroup   = ",group" // follows the uid in a proof, if useradd has made the user's group
+	ownGroup   = ",group" // suffix of the uid in an ownership record if useradd created the user's group
 )
 
 const (
@@ -24,27 +24,27 @@ const (
 	fileMode      uint32 = 0o600
 )
 
-// user is one resource as declared. A nil or empty field is not declared.
+// user is a declared user resource. A nil or empty field is not declared.
 type user struct {
 	env *kit.Env
 	db  *passwd.Database
 
 	name, group, shell, home, password     string
-	keyPair                                string // the type of the key
+	keyPair                                string // key type, such as ed25519
 	ageing                                 ageing
 	uid                                    *uint32
 	comment                                *string
 	locked, createHome                     *bool
 	groups, keys                           []string
 	absent, system, onlyGroups, removeHome bool
-	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
-	// isStrict is set in edition 3, and for a user with ageing. The guards then count a maximum age without a
-	// password as a lock-out, and also protect the user of "sudo su -".
+	hasKeys                                bool // `ssh_keys` is set, even if empty
+	// isStrict is set in edition 3, or if password ageing is declared. The lockout checks then reject a maximum age without
+	// a password, and also protect the user behind "sudo su -".
 	isStrict  bool
 	labelling disk.Labelling
 }
 
-// assumeHome returns the home as far as the loader knows it, which does not read the machine.
+// assumeHome returns the declared or conventional home. It is used at load time, when the host's accounts are not read.
 func (u *user) assumeHome() string {
 	if u.name == "root" {
 		return cmp.Or(u.home, "/root")
@@ -52,10 +52,10 @@ func (u *user) assumeHome() string {
 	return cmp.Or(u.home, "/home/"+u.name)
 }
 
-// hasOwnGroup reports whether the primary group of a new user has the user's name.
+// hasOwnGroup reports whether a new user's primary group is named after the user.
 func (u *user) hasOwnGroup() bool { return u.group == "" || u.group == u.name }
 
-// makesHome returns the value of create_home.
+// makesHome returns the effective value of `create_home`.
 func (u *user) makesHome() bool {
 	if u.createHome != nil {
 		return *u.createHome
@@ -63,27 +63,26 @@ func (u *user) makesHome() bool {
 	return !u.system || u.needsHome()
 }
 
-// needsHome reports whether the user declares files in the home.
 func (u *user) needsHome() bool { return len(u.keys) > 0 || u.keyPair != "" }
 
-// comparison is the work of comparing one user with the machine.
+// comparison is the state for comparing a declared user with the account on the host.
 type comparison struct {
 	*user
 	*passwd.Change
 	table *passwd.Table
 	ahead *model.Foresight
-	have  passwd.User // for a new user, what useradd would make without options
+	have  passwd.User // the current account; for a new user, useradd's defaults
 	flags []string    // for useradd or usermod
 
-	formerUID *uint32       // of the home or the leaver that a new user gets back
-	given     []model.Trace // the memberships and keys that the change adds
-	isClosed  bool          // of a leaver: the run expires the account if its removal fails
-	agesOut   bool          // the new password ageing ends all logins at once
-	expires   bool          // it stops at least the commands over ssh, and so the next run of settle
-	isAsFound bool          // what the manifest declares for a directory does not count
+	formerUID *uint32       // uid that a new user reuses, from an existing home or a pruned account
+	given     []model.Trace // ownership records for the memberships and keys being added
+	isClosed  bool          // when pruning: the account is expired if its removal fails
+	agesOut   bool          // the new password ageing blocks all logins immediately
+	expires   bool          // ageing blocks commands over ssh, and thus the next settle run
+	isAsFound bool          // ignore directory attributes declared in the manifest
 }
 
-// set notes a difference, with the flags that make it.
+// set records a difference, and the useradd or usermod flags that fix it.
 func (c *comparison) set(property, from, to string, flags ...string) {
 	c.Differs(property, from, to)
 	c.flags = append(c.flags, flags...)

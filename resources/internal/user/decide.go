@@ -51,7 +51,7 @@ func (c *comparison) create() error {
 		return err
 	}
 	defaults := passwd.ReadDefaults()
-	if defaults.Ages && !isHash(c.password) { // sshd would demand a new password, and passwd the old one
+	if defaults.Ages && !isHash(c.password) { // on expiry, sshd would force a password change that the user cannot make
 		c.flags = append(c.flags, "--key", "PASS_MAX_DAYS=-1")
 	}
 	home, err := c.planNewHome(defaults)
@@ -76,7 +76,7 @@ func (c *comparison) create() error {
 	return c.compareHome(home)
 }
 
-// spareIDs returns the flags that keep useradd from the ids which other resources declare.
+// spareIDs returns the flags that stop useradd from taking reserved ids, or that make it reuse formerGID.
 func (c *comparison) spareIDs(formerGID *uint32) (flags []string) {
 	uid := cmp.Or(c.uid, c.formerUID)
 	if uid == nil {
@@ -110,7 +110,8 @@ func (c *comparison) modify() error {
 		if !c.changes("locked") || !c.wantsLock() {
 			return err
 		}
-		// What a user puts into the home must not prevent the lock. writeHome fails after it.
+		// A user must not be able to prevent the lock by tampering with the home. Lock first; writeHome then reports the
+		// error.
 		c.Warnings = append(c.Warnings, err.Error())
 	}
 	c.Traces = append(c.listFound(), c.given...)
@@ -119,7 +120,7 @@ func (c *comparison) modify() error {
 		return nil
 	case c.changes("uid"):
 		c.Traces = append(c.Traces, model.Trace{Object: c.Account, How: model.TraceChanged, Proof: passwd.FormatID(*c.uid)})
-		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Unknown: true}) // usermod changes the owners
+		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Unknown: true}) // usermod chowns the home
 	}
 	c.leave(home)
 	c.Finish = c.finishHome
@@ -139,7 +140,7 @@ func (c *comparison) runUsermod() {
 	}
 }
 
-// leave tells later checks of a plan about the account.
+// leave records the account's planned state for later resources in the plan.
 func (c *comparison) leave(home string) {
 	values := map[string]string{"home": home}
 	if c.uid != nil {
@@ -166,7 +167,6 @@ func (c *comparison) compareUID() error {
 	return nil
 }
 
-// compareFields compares shell, home and comment.
 func (c *comparison) compareFields() {
 	if c.shell != "" && c.shell != c.have.Shell {
 		c.set("shell", c.have.Shell, c.shell, "--shell", c.shell)
@@ -180,15 +180,15 @@ func (c *comparison) compareFields() {
 	}
 }
 
-// needShell makes a missing shell an obstacle. useradd only warns, and sshd then refuses the user.
-// That is the purpose of nologin, which minimal systems lack.
+// needShell adds an error to c.Obstacles if the shell is missing: useradd only warns, and sshd then refuses the user.
+// nologin is exempt, since refusal is its purpose and minimal systems lack it.
 func (c *comparison) needShell() {
 	if path.Base(c.shell) == "nologin" {
 		return
 	}
 	outcome, foreseen := c.ahead.Of(model.PathObject(c.shell))
 	if _, err := os.Stat(c.shell); foreseen && outcome.Absent || !foreseen && os.IsNotExist(err) {
-		missing := fs.ErrNotExist // which a plan leaves out after any other change
+		missing := fs.ErrNotExist // a plan hides this error if any dependency changes first
 		if !c.Early && c.ahead.Doubt() == "" {
 			missing = errors.New("file does not exist")
 		}

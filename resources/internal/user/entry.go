@@ -11,12 +11,12 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// JudgeEntry returns the function by which a file resource learns that an owner, a group and a mode
-// end the logins by key of an account. Its result is "" if they do not.
+// JudgeEntry returns a function that file resources call to detect that an owner, group and mode would break an account's
+// key logins. It returns a warning, or "".
 func JudgeEntry(env *kit.Env, db *passwd.Database) func(ctx context.Context, at, owner, group string, mode uint32) string {
 	return func(ctx context.Context, at, owner, group string, mode uint32) string {
 		table, change, err := db.Inspect(ctx)
-		if err != nil { // a file does not depend on the accounts
+		if err != nil { // unreadable accounts must not fail a file resource
 			return ""
 		}
 		for _, u := range table.Users() {
@@ -33,7 +33,7 @@ func JudgeEntry(env *kit.Env, db *passwd.Database) func(ctx context.Context, at,
 	}
 }
 
-// ListKeyFiles returns the function that names the file of keys in the home of each account.
+// ListKeyFiles returns a function that lists each local account's ~/.ssh/authorized_keys.
 func ListKeyFiles(db *passwd.Database) func(context.Context) []string {
 	return func(ctx context.Context) (files []string) {
 		table, _, err := db.Inspect(ctx)
@@ -47,10 +47,11 @@ func ListKeyFiles(db *passwd.Database) func(context.Context) []string {
 	}
 }
 
-// findFaultOfEntry returns why sshd takes no key from a file, if it or a directory above it has these attributes.
+// findFaultOfEntry returns why sshd would ignore the file keys if at (that file or a parent directory) had the attributes
+// d, or "".
 func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
 	const readToEnter = 2
-	found, _ := c.env.Disk.Look(keys) // a plan without root may not see it
+	found, _ := c.env.Disk.Look(keys) // may fail in a plan without root
 	sshd := c.readSSHD()
 	if at != keys && found.Size == 0 || !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), keys) {
 		return ""
@@ -74,7 +75,7 @@ func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
 	return c.findStrictFault(at, d)
 }
 
-// findStrictFault returns why StrictModes refuses an entry of the home, or "".
+// findStrictFault returns why StrictModes rejects a file or directory in the home, or "".
 func (c *comparison) findStrictFault(at string, d directory) string {
 	const group, others = 0o020, 0o002
 	switch {

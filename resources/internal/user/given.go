@@ -15,18 +15,19 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// The memberships and the keys that settle gives to an account have records of their own, so pruning can take them back.
+// Group memberships and keys that settle adds get their own ownership records, so that pruning can remove them.
 
 const memberOf = " in "
 
-// Membership returns the object that a user claims for one of its groups.
+// Membership returns the object that represents a user's membership in a group.
 func Membership(name, group string) model.Object {
 	return model.Object{Kind: model.ObjectMembership, Name: name + memberOf + group}
 }
 
 func keysOf(name string) model.Object { return model.Object{Kind: model.ObjectKeys, Name: name} }
 
-// claimAccess declares the memberships. The keys stay for as long as the user is declared, also without ssh_keys.
+// claimAccess declares ownership of the user's memberships and keys. The keys are claimed even without `ssh_keys`, so they
+// are not pruned while the user is declared.
 func (u *user) claimAccess(b *model.Body, property string) {
 	b.Owns(property, keysOf(u.name), model.Whole)
 	for _, group := range slices.Compact(slices.Sorted(slices.Values(u.groups))) {
@@ -37,13 +38,13 @@ func (u *user) claimAccess(b *model.Body, property string) {
 	}
 }
 
-// listFound returns the traces of an account that exists, and of the declared memberships that it has.
+// listFound returns ownership records for an existing account and its existing declared memberships.
 func (c *comparison) listFound() []model.Trace {
 	proof := passwd.FormatID(c.have.UID)
 	if c.table.GroupName(c.have.GID) == c.name {
 		proof += ownGroup
 	}
-	proof = cmp.Or(c.FindProof(c.Account), proof) // that of a created account knows who has made the group
+	proof = cmp.Or(c.FindProof(c.Account), proof) // prefer the stored fingerprint, which records who created the group
 	traces := []model.Trace{{Object: c.Account, How: model.TraceFound}, {Object: c.Account, How: model.TraceSeen, Proof: proof}}
 	for _, name := range c.groups {
 		if g := c.table.Group(name); g != nil && slices.Contains(g.Members, c.name) {
@@ -53,7 +54,7 @@ func (c *comparison) listFound() []model.Trace {
 	return traces
 }
 
-// noteMemberships notes the declared groups that the user is not in yet.
+// noteMemberships adds ownership records for the declared groups that the user is about to join.
 func (c *comparison) noteMemberships(have []string) {
 	for _, name := range c.groups {
 		if g, _ := c.findGroup(name); (g == nil || !slices.Contains(have, g.Name)) && !c.isPrimary(name, g) {
@@ -62,7 +63,7 @@ func (c *comparison) noteMemberships(have []string) {
 	}
 }
 
-// noteKeys notes the keys that settle gives to an account which it has not created. The proof lists them.
+// noteKeys adds an ownership record, with key digests, for keys added to an account that settle did not create.
 func (c *comparison) noteKeys(have []string) {
 	isNew := func(key string) bool {
 		return !slices.ContainsFunc(have, func(old string) bool { return sshkeys.KeyOf(old) == sshkeys.KeyOf(key) })
@@ -84,7 +85,8 @@ func proveKey(line string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(sshkeys.KeyOf(line))))
 }
 
-// revoke returns the step that takes a membership or keys back. What the guards of the caller refuse stays.
+// revoke returns the step that prunes a group membership or ssh keys. They are kept if removing them would lock out the
+// user who runs settle.
 func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	name, group, _ := strings.Cut(left.Name, memberOf)
 	spec := &passwd.Spec{DB: db, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
@@ -113,7 +115,8 @@ func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	return spec.Drive()
 }
 
-// leaveGroup takes the user out of a group, unless the manifest has that under its other name, or sees to it by only_groups.
+// leaveGroup removes the user from a group, unless `only_groups` handles that, or the manifest still declares the
+// membership by name or gid.
 func (c *comparison) leaveGroup(name string) {
 	g, _ := c.findGroup(name)
 	have := c.table.Memberships(c.have.Name)
@@ -136,7 +139,7 @@ func (c *comparison) leaveGroup(name string) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: Membership(c.name, name), Absent: true})
 }
 
-// revokeKeys takes the keys of some proofs out of the user's file.
+// revokeKeys removes the keys whose digests are in proofs from the user's authorized_keys.
 func (c *comparison) revokeKeys(proofs string) error {
 	c.hasKeys = true
 	home := path.Clean(c.have.Home)
@@ -150,7 +153,7 @@ func (c *comparison) revokeKeys(proofs string) error {
 	case err != nil || len(c.keys) == len(s.lines):
 	case c.have.UID == 0:
 		c.Leave("they may be the only way in; to revoke them, declare root with ssh_keys")
-	case heir != "": // it may declare the same keys
+	case heir != "": // the resource that now manages the file may declare the same keys
 		c.Leave(heir + " has taken over " + file)
 	default:
 		c.compareKeys(path.Join(home, keyDirectory), s)

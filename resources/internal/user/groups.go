@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// chooseGroup gives a new user its primary group. It returns ownGroup if useradd makes one.
+// chooseGroup selects a new user's primary group. It returns ownGroup if useradd creates the group.
 func (c *comparison) chooseGroup() (string, error) {
 	name := cmp.Or(c.group, c.name)
 	_, isDeclared := c.db.DeclaredGroup(name)
@@ -21,7 +21,7 @@ func (c *comparison) chooseGroup() (string, error) {
 		c.Leaves = append(c.Leaves, model.Outcome{Object: model.GroupObject(name)})
 		return ownGroup, nil
 	case c.group == "" && have != nil && have.GID < firstHuman && !isDeclared && !c.system:
-		// Groups such as admin, operator and docker grant rights.
+		// Do not join a system group by accident: admin, operator or docker grant privileges.
 		return "", fmt.Errorf("a system group named %s exists: set group: %s to make it the user's primary group, or name another one", name, name)
 	}
 	c.set("group", "", name, "--gid", name)
@@ -38,7 +38,7 @@ func (c *comparison) findGroup(name string) (*passwd.Group, bool) {
 	return g, foreseen || g != nil
 }
 
-// needGroup checks a group that the user is to be in.
+// needGroup checks that a group which the user should be in will exist.
 func (c *comparison) needGroup(name string) error {
 	if present, isDeclared := c.db.DeclaredGroup(name); isDeclared && !present {
 		return fmt.Errorf("the manifest declares the group %s as absent: take the user out of it", name)
@@ -59,7 +59,6 @@ func (c *comparison) comparePrimaryGroup() error {
 	return c.needGroup(c.group)
 }
 
-// primaryGroup returns the name that the user's primary group will have.
 func (c *comparison) primaryGroup() string {
 	if c.group == "" && c.Action != model.ActionCreate {
 		return c.table.GroupName(c.have.GID)
@@ -87,7 +86,7 @@ func (c *comparison) compareGroups() error {
 			continue
 		case g != nil && g.Remote:
 			return fmt.Errorf("the group %s comes from a directory service: add %s to it there", name, c.name)
-		case g != nil && c.have.Remote: // gpasswd takes no gid
+		case g != nil && c.have.Remote: // gpasswd does not accept a gid
 			want = append(want, g.Name)
 		default:
 			want = append(want, name)

@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// findLockOut returns the change that ends the logins of the user, or "".
+// findLockOut describes the change that would disable the user's logins, or returns "".
 func (c *comparison) findLockOut() string {
 	switch {
 	case c.changes("locked") && c.wantsLock():
@@ -30,13 +30,13 @@ func (c *comparison) findLockOut() string {
 	return ""
 }
 
-// mayLoseLogin reports whether the declaration can end the logins of the user.
+// mayLoseLogin reports whether the declared properties could disable the user's logins.
 func (u *user) mayLoseLogin() bool {
 	return u.hasKeys && len(u.keys) == 0 || u.locked != nil && *u.locked || refusesLogin(u.shell) ||
 		u.ageing.setsLimit() || u.isStrict && u.password == noPassword
 }
 
-// findOwnLockOut returns the change after which the user could not run settle again, or "".
+// findOwnLockOut is like findLockOut, but also covers password expiry that would stop the user from running settle again.
 func (c *comparison) findOwnLockOut() string {
 	switch action := c.findLockOut(); {
 	case action != "" || !c.expires:
@@ -69,7 +69,7 @@ func (c *comparison) changesSudo() bool {
 	return changesFile || c.ahead.ChangesBelow("/etc/sudoers.d")
 }
 
-// protectPassword refuses to take the caller's password away while sudo asks for it.
+// protectPassword refuses to remove the password of the user who runs settle if sudo requires it.
 func (c *comparison) protectPassword() error {
 	if !c.removesPassword() {
 		return nil
@@ -84,7 +84,7 @@ func (c *comparison) protectPassword() error {
 	return fmt.Errorf("%w, or require a resource that grants NOPASSWD", passwd.RefuseForCaller("remove the password that sudo asks for"))
 }
 
-// waitForAdmins makes a root who loses the login wait for what may give another admin access.
+// waitForAdmins orders a resource that may lock out root after the resources that may give another admin access.
 func waitForAdmins(b *model.Body) {
 	b.Needs(passwd.Everyone())
 	b.Needs(model.PackageObject("sudo"))
@@ -127,8 +127,9 @@ func (c *comparison) protectRoot() error {
 	return c.judgeWithoutSudo(action, others, lackPassword, mayLack, ageOut)
 }
 
-// judgeWithoutSudo decides about root's lock-out when no user is known to have sudo. others can log in,
-// sudo would ask lackPassword for a password, and it may ask mayLack. ageOut will lose their login.
+// judgeWithoutSudo decides whether root may be locked out when no user is known to have working sudo. The lists are users
+// who can log in (others), who lack a password that sudo requires (lackPassword) or may require (mayLack), and whom
+// password expiry will lock out (ageOut).
 func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLack, ageOut []string) error {
 	const refusal = "refusing to %s: root runs settle over ssh, and "
 	switch {
@@ -150,7 +151,8 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 	return fmt.Errorf(refusal+"no other admin can log in; declare a user with ssh_keys and a password in the group sudo or wheel, or require the resource that grants sudo", action)
 }
 
-// protectLastAdmin refuses ageing that locks out the last admin in a run without a caller to protect, as that of a timer.
+// protectLastAdmin refuses password ageing that would lock out the last admin. It applies when settle runs without sudo or
+// ssh, such as from a timer.
 func (c *comparison) protectLastAdmin() error {
 	locksOut := c.agesOut || c.expires && !c.keepsPassword()
 	if !locksOut || passwd.IsRootOverSSH() || cmp.Or(passwd.CallerBehindSu(), "root") != "root" {
@@ -166,7 +168,7 @@ func (c *comparison) protectLastAdmin() error {
 	return fmt.Errorf("refusing to %s: no other admin keeps a login; set password_max_days: -1 or a new password, or require another user with ssh_keys and sudo", c.findOwnLockOut())
 }
 
-// endsLogin reports whether the account has no login once it is as declared, at once or when its password ages out.
+// endsLogin reports whether the declared state leaves the account unable to log in, immediately or after password expiry.
 func (u *user) endsLogin(have passwd.User) bool {
 	if u.absent || u.locked != nil && *u.locked || refusesLogin(u.shell) {
 		return true
@@ -175,10 +177,10 @@ func (u *user) endsLogin(have passwd.User) bool {
 	return !isHash(cmp.Or(u.password, have.Password)) && (have.PasswordEnds() != 0 || u.hasKeys && len(u.keys) == 0)
 }
 
-// foreseeAdmin returns false for a user who cannot log in, or cannot become root then.
+// foreseeAdmin predicts whether a user can log in and become root after the earlier resources.
 func (c *comparison) foreseeAdmin(name string) (l login, ok bool) {
 	l, ok = c.foreseeLogin(name)
-	if have := c.table.User(name); have != nil && have.UID == 0 { // the console and su take its password
+	if have := c.table.User(name); have != nil && have.UID == 0 { // root's password also works on the console and with su
 		outcome, _ := c.ahead.Of(model.UserObject(name))
 		return l, ok || outcome.Values["login"] != "false" && l.hasPassword && !isShutOut(*have, true)
 	}
@@ -210,13 +212,13 @@ func (c *comparison) listOtherUsers() []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == c.name })
 }
 
-// login is another user as the earlier resources leave it.
+// login is another user's planned state, as far as it affects logging in.
 type login struct {
 	groups                          []string
 	hasPassword, isChanged, agesOut bool
 }
 
-// foreseeLogin returns false for a user who cannot log in.
+// foreseeLogin predicts whether a user can log in after the earlier resources.
 func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	outcome, foreseen := c.ahead.Of(model.UserObject(name))
 	l = login{slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"])), outcome.Values["password"] == "true", foreseen, willAgeOut(c.table.User(name), outcome)}
@@ -234,7 +236,7 @@ func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	return l, c.isRemoteAdmin(name)
 }
 
-// willAgeOut reports whether a user has a maximum age and no password to change, and so will lose the login.
+// willAgeOut reports whether a user will be locked out by having a maximum password age but no password to renew.
 func willAgeOut(have *passwd.User, outcome model.Outcome) bool {
 	if says, ok := outcome.Values["ages out"]; ok {
 		return says == "true"
@@ -242,13 +244,14 @@ func willAgeOut(have *passwd.User, outcome model.Outcome) bool {
 	return have != nil && have.PasswordEnds() != 0 && !isHash(have.Password)
 }
 
-// isRemoteAdmin reports whether only a directory service has a member of sudo or wheel.
+// isRemoteAdmin reports whether a user missing from the table exists in a directory service, and is in sudo or wheel.
 func (c *comparison) isRemoteAdmin(name string) bool {
 	_, err := accounts.UID(name)
 	return err == nil && slices.ContainsFunc(c.table.Memberships(name), passwd.GrantsSudo)
 }
 
-// foreseeGrant asks sudo, and goes by the user's groups where its answer may not hold.
+// foreseeGrant predicts what a user needs to become root. It queries sudo, and falls back on isMember (of sudo or wheel) if
+// the result may be outdated or unknown.
 func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) sudo.Grant {
 	_, installsSudo := c.ahead.Of(model.PackageObject("sudo"))
 	if c.changesSudo() {
@@ -267,8 +270,8 @@ func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) sudo.Gr
 	return grant
 }
 
-// canLogIn reports whether an account has a shell, and a key or a password that sshd takes.
-// getsLogin says that an earlier resource of a plan declares one.
+// canLogIn reports whether an account has a shell, and a key or password that sshd accepts. getsLogin means that an earlier
+// resource in the plan adds a key or password.
 func (c *comparison) canLogIn(getsLogin bool) bool {
 	sshd, u := c.readSSHD(), c.have
 	switch {
@@ -278,13 +281,13 @@ func (c *comparison) canLogIn(getsLogin bool) bool {
 		return true
 	}
 	return slices.ContainsFunc(sshd.KeyFilesOf(u.Name, u.Home, u.UID), func(file string) bool {
-		f, _ := c.env.ReadFile(c.ahead, file) // sshd may not read it either
+		f, _ := c.env.ReadFile(c.ahead, file) // an unreadable file has no keys
 		hasKey := getsLogin || slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.CheckFirst(line) == nil })
 		return hasKey && (!disk.IsWithin(file, u.Home) || c.findFaultOfHome(u.Home, sshd) == "")
 	})
 }
 
-// describeLogin adds to the values of an outcome what foreseeLogin needs.
+// describeLogin adds the planned-state values that foreseeLogin reads.
 func (c *comparison) describeLogin(values map[string]string) {
 	switch {
 	case c.findLockOut() != "" || c.agesOut || refusesLogin(c.shell) || c.Action == model.ActionCreate && !c.getsKeys() && !isHash(c.password):

@@ -2,10 +2,11 @@ package user
 
 import "fmt"
 
-// The user who runs settle may lose access once the next login of a run over ssh has worked for another account.
-// If that login fails at the end of the run, the undo gives the access back.
+// In a run over ssh, the user who runs settle may be locked out once --next-login has worked for another account (a
+// handover). If that login fails at the end of the run, the undo restores access.
 
-// hasHandedOver may try that login, so it is asked last.
+// hasHandedOver reports whether --next-login works for another account. It may attempt that login, so test cheaper
+// conditions first.
 func (c *comparison) hasHandedOver() bool {
 	if c.HandOver == nil {
 		return false

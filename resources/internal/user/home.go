@@ -38,8 +38,8 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	return home, nil
 }
 
-// adoptHome compares the owner of a home that was there before its user. A home stays when its
-// user is removed, and the same uid gives the files back to a user who returns.
+// adoptHome handles a home that exists before its user is created. Removing a user keeps the home, so reusing the owner's
+// uid gives a recreated user the files back.
 func (c *comparison) adoptHome(home string, found disk.State) {
 	declared, isDeclared := c.db.DeclaredDirectory(home)
 	switch owner := passwd.FormatID(found.UID); {
@@ -54,7 +54,7 @@ func (c *comparison) adoptHome(home string, found disk.State) {
 	}
 }
 
-// leaveSkeleton tells later checks of a plan what useradd copies into a new home.
+// leaveSkeleton records the files that useradd copies into a new home as planned state.
 func (c *comparison) leaveSkeleton(home string, skeleton []passwd.Copied) {
 	for _, entry := range skeleton {
 		outcome := model.Outcome{Object: model.PathObject(path.Join(home, path.Base(entry.Path))), Unknown: true}
@@ -68,7 +68,7 @@ func (c *comparison) leaveSkeleton(home string, skeleton []passwd.Copied) {
 	}
 }
 
-// lookAtHome returns the entry of a home. The home itself may be a link that root has made.
+// lookAtHome stats a home directory. It follows symlinks only if root owns them.
 func (u *user) lookAtHome(home string) (disk.State, error) {
 	found, err := u.env.Disk.Look(home)
 	linkOwner := found.LinkOwner
@@ -84,8 +84,8 @@ func (u *user) lookAtHome(home string) (disk.State, error) {
 	return found, err
 }
 
-// repairsHome reports whether a missing home of an existing user is created. Many accounts of
-// the system have none, so the default of create_home alone is not enough.
+// repairsHome reports whether to create an existing user's missing home. Many system accounts have none, so the default of
+// `create_home` is not enough.
 func (u *user) repairsHome() bool {
 	return u.makesHome() && (u.createHome != nil || u.home != "" || u.needsHome())
 }
@@ -96,7 +96,7 @@ type keyState struct {
 	lines                 []string
 }
 
-// readHome reads the home, and the keys if they are declared. It follows no link in the home.
+// readHome stats the home, and reads authorized_keys if `ssh_keys` is set. It follows no symlink inside the home.
 func (u *user) readHome(home string) (s keyState, err error) {
 	if s.home, err = u.lookAtHome(home); err != nil || !u.hasKeys || s.home.Kind != disk.Directory {
 		return s, err
@@ -119,7 +119,7 @@ func (u *user) readHome(home string) (s keyState, err error) {
 	return s, err
 }
 
-// lookFor returns an entry that is missing or of a kind.
+// lookFor stats a path, and fails if it is a symlink or exists with another kind.
 func (u *user) lookFor(at string, kind disk.Kind) (disk.State, error) {
 	found, err := u.env.Disk.Look(at)
 	switch {
@@ -132,7 +132,6 @@ func (u *user) lookFor(at string, kind disk.Kind) (disk.State, error) {
 	return found, err
 }
 
-// compareHome compares the home and the keys in it.
 func (c *comparison) compareHome(home string) error {
 	if !c.hasKeys && !c.repairsHome() && !c.needsHome() {
 		return nil
@@ -168,7 +167,8 @@ func (c *comparison) compareSSH(home string, s keyState) error {
 	return c.comparePair(home)
 }
 
-// refuseEditor refuses another writer of the keys, in a home that the loader could not know.
+// refuseEditor fails if another resource also writes authorized_keys. The loader misses such a conflict if it cannot
+// predict the home.
 func (c *comparison) refuseEditor(home string) error {
 	if !c.hasKeys || c.Owner == nil {
 		return nil
@@ -210,7 +210,7 @@ func (c *comparison) compareKeys(directory string, s keyState) {
 	}
 }
 
-// compareAttributes compares owner and mode of an entry. sshd ignores keys that others may change.
+// compareAttributes compares a path's owner, mode and SELinux label. sshd ignores keys that others can modify.
 func (c *comparison) compareAttributes(at string, found disk.State, mode uint32) {
 	differs := func(property, from, to string) { c.Differs(property+" of "+path.Base(at), from, to) }
 	if found.Kind == disk.Missing || c.Action == model.ActionCreate {
@@ -230,7 +230,7 @@ func (c *comparison) compareAttributes(at string, found disk.State, mode uint32)
 	}
 }
 
-// leaveEntry tells later checks of a plan about an entry that will belong to the user.
+// leaveEntry records the planned state of a file or directory owned by the user.
 func (c *comparison) leaveEntry(outcome model.Outcome, mode uint32) {
 	outcome.Values = map[string]string{"owner": c.name, "group": c.primaryGroup(), "mode": fmt.Sprintf("%04o", mode)}
 	c.Leaves = append(c.Leaves, outcome)
@@ -238,7 +238,7 @@ func (c *comparison) leaveEntry(outcome model.Outcome, mode uint32) {
 
 func (u *user) keyText() string { return strings.Join(slices.Concat(u.keys, []string{""}), "\n") }
 
-// finishHome makes the home, the keys and the key pair as declared.
+// finishHome writes the home, authorized_keys and the key pair.
 func (u *user) finishHome(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
 	err := u.writeHome(t, effect)
 	if account := t.User(u.name); err == nil && account != nil && u.keyPair != "" {
@@ -247,8 +247,8 @@ func (u *user) finishHome(ctx context.Context, t *passwd.Table, effect *model.Ef
 	return err
 }
 
-// writeHome makes the home and the keys as declared. It reads them again, because useradd and
-// usermod may have changed them.
+// writeHome creates or updates the home and authorized_keys. It rereads them first, since useradd or usermod may have
+// changed them.
 func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
 	account := t.User(u.name)
 	if account == nil || !u.hasKeys && !u.repairsHome() {
@@ -277,24 +277,23 @@ func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
 	return u.writeKeys(path.Join(directory, keyFile), s, account, effect)
 }
 
-// writeKeys makes the file of the keys as declared.
 func (u *user) writeKeys(file string, s keyState, account *passwd.User, effect *model.Effect) error {
 	want, err := u.findDrift(file, s.file)
 	if err != nil || want == "" && u.hasRightKeys(s, account) {
 		return err
 	}
-	// Always a new file: the old one may be a hard link to someone else's.
+	// Always create a new file: the old one may be a hard link to another user's file.
 	return u.put(file, account, effect, disk.NewFile{
 		Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: copyText(u.keyText()), Labelling: disk.Labelling{Type: want},
 	})
 }
 
-// managesKeys reports whether the file of keys has to exist. An empty list creates none.
+// managesKeys reports whether authorized_keys must be written. An empty `ssh_keys` does not create the file.
 func (u *user) managesKeys(s keyState) bool {
 	return u.hasKeys && (len(u.keys) > 0 || s.file.Kind != disk.Missing)
 }
 
-// put creates an entry that belongs to an account.
+// put creates a file or directory owned by account.
 func (u *user) put(at string, account *passwd.User, effect *model.Effect, n disk.NewFile) error {
 	if n.Was.Remains != "" {
 		if err := u.env.Disk.Sweep(at); err != nil {

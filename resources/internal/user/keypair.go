@@ -19,7 +19,7 @@ const publicMode uint32 = 0o644
 
 // pairState is the state of the files of a key pair.
 type pairState struct {
-	path                       string // of the private key
+	path                       string // path of the private key
 	directory, private, public disk.State
 }
 
@@ -30,18 +30,18 @@ func (s *pairState) isWhole() bool {
 // pairPath returns the path at which ssh looks for the private key.
 func (u *user) pairPath(home string) string { return path.Join(home, keyDirectory, "id_"+u.keyPair) }
 
-// claimPair declares the files of the key pair, so that their readers wait and a purge leaves them.
+// claimPair declares the key pair's files, so that resources that read them run later, and `purge` keeps them.
 func (u *user) claimPair(b *model.Body, home string) {
 	for _, file := range []string{u.pairPath(home), u.pairPath(home) + ".pub"} {
 		b.Owns("ssh_key_pair", model.PathObject(file), model.Whole)
 		b.Makes = append(b.Makes, file)
 	}
-	for _, name := range []string{"openssh-client", "openssh-server", "openssh"} { // each brings ssh-keygen
+	for _, name := range []string{"openssh-client", "openssh-server", "openssh"} { // any of these provides ssh-keygen
 		b.Needs(model.PackageObject(name))
 	}
 }
 
-// readPair looks at the files of the key pair. It reads neither.
+// readPair stats the key pair's files without reading them.
 func (u *user) readPair(home string) (s pairState, err error) {
 	s.path = u.pairPath(home)
 	if s.directory, err = u.lookFor(path.Dir(s.path), disk.Directory); err != nil || s.directory.Kind == disk.Missing {
@@ -53,7 +53,7 @@ func (u *user) readPair(home string) (s pairState, err error) {
 	s.public, err = u.env.Disk.Look(s.path + ".pub")
 	switch {
 	case err != nil || s.isWhole():
-	case s.public.Kind != disk.Missing: // other machines may trust it
+	case s.public.Kind != disk.Missing: // do not overwrite a public key that other hosts may trust
 		err = fmt.Errorf("%s is missing, but its public key is there: restore it, or remove %[1]s.pub to get a new pair", s.path)
 	default:
 		_, err = u.lookFor(s.path, disk.Regular)
@@ -61,9 +61,9 @@ func (u *user) readPair(home string) (s pairState, err error) {
 	return s, err
 }
 
-// comparePair adds the missing files of the key pair.
+// comparePair plans the creation of the key pair's missing files.
 func (c *comparison) comparePair(home string) error {
-	if c.Owner != nil && home != c.assumeHome() { // claimPair has named other paths, so a purge would remove each new pair
+	if c.Owner != nil && home != c.assumeHome() { // claimPair declared the wrong paths, so `purge` would delete the pair
 		if other, _ := model.ParseRef(c.Owner(model.PathObject(path.Join(home, keyDirectory)))); other.Type == "file" {
 			return fmt.Errorf("%s manages the directory of the key pair, or a file in it: set home: %s, so that it leaves the pair alone", other, home)
 		}
@@ -94,7 +94,7 @@ func (c *comparison) comparePair(home string) error {
 	return nil
 }
 
-// noteUselessKey says why ssh would not use a private key that exists.
+// noteUselessKey adds a note if ssh would reject an existing private key because of its mode or owner.
 func (c *comparison) noteUselessKey(name string, key disk.State) {
 	if key.Mode&0o077 != 0 {
 		c.Notes = append(c.Notes, fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", name, key.Mode))
@@ -104,8 +104,8 @@ func (c *comparison) noteUselessKey(name string, key disk.State) {
 	}
 }
 
-// writePair makes the missing files of the key pair. ssh-keygen works in a directory of root's,
-// because it would follow the links that a user puts into the home.
+// writePair creates the key pair's missing files. ssh-keygen runs in a root-owned temporary directory, since it would
+// follow symlinks planted in the home.
 func (u *user) writePair(ctx context.Context, account *passwd.User, effect *model.Effect) error {
 	s, err := u.readPair(path.Clean(account.Home))
 	if err != nil || s.isWhole() {
@@ -134,7 +134,7 @@ func (u *user) writePair(ctx context.Context, account *passwd.User, effect *mode
 
 // writePrivateKey generates a key at a temporary path, and copies it into the home.
 func (u *user) writePrivateKey(ctx context.Context, key string, s pairState, account *passwd.User, effect *model.Effect) error {
-	host, _ := os.Hostname() // only for the comment
+	host, _ := os.Hostname() // only used in the key's comment
 	if _, err := u.runKeygen(ctx, "-q", "-t", u.keyPair, "-N", "", "-C", u.name+"@"+cmp.Or(host, "localhost"), "-f", key); err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (u *user) writePrivateKey(ctx context.Context, key string, s pairState, acc
 	return u.put(s.path, account, effect, disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.private, Content: copyText(string(text))})
 }
 
-// copyKey copies the private key that is there to a temporary path.
+// copyKey copies the existing private key to a temporary path.
 func (u *user) copyKey(s pairState, to string) error {
 	r, err := u.env.Disk.Open(s.path)
 	if err != nil {
@@ -162,7 +162,7 @@ func (u *user) copyKey(s pairState, to string) error {
 	return os.WriteFile(to, []byte(text), os.FileMode(fileMode))
 }
 
-// runKeygen returns the output of ssh-keygen. That changes nothing of the account, so it has no effect to report.
+// runKeygen runs ssh-keygen and returns its output. It does not change the account, so its model.Effect is discarded.
 func (u *user) runKeygen(ctx context.Context, args ...string) (string, error) {
 	var effect model.Effect
 	err := u.env.RunSystem(ctx, model.Stage{}, &effect, kit.Program{Argv: append([]string{"ssh-keygen"}, args...)})

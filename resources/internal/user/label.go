@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// expectLabels has the SELinux policy asked once for the keys of all users.
+// expectLabels registers the user's key paths, so that one SELinux policy query covers all users.
 func (u *user) expectLabels() {
 	if u.env.Disk.ExpectLabels == nil || !u.hasKeys || !u.labelling.ByPolicy {
 		return
@@ -18,8 +18,8 @@ func (u *user) expectLabels() {
 	})
 }
 
-// findSetype returns the SELinux type that a file resource declares for a path, or "". The keys
-// have that of their directory, because no file can declare them.
+// findSetype returns the SELinux type that a file resource declares for a path, or "". Files in .ssh use the directory's
+// type, since no file resource can declare them.
 func (u *user) findSetype(at string) string {
 	if path.Base(path.Dir(at)) == keyDirectory {
 		at = path.Dir(at)
@@ -32,7 +32,7 @@ func (u *user) findSetype(at string) string {
 	return ""
 }
 
-// findDrift returns the type that the keys or their directory lack, or "".
+// findDrift returns the SELinux type to set on authorized_keys or .ssh, or "" if no change is needed.
 func (u *user) findDrift(at string, found disk.State) (string, error) {
 	declared := u.findSetype(at)
 	isLeftToFile := declared != "" && found.Kind == disk.Directory
@@ -42,20 +42,21 @@ func (u *user) findDrift(at string, found disk.State) (string, error) {
 	return u.env.Disk.FindDrift(at, found, declared)
 }
 
-// noteLabelByHand tells of a directory of keys that has the type for sshd against the policy. That is no drift.
+// noteLabelByHand adds a note if .ssh has the type ssh_home_t although the policy specifies another. This does not count as
+// drift.
 func (c *comparison) noteLabelByHand(at string, found disk.State) {
 	const forSSHD = "ssh_home_t"
 	if disk.TypeOf(found.Label) != forSSHD || !c.labelling.ByPolicy || c.findSetype(at) != "" {
 		return
 	}
-	found.Label = ""                                // an entry without a label lacks the type of the policy
+	found.Label = ""                                // makes FindDrift return the policy's type
 	usual, _ := c.env.Disk.FindDrift(at, found, "") // compareAttributes reports the error
 	if usual != "" && usual != forSSHD {
 		c.Notes = append(c.Notes, at+" keeps the type "+forSSHD+", but restorecon would set "+usual+": declare a selinux_context for it")
 	}
 }
 
-// relabelDirectory ends the drift of the directory of the keys.
+// relabelDirectory corrects the SELinux type of .ssh.
 func (u *user) relabelDirectory(at string, found disk.State, effect *model.Effect) error {
 	want, err := u.findDrift(at, found)
 	if err != nil || want == "" {

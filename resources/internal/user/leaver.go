@@ -11,10 +11,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// closedOn is the expiry of a leaver whose account settle has closed. It is a day in 1970, and not the one of locked.
+// closedOn is the expiry day that marks an account that settle disabled instead of removing it. `locked: true` uses day 1.
 const closedOn = 2
 
-// closeAccount returns the step that expires a user whom settle has created, and whose removal waits.
+// closeAccount returns the step that expires an account that settle created, when its removal has to be postponed.
 func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	u := &user{env: env, db: db, name: left.Name, isStrict: true}
 	return (&passwd.Spec{DB: db, Account: left.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
@@ -40,10 +40,10 @@ func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.
 	}}).Drive()
 }
 
-// findRemains returns a path of the user, outside of the home, that has left the manifest and stays. It returns "" without one.
+// findRemains returns an orphaned path (no longer declared, but kept) that the user owns outside the home, or "".
 func (c *comparison) findRemains() string {
 	for _, at := range c.Departure().Remains {
-		found, _ := c.env.Disk.Look(at) // a missing one belongs to root
+		found, _ := c.env.Disk.Look(at) // a missing path yields uid 0
 		if home := path.Clean(c.have.Home); found.UID == c.have.UID && (home == "/" || !disk.IsWithin(at, home)) {
 			return at
 		}
@@ -51,7 +51,8 @@ func (c *comparison) findRemains() string {
 	return ""
 }
 
-// reopen gives a closed account that is declared again its former expiry, or that of a locked account.
+// reopen restores the previous expiry of an account that closeAccount expired and that is declared again. With `locked:
+// true`, it stays expired.
 func (c *comparison) reopen() {
 	if c.have.Expires != closedOn {
 		return
@@ -60,14 +61,15 @@ func (c *comparison) reopen() {
 	at := slices.IndexFunc(leavers, func(l passwd.Leaver) bool { return l.Name == c.name && l.Expires != closedOn })
 	if at >= 0 {
 		c.have.Expires = leavers[at].Expires
-		if c.locked != nil && *c.locked { // else it would open once locked is no longer given
+		if c.locked != nil && *c.locked { // otherwise removing `locked` later would enable the account
 			c.have.Expires = 1
 		}
 		c.set("expiry", "expired as a leaver", formatDay(c.have.Expires), "--expiredate", strconv.Itoa(c.have.Expires))
 	}
 }
 
-// reclaimIDs gives a leaver who returns the former uid, if that is free. It returns the former gid, if a new group can have that.
+// reclaimIDs gives a pruned user who is declared again the previous uid, if it is free. It returns the previous gid if that
+// can be reused too.
 func (c *comparison) reclaimIDs() *uint32 {
 	leavers := passwd.ListLeavers(c.env)
 	at := slices.IndexFunc(leavers, func(l passwd.Leaver) bool { return l.Name == c.name })

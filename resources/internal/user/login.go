@@ -12,19 +12,19 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// isExpired reports whether the account has expired, so that not even a key logs in.
+// isExpired reports whether the account has expired, which also blocks key logins.
 func (c *comparison) isExpired() bool {
 	return c.have.Expires >= 0 && int64(c.have.Expires) <= today()
 }
 
-// today returns the date as /etc/shadow counts it.
+// today returns the days since 1970, as in /etc/shadow.
 func today() int64 {
 	const day = 24 * 60 * 60
 	return time.Now().Unix() / day
 }
 
-// wantsLock reports whether the password is to be locked. Without the property locked, a lock
-// stays if someone has set it. useradd also writes "!" for an account that never had a password.
+// wantsLock reports whether the password should be locked. If `locked` is not set, a deliberate lock is kept. A "!" may not
+// be deliberate: useradd also writes it for an account without a password.
 func (c *comparison) wantsLock() bool {
 	hash, hasLock := strings.TrimLeft(c.have.Password, "!"), strings.HasPrefix(c.have.Password, "!")
 	switch {
@@ -47,11 +47,11 @@ func (c *comparison) compareLogin() bool {
 	switch {
 	case wrongExpiry || lock != hasLock && c.locked != nil:
 		c.Differs("locked", strconv.FormatBool(!lock), strconv.FormatBool(lock))
-	case lock != hasLock && !newHash: // nobody has locked it, but an sshd without PAM refuses keys for "!"
+	case lock != hasLock && !newHash: // not a deliberate lock, but sshd without PAM refuses keys if the hash is "!"
 		c.Differs("mark for no password", c.have.Password, noPassword)
 	}
 	if wrongExpiry {
-		c.flags = append(c.flags, "--expiredate", map[bool]string{true: "1"}[lock]) // day 1 is in 1970, and "" is never
+		c.flags = append(c.flags, "--expiredate", map[bool]string{true: "1"}[lock]) // day 1 is in 1970; "" means never
 	}
 	switch {
 	case newHash || lock == hasLock: // chpasswd sets the lock too
@@ -69,12 +69,12 @@ func (c *comparison) unlock(hash string) {
 		return
 	}
 	c.flags = append(c.flags, "--unlock")
-	for range len(c.have.Password) - len(hash) - 1 { // Red Hat's passwd -l writes two signs, and each call removes one
+	for range len(c.have.Password) - len(hash) - 1 { // Red Hat's passwd -l writes "!!", and each call removes one "!"
 		c.Run("usermod", "--unlock", c.name)
 	}
 }
 
-// setPassword returns the program that sets the hash. Every user can read a command line.
+// setPassword returns the command that sets the hash. The hash goes on stdin, since any user can read a command line.
 func (c *comparison) setPassword() kit.Program {
 	hash := c.password
 	if c.wantsLock() {
@@ -83,7 +83,7 @@ func (c *comparison) setPassword() kit.Program {
 	return kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + hash + "\n")}
 }
 
-// findRefusalForCaller returns why a change would lock out the user who runs settle.
+// findRefusalForCaller returns an error if the change would lock out the user who runs settle.
 func (c *comparison) findRefusalForCaller() error {
 	if !c.isCaller() {
 		return nil

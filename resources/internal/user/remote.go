@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// inDirectory lists the properties that only a directory service can change for its accounts.
-// Local groups and the home belong to this machine.
+// inDirectory lists the properties that cannot be changed locally for an account from a directory service. Local group
+// memberships and files in the home can.
 var inDirectory = []string{"uid", "group", "shell", "home", "comment", "password", "locked", "password_min_days", "password_max_days", "password_warn_days", "password_inactive_days"}
 
 func (c *comparison) refuseRemote() error {
@@ -19,7 +19,7 @@ func (c *comparison) refuseRemote() error {
 	return nil
 }
 
-// changeMemberships adds the programs for a user that usermod does not know.
+// changeMemberships adds gpasswd commands, which unlike usermod also work for users from a directory service.
 func (c *comparison) changeMemberships(have, want []string) {
 	for _, name := range want {
 		if !slices.Contains(have, name) {
@@ -33,7 +33,7 @@ func (c *comparison) changeMemberships(have, want []string) {
 	}
 }
 
-// refuseDynamic refuses an account that systemd makes up while a service with DynamicUser runs.
+// refuseDynamic rejects the transient account that systemd provides while a DynamicUser service runs.
 func (c *comparison) refuseDynamic() error {
 	const first, last = 61184, 65519
 	if c.have.Remote && c.have.Comment == "Dynamic User" && first <= c.have.UID && c.have.UID <= last {

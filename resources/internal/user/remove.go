@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// delete removes the user, and the group of its name unless keepGroup is set or others need it.
+// delete plans the removal of the user, and of the same-named group unless keepGroup is set or the group is still needed.
 func (c *comparison) delete(keepGroup bool) error {
 	c.Remove(c.have.UID)
 	switch {
@@ -73,8 +73,8 @@ func (c *comparison) isShared(g *passwd.Group) bool {
 		slices.ContainsFunc(c.table.Users(), func(u *passwd.User) bool { return u.GID == g.GID && stays(u.Name) })
 }
 
-// deleteHome removes the user with its home. userdel refuses the same homes, but only after it
-// has removed the account.
+// deleteHome plans userdel --remove, and rejects unsafe homes up front. userdel refuses them too, but only after removing
+// the account.
 func (c *comparison) deleteHome(home string) error {
 	found, err := c.lookAtHome(home)
 	if err != nil {
@@ -87,7 +87,7 @@ func (c *comparison) deleteHome(home string) error {
 	if found.UID != c.have.UID {
 		return fmt.Errorf("refusing to remove %s: it belongs to %s; drop remove_home", home, accounts.UserName(found.UID))
 	}
-	if entry, _ := c.env.Disk.Look(home); entry.Kind == disk.Link { // lookAtHome has reported an error
+	if entry, _ := c.env.Disk.Look(home); entry.Kind == disk.Link { // lookAtHome has already checked for errors
 		return fmt.Errorf("refusing to remove %s: it is a link to %s; drop remove_home, and remove the directory with file", home, entry.Target)
 	}
 	if err := c.env.Disk.Obstacle(home); errors.Is(err, disk.ErrMountPoint) {
@@ -109,8 +109,8 @@ func (c *comparison) deleteHome(home string) error {
 	return c.env.Disk.CheckOutsideState(home, c.env.StateDir, true)
 }
 
-// protectMounts refuses to remove the source of a declared mount. Another entry of /etc/fstab gets
-// a note, because pruning may remove it later in the run.
+// protectMounts refuses to remove a home that contains the source of a declared mount. Undeclared /etc/fstab entries get
+// only a note, since they may be pruned later in the run.
 func (c *comparison) protectMounts(home string) error {
 	for _, m := range c.env.ListMountsFrom(c.ahead, home) {
 		if c.isStrict && c.Owner != nil && c.Owner(m.Object()) != "" {
@@ -121,8 +121,8 @@ func (c *comparison) protectMounts(home string) error {
 	return nil
 }
 
-// remove returns the step for a user that settle has created, and that has left the manifest.
-// The home stays, and so does a group that useradd has not made.
+// remove returns the step that prunes a user whom settle created and the manifest no longer declares. It keeps the home,
+// and the group unless useradd created it.
 func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 	if left.Kind != model.ObjectUser {
 		return revoke(env, db, left)

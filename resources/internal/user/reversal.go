@@ -16,10 +16,11 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// partPair is the part of a subject that is a generated private key.
+// partPair is the model.Subject.Part of a generated private key.
 const partPair = "key pair"
 
-// noteReversal names what the change touches. The user's own group has to return before the user.
+// noteReversal lists the objects to snapshot for undo. The user's own group comes first, since it must be restored before
+// the user.
 func (c *comparison) noteReversal() {
 	if !c.NeedsReversal() {
 		return
@@ -40,7 +41,8 @@ func (c *comparison) noteReversal() {
 	}
 }
 
-// hasNoLogin reports whether the account is that of a service, without a password and without keys. It is no leaver.
+// hasNoLogin reports whether this is a service account without a password or keys. Restoring such an account gives no
+// person access.
 func (c *comparison) hasNoLogin() bool {
 	if c.have.UID == 0 || c.have.UID >= firstHuman || c.have.Password == "" || isHash(c.have.Password) {
 		return false
@@ -49,7 +51,8 @@ func (c *comparison) hasNoLogin() bool {
 	return err == nil && len(s.lines) == 0
 }
 
-// noteReversalOfHome adds the home and the keys to the reversal, and says what of them cannot be undone.
+// noteReversalOfHome adds the home and keys to the objects to snapshot, and records any change to them that cannot be
+// rolled back.
 func (c *comparison) noteReversalOfHome(isRemoved bool) {
 	home := path.Clean(cmp.Or(c.home, c.have.Home, path.Join(passwd.ReadDefaults().Homes, c.name)))
 	if isRemoved {
@@ -57,7 +60,7 @@ func (c *comparison) noteReversalOfHome(isRemoved bool) {
 	}
 	s, err := (&user{env: c.env, hasKeys: true}).readHome(home)
 	switch {
-	case c.Action == model.ActionCreate && s.home.Kind == disk.Missing: // a new home stays whole, as after pruning
+	case c.Action == model.ActionCreate && s.home.Kind == disk.Missing: // undo keeps a new home and its contents, as pruning does
 		return
 	case isRemoved && c.removeHome && s.home.Kind != disk.Missing:
 		c.Reversal.Lasting, c.Reversal.Advice = "it removes the files in "+home, "drop remove_home"
@@ -67,7 +70,7 @@ func (c *comparison) noteReversalOfHome(isRemoved bool) {
 	c.addHome(home, s, isRemoved && c.removeHome && err == nil)
 }
 
-// findGivenGID returns the gid that usermod gives to the files in the home, or "".
+// findGivenGID returns the new gid that usermod will set on the files in the home, or "".
 func (c *comparison) findGivenGID() string {
 	g, _ := c.findGroup(c.group)
 	if c.Action != model.ActionChange || !c.changes("group") || g == nil {
@@ -79,22 +82,23 @@ func (c *comparison) findGivenGID() string {
 	return passwd.FormatID(g.GID)
 }
 
-// restoreGivenGID takes that gid from the files. usermod misses them when the undo has renumbered the group first.
+// restoreGivenGID changes files in the home from the gid given back to the previous group. usermod misses them if the undo
+// has already renumbered the group.
 func (c *comparison) restoreGivenGID(given string, d *description) {
 	if gid, ok := passwd.ParseID(given); ok && c.Action == model.ActionChange && c.changes("group") && c.table.GroupOf(gid) == nil {
 		c.Run("chown", "--recursive", "--no-dereference", "--from=:"+given, ":"+d.Group, d.Home)
 	}
 }
 
-// mixesOwners reports whether usermod gives the files in the home new ids, and could not give the former ones back.
-// That is so when the home changes too, or when a file has a new id already.
+// mixesOwners reports whether usermod's chown of the home would be irreversible. That is the case if the home path also
+// changes, or if a file already has the new id.
 func (c *comparison) mixesOwners(home string) (isMixed bool) {
 	if !c.changes("uid") && !c.changes("group") {
 		return false
 	}
 	g, _ := c.findGroup(c.group)
 	err := filepath.WalkDir(home+"/", func(at string, _ fs.DirEntry, err error) error {
-		found, _ := c.env.Disk.Look(path.Clean(at)) // the walk reports what cannot be read
+		found, _ := c.env.Disk.Look(path.Clean(at)) // WalkDir reports unreadable paths
 		isMixed = c.changes("home") || c.changes("uid") && found.UID == *c.uid || c.changes("group") && g != nil && found.GID == g.GID
 		if isMixed {
 			return fs.SkipAll
@@ -104,7 +108,8 @@ func (c *comparison) mixesOwners(home string) (isMixed bool) {
 	return isMixed || err != nil
 }
 
-// addHome names the entries of the home that the change writes. With isRemoved, it names those that sshd needs.
+// addHome adds the home, .ssh and key files to the objects to snapshot, if the change writes them. With isRemoved, it also
+// adds the existing paths that sshd needs.
 func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 	isWritten := func(at string) bool {
 		return slices.ContainsFunc(c.Leaves, func(o model.Outcome) bool { return o.Object == model.PathObject(at) && o.Values != nil })
@@ -127,7 +132,7 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 	}
 }
 
-// revokes reports whether the change ends the logins of the user, or takes the user out of a group.
+// revokes reports whether the change disables the user's logins or removes the user from a group.
 func (c *comparison) revokes() bool {
 	leavesGroup := func(cause model.Cause) bool {
 		stays := strings.Split(cause.To, ",")
@@ -137,16 +142,17 @@ func (c *comparison) revokes() bool {
 		(c.findLockOut() != "" || c.changes("expiry") || c.changes("group") || slices.ContainsFunc(c.Causes, leavesGroup))
 }
 
-// addSubject adds a subject that belongs to the user's way into the machine.
+// addSubject adds an object to snapshot, marked as affecting the user's login.
 func (c *comparison) addSubject(s model.Subject) {
 	s.Account, s.IsGate, s.Revokes = c.name, true, c.revokes()
 	c.Reversal.Subjects = append(c.Reversal.Subjects, s)
 }
 
-// FirstKeys names the reverser of a file of authorized keys that had no key before.
+// FirstKeys is the name of the undo handler for an authorized_keys file that previously had no keys.
 const FirstKeys = "first keys"
 
-// FirstKeysReverser is the reverser of paths, but leaves the only keys of the user who runs settle.
+// FirstKeysReverser wraps the reverser for paths, so that a manual undo does not remove the only keys of the user who runs
+// settle.
 func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
 		if !r.IsAutomatic && RunsSettle(r.Account) {
@@ -159,17 +165,17 @@ func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser
 	}}
 }
 
-// inNewHome is the detail of first keys that came with a change of the home.
+// inNewHome is the model.Subject.Detail for keys written because the home changed.
 const inNewHome = "new home"
 
-// movedKeys removes the keys of a new home, unless the account will keep that home.
+// movedKeys is the undo step that removes keys from a new home, unless the old home cannot be restored.
 type movedKeys struct {
 	model.Spec
 	db   *passwd.Database
 	user string
 }
 
-// Check keeps the keys of a user who runs processes, because usermod then changes no home.
+// Check keeps the keys if the user has running processes, since usermod then cannot restore the old home.
 func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	t, err := k.db.Read(ctx, model.Ask{}, passwd.Names{})
 	if err != nil {
@@ -183,7 +189,7 @@ func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 	return k.Spec.Check(ctx, ask)
 }
 
-// keep returns a step that leaves its object.
+// keep returns an undo step that changes nothing and reports reason.
 func keep(db *passwd.Database, r model.Return, reason string) model.Spec {
 	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(_ *passwd.Table, _ *model.Foresight, c *passwd.Change) error {
 		c.Leave(reason)

@@ -17,8 +17,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// description is an account as it is. Records hold it, so its keys are fixed. It names its groups, because the
-// gid of a user follows that of the group. Of a remote account it has only the local groups.
+// description is the undo snapshot of a user. It is stored on disk, so its JSON keys must not change. Groups are stored by
+// name, since a user's gid changes with the group's. For a directory user, only local groups are stored.
 type description struct {
 	IsRemote    bool          `json:"remote,omitempty"`
 	UID         uint32        `json:"uid"`
@@ -31,7 +31,7 @@ type description struct {
 	PasswordSet int           `json:"password_set"`
 	Expires     int           `json:"expires"`
 	Ageing      passwd.Ageing `json:"ageing"`
-	SubUIDs     []string      `json:"subuids,omitempty"` // the files of rootless containers have these owners
+	SubUIDs     []string      `json:"subuids,omitempty"` // ids that own the files of rootless containers
 	SubGIDs     []string      `json:"subgids,omitempty"`
 }
 
@@ -51,7 +51,7 @@ func describe(t *passwd.Table, name string) (d *description, err error) {
 	return d, err
 }
 
-// Reverser describes users, and brings them back.
+// Reverser returns the functions that snapshot and restore users for undo.
 func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 	return model.Reverser{
 		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
@@ -68,7 +68,7 @@ func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 				return removeCreated(env, db, r)
 			}
 			var former description
-			err := json.Unmarshal(r.Former.State, &former) // the step reports the error
+			err := json.Unmarshal(r.Former.State, &former) // passwd.Return reports the error
 			if err == nil && !former.IsRemote {
 				db.Regroup(r.Name, append([]string{former.Group}, former.Groups...))
 			}
@@ -80,11 +80,11 @@ func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 	}
 }
 
-// removeCreated returns the step that prunes a user whom the run has created.
+// removeCreated returns the undo step that removes a user whom the run created.
 func removeCreated(env *kit.Env, db *passwd.Database, r model.Return) model.Spec {
 	db.Depart(r.Object, r.Proofs)
 	if slices.ContainsFunc(r.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) }) {
-		db.Depart(model.GroupObject(r.Name), []string{""}) // no record has its gid
+		db.Depart(model.GroupObject(r.Name), []string{""}) // the group's gid was not recorded, so match any
 	}
 	decide := prune(env, db, model.Leftover{ID: r.ID, Object: r.Object, Proofs: r.Proofs, IsStep: true})
 	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
@@ -101,14 +101,14 @@ func removeCreated(env *kit.Env, db *passwd.Database, r model.Return) model.Spec
 	}}).Drive()
 }
 
-// noteHome says that the home of a removed user stays.
+// noteHome adds a note that a removed user's home is kept.
 func noteHome(env *kit.Env, c *passwd.Change, u *passwd.User) {
 	if found, _ := env.Disk.Look(u.Home); found.UID == u.UID {
 		c.Notes = append(c.Notes, "the home "+u.Home+" stays")
 	}
 }
 
-// findUse returns why an account cannot go, or "".
+// findUse returns why an account cannot be removed, or "".
 func findUse(u *passwd.User) string {
 	if u.Name == passwd.CallerBehindSu() {
 		return guess.ExplainLockOut(u.Name)
@@ -123,7 +123,7 @@ func findProcesses(u *passwd.User) string {
 	return ""
 }
 
-// restore makes the account as it was, or leaves all of it.
+// restore plans the rollback of the account to the snapshot d, either completely or not at all.
 func (c *comparison) restore(d *description, r model.Return) error {
 	have := c.table.User(c.name)
 	if have != nil {
@@ -141,7 +141,7 @@ func (c *comparison) restore(d *description, r model.Return) error {
 		reason = c.restoreLocal(d, have == nil)
 		c.restoreGivenGID(r.Detail, d)
 	}
-	// An automatic undo returns only the account of a login that was lost.
+	// An automatic undo skips the lockout check, since it restores an account only if its login was lost.
 	if reason == "" && c.Action == model.ActionChange && !r.IsAutomatic && c.locksOut(d) {
 		reason = guess.ExplainLockOut(c.name)
 	}
@@ -154,8 +154,8 @@ func (c *comparison) restore(d *description, r model.Return) error {
 	return nil
 }
 
-// listReentries returns the login or the groups that return with an account, since any group may give root.
-// person is "" for the account of a service.
+// listReentries returns the access that restoring an account gives back: its login, or its groups, since any group may
+// grant root. person is "" for a service account.
 func (c *comparison) listReentries(d *description, person string, have *passwd.User) (reentries []model.Reentry) {
 	former := &passwd.User{Remote: d.IsRemote, Shell: d.Shell, Password: d.Password, PasswordSet: d.PasswordSet, Expires: d.Expires, Ageing: d.Ageing}
 	if person == "" || ExplainClosed(former) != "" {
@@ -172,7 +172,7 @@ func (c *comparison) listReentries(d *description, person string, have *passwd.U
 	return reentries
 }
 
-// restoreLocal adds the programs for a local account. It returns why the account has to stay, or "".
+// restoreLocal adds the commands that restore a local account. It returns why that is impossible, or "".
 func (c *comparison) restoreLocal(d *description, isMissing bool) string {
 	program := "usermod"
 	if isMissing {
@@ -205,7 +205,8 @@ func (c *comparison) restoreLocal(d *description, isMissing bool) string {
 	return ""
 }
 
-// freeUID removes the holder of a uid, if the undo would remove it later. Otherwise it returns why the uid is not free.
+// freeUID plans the removal of the user who now has uid, if the undo would remove that user anyway. It returns why uid
+// cannot be freed, or "".
 func (c *comparison) freeUID(uid uint32) string {
 	holder := c.table.UserOf(uid)
 	if holder == nil || c.Action != model.ActionCreate && c.have.UID == uid {
@@ -228,7 +229,7 @@ func (c *comparison) freeUID(uid uint32) string {
 	return ""
 }
 
-// restoreFields compares what usermod sets. Unlike in a manifest, an empty value counts.
+// restoreFields compares the fields that usermod sets. Unlike in a manifest, an empty value is applied.
 func (c *comparison) restoreFields(d *description) {
 	c.uid = &d.UID
 	for _, f := range []struct{ property, flag, have, want string }{
@@ -247,7 +248,7 @@ func (c *comparison) restoreFields(d *description) {
 	if d.Expires != c.have.Expires {
 		c.Differs("expiry", formatDay(c.have.Expires), formatDay(d.Expires))
 	}
-	if d.Expires != c.have.Expires || c.Action == model.ActionCreate { // useradd may have a default
+	if d.Expires != c.have.Expires || c.Action == model.ActionCreate { // useradd may have a default expiry
 		c.flags = append(c.flags, "--expiredate", strconv.Itoa(d.Expires))
 	}
 }
@@ -259,7 +260,7 @@ func formatDay(day int) string {
 	return time.Unix(0, 0).UTC().AddDate(0, 0, day).Format(time.DateOnly)
 }
 
-// restoreGroups compares the memberships. A group that is gone does not hold the account back.
+// restoreGroups restores the memberships. A group that no longer exists causes only a warning.
 func (c *comparison) restoreGroups() {
 	have := slices.Compact(slices.Sorted(slices.Values(c.table.Memberships(c.name))))
 	var want []string
@@ -281,7 +282,7 @@ func (c *comparison) restoreGroups() {
 	}
 }
 
-// restorePassword compares the hash with its lock, and then its age, which chpasswd starts again.
+// restorePassword restores the hash and lock, and then the password age, which chpasswd resets.
 func (c *comparison) restorePassword(d *description) {
 	isNew, before := c.Action == model.ActionCreate, len(c.Causes)
 	if isNew || d.Password != c.have.Password {
@@ -295,7 +296,7 @@ func (c *comparison) restorePassword(d *description) {
 	argv := []string{"chage", "--lastday", strconv.Itoa(d.PasswordSet)}
 	for i, field := range ageingFields {
 		if i == passwd.MinDays && (isNew || d.Ageing[i] == c.have.Ageing[i]) {
-			continue // the chage of shadow 4.20 has no such flag, and useradd has set the field
+			continue // chage in shadow 4.20 lacks --mindays; the field is already correct
 		}
 		argv = append(argv, field.flag, strconv.Itoa(d.Ageing[i]))
 		if !isNew && d.Ageing[i] != c.have.Ageing[i] {
@@ -316,7 +317,7 @@ func (c *comparison) restoreRanges(flag string, ranges []string) {
 	}
 }
 
-// locksOut asks the guards of the type whether the former account would lock out the user who runs settle.
+// locksOut reports whether restoring the snapshot d would lock out the user who runs settle.
 func (c *comparison) locksOut(d *description) bool {
 	if !d.IsRemote {
 		former := passwd.User{PasswordSet: d.PasswordSet, Ageing: d.Ageing}
@@ -335,12 +336,11 @@ func (c *comparison) locksOut(d *description) bool {
 	return (losesGrant || c.protectCaller() != nil) && !guess.HasLostSudo(c.Change, c.name) && !c.regainsLogin(d)
 }
 
-// regainsLogin reports whether sshd admits the user with the former groups, and not with the present ones.
+// regainsLogin reports whether sshd admits the user with the snapshot's groups, but not with the current ones.
 func (c *comparison) regainsLogin(d *description) bool {
 	return !d.IsRemote && c.isAdmitted(d.Group, d.Groups) && !c.isAdmitted(c.table.GroupName(c.have.GID), c.table.Memberships(c.name))
 }
 
-// isAdmitted reports whether sshd admits the user with some groups.
 func (c *comparison) isAdmitted(primary string, groups []string) bool {
 	return c.SSHD(c.name, append([]string{primary}, groups...)).Excludes == ""
 }

@@ -15,21 +15,23 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// SingleKeys gives the guards of ssh_keys to the types that manage some keys of an account, as authorized_key does.
+// SingleKeys provides the lockout checks of `ssh_keys` to types that manage individual keys, such as `authorized_key`.
 type SingleKeys struct {
 	Env *kit.Env
 	DB  *passwd.Database
 }
 
-// KeyList returns the object of which ssh_keys owns the whole, and a single key a piece. Unlike a path, it needs no home.
+// KeyList returns the object that represents a user's authorized keys. `ssh_keys` owns all of it, and a single-key resource
+// a part. Unlike a path, it does not depend on the home.
 func KeyList(name string) model.Object { return model.Object{Kind: "the key list of", Name: name} }
 
-// AssumeHome returns the home of a user as far as the loader can know it.
+// AssumeHome returns a user's conventional home: /root or /home/NAME.
 func AssumeHome(name string) string { return (&user{name: name}).assumeHome() }
 
-// Order lets a resource that revokes keys wait for those that give keys to the same account, and root for the other admins.
+// Order adds dependencies so that an account's keys are added before any are revoked, and root's keys are revoked only
+// after other admins are set up.
 func (s SingleKeys) Order(b *model.Body, name string, revokes bool) {
-	given := model.Object{Kind: "the keys given to " + name} // a collective object closes no cycle
+	given := model.Object{Kind: "the keys given to " + name} // dependencies on a nameless object never create a cycle
 	if revokes {
 		b.Needs(given)
 		if name == "root" {
@@ -44,14 +46,14 @@ func (s SingleKeys) Order(b *model.Body, name string, revokes bool) {
 	s.DB.GetsKeys.Store(name, true)
 }
 
-// KeyVerdict is what a file of keys means for its account.
+// KeyVerdict is the effect of an authorized_keys change on the account's logins.
 type KeyVerdict struct {
 	EndsLogin       bool  // the account loses its last key
-	Refusal         error // that would lock out the user who runs settle
+	Refusal         error // set if the change would lock out the user who runs settle
 	Notes, Warnings []string
 }
 
-// Judge judges a file with the text that a resource leaves in it.
+// Judge checks how an authorized_keys change affects the user's logins. file has the new content.
 func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file kit.File, revokes bool) (v KeyVerdict, err error) {
 	spec := &passwd.Spec{DB: s.DB, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
 	spec.Decide = func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
@@ -73,7 +75,8 @@ func (s SingleKeys) Judge(ctx context.Context, ask model.Ask, name string, file 
 	return v, err
 }
 
-// losesLastKey reports whether sshd reads a file, and then finds no key for a shell there or in its other files.
+// losesLastKey reports whether sshd reads file, and would find no key that gives a shell there or in the user's other key
+// files.
 func (c *comparison) losesLastKey(file kit.File) bool {
 	server := c.readSSHD()
 	paths := server.KeyFilesOf(c.name, c.have.Home, c.have.UID)
@@ -83,17 +86,17 @@ func (c *comparison) losesLastKey(file kit.File) bool {
 	lines := sshkeys.Lines(file.Text)
 	for _, at := range paths {
 		if at != file.Path {
-			other, _ := c.env.ReadFile(c.ahead, at) // sshd may not read it either
+			other, _ := c.env.ReadFile(c.ahead, at) // an unreadable file has no keys
 			lines = append(lines, sshkeys.Lines(other.Text)...)
 		}
 	}
 	return !slices.ContainsFunc(lines, func(line string) bool { return givesShell(line, &sshd.Login{}) })
 }
 
-// warnOfFile says why sshd takes no key from a file.
+// warnOfFile warns if sshd would ignore the keys in file.
 func (c *comparison) warnOfFile(file kit.File) {
 	server := c.readSSHD()
-	if !server.Varies && !slices.Contains(server.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // a later resource may change that
+	if !server.Varies && !slices.Contains(server.KeyFilesOf(c.name, c.have.Home, c.have.UID), file.Path) { // only a note: a later resource may change sshd_config
 		c.Notes = append(c.Notes, fmt.Sprintf("sshd does not read %s while its AuthorizedKeysFile is %s", file.Path, strings.Join(server.KeyFiles, " ")))
 		return
 	}
@@ -111,7 +114,7 @@ func (u *user) getsKeys() bool {
 	return isGiven || len(u.keys) > 0
 }
 
-// RunsSettle reports whether the run has come through the login of a user.
+// RunsSettle reports whether the named user started this run, through sudo or as root over ssh.
 func RunsSettle(name string) bool {
 	return name == passwd.CallerBehindSu() || name == "root" && passwd.IsRootOverSSH()
 }

@@ -1,4 +1,8 @@
-// Package user is the resource type for local users and their ssh keys.
+// Package user implements the `user` resource type: local accounts and their ssh keys. Package resources registers it;
+// probe, programs and survey use its helpers. Start at [Type], then decide.go.
+//
+// The "caller" is the user who runs settle, and "guards" are the checks that refuse to lock the caller out. A "leaver" is a
+// user who was removed from the manifest.
 package user
 
 import (
@@ -78,7 +82,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	return spec.Drive()
 }
 
-// claim declares the objects that a present user needs and makes. It returns the groups to look up.
+// claim declares the user's dependencies and the objects that it creates. It returns the groups to look up.
 func (u *user) claim(b *model.Body) []string {
 	for _, group := range u.groups {
 		b.Needs(model.GroupObject(group))
@@ -161,7 +165,7 @@ func decodePassword(b *model.Body) string {
 func decodeKeys(b *model.Body) (keys []string) {
 	for _, v := range b.Each("ssh_keys") {
 		lines := sshkeys.Lines(strings.TrimPrefix(v.Text, "\ufeff"))
-		if len(lines) == 0 { // it may be the value of a variable that was left empty
+		if len(lines) == 0 { // possibly an accidentally empty variable
 			b.RefuseAt(v.Pos, "ssh_keys", "the text has no key", "to revoke all keys, write ssh_keys: []")
 		}
 		for i, line := range lines {
@@ -171,7 +175,7 @@ func decodeKeys(b *model.Body) (keys []string) {
 					message = fmt.Sprintf("key %d: %s", i+1, message)
 				}
 				b.RefuseAt(v.Pos, "ssh_keys", message, model.SuggestionOf(err))
-				break // a private key would give a problem for each of its lines
+				break // a pasted private key would cause one error per line
 			}
 			if !slices.Contains(keys, line) {
 				keys = append(keys, line)
