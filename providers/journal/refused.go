@@ -59,8 +59,8 @@ func (s Store) SaveRefused(run model.RefusedRun) error {
 	return err
 }
 
-// nameSort returns the file name suffix for a refused run's category: "partial" for a filtered run, otherwise its exit
-// code.
+// nameSort returns the file name suffix for a refused run's category: "partial" for a filtered run or an undo, otherwise
+// its exit code.
 func nameSort(run *model.RefusedRun) string {
 	if run.IsPartial {
 		return ".partial.json"
