@@ -10,12 +10,12 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A leaver must not log in while the removal of the account waits. So the schedule has a closing for each such account,
-// which expires it. The account stays open only where the leaver may be the last admin, or nobody has agreed.
+// A removed user must not be able to log in while the account's removal is delayed, so the schedule has a "closing" node
+// that expires the account. The account stays open only if the user may be the last admin, or the removal is not confirmed.
 
 const staysOpen = "the account stays open"
 
-// checkClosing is the Check of a closing.
+// checkClosing is the Check for a node that expires a removed user's account.
 func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	why := r.explainClosing()
 	if why == "" {
@@ -41,7 +41,7 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	return d, nil
 }
 
-// explainClosing returns why the account is still there and has to be closed, or "".
+// explainClosing returns why the account still exists and must be expired, or "".
 func (r *removal) explainClosing() string {
 	w := r.walk
 	own := w.removalOf(r.left)
@@ -53,11 +53,11 @@ func (r *removal) explainClosing() string {
 	}
 	o := own.result()
 	switch {
-	case w.limit.excess != "", w.opts.Supervisor.WasUndone(own.resource.ID()): // the departure may be a mistake
+	case w.limit.excess != "", w.opts.Supervisor.WasUndone(own.resource.ID()): // removing the user may be a mistake
 		return ""
 	case o == nil:
 		return "the run has stopped before its removal"
-	case own.endsLogins: // its type keeps it, as for its files
+	case own.endsLogins: // the user type keeps the account, for example for its files
 		return o.Keep
 	case o.Status == model.Failed || o.Status == model.Skipped:
 		return "its removal has to wait"
@@ -65,13 +65,13 @@ func (r *removal) explainClosing() string {
 	return ""
 }
 
-// findReasonToStayOpen returns why a due closing must not act: as a warning, or as an error when
-// nothing else fails the run.
+// findReasonToStayOpen returns why the account must not be expired after all: as a warning, or as an error if nothing else
+// would fail the run.
 func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warning string, err error) {
 	w := r.walk
 	if w.isOverLimit(ctx, ask) {
 		text := staysOpen + ": " + w.limit.excess
-		if r.left.Stay.Why == prune.NeededForHome { // it has no removal that would fail the run
+		if r.left.Stay.Why == prune.NeededForHome { // there is no removal node that would fail the run
 			return "", errors.New(text)
 		}
 		return text, nil
@@ -79,7 +79,7 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 	if id := w.findLockOutRisk(ctx, ask); id != "" {
 		return staysOpen + ", because " + id + " has not succeeded", nil
 	}
-	if w.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
+	if w.opts.Supervisor.WasUndone(ask.ID) { // calling Hold also reports the undo hold and keeps it in force
 		return staysOpen + ": " + w.opts.Supervisor.Hold(&r.resource), nil
 	}
 	if !ask.Preview && r.isUnplannedClosing() {
@@ -88,7 +88,8 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 	return "", nil
 }
 
-// findLockOutRisk returns the id of a failure of access, or of a check that fails after a change of access, or "".
+// findLockOutRisk returns the id of a failed login-related resource, or of a health check that fails after a login-related
+// change, or "".
 func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
 	if id := w.findAccessFailure(ctx, w.Schedule.DelaysClosing); id != "" {
 		return id
@@ -99,13 +100,14 @@ func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
 	return w.opts.Supervisor.FindObjection(ctx, &model.Result{})
 }
 
-// mayNeedLeaver is false when the test of the key access says who gets in. No leaver then stays as a precaution.
-// It may make that test, so it is asked last.
+// mayNeedLeaver reports whether a removed user may have to keep access as a precaution against a lockout. It is false if
+// the `access` key's login test protects the run. Call it last, because it may run that test.
 func (w *Walk) mayNeedLeaver(ctx context.Context) bool {
 	return !w.opts.Supervisor.ConfirmAccess(ctx)
 }
 
-// findAccessFailure returns the id of what may keep the other admins out, or "". counts says which nodes can.
+// findAccessFailure returns the id of a failure that may lock out the remaining admins, or "". counts selects the nodes
+// that affect logins.
 func (w *Walk) findAccessFailure(ctx context.Context, counts func(n int) bool) string {
 	if id := w.guessAccessFailure(counts); id != "" && w.mayNeedLeaver(ctx) {
 		return id
@@ -133,7 +135,7 @@ func (w *Walk) guessAccessFailure(counts func(n int) bool) string {
 	return ""
 }
 
-// decidesAccess reports whether an id is that of a check or a declared resource on which the admins depend.
+// decidesAccess reports whether id names a health check or declared resource that the admins' logins depend on.
 func (w *Walk) decidesAccess(id string, counts func(n int) bool) bool {
 	if id == "" {
 		return false
@@ -147,8 +149,8 @@ func (w *Walk) decidesAccess(id string, counts func(n int) bool) bool {
 
 func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }
 
-// hasChangedAccess reports whether the run has changed sudo, PAM or the ssh server. An automatic undo would bring back their
-// former rules, but not the accounts and memberships that these name.
+// hasChangedAccess reports whether the run changed sudo, PAM or sshd. An automatic rollback would restore their
+// configuration, but not the accounts and group memberships that it refers to.
 func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {
 		typ := w.declared[n].Type
@@ -160,13 +162,13 @@ func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	return false
 }
 
-// isChanged reports whether the node n has made a change, or would make one.
+// isChanged reports whether node n made a change or, in a plan, would make one.
 func (w *Walk) isChanged(n int) bool {
 	o := w.resultOf(n)
 	return o != nil && (o.Status == model.Changed || o.Pending)
 }
 
-// closeAfterStop walks the closings, and the removals of memberships and keys, that fail_fast has not reached.
+// closeAfterStop runs the account expiries and the removals of group memberships and ssh keys that `fail_fast` skipped.
 func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
 	var unreached []int
 	plan := w.makePlan(w.opts.Memory, nil)
@@ -181,7 +183,7 @@ func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
 	if len(unreached) == 0 {
 		return nil
 	}
-	w.foreseeRest(ctx, opts.SkipGuards) // for isStillDue
+	w.foreseeRest(ctx, opts.SkipGuards) // isStillDue needs these results
 	w.isCutShort = true
 	opts.FailFast = false
 	results, err := engine.Run(ctx, plan, opts)
@@ -191,7 +193,7 @@ func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
 	return err
 }
 
-// endsAccess reports whether a node is a closing, or removes a membership or keys.
+// endsAccess reports whether node n expires an account, or removes a group membership or ssh keys.
 func (w *Walk) endsAccess(n int) bool {
 	r := w.removalAt(n)
 	if r == nil || r.isPurge() {
@@ -200,14 +202,14 @@ func (w *Walk) endsAccess(n int) bool {
 	return r.isClosing() || r.takesAccess()
 }
 
-// takesAccess reports whether a removal is that of a membership or of keys.
+// takesAccess reports whether r removes a group membership or ssh keys.
 func (r *removal) takesAccess() bool {
 	return prune.IsAccess(r.left.Creation) || isLoginKey(r.left.Spec)
 }
 
 func isLoginKey(spec model.Spec) bool { return spec != nil && spec.About().IsLoginKey }
 
-// isStillDue reports whether fail_fast has stopped before a resource that has a change or a refresh to make.
+// isStillDue reports whether resource n still needs a change or refresh because `fail_fast` stopped the run before it.
 func (w *Walk) isStillDue(n int) bool {
 	if w.resultOf(n) != nil {
 		return false
@@ -216,7 +218,8 @@ func (w *Walk) isStillDue(n int) bool {
 	return slices.ContainsFunc(w.node(n).Upstream, refreshes) || w.foreseen[n].Pending || w.foreseen[n].Blocks()
 }
 
-// describeDeparture returns model.Ask.Departure for the removal of a user, and nil for another removal.
+// describeDeparture returns the Ask.Departure for a user removal (the paths that remain and the units that stop), or nil
+// for other removals.
 func (r *removal) describeDeparture(ctx context.Context, ask model.Ask) *model.Departure {
 	if r.left.Kind != model.ObjectUser {
 		return nil
@@ -230,14 +233,14 @@ func (r *removal) describeDeparture(ctx context.Context, ask model.Ask) *model.D
 			}
 		}
 	}
-	isReplaced := len(r.scheduled.Replacements) > 0 // a declared account takes the id, with all files that have it
+	isReplaced := len(r.scheduled.Replacements) > 0 // a declared account takes over the uid, and so its files
 	if model.ExpiresLeavers.In(w.whole.Edition) && !isReplaced {
 		d.Remains = w.listRemains(ctx, ask)
 	}
 	return d
 }
 
-// listRemains returns the paths of the objects that have left the manifest, and stay.
+// listRemains returns the paths of objects that are no longer declared but are kept.
 func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
 	for _, l := range w.records.Leftovers {
 		own := listPaths(l)
@@ -257,7 +260,7 @@ func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) 
 	return paths
 }
 
-// listPaths returns where the object of a leftover lies.
+// listPaths returns the file system paths of orphan l.
 func listPaths(l *prune.Leftover) []string {
 	switch {
 	case l.Kind == model.ObjectPath && !model.IsPiece(l.Part):

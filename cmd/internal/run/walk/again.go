@@ -10,18 +10,19 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A guard may read what a later removal takes away, such as the files from which its command builds a list. So the
-// walk asks the guards before and after its removals, and goes through the manifest again if an answer has changed.
+// A guard (`onlyif`, `unless`) may read something that a later removal deletes, such as files from which its command builds
+// a list. So the walk evaluates the guards before and after removals, and traverses the manifest again if a result changed.
 
-// guardAnswers are what the guards of ended resources have said around the removals. Numbers are nodes.
+// guardAnswers tracks the guard results of finished resources before and after removals. The ints are node indexes.
 type guardAnswers struct {
 	mu         sync.Mutex
-	isRemoving bool         // the last node to act was a removal
-	stopped    []int        // by their guards, before the present removals
-	due        map[int]bool // a removal has made them due
+	isRemoving bool         // the last node applied was a removal
+	stopped    []int        // resources that their guards skipped before the current removals
+	due        map[int]bool // resources that need a change because of a removal
 }
 
-// askGuards is called before a node acts, and after the last one. It asks where removals begin or end.
+// askGuards reevaluates the guards of finished resources whenever a sequence of removals starts or ends. It is called
+// before each node is applied, and after the last node.
 func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 	g := &w.guards
 	g.mu.Lock()
@@ -41,7 +42,7 @@ func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 	}
 }
 
-// listStopped returns the ended resources that their guards stop now.
+// listStopped returns the finished resources that their guards would skip now.
 func (w *Walk) listStopped(ctx context.Context) (stopped []int) {
 	for n := range w.declared {
 		if !w.mayBecomeDue(n) {
@@ -54,8 +55,8 @@ func (w *Walk) listStopped(ctx context.Context) (stopped []int) {
 	return stopped
 }
 
-// mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command
-// that they let run.
+// mayBecomeDue reports whether a removal could change the guard result of finished resource n: n was skipped by a guard, or
+// is a guarded command that ran.
 func (w *Walk) mayBecomeDue(n int) bool {
 	r, o := w.node(n), w.resultOf(n)
 	if o == nil || len(o.Guards) == 0 {
@@ -67,7 +68,7 @@ func (w *Walk) mayBecomeDue(n int) bool {
 	return isStoppedByGuard(o) || len(r.Objects) == 0
 }
 
-// checkAgain returns the decision of a resource that has ended. After an error it is neither stopped nor due.
+// checkAgain reruns the Check of a finished resource. On error it returns the zero Decision.
 func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	d, err := w.probeDeclared(ctx, n, w.askAfter(n, w.resultOf(n)))
 	if err != nil {
@@ -76,8 +77,8 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	return d
 }
 
-// walkAgain goes through the manifest once more, if a removal or an overtaken package has made a resource due.
-// That resource alone would not do: a later one may have to mend its result.
+// walkAgain traverses the manifest a second time if a removal, or a package that was installed late, made a resource need a
+// change. Rerunning only that resource is not enough, because a later resource may have to correct its result.
 func (w *Walk) walkAgain(ctx context.Context) error {
 	if w.hasStopped(ctx) {
 		return nil
@@ -93,7 +94,7 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	return w.repeatForPackages(ctx)
 }
 
-// repeatsForRemovals reports whether a removal has made a resource due, and nothing forbids a second walk.
+// repeatsForRemovals reports whether a removal made a resource need a change, and a second traversal is allowed.
 func (w *Walk) repeatsForRemovals(ctx context.Context) bool {
 	w.askGuards(ctx, false)
 	due := w.listIDs(func(n int) bool { return w.guards.due[n] })
@@ -109,14 +110,14 @@ func (w *Walk) repeatsForRemovals(ctx context.Context) bool {
 		w.noteRun(madeDue+"which the plan did not show", "apply once more")
 		return false
 	}
-	if fact := w.run.Project.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
+	if fact := w.run.Project.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with the fact's old value
 		w.noteRun(madeDue+"and "+fact+" has to be read again for that", "apply once more")
 		return false
 	}
 	return true
 }
 
-// hasStopped reports whether the walk was ended by a signal, an error or fail_fast.
+// hasStopped reports whether a signal, an error or `fail_fast` ended the pass.
 func (w *Walk) hasStopped(ctx context.Context) bool {
 	if ctx.Err() != nil || w.hasDecision(func(o *model.Result) bool { return o.Status == model.NotReached }) {
 		return true
@@ -135,7 +136,7 @@ func (w *Walk) hasDecision(matches func(*model.Result) bool) bool {
 	return false
 }
 
-// markRepeated marks the declared resources from first on, and those that depend on them.
+// markRepeated marks the declared resources from index first on, and their dependents.
 func (w *Walk) markRepeated(first int) []bool {
 	marked := make([]bool, len(w.Decisions))
 	for _, n := range w.Schedule.Manifest.Order {
@@ -145,8 +146,8 @@ func (w *Walk) markRepeated(first int) []bool {
 	return marked
 }
 
-// repeat walks the resources of markRepeated and their purges a second time. What has left the manifest is dealt with.
-// The manifest, its values and its templates are not read again, even if the first walk has changed them.
+// repeat runs the resources selected by markRepeated, and their purges, a second time. Removals of orphans are not
+// repeated. The manifest, its values and its templates are not reread, even if the first traversal changed them.
 func (w *Walk) repeat(ctx context.Context, first int) error {
 	done := w.listEnded()
 	isRepeated := w.markRepeated(first)
@@ -178,11 +179,11 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 	return err
 }
 
-// secondWalk shows only the nodes that act in it, or do not succeed.
+// secondWalk is the second traversal of the manifest. It displays only the nodes that are applied or do not succeed.
 type secondWalk struct {
 	walk     *Walk
 	shown    engine.Watch
-	isMerged map[int]bool // by node: its decision has a result of this walk
+	isMerged map[int]bool // by node, whether Decisions includes a result of this traversal
 }
 
 func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
@@ -198,24 +199,25 @@ func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engi
 	return o, rest
 }
 
-// skipsCommand reports whether a node is a command that has run in the first walk, has no guard, and gets no new
-// refresh. Such a command may do harm when it runs twice, as a deployment does that keeps the former release.
+// skipsCommand reports whether t is an unguarded command that already ran in the first traversal and has no new refresh.
+// Running it twice may do harm, as with a deployment that keeps the previous release.
 func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 	first, about := &s.walk.Decisions[t.Index], t.Resource.Spec.About()
 	switch {
 	case !first.Acted, !about.Unconditional:
 		return false
-	case about.Guarded: // by its instance
+	case about.Guarded: // its role instance has a guard
 		return false
-	case about.Check: // it changes nothing, and has to judge what the second walk has changed
+	case about.Check: // read-only, and must test the second traversal's changes
 		return false
-	case hasFailed(first): // the failure is ignored, and what is owed is the refresh of the first walk
+	case hasFailed(first): // an ignored failure; its pending refresh is from the first traversal
 		return len(t.Ask.RefreshedBy) == 0
 	}
 	return t.Ask.Refresh != model.Yes
 }
 
-// noteSkipped names a skipped command that may have had to follow another resource, as a start follows a stop.
+// noteSkipped adds a note if a skipped command requires a resource that changed again, since the command may have to follow
+// it, like a start after a stop.
 func (s *secondWalk) noteSkipped(t *engine.Task) {
 	for _, e := range t.Resource.Upstream {
 		if on := &s.walk.Decisions[e.On]; s.isMerged[e.On] && on.Status == model.Changed {
@@ -230,13 +232,13 @@ func (s *secondWalk) finish(n int, o *model.Result) {
 	w := s.walk
 	s.isMerged[n] = w.mergeSecondResult(n, o)
 	r := w.removalAt(n)
-	endsMergedDir := r != nil && s.isMerged[r.scheduled.Dir] // a directory is shown with its purge
+	endsMergedDir := r != nil && s.isMerged[r.scheduled.Dir] // a directory is displayed when its purge finishes
 	if s.isMerged[n] || endsMergedDir {
 		s.shown.Finished(n, &w.Decisions[n])
 	}
 }
 
-// announceGuards tells a plan which guards the apply asks again.
+// announceGuards adds a note to a plan that lists the resources whose guards the apply will reevaluate after removals.
 func (w *Walk) announceGuards() {
 	if len(w.removals) == 0 {
 		return
@@ -256,7 +258,7 @@ func (w *Walk) announceGuards() {
 	}
 }
 
-// listIDs returns the ids of the chosen resources.
+// listIDs returns the ids of the declared resources for which isChosen is true.
 func (w *Walk) listIDs(isChosen func(n int) bool) (ids []string) {
 	for n := range w.declared {
 		if isChosen(n) {

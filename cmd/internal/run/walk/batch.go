@@ -9,38 +9,40 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A type that is model.Batchable reads the objects of all its resources in one call, and the types do that
-// side by side. An answer is valid until any node acts. After that, a type is asked again once two of its
-// resources are checked without a change between them, so a run that changes everything asks no more.
+// A resource type that implements model.Batchable reads the objects of all its resources in one call, and the types do so
+// concurrently. The results are valid until any node is applied. After that, a type is called again only once two of its
+// resources are checked with no change in between, so a run that changes everything makes no extra calls.
 
-// maxBatches bounds the calls to one type in a round. Without it, a change of every second resource would take quadratic time.
+// maxBatches limits the batch calls per resource type in one round. Without it, changing every second resource would take
+// quadratic time.
 const maxBatches = 3
 
-// maxBatchAge is how long answers are valid. A guard may wait for another program to change the machine, as for cloud-init.
+// maxBatchAge is how long batch results are valid. A guard may wait for another program, such as cloud-init, to change the
+// machine.
 const maxBatchAge = 5 * time.Second
 
-// batches has the calls of a round: of the walk, or of the second look.
+// batches tracks the batched reads of one round, which is either the traversal or the final recheck.
 type batches struct {
 	mu           sync.Mutex
 	types        map[string]*batchedType
 	isSecondLook bool
-	acting       int // nodes
+	acting       int // number of nodes being applied
 }
 
-// batchedType is one type in a round.
+// batchedType tracks the batched reads of one resource type in a round.
 type batchedType struct {
-	nodes   []int // that are not checked yet
+	nodes   []int // nodes not checked yet
 	specs   []model.Batchable
 	calls   int
 	isQuiet bool   // one of its nodes was checked since the last change
-	current *batch // nil without a valid one
+	current *batch // nil if no valid batch exists
 }
 
-// batch is one call.
+// batch is one call to model.Batchable.ReadBatch.
 type batch struct {
 	nodes   []int
 	answers []model.BatchAnswer // set when done is closed
-	ended   time.Time           // likewise
+	ended   time.Time           // set when done is closed
 	done    chan struct{}
 	cancel  context.CancelFunc
 }
@@ -54,7 +56,7 @@ func (c *batch) isOld() bool {
 	}
 }
 
-// beginBatches starts a round for the declared nodes that will be checked.
+// beginBatches starts batched reads for the declared resources that will be checked.
 func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked func(n int) bool) {
 	b := &w.batches
 	b.types, b.isSecondLook = map[string]*batchedType{}, isSecondLook
@@ -75,7 +77,7 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 		t.nodes, t.specs = append(t.nodes, n), append(t.specs, spec)
 		count++
 	}
-	if count < 2 { // there is nothing to share, and nothing to do side by side
+	if count < 2 { // a single resource gains nothing from batching
 		return
 	}
 	for _, t := range b.types {
@@ -83,7 +85,7 @@ func (w *Walk) beginBatches(ctx context.Context, isSecondLook bool, isChecked fu
 	}
 }
 
-// call asks for the nodes that are not checked yet, and does not wait for the answers.
+// call starts a batched read for the nodes not checked yet, and returns without waiting.
 func (t *batchedType) call(ctx context.Context, isSecondLook bool) {
 	ctx, cancel := context.WithCancel(ctx)
 	c := &batch{nodes: slices.Clone(t.nodes), done: make(chan struct{}), cancel: cancel}
@@ -102,7 +104,7 @@ func (t *batchedType) isWorthAnotherCall() bool {
 	return t.isQuiet && len(t.nodes) > 1 && t.calls < maxBatches
 }
 
-// take is called before a node is checked, and returns its model.Ask.Batched.
+// take returns the model.Ask.Batched function for node n. It is called before the node is checked.
 func (b *batches) take(ctx context.Context, typ string, n int) func() model.BatchAnswer {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -137,7 +139,8 @@ func (b *batches) take(ctx context.Context, typ string, n int) func() model.Batc
 	}
 }
 
-// pause is called before a node changes the machine. No answer is valid and no call starts until resume is called.
+// pause invalidates all batch results and prevents new batches until resume is called. It is called before a node changes
+// the machine.
 func (b *batches) pause() (resume func()) {
 	count := func(change int) {
 		b.mu.Lock()
@@ -149,13 +152,13 @@ func (b *batches) pause() (resume func()) {
 	return func() { count(-1) }
 }
 
-// end ends the round, after its last node.
+// end discards the batches after the last node of a round.
 func (b *batches) end() {
 	b.expire()
 	b.types = nil
 }
 
-// expire drops all answers, and ends the calls that still run.
+// expire discards all batch results, and cancels and waits for running calls.
 func (b *batches) expire() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -168,6 +171,6 @@ func (b *batches) expire() {
 		t.current, t.isQuiet = nil, false
 	}
 	for _, c := range ending {
-		<-c.done // a call never takes the lock
+		<-c.done // no deadlock: a call never takes b.mu
 	}
 }

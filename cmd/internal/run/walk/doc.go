@@ -1,43 +1,46 @@
-// Package walk has the engine walk a schedule, and takes the steps before and after each node acts. A node is a
-// declared resource, the removal of an object that has left the manifest, the closing of an account, or a purge.
-// Package prune has found what has left, and package schedule has given each removal its place. The walk decides
-// what only the machine and the results so far can tell.
+// Package walk executes one pass of a run: it has the engine traverse a schedule, and adds the steps before and after each
+// node. Package run calls [New] and [Walk.Run]; start reading there, and then in steps.go.
+//
+// A node is a declared resource, the removal of an orphan (an object that settle created and that is no longer declared), a
+// closing (expiring a user account whose removal is delayed), or a purge (deleting a directory's undeclared entries).
+// Package prune finds the orphans, and package schedule orders their removals. This package makes the decisions that depend
+// on the machine and on the results so far. A guard is `creates`, `onlyif` or `unless`.
 //
 // # An example
 //
-// A manifest replaces service#apache by service#nginx, and drops file#motd. The schedule has the nodes service#nginx,
-// then the removals of apache and of motd. Each node has a turn (steps.go).
+// A manifest replaces service#apache with service#nginx, and drops file#motd. The schedule is service#nginx, then the
+// removals of apache and motd.
 //
-//  1. service#nginx is due. It may need the port of apache, so the walk asks the removal of apache ahead of its turn
-//     (probe.go), records the unit in the journal, and stops it (handover.go). Then nginx starts.
-//  2. The removal of apache has its turn. No rule of stay.go keeps the unit or makes the removal wait, so the type
-//     removes the unit, and its record is dropped (removal.go).
-//  3. The removal of motd has its turn. Its type finds that someone has edited the file, so a rule of stay.go keeps
-//     it. Finish lists the file as left behind, with that reason (finish.go).
+//  1. service#nginx needs a change and may need apache's port. So the walk checks apache's removal early (probe.go),
+//     records the unit in the journal, and stops it (handover.go). Then nginx starts.
+//  2. No rule in stay.go keeps apache or delays its removal, so the unit is removed and its ownership record dropped
+//     (removal.go).
+//  3. Someone has edited motd, so a rule in stay.go keeps the file. Finish reports it as left behind, with that reason
+//     (finish.go).
 //
-// If nginx fails instead, the walk starts apache again at once. The removal of apache then waits by the rule
-// findFailedResource, and Finish lists the unit as waiting for service#nginx. A plan takes the same way, and never acts.
+// If nginx fails instead, the walk restarts apache immediately. The rule findFailedResource then delays apache's removal,
+// and Finish reports the unit as waiting for service#nginx. A plan runs the same code, but changes nothing.
 //
 // # Where to look
 //
-//	What happens in a walk, and in the turn of a node?               walk.go, steps.go
-//	Why does an object stay, or its removal wait?                    stay.go
-//	  Which failure or guard counts for that?                        failures.go
-//	  What is in use?                                                use.go
-//	  What counts for max under prune?                               limit.go
-//	When is the account of a leaver closed, and when not?            accounts.go
-//	How does a removal check and act?                                removal.go
-//	When does a removed object come back in the same run?            putback.go
-//	When is a departing daemon stopped for its successor?            handover.go
-//	When does a purge act before its turn, for a failed check?       early.go
-//	When is the manifest walked a second time?                       again.go, overtakers.go
-//	What is asked after the last change?                             look.go, review.go
-//	How is a resource asked out of its turn?                         probe.go
-//	What does a plan leave open, and what does a saved plan allow?   unsure.go, savedplan.go
-//	What do the supervisor and the record for an undo learn?         supervisor.go
-//	How do results reach the report?                                 results.go, merge.go, finish.go
+//	the pass, and the steps for one node                  walk.go, steps.go
+//	why an object is kept, or its removal delayed         stay.go
+//	  which failures and guards delay a removal           failures.go
+//	  which objects are in use                            use.go
+//	  the limit prune.max                                 limit.go
+//	expiring the accounts of removed users                accounts.go
+//	checking and running a removal                        removal.go
+//	restoring a removed object in the same run            putback.go
+//	stopping an old daemon for its successor              handover.go
+//	purging early to fix a failed configuration test      early.go
+//	traversing the manifest a second time                 again.go, overtakers.go
+//	rechecks after the last change                        look.go, review.go
+//	checking a resource out of order                      probe.go
+//	"may run" in a plan; what a saved plan allows         unsure.go, savedplan.go
+//	calls to the supervisor; snapshots for rollback       supervisor.go
+//	results for the report                                results.go, merge.go, finish.go
 //
-// The tests are tables of situations. Those with facts and several passes need a whole run, and are in testdata/script.
+// The tests are table-driven. Cases with facts and several passes need a whole run, and are in testdata/script.
 //
-// New work before or after a resource acts is a line in act or work of steps.go.
+// To add a step before or after a resource is applied, edit Walk.act or turn.work in steps.go.
 package walk

@@ -13,12 +13,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A check of the configuration may fail only because of an entry whose purge would wait for that check for ever.
-// So the purge acts before its turn, and the check is asked again. A file that leaves another directory is not tried:
-// nothing tells which resources are its successors.
+// A configuration test may fail only because of an undeclared file, whose purge would in turn wait forever for that test to
+// pass. So the purge runs early, and the test is retried. Orphaned files in other directories are not tried, because their
+// successors are unknown.
 
-// retryAfterPurges asks a check that has failed once more, after the purges that wait for it. If it
-// fails again, their entries come back.
+// retryAfterPurges retries a failed configuration test after running the directory purges that its failure would delay. If
+// the test fails again, the purged files are restored.
 func (t *turn) retryAfterPurges(ctx context.Context) {
 	suspects := t.listSuspects()
 	if len(suspects) == 0 {
@@ -34,7 +34,7 @@ func (t *turn) retryAfterPurges(ctx context.Context) {
 			names = append(names, listRemoved(purge.early)...)
 		}
 	}
-	// With --parallel, another check may have had the purge done meanwhile.
+	// With --parallel, another failed test may have run the purge in the meantime.
 	isAsked := slices.ContainsFunc(suspects, hasPurgedEarly) && all(tried, hasPurgedEarly)
 	if isAsked {
 		t.attemptAgain(ctx)
@@ -46,23 +46,22 @@ func hasPurgedEarly(purge *removal) bool {
 	return purge.early != nil && purge.early.Status == model.Changed
 }
 
-// all reports whether a test is true for every item of a list.
 func all[T any](list []T, test func(T) bool) bool {
 	return !slices.ContainsFunc(list, func(item T) bool { return !test(item) })
 }
 
 func (t *turn) attemptAgain(ctx context.Context) {
 	first := t.result
-	t.stage.Watching = nil // the first attempt may have called it
+	t.stage.Watching = nil // the first attempt may already have called this callback
 	t.attempt(ctx)
 	t.result.Attempts += first.Attempts
 	t.result.Began = t.result.Began || first.Began
 }
 
-// listSuspects returns the purges whose entries may be why the node has failed.
+// listSuspects returns the pending directory purges whose files may have caused this node to fail.
 func (t *turn) listSuspects() (list []*removal) {
 	w := t.walk
-	if w.ledger == nil || t.task.Resource.Removal { // a run without a state has no backup
+	if w.ledger == nil || t.task.Resource.Removal { // a run without state has no backup to restore from
 		return nil
 	}
 	if !hasFailed(&t.result) || t.result.Ignored || t.result.Stop != nil {
@@ -76,23 +75,23 @@ func (t *turn) listSuspects() (list []*removal) {
 	return list
 }
 
-// mayObjectTo reports whether a failure is that of a check, which may object to the entries of a purge.
+// mayObjectTo reports whether the node failed in a configuration test, which the files that purge deletes may have caused.
 func (t *turn) mayObjectTo(purge *removal) bool {
 	r := t.task.Resource
 	switch {
-	case r.Spec.About().Check: // a command that changes nothing
+	case r.Spec.About().Check: // a read-only command
 		return true
-	case t.result.Exit != nil && !t.result.Began && prune.FindOwnPath(r) != "": // the validator of a file
+	case t.result.Exit != nil && !t.result.Began && prune.FindOwnPath(r) != "": // a file's validation command
 		return true
-	case r.Type == prune.CommandType: // it may do harm when it runs twice
+	case r.Type == prune.CommandType: // any other command may do harm if it runs twice
 		return false
 	}
-	// Only the output of a service tells whether its configuration is why it has failed.
+	// For a service, only its output shows whether the configuration caused the failure.
 	dir := prune.FindOwnPath(t.walk.node(purge.scheduled.Dir))
 	return prune.IsReader(r) && strings.Contains(t.result.Output, dir+"/")
 }
 
-// mayGoEarly reports whether a purge that is still to come waits for nothing but its turn, and for this check.
+// mayGoEarly reports whether purge has not run yet, and nothing but this failed node prevents it from running now.
 func (t *turn) mayGoEarly(purge *removal) bool {
 	w := t.walk
 	switch {
@@ -110,20 +109,20 @@ func (t *turn) mayGoEarly(purge *removal) bool {
 	return !w.isDelayed(purge)
 }
 
-// hasSuccessors reports whether each resource that may take over from a removal has had its turn, or has its path
-// from an earlier apply.
+// hasSuccessors reports whether every successor of removal r has been processed, or already has its path from an earlier
+// apply.
 func (t *turn) hasSuccessors(r *schedule.Removal) bool {
 	w := t.walk
 	return all(r.Successors, func(n int) bool {
 		if n == t.task.Index || w.resultOf(n) != nil {
 			return true
 		}
-		_, err := os.Lstat(prune.FindOwnPath(w.node(n))) // it may have succeeded at another path
+		_, err := os.Lstat(prune.FindOwnPath(w.node(n))) // its earlier success may have been at another path
 		return err == nil && w.records.HasSucceeded(w.node(n))
 	})
 }
 
-// mayTakeCovered reports whether a purge may take the departing files in its directory before their own removals.
+// mayTakeCovered reports whether purge may delete the orphaned files in its directory before their own removal nodes run.
 func (t *turn) mayTakeCovered(ctx context.Context, purge *removal) bool {
 	w := t.walk
 	covered := purge.scheduled.Covered
@@ -144,7 +143,7 @@ func (t *turn) mayTakeCovered(ctx context.Context, purge *removal) bool {
 	return true
 }
 
-// purgeEarly lets a purge act before its turn if it can be taken back, and reports whether it has.
+// purgeEarly runs a directory purge ahead of schedule if its files can be restored, and reports whether it ran.
 func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 	w := t.walk
 	if ctx.Err() != nil || !t.mayGoEarly(purge) {
@@ -164,14 +163,14 @@ func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 	early.superviseChange(ctx)
 	w.askGuards(ctx, true)
 	early.attempt(ctx)
-	early.result.Acted = false // concludeEarly writes its end to the journal
+	early.result.Acted = false // concludeEarly writes the journal's end record
 	purge.early = &early.result
 	return true
 }
 
-// checkEarly returns the turn of a purge within this one, after its check.
+// checkEarly runs the Check of purge ahead of schedule, and returns a turn with which to apply it.
 func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
-	task := t.task // only the engine can make a task
+	task := t.task // copied, because only the engine can create a Task
 	task.Resource = &purge.resource
 	task.Index = purge.scheduled.Index
 	task.ID = purge.resource.ID()
@@ -182,14 +181,15 @@ func (t *turn) checkEarly(ctx context.Context, purge *removal) *turn {
 	return &turn{walk: t.walk, task: task, checked: checked, rest: rest, stage: model.Stage{RemembersState: true}}
 }
 
-// record writes the begin or the end of an early purge, of which the engine does not know. An error stops the walk.
+// record journals the start or end of an early purge, which runs outside the engine. An error stops the pass.
 func (t *turn) record(record model.Record, durable bool) {
 	record.Run = t.walk.run.Report().Run
 	err := t.walk.opts.Engine.Journal.Append([]model.Record{record}, durable)
 	t.result.Stop = cmp.Or(t.result.Stop, err)
 }
 
-// concludeRetry keeps the early purges or takes them back, and says so.
+// concludeRetry keeps the early purges if the retry succeeded, and otherwise restores their files. It adds a note either
+// way.
 func (t *turn) concludeRetry(tried []*removal, names string, isAsked bool) {
 	if len(tried) == 0 {
 		return
@@ -209,7 +209,8 @@ func (t *turn) concludeRetry(tried []*removal, names string, isAsked bool) {
 	}
 }
 
-// concludeEarly keeps an early purge for its turn, or takes it back. It reports whether the files are back.
+// concludeEarly either keeps the result of an early purge or restores its files. It reports whether the files were
+// restored.
 func (t *turn) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 	ended := model.Record{Kind: model.RecordEnded, ID: purge.early.ID, End: model.EndChanged}
 	if isKept {
@@ -227,7 +228,7 @@ func (t *turn) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 		t.result.Warn("something has created " + model.ListPaths(taken) +
 			" again while it was purged for a second attempt; the former one is in the backup")
 	default:
-		backup.Drop(dir, paths) // or each run with this failure would add them to the state
+		backup.Drop(dir, paths) // otherwise every failing run would add copies to the state
 	}
 	purge.early = new(purge.wait(waitFor(failedResource, t.task.ID, "has failed")))
 	ended.End = model.EndNothing
@@ -235,7 +236,7 @@ func (t *turn) concludeEarly(purge *removal, isKept bool) (isBack bool) {
 	return len(taken) == 0
 }
 
-// reportEarlyPurges gives the early purges their results where the walk has stopped before their turns.
+// reportEarlyPurges stores the results of early purges whose own nodes were never reached.
 func (w *Walk) reportEarlyPurges() {
 	for _, r := range w.removals {
 		if r.early != nil && !r.waiting.IsSet() && r.result() == nil {
@@ -244,7 +245,7 @@ func (w *Walk) reportEarlyPurges() {
 	}
 }
 
-// listRemoved returns the paths that a purge names in its result.
+// listRemoved returns the deleted paths listed in a purge's result.
 func listRemoved(o *model.Result) (paths []string) {
 	for _, c := range o.Causes {
 		if c.Kind == model.CauseUnwanted {

@@ -10,16 +10,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The walk knows which resources have failed, were skipped or are stopped by their guards. The schedule
-// knows which removals such a resource delays.
+// This file tracks which resources failed, were skipped or were stopped by a guard. Package schedule decides which removals
+// each of them delays.
 
-// failure is a declared resource that has not succeeded, or in a plan may not.
+// failure is a declared resource that did not succeed or, in a plan, may fail.
 type failure struct {
 	index  int
 	result *model.Result
 }
 
-// cause returns the id of the resource that has failed: a skip goes back to another resource.
+// cause returns the id of the failed resource; for a skipped resource, the id of the failure that caused the skip.
 func (f failure) cause() string { return cmp.Or(f.result.RootCause, f.result.ID) }
 
 func hasFailed(o *model.Result) bool { return o.Status == model.Failed }
@@ -38,7 +38,7 @@ func isFailure(r *model.Resource, o *model.Result) bool {
 	return mayFail(o) && !r.IgnoreFailure
 }
 
-// listFailures returns the failures so far. It leaves out what is held until a person applies.
+// listFailures returns the failures so far, except resources that an undo hold blocks until a person runs an apply.
 func (w *Walk) listFailures() []failure {
 	w.progress.mu.Lock()
 	defer w.progress.mu.Unlock()
@@ -46,7 +46,7 @@ func (w *Walk) listFailures() []failure {
 	return slices.DeleteFunc(slices.Clone(w.progress.failures), awaitsSight)
 }
 
-// listForeseenFailures returns the failures that foreseeRest has found among the resources without a result.
+// listForeseenFailures returns the failures that foreseeRest predicted among the resources not processed yet.
 func (w *Walk) listForeseenFailures() (failures []failure) {
 	for n := range w.foreseen {
 		o := &w.foreseen[n]
@@ -57,8 +57,8 @@ func (w *Walk) listForeseenFailures() (failures []failure) {
 	return failures
 }
 
-// findFailure returns the id of the first failure that delays a removal, or "". Skipped resources count,
-// and those for which fails is true.
+// findFailure returns the id of the first failure that delays removal r, or "". It considers skipped resources, and results
+// for which fails is true.
 func (w *Walk) findFailure(r *removal, failures []failure, fails func(*model.Result) bool) string {
 	for _, f := range failures {
 		isSkipped := !f.result.Pending && !hasFailed(f.result)
@@ -72,11 +72,11 @@ func (w *Walk) findFailure(r *removal, failures []failure, fails func(*model.Res
 	return ""
 }
 
-// isDelayed reports whether a failure so far delays a removal.
+// isDelayed reports whether any failure so far delays removal r.
 func (w *Walk) isDelayed(r *removal) bool { return w.findFailure(r, w.listFailures(), hasFailed) != "" }
 
-// revealFailure turns the result of a resource into its foreseen failure, if that failure has made
-// a removal wait and the resource was skipped for the removal.
+// revealFailure replaces a skipped resource's result with its predicted failure, if that failure delayed a removal and the
+// delay in turn caused the skip.
 func (w *Walk) revealFailure(n int, o *model.Result) {
 	if o.Status != model.Skipped || o.RootCause != o.ID || w.foreseen == nil {
 		return
@@ -87,12 +87,12 @@ func (w *Walk) revealFailure(n int, o *model.Result) {
 	o.Reason = foreseen.Reason
 	o.NotPermitted = foreseen.NotPermitted
 	if !hasFailed(foreseen) && len(foreseen.Warnings) > 0 {
-		o.Reason = foreseen.Warnings[len(foreseen.Warnings)-1] // the obstacle
+		o.Reason = foreseen.Warnings[len(foreseen.Warnings)-1] // the last warning gives the reason for the predicted failure
 	}
 }
 
-// findSkippedEdit returns the id of the failure that keeps a resource of a removal's type from changing the content
-// of its path, or "". The content may be what the departing object had.
+// findSkippedEdit returns the id of a failure that prevented a resource of the same type as removal r from editing its
+// file, or "". That edit may carry over the content of the file being removed.
 func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
 	if !model.WaitsForFailedEdits.In(w.whole.Edition) || r.object().Kind != model.ObjectPath {
 		return ""
@@ -112,7 +112,7 @@ func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
 	return ""
 }
 
-// hasEdit reports whether a skipped resource would change a content. It probes each resource once.
+// hasEdit reports whether skipped resource n would change a file's content. The result is cached.
 func (w *Walk) hasEdit(ctx context.Context, n int) bool {
 	answer, _ := w.skippedEdits.LoadOrStore(n, sync.OnceValue(func() bool {
 		d, err := probe(ctx, w.node(n).Spec, model.Ask{ID: w.node(n).ID(), SkipGuards: true, Preview: true})
@@ -124,13 +124,13 @@ func (w *Walk) hasEdit(ctx context.Context, n int) bool {
 	return answer.(func() bool)()
 }
 
-// mayBeStopped reports whether a plan cannot tell that the onlyif of a resource is going to pass.
+// mayBeStopped reports whether a plan cannot predict that the resource's `onlyif` will pass.
 func mayBeStopped(o *model.Result) bool {
 	isOnlyif := func(g model.GuardResult) bool { return g.Property == "onlyif" }
 	return o.Status == model.MayRun && slices.ContainsFunc(o.Guards, isOnlyif)
 }
 
-// findStopped returns the id of the first resource whose onlyif delays a removal, or "".
+// findStopped returns the id of the first resource whose `onlyif` delays removal r, or "".
 func (w *Walk) findStopped(ctx context.Context, ask model.Ask, r *removal, isStopped func(*model.Result) bool) string {
 	endsDaemon := func(on *schedule.Removal) bool { return w.handover.endsDaemon(ctx, ask, w.removalAt(on.Index)) }
 	for _, n := range w.progress.listGuarded() {

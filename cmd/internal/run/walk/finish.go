@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Finish returns the objects that are left behind after the last walk of a run. It drops the records of
-// objects that are gone by other means.
+// Finish returns the orphaned objects that remain after the last pass of a run. It drops the ownership records of objects
+// that something else has removed.
 func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model.LeftBehind, err error) {
 	w.noteCommands()
 	w.noteFound(ctx, results)
@@ -33,8 +33,8 @@ func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model
 	return list, err
 }
 
-// dropLastStates forgets how settle has left the pruned objects of resources that are off. Once such a
-// resource is on again, its missing object would count as changed outside.
+// dropLastStates deletes the last known state of disabled resources whose objects were pruned. Otherwise, once such a
+// resource is enabled again, its missing object would be reported as drift.
 func (w *Walk) dropLastStates(results []model.Result) error {
 	isPruned := map[string]bool{}
 	for _, r := range w.removals {
@@ -51,7 +51,7 @@ func (w *Walk) dropLastStates(results []model.Result) error {
 	return w.opts.Engine.Journal.Append(records, false)
 }
 
-// remainder is a leftover that is still there after the run, with what model.LeftBehind says of it.
+// remainder is an orphan that still exists after the run, with its details for model.LeftBehind.
 type remainder struct {
 	left     *prune.Leftover
 	kept     string
@@ -59,8 +59,8 @@ type remainder struct {
 	isGate   bool
 }
 
-// listRemaining returns the leftovers that are still there, and the records that drop those which
-// something else has removed.
+// listRemaining returns the orphans that still exist and, in gone, the journal records that drop the orphans that something
+// else removed.
 func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list []remainder, gone []*model.Creation) {
 	purged := w.listPurged(results)
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
@@ -79,7 +79,7 @@ func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list 
 			item.kept = w.explainLeft(o)
 			item.isGate = r.keepsGate
 			item.waitsFor = w.findAwaited(r)
-			mayBeGone = hasChanged && o.Keep != "" // a package goes when another replaces it
+			mayBeGone = hasChanged && o.Keep != "" // a kept package may have been removed by its replacement
 		}
 		isGone := l.Kind == model.ObjectPath && isWithin(l.Name, purged)
 		if !isGone && mayBeGone {
@@ -94,7 +94,7 @@ func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list 
 	return list, gone
 }
 
-// isLeft reports whether the object of a removal is there after the run.
+// isLeft reports whether the object still exists after a removal with result o.
 func isLeft(o *model.Result) bool {
 	switch o.Status {
 	case model.Changed, model.WouldRun, model.MayRun:
@@ -105,10 +105,10 @@ func isLeft(o *model.Result) bool {
 	return true
 }
 
-// explainLeft returns why a removal with a result has left its object.
+// explainLeft returns why a removal with result o did not remove its object.
 func (w *Walk) explainLeft(o *model.Result) string {
 	switch {
-	case w.limit.excess != "" && o.Status == model.Skipped: // also through another removal
+	case w.limit.excess != "" && o.Status == model.Skipped: // also if skipped because of another removal
 		return tooMany
 	case o.Keep != "" || o.Status == model.Stable:
 		return o.Keep
@@ -118,13 +118,13 @@ func (w *Walk) explainLeft(o *model.Result) string {
 	return "this run could not remove it, and the next pruning tries again"
 }
 
-// findAwaited returns the id of the failure for which a removal waits, or "". It also finds the failure for a
-// removal that has had no turn, and notes it there.
+// findAwaited returns the id of the failure that delays removal r, or "". If r was skipped or never reached, it determines
+// the failure and stores it in r.waiting.
 func (w *Walk) findAwaited(r *removal) string {
 	o := r.result()
 	switch {
 	case r.waiting.IsSet():
-	case o == nil: // fail_fast has ended the run
+	case o == nil: // `fail_fast` ended the run
 		r.waiting = waitFor(failedResource, w.findFailure(r, w.listFailures(), hasFailed), "has failed")
 	case o.Status == model.Skipped:
 		if w.followsWaitingRemoval(r) {
@@ -143,7 +143,8 @@ func (w *Walk) followsWaitingRemoval(r *removal) bool {
 	return false
 }
 
-// checkGone asks the type whether an object is gone. A program also tells why it would keep the object.
+// checkGone reports whether an orphan no longer exists. For a script-implemented type, it also stores the script's reason
+// to keep the object in item.
 func (w *Walk) checkGone(ctx context.Context, item *remainder) bool {
 	l := item.left
 	if l.Spec == nil || ctx.Err() != nil {
@@ -154,12 +155,13 @@ func (w *Walk) checkGone(ctx context.Context, item *remainder) bool {
 		return false
 	}
 	if item.kept == "" && schedule.HasProgram(l) {
-		item.kept = d.Keep // --prune would not help
+		item.kept = d.Keep // --prune would not remove it either
 	}
 	return isGone(&d)
 }
 
-// describe returns leftovers for a report. A path stands for the parents that were made for it.
+// describe converts the remaining orphans to report entries. Parent directories that were created for a listed path are
+// omitted.
 func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 	redact := w.records.Options.Redact
 	parents := listParents(remaining)
@@ -186,7 +188,7 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 	return list
 }
 
-// parent is a directory above a path of the resource with an id.
+// parent is a parent directory of a path owned by the resource id.
 type parent struct{ id, dir string }
 
 func listParents(remaining []remainder) map[parent]bool {
@@ -202,7 +204,7 @@ func listParents(remaining []remainder) map[parent]bool {
 	return parents
 }
 
-// listPurged returns the paths that a purge has removed, or would remove.
+// listPurged returns the paths that directory purges deleted or would delete.
 func (w *Walk) listPurged(results []model.Result) map[string]bool {
 	ownsEntries := func(c model.Claim) bool { return c.Part == model.PartEntries }
 	purged := map[string]bool{}
@@ -219,7 +221,7 @@ func (w *Walk) listPurged(results []model.Result) map[string]bool {
 	return purged
 }
 
-// isWithin reports whether a set has a path, or a directory above it.
+// isWithin reports whether set contains name or one of its parent directories.
 func isWithin(name string, set map[string]bool) bool {
 	for ; len(name) > 1; name = path.Dir(name) {
 		if set[name] {
@@ -229,8 +231,8 @@ func isWithin(name string, set map[string]bool) bool {
 	return set[name]
 }
 
-// noteCommands says which commands have left the manifest. Pruning cannot undo them.
-// Only one apply names each command.
+// noteCommands adds a note that lists the commands removed from the manifest, because pruning cannot revert them. Each
+// command is listed by only one apply.
 func (w *Walk) noteCommands() {
 	if !w.records.Options.Prune || w.records.Options.Veto.IsSet() {
 		return
@@ -241,7 +243,7 @@ func (w *Walk) noteCommands() {
 	}
 }
 
-// History returns prune.Options.Last for the next run, or nil when this manifest needs none.
+// History returns the data for the next run's prune.Options.Last, or nil if the manifest needs none.
 func (w *Walk) History(results []model.Result) []byte {
 	opts := &w.records.Options
 	if !opts.Prune && len(opts.Last) == 0 && !prune.HasObjects(w.Schedule.Input.Selected) {
@@ -254,7 +256,7 @@ func (w *Walk) History(results []model.Result) []byte {
 	return w.records.EncodeHistory(results[:len(w.declared)], waiting)
 }
 
-// listWaitingPurges returns since when each purge waits, by the id of its directory.
+// listWaitingPurges returns the time since which each purge has been delayed, by the id of its directory.
 func (w *Walk) listWaitingPurges() map[string]int64 {
 	waiting := map[string]int64{}
 	for _, r := range w.removals {

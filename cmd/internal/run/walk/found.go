@@ -13,24 +13,24 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// This file is about the objects that settle has found in place: it refuses own for the file of a package, and
-// names the others when they leave the manifest.
+// This file handles objects that existed before settle managed them. It refuses `own: true` for a file that belongs to a
+// package, and reports the other objects when they are no longer declared.
 
-// findPackaged asks which packages have the files that this run would begin to own. It asks before the first
-// resource, so that a plan and an apply get the same answer.
+// findPackaged looks up which packages contain the files that newly have `own: true`. It runs before the first resource, so
+// that plan and apply get the same result.
 func (w *Walk) findPackaged(ctx context.Context) {
 	paths := w.records.ListNewlyOwned()
 	if len(paths) == 0 || w.opts.Engine.SkipGuards {
 		return
 	}
-	packages, _ := w.askPackages(ctx, slices.Sorted(maps.Values(paths))) // findOwningPackage asks again before a removal
+	packages, _ := w.askPackages(ctx, slices.Sorted(maps.Values(paths))) // on error, findOwningPackage still checks before a removal
 	w.packaged = map[string][]model.Object{}
 	for id, path := range paths {
 		w.packaged[id] = packages[path]
 	}
 }
 
-// refuseOwn returns the failure of a resource that would own the file of a package, or nil.
+// refuseOwn returns a failed result if the resource has `own: true` for a file that belongs to a package, or nil.
 func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 	packages := w.packaged[t.ID]
 	if len(packages) == 0 || t.Resource.Removal {
@@ -40,9 +40,9 @@ func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 	return &model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Reason: reason}
 }
 
-// noteFound names the objects that were found in place, have left the manifest, and are still there.
+// noteFound adds a note for each preexisting object that is no longer declared and still exists.
 func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
-	if w.limit.excess != "" { // the manifest may have lost them by accident
+	if w.limit.excess != "" { // the resources may have been deleted by accident
 		w.records.PutOffFound()
 	}
 	departed := w.records.ListDepartedFound()
@@ -56,7 +56,7 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 			paths = append(paths, l.Name)
 		}
 	}
-	packages, _ := w.askPackages(ctx, paths) // only the advice depends on it
+	packages, _ := w.askPackages(ctx, paths) // errors only affect the advice
 	isNoted := map[string]bool{}
 	for _, l := range departed {
 		message := nameFound(l) + " is left behind: it has left the manifest, but settle did not create it"
@@ -71,12 +71,13 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 		} else if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
 			isNoted[message] = true
 			advice := model.Advice{Message: message, Suggestion: w.adviseRemoval(ctx, l, packages[l.Name])}
-			w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true, IsAlert: !w.isPlan}) // a timer may make the only apply that has it
+			w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true, IsAlert: !w.isPlan}) // an alert, because only one apply shows it, possibly a quiet timer run
 		}
 	}
 }
 
-// goesAlong reports whether an object ends with a purge, or as a unit with its package. A plan would still find it.
+// goesAlong reports whether orphan l disappears as a side effect: of a purge or, for a unit, of removing its package. A
+// plan would still find l on the machine.
 func (w *Walk) goesAlong(l *prune.Leftover, purged map[string]bool) bool {
 	if l.Kind == model.ObjectPath {
 		return isWithin(l.Name, purged)
@@ -84,7 +85,7 @@ func (w *Walk) goesAlong(l *prune.Leftover, purged map[string]bool) bool {
 	return slices.ContainsFunc(w.removals, func(r *removal) bool { return !r.kept.IsSet() && slices.Contains(r.stops, l.Object) })
 }
 
-// nameFound names an object by its resource, and also by itself where the id does not tell it.
+// nameFound returns the resource id of l, plus the object's name if that differs.
 func nameFound(l *prune.Leftover) string {
 	if ref, _ := model.ParseRef(l.ID); ref.Name == l.Name {
 		return l.ID
@@ -92,12 +93,12 @@ func nameFound(l *prune.Leftover) string {
 	return l.ID + " (" + l.String() + ")"
 }
 
-// adviseRemoval says how to remove an object that was found in place. packages have its path.
+// adviseRemoval returns advice on how to remove the preexisting object l. packages are the packages that contain its path.
 func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []model.Object) string {
 	ref, properties := w.records.DeclareAbsent(l)
-	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l) // only the advice depends on it
+	user, _, _ := w.findUsers(ctx, model.Ask{SkipGuards: w.opts.Engine.SkipGuards}, l) // errors only affect the advice
 	switch {
-	case l.Stay.Why != prune.NotCreated: // something needs it
+	case l.Stay.Why != prune.NotCreated: // something still needs the object
 		return l.Stay.Text
 	case l.Kind == model.ObjectMembership:
 		return "to remove it, give the user only_groups: true"

@@ -9,31 +9,33 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// handover stops departing daemons for their successors. A daemon is removed after its successor has started, but
-// the successor may need its port. So the daemon is stopped before, and started again unless its removal follows.
+// handover stops orphaned daemons so that their successors can start. A daemon is removed only after its successor has
+// started, but the successor may need its port. So the daemon is stopped first, and restarted if it is not removed after
+// all.
 //
-// The walk calls recall at its start and finish at its end. A turn calls before, stopForRetry and after; in a plan,
-// announce. These calls hold Walk.outOfTurn. A removal runs alone, so at its turn it reads its daemon without that lock.
+// The walk calls recall at the start and finish at the end. For each node it calls before, stopForRetry and after, or
+// announce in a plan. These lock Walk.outOfTurn. A removal never runs in parallel, so it reads its own daemon field without
+// that lock.
 type handover struct {
 	walk      *Walk
-	suspended []model.Suspension // the stopped units, also those of a killed run
+	suspended []model.Suspension // the stopped units, including those left by a killed run
 }
 
-// daemon is what the handover knows of one removal.
+// daemon is the handover's state for one removal.
 type daemon struct {
 	isAsked       bool            // see predictStops
-	beforeStop    *model.Decision // the decision of the removal before this walk stopped its unit
-	isLeftStopped bool            // a killed run has stopped its unit
-	exists        *bool           // see endsDaemon
+	beforeStop    *model.Decision // the removal's decision from before this pass stopped its unit
+	isLeftStopped bool            // a killed run left the unit stopped
+	exists        *bool           // cache for endsDaemon
 }
 
-// stops is what the handover has done for one turn.
+// stops records which orphaned daemons were stopped for one node.
 type stops struct {
-	areNeeded bool     // the departing daemons have had to stop for the node
-	units     []string // stopped before its first attempt
+	areNeeded bool     // the node required the orphaned daemons to stop
+	units     []string // units stopped before the node's first attempt
 }
 
-// stopTime is when the departing daemons stop for a resource.
+// stopTime is when orphaned daemons are stopped for a resource.
 type stopTime int
 
 const (
@@ -42,12 +44,12 @@ const (
 	afterFailure
 )
 
-// recall takes over the units that a killed run has left stopped.
+// recall loads the units that a killed run left stopped.
 func (h *handover) recall() {
 	w := h.walk
 	suspended := w.opts.Memory.Suspended
 	if len(suspended) > 0 && !w.isPlan {
-		suspended = w.opts.Replay().Suspended // an earlier pass may have started them
+		suspended = w.opts.Replay().Suspended // an earlier pass may have restarted them
 	}
 	h.suspended = slices.Clone(suspended)
 	for _, u := range h.suspended {
@@ -57,7 +59,7 @@ func (h *handover) recall() {
 	}
 }
 
-// announce tells a plan which units before would stop.
+// announce adds a note to a plan result for each orphaned daemon that the apply would stop first.
 func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result) {
 	if !o.Pending || h.chooseTime(t, o) != beforeAttempt {
 		return
@@ -72,7 +74,7 @@ func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result
 	}
 }
 
-// before stops the departing daemons for a resource that may start a daemon.
+// before stops the orphaned daemons if the resource may start a daemon of its own.
 func (h *handover) before(ctx context.Context, t *turn) stops {
 	if h.chooseTime(&t.task, &t.checked) != beforeAttempt {
 		return stops{}
@@ -80,8 +82,8 @@ func (h *handover) before(ctx context.Context, t *turn) stops {
 	return stops{areNeeded: true, units: h.suspend(ctx, t.task.Ask)}
 }
 
-// stopForRetry stops the departing daemons for a package that has failed beside them. It reports whether it has
-// stopped one, so that another attempt is worthwhile.
+// stopForRetry stops the orphaned daemons after a package failed to install while they were running. It reports whether it
+// stopped any, so that a retry is worthwhile.
 func (h *handover) stopForRetry(ctx context.Context, t *turn) bool {
 	if !hasFailed(&t.result) || !t.result.Began {
 		return false
@@ -92,7 +94,7 @@ func (h *handover) stopForRetry(ctx context.Context, t *turn) bool {
 	return len(h.suspend(ctx, t.task.Ask)) > 0
 }
 
-// after starts the departing daemons again when their successor has failed, and says what was stopped.
+// after restarts the orphaned daemons if their successor failed, and otherwise notes which were stopped.
 func (h *handover) after(ctx context.Context, t *turn, done stops) {
 	isDown := t.result.Status == model.Failed || t.result.Status == model.Interrupted
 	switch {
@@ -106,7 +108,7 @@ func (h *handover) after(ctx context.Context, t *turn, done stops) {
 	}
 }
 
-// finish starts the units again whose removal has not taken place after all.
+// finish restarts the stopped units that were not removed after all.
 func (h *handover) finish(ctx context.Context) {
 	w := h.walk
 	var said model.Result
@@ -119,18 +121,18 @@ func (h *handover) finish(ctx context.Context) {
 	}
 }
 
-// chooseTime returns when the departing daemons stop for a checked resource. They stop for a resource that starts or
+// chooseTime returns when to stop the orphaned daemons for a resource. They are stopped only for a resource that starts or
 // refreshes a service, or installs a package.
 func (h *handover) chooseTime(t *engine.Task, checked *model.Result) stopTime {
 	w := h.walk
 	if len(w.removals) == 0 || w.pruneNow || t.Resource.Removal {
 		return never
 	}
-	if checked.Fails != model.No || h.repeatsFailure(t.Resource) { // the stop would be in vain
+	if checked.Fails != model.No || h.repeatsFailure(t.Resource) { // the resource is expected to fail anyway
 		return never
 	}
 	if prune.OwnsKind(t.Resource, model.ObjectUnit) {
-		if hasTrace(checked, model.TraceGone, model.ObjectUnit) { // it only stops a service
+		if hasTrace(checked, model.TraceGone, model.ObjectUnit) { // the resource only stops a service
 			return never
 		}
 		return beforeAttempt
@@ -138,7 +140,7 @@ func (h *handover) chooseTime(t *engine.Task, checked *model.Result) stopTime {
 	if !hasTrace(checked, model.TraceCreated, model.ObjectPackage) {
 		return never
 	}
-	if h.precedesService(t.Index) { // the old daemon serves until the new one is configured
+	if h.precedesService(t.Index) { // keep the old daemon serving until the new one is configured
 		return afterFailure
 	}
 	return beforeAttempt
@@ -148,7 +150,7 @@ func hasTrace(o *model.Result, how model.TraceKind, kind string) bool {
 	return slices.ContainsFunc(o.Traces, func(t model.Trace) bool { return t.How == how && t.Kind == kind })
 }
 
-// precedesService reports whether a declared service depends on a node.
+// precedesService reports whether a declared service depends on the node at index.
 func (h *handover) precedesService(index int) bool {
 	for n, follows := range h.walk.Schedule.ListDownstream(func(n int) bool { return n == index }) {
 		if follows && prune.OwnsKind(h.walk.node(n), model.ObjectUnit) {
@@ -158,8 +160,8 @@ func (h *handover) precedesService(index int) bool {
 	return false
 }
 
-// repeatsFailure reports whether a resource has failed in the last apply, and nothing has changed for it since: neither
-// the manifest nor an object in this run. The departing daemons were stopped for it then, in vain.
+// repeatsFailure reports whether r failed in the last apply, and neither the manifest nor any object has changed since.
+// Stopping the orphaned daemons did not help then, so it will not help now.
 func (h *handover) repeatsFailure(r *model.Resource) bool {
 	w := h.walk
 	_, fails := w.records.FailsSince(r)
@@ -174,7 +176,7 @@ func (h *handover) repeatsFailure(r *model.Resource) bool {
 	return true
 }
 
-// hasSparedDaemons reports whether repeatsFailure has kept the departing daemons running for a service.
+// hasSparedDaemons reports whether the orphaned daemons were left running for service r because of repeatsFailure.
 func (h *handover) hasSparedDaemons(r *model.Resource) bool {
 	if !prune.OwnsKind(r, model.ObjectUnit) {
 		return false
@@ -187,7 +189,7 @@ func mayHaveDaemon(r *removal) bool {
 	return kind == model.ObjectUnit || kind == model.ObjectPackage
 }
 
-// endsDaemon reports whether a removal ends a unit that runs, or is stopped for a successor.
+// endsDaemon reports whether removal r removes a unit that is running, or that was stopped for a successor.
 func (h *handover) endsDaemon(ctx context.Context, ask model.Ask, r *removal) bool {
 	if !mayHaveDaemon(r) {
 		return false
@@ -204,8 +206,8 @@ func (h *handover) endsDaemon(ctx context.Context, ask model.Ask, r *removal) bo
 
 func stopsUnits(d *model.Decision) bool { return d.Act && len(d.Stops) > 0 }
 
-// predictStops returns the decision of a removal that is going to stop units later, or nil. It answers
-// once for each removal.
+// predictStops returns the predicted decision of removal r if it will stop units, or nil. It returns a decision at most
+// once per removal.
 func (h *handover) predictStops(ctx context.Context, ask model.Ask, r *removal) *model.Decision {
 	if !mayHaveDaemon(r) {
 		return nil
@@ -224,7 +226,7 @@ func (h *handover) predictStops(ctx context.Context, ask model.Ask, r *removal) 
 	return &d
 }
 
-// findRemoval returns the removal for which a unit was stopped, or nil if this walk has none.
+// findRemoval returns the removal for which unit u was stopped, or nil if this pass has none.
 func (h *handover) findRemoval(u model.Suspension) *removal {
 	for _, r := range h.walk.removals {
 		if !r.isPurge() && r.left.Key() == u.Of {
@@ -234,7 +236,7 @@ func (h *handover) findRemoval(u model.Suspension) *removal {
 	return nil
 }
 
-// findUsage returns the functions of the type that stops and starts units, or nil.
+// findUsage returns the functions of the resource type that stops and starts units, or nil.
 func (h *handover) findUsage() *model.Usage {
 	types := h.walk.records.Options.Types
 	at := slices.IndexFunc(types, func(t model.Type) bool { return t.Usage.Halt != nil })
@@ -244,7 +246,7 @@ func (h *handover) findUsage() *model.Usage {
 	return &types[at].Usage
 }
 
-// suspend stops the units of the removals that are still to come, and returns their names.
+// suspend stops the units of the removals that have not run yet, and returns the units' names.
 func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) {
 	w := h.walk
 	w.outOfTurn.Lock()
@@ -254,7 +256,7 @@ func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) 
 		return nil
 	}
 	decisions := make([]*model.Decision, len(w.removals))
-	for i, r := range w.removals { // before any is stopped: a package and a service may have the same unit
+	for i, r := range w.removals { // predict all before stopping any: a package and a service may share a unit
 		decisions[i] = h.predictStops(ctx, ask, r)
 	}
 	for i, r := range w.removals {
@@ -265,7 +267,7 @@ func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) 
 	return names
 }
 
-// suspendUnits stops the units that the decision of one removal names, and returns those that it has recorded.
+// suspendUnits stops the units in d.Stops for removal r, and returns those recorded in the journal.
 func (h *handover) suspendUnits(ctx context.Context, usage *model.Usage, r *removal, d *model.Decision) []string {
 	if err := h.walk.describeStops(ctx, r, d); err != nil {
 		return nil // the removal reports the error
@@ -277,7 +279,7 @@ func (h *handover) suspendUnits(ctx context.Context, usage *model.Usage, r *remo
 		if !isRecorded {
 			continue
 		}
-		h.suspended = append(h.suspended, u) // after an error the successor tries all the same
+		h.suspended = append(h.suspended, u) // even if the stop failed, the successor is still tried
 		names = append(names, u.Unit)
 		if err == nil && r.left.Kind == model.ObjectUnit {
 			r.daemon.beforeStop = d
@@ -286,7 +288,8 @@ func (h *handover) suspendUnits(ctx context.Context, usage *model.Usage, r *remo
 	return names
 }
 
-// halt stops a unit that runs. The journal has the suspension on the disk before, so that a kill does not lose it.
+// halt stops a running unit. It first syncs a record to the journal, so that the next run can restart the unit if settle is
+// killed.
 func (h *handover) halt(ctx context.Context, usage *model.Usage, u *model.Suspension) (isRecorded bool, err error) {
 	err = usage.Halt(ctx, u.Unit, func(ports []string) error {
 		u.Ports = ports
@@ -299,15 +302,15 @@ func (h *handover) halt(ctx context.Context, usage *model.Usage, u *model.Suspen
 	return isRecorded, err
 }
 
-// resume starts the suspended units again that were not removed, and says so in a result. Without force, a unit
-// stays stopped when another process has taken over its ports.
+// resume restarts the stopped units that were not removed, and adds notes to report. Unless force is set, a unit stays
+// stopped if another process has taken its ports.
 func (h *handover) resume(ctx context.Context, force bool, report *model.Result) {
 	h.walk.outOfTurn.Lock()
 	defer h.walk.outOfTurn.Unlock()
 	for _, u := range h.suspended {
 		if r := h.findRemoval(u); r != nil {
 			if h.walk.hasStatus(r.scheduled.Index, model.Changed, model.WouldRun) {
-				continue // the suspension ends with the record of the object
+				continue // dropping the ownership record also ends the suspension
 			}
 			r.daemon.beforeStop = nil
 			r.daemon.isLeftStopped = false
@@ -342,5 +345,5 @@ func (h *handover) resumeUnit(ctx context.Context, u model.Suspension, force boo
 		report.Notes = append(report.Notes, u.Unit+" was stopped for a successor, and was started again because it is not removed yet")
 	}
 	u.Ended = true
-	_ = w.opts.Engine.Journal.Append([]model.Record{u.Record()}, false) // else the next run looks at the unit once more
+	_ = w.opts.Engine.Journal.Append([]model.Record{u.Record()}, false) // on error, the next run just checks the unit again
 }

@@ -10,15 +10,15 @@ import (
 
 const tooMany = "the run has too many removals"
 
-// limit is the answer to max under prune.
+// limit is the result of checking the removals against the manifest's `prune.max`.
 type limit struct {
 	counting sync.Once
-	excess   string // why no removal acts, or ""
-	blamed   string // the id of the removal that has failed for it
+	excess   string // the error message if the limit is exceeded, or ""
+	blamed   string // id of the removal that reports the error
 }
 
-// isOverLimit reports whether the run has more removals than its manifest allows. The first call counts them, and
-// comes before any removal has acted.
+// isOverLimit reports whether the run has more removals than `prune.max` allows. The first call counts them, and happens
+// before anything is removed.
 func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
 	w.limit.counting.Do(func() { w.limit.excess = w.describeExcess(ctx, ask) })
 	return w.limit.excess != ""
@@ -38,7 +38,7 @@ func (w *Walk) describeExcess(ctx context.Context, ask model.Ask) string {
 			continue
 		}
 		key := r.left.Key()
-		if key.Kind == model.ObjectUnit { // stopped and disabled
+		if key.Kind == model.ObjectUnit { // stopping and disabling a unit count as one removal
 			key.Part = model.Whole
 		}
 		due[key] = true
@@ -50,7 +50,8 @@ func (w *Walk) describeExcess(ctx context.Context, ask model.Ask) string {
 	return fmt.Sprintf(format, model.CountNoun(len(due), "object"), *most)
 }
 
-// countsForLimit reports whether a removal counts. An account counts once, with its memberships and its closing.
+// countsForLimit reports whether r counts towards `prune.max`. An account counts once, together with its memberships and
+// its expiry.
 func (r *removal) countsForLimit() bool {
 	switch {
 	case r.isPurge(), r.left.Part == model.PartParent, r.left.GoesWithAccount:
@@ -61,11 +62,11 @@ func (r *removal) countsForLimit() bool {
 	return true
 }
 
-// mayAct reports whether a removal is going to act. A removal that fails now may act after the others, as that of a
-// daemon's account does.
+// mayAct reports whether removal r is expected to make a change. A removal whose Check fails now counts too, because it may
+// succeed after the others, as with a daemon's account.
 func (r *removal) mayAct(ctx context.Context, asking model.Ask) bool {
 	spec, ask := model.Spec(r), r.askBefore(asking)
-	if r.isClosing() { // checkClosing asks for the limit
+	if r.isClosing() { // bypass checkClosing, which calls isOverLimit
 		spec = r.ofType
 		ask.Departure = &model.Departure{}
 	}

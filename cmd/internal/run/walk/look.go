@@ -11,19 +11,19 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// No claim tells what the program of a type reads, so a later resource may undo its work unseen.
-// After its last change, an apply therefore takes a second look at these resources.
+// settle cannot know what a resource type's script reads, so a later resource may silently revert its work. An apply
+// therefore rechecks script-implemented resources after the last change.
 
-// looks tells which resources have seen the machine as the walk leaves it.
+// looks tracks which resources were checked before the latest change, and so may need a recheck.
 type looks struct {
-	changes atomic.Int64 // how many nodes have acted
-	seen    []int64      // by node: how many of them it has seen
+	changes atomic.Int64 // number of nodes that made changes
+	seen    []int64      // by node, how many of those changes its last check covered
 }
 
-// noteCheck is called before a node is checked.
+// noteCheck records that node n is about to be checked.
 func (l *looks) noteCheck(n int) { l.seen[n] = l.changes.Load() }
 
-// noteResult is called after a node has acted. A program checks its own change.
+// noteResult counts the change that node n made. The node's own change needs no recheck, because a script type verifies it.
 func (l *looks) noteResult(n int, o *model.Result) {
 	if o.Status != model.Stable {
 		l.changes.Add(1)
@@ -31,11 +31,11 @@ func (l *looks) noteResult(n int, o *model.Result) {
 	}
 }
 
-// hasMissedChange reports whether another node has acted since the check of a node.
+// hasMissedChange reports whether another node made a change after node n was checked.
 func (l *looks) hasMissedChange(n int) bool { return l.seen[n] < l.changes.Load() }
 
-// recallObjects checks the programs of earlier passes whose type has a leftover. The manifest was loaded
-// again since then, and the type has to know which objects are declared before it removes one.
+// recallObjects rechecks script-implemented resources from earlier passes if their type has an orphan. The manifest was
+// reloaded since, and the type needs the list of declared objects before it removes any.
 func (w *Walk) recallObjects(ctx context.Context) {
 	earlier := w.Schedule.Input.Done
 	if !w.Schedule.IsLast || len(earlier) == 0 || w.opts.Engine.SkipGuards {
@@ -52,12 +52,12 @@ func (w *Walk) recallObjects(ctx context.Context) {
 			continue
 		}
 		if isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
-			_, _ = w.probeDeclared(ctx, n, w.askAfter(n, &o)) // the second look reports a difference
+			_, _ = w.probeDeclared(ctx, n, w.askAfter(n, &o)) // the final recheck reports any difference
 		}
 	}
 }
 
-// lookAgain checks the resources with a program after which something has acted.
+// lookAgain rechecks the script-implemented resources that were followed by another change.
 func (w *Walk) lookAgain(ctx context.Context) {
 	if w.isPlan || !w.Schedule.IsLast {
 		return
@@ -81,13 +81,13 @@ func (w *Walk) lookAgain(ctx context.Context) {
 	}
 }
 
-// hasProgramSucceeded reports whether a resource has a program that has found or left its object as declared.
+// hasProgramSucceeded reports whether resource n is implemented by a script and left its object as declared.
 func (w *Walk) hasProgramSucceeded(n int) bool {
 	o := &w.Decisions[n]
 	return hasSucceeded(o) && !isStoppedByGuard(o) && schedule.RunsProgram(w.node(n))
 }
 
-// lookAt checks one resource again, and reports whether that has changed its result.
+// lookAt rechecks resource n, and reports whether its result changed.
 func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	const differs = "at the end of the run it is no longer as declared: "
 	o := &w.Decisions[n]
@@ -104,11 +104,11 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	case ctx.Err() != nil:
 		return false
 	case err == nil && !d.Act:
-		// A note that get first prints at the second look is shown too.
+		// Also show notes that the type's get script prints for the first time in the recheck.
 		added := slices.DeleteFunc(d.Notes, func(note string) bool { return slices.Contains(o.Notes, note) })
 		o.Notes = append(o.Notes, added...)
 		return len(added) > 0
-	case isUnready: // as while its server restarts
+	case isUnready: // for example, while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
 	case !model.FailsOnSecondLook.In(w.whole.Edition):
 		o.Notes = append(o.Notes, differs+finding)

@@ -7,10 +7,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The report has one result for each resource. So the result of a purge is merged into that of its directory,
-// and the result of a second walk into that of the first.
+// The report has one result per resource. So a purge's result is merged into its directory's result, and a result of the
+// second traversal into the result of the first.
 
-// mergePurges returns the decisions with each purge in the result of its directory.
+// mergePurges returns w.Decisions with each purge merged into the result of its directory.
 func (w *Walk) mergePurges() []model.Result {
 	reported := len(w.Schedule.ListReported())
 	if reported == len(w.Decisions) {
@@ -20,14 +20,14 @@ func (w *Walk) mergePurges() []model.Result {
 	for n := reported; n < len(w.Decisions); n++ {
 		dir := w.Schedule.RemovalAt(n).Dir
 		results[dir] = mergePurge(results[dir], &w.Decisions[n])
-		if w.resultOf(dir) != nil && w.resultOf(n) == nil { // the walk has stopped between them
+		if w.resultOf(dir) != nil && w.resultOf(n) == nil { // the pass stopped between the directory and its purge
 			w.opts.Engine.Watch.Finished(dir, &results[dir])
 		}
 	}
 	return results
 }
 
-// mergePurge returns the result of a directory together with that of its purge.
+// mergePurge combines the results of a directory and its purge.
 func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	dir.Warnings = slices.Concat(dir.Warnings, purge.Warnings)
 	dir.Notes = slices.Concat(dir.Notes, purge.Notes)
@@ -63,7 +63,7 @@ func mergePurge(dir model.Result, purge *model.Result) model.Result {
 	return merged
 }
 
-// isIdle reports whether a purge has done nothing, or in a plan has nothing to do.
+// isIdle reports whether a purge did nothing or, in a plan, has nothing to do.
 func isIdle(purge *model.Result) bool {
 	switch purge.Status {
 	case model.Stable, model.Skipped, model.NotReached:
@@ -74,8 +74,8 @@ func isIdle(purge *model.Result) bool {
 	return false
 }
 
-// mergeSecondResult merges the result of the second walk into the decision of a node that has acted in that walk,
-// or has not succeeded. It reports whether the decision has changed.
+// mergeSecondResult merges node n's result from the second traversal into w.Decisions, if the node was applied or did not
+// succeed. It reports whether the decision changed.
 func (w *Walk) mergeSecondResult(n int, second *model.Result) bool {
 	first := w.Decisions[n]
 	if second.Status == model.Stable && !second.Acted {

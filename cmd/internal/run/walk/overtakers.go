@@ -11,19 +11,19 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// A package waits for all repositories, so the resources between it and a repository further down overtake it.
-// The engine gives a second try to those that fail. Those that find nothing to do are asked again if the package
-// changes, because it may bring the file that they remove, or the directory that their guard tests.
+// A package waits for all package repositories, even those declared further down. The resources declared in between then
+// run before the package: they "overtake" it. The engine retries overtakers that fail. Unchanged overtakers are rechecked
+// here if the package changes, because it may install a file that they remove, or a directory that their guard tests.
 
-// overtaker is a declared resource whose place in the order is before that of a package above it. Numbers are nodes.
+// overtaker is a resource that ran before a package that is declared above it. The ints are node indexes.
 type overtaker struct {
 	node       int
-	overtaken  int // the nearest such package that changes
-	repository int // for which that package waits
+	overtaken  int // the nearest such package that changed
+	repository int // the repository that the package waited for
 }
 
-// listOvertakers returns the resources that have overtaken a package which has changed, or in a plan will. They are
-// in the order of the manifest, and the same with any number of jobs.
+// listOvertakers returns the resources that ran before a package declared above them, if that package changed or, in a
+// plan, will change. The list is in manifest order and does not depend on --parallel.
 func (w *Walk) listOvertakers() (list []overtaker) {
 	order := w.Schedule.Manifest.Order
 	isListed := map[int]bool{}
@@ -48,7 +48,7 @@ func (w *Walk) listOvertakers() (list []overtaker) {
 	return list
 }
 
-// findLastRepository returns the place in the order of the last repository for which a package waits, or -1.
+// findLastRepository returns the position in the run order of the last repository that package p waits for, or -1.
 func (w *Walk) findLastRepository(p int) int {
 	m := w.Schedule.Manifest
 	last := -1
@@ -58,7 +58,7 @@ func (w *Walk) findLastRepository(p int) int {
 	return last
 }
 
-// markUpstream marks the nodes for which a node waits, directly or not.
+// markUpstream returns the transitive dependencies of node n.
 func (w *Walk) markUpstream(n int) map[int]bool {
 	marked := map[int]bool{}
 	for open := []int{n}; len(open) > 0; open = open[1:] {
@@ -72,7 +72,7 @@ func (w *Walk) markUpstream(n int) map[int]bool {
 	return marked
 }
 
-// findPurge returns the node of the purge of a directory, or -1.
+// findPurge returns the node index of the purge of directory dir, or -1.
 func (w *Walk) findPurge(dir int) int {
 	for _, r := range w.removals {
 		if r.isPurge() && r.scheduled.Dir == dir {
@@ -82,14 +82,14 @@ func (w *Walk) findPurge(dir int) int {
 	return -1
 }
 
-// foundNothingToDo reports whether the check of a node has ended its turn.
+// foundNothingToDo reports whether node n is enabled and its Check found no change to make.
 func (w *Walk) foundNothingToDo(n int) bool {
 	o := &w.Decisions[n]
 	return o.Status == model.Stable && !o.Acted && w.node(n).Off == ""
 }
 
-// hasBecomeDue asks a resource that has ended again. A directory lists the entries for its purge at its own turn,
-// so the purge is asked even if the directory has changed.
+// hasBecomeDue rechecks finished resource n, and reports whether it needs a change now. A directory's purge is rechecked
+// even if the directory changed, because its entries were listed when the directory was processed.
 func (w *Walk) hasBecomeDue(ctx context.Context, n int) bool {
 	if purge := w.findPurge(n); purge >= 0 && isAsDeclared(&w.Decisions[n]) {
 		return w.isDueNow(ctx, n) || w.isDueNow(ctx, purge)
@@ -97,21 +97,21 @@ func (w *Walk) hasBecomeDue(ctx context.Context, n int) bool {
 	return w.foundNothingToDo(n) && w.isDueNow(ctx, n)
 }
 
-// isDueNow asks as at the start of a second walk: a probe could get what a type or the guard of an instance has
-// read before the package. It also counts a check that fails, so that the second walk reports it.
+// isDueNow reports whether node n needs a change, bypassing anything that its type or its role instance's guard cached
+// before the package was installed. An error counts as true, so that the second traversal reports it.
 func (w *Walk) isDueNow(ctx context.Context, n int) bool {
 	t := engine.Task{Resource: w.node(n), Index: n, Ask: w.askAfter(n, &w.Decisions[n])}
 	t.Ask.IsRepeated = true
 	w.prepare(ctx, &t)
 	d, err := t.Resource.Spec.Check(ctx, t.Ask)
-	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready { // as while its server restarts
+	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready { // for example, while its server restarts
 		return false
 	}
 	return err != nil || d.Act && !d.Optional
 }
 
-// repeatForPackages goes through the manifest again from the first overtaker that is due by now. What stands above
-// it had its turn before the package in any case.
+// repeatForPackages traverses the manifest again, starting at the first resource that ran ahead of a package and now needs
+// a change. Resources declared above it would have run before the package anyway.
 func (w *Walk) repeatForPackages(ctx context.Context) error {
 	due := slices.DeleteFunc(w.listOvertakers(), func(o overtaker) bool { return !w.hasBecomeDue(ctx, o.node) })
 	if len(due) == 0 || ctx.Err() != nil {
@@ -135,8 +135,9 @@ func (w *Walk) explainOvertaking(o overtaker) string {
 	return "its turn came before " + w.node(o.overtaken).ID() + ", which waited for " + w.node(o.repository).ID()
 }
 
-// doubtOvertakers lets a plan say "may run" of the overtakers that a package is likely to make due, and of their
-// subscribers. The others stay bound to a saved plan, as they are after any package that they do not require.
+// doubtOvertakers marks resources as "may run" in a plan if they run ahead of a package that is likely to make them need a
+// change, and likewise their subscribers. A saved plan still binds the other overtakers, as after any package that they do
+// not require.
 func (w *Walk) doubtOvertakers(ctx context.Context) {
 	isDoubted := map[int]bool{}
 	for _, o := range w.listOvertakers() {
@@ -162,7 +163,7 @@ func (w *Walk) doubtOvertakers(ctx context.Context) {
 	}
 }
 
-// reliesOnAbsence reports whether a node has nothing to do because a guard stops it, or because nothing is there to remove.
+// reliesOnAbsence reports whether node n is unchanged only because a guard skips it, or because there is nothing to remove.
 func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
 	removes := slices.ContainsFunc(w.node(n).Objects, func(c model.Claim) bool { return c.Role == model.RoleRemoves })
 	if removes || w.kindOf(n) == schedule.KindPurge || isStoppedByGuard(&w.Decisions[n]) {
@@ -172,7 +173,7 @@ func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
 	return err == nil && d.Action == model.ActionRemove
 }
 
-// doubt changes a planned result to "may run" after the node on.
+// doubt changes the plan result of node n to "may run", with node on as the cause.
 func (w *Walk) doubt(n, on int, reason string) {
 	o := &w.Decisions[n]
 	makeUnsure(o)
@@ -180,9 +181,9 @@ func (w *Walk) doubt(n, on int, reason string) {
 	o.Pending = true
 	o.IsAmended = true
 	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: w.node(on).ID()}})
-	if r := w.removalAt(n); r != nil { // a purge is shown with its directory
+	if r := w.removalAt(n); r != nil { // a purge is displayed with its directory
 		n = r.scheduled.Dir
-		if w.Decisions[n].Status != model.Stable { // which keeps its own words
+		if w.Decisions[n].Status != model.Stable { // a changed directory keeps its own status and reason
 			o.Pending = false
 			o.Notes = append(o.Notes, "its purge may find entries after "+w.node(on).ID())
 		}

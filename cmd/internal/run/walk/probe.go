@@ -9,29 +9,29 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Some decisions need the answer of a resource before or after its turn. probe asks one resource, and
-// Foresee asks several in their order.
+// Some decisions need the result of a resource's Check before or after the resource is processed. probe checks one
+// resource, and Foresee checks several in dependency order.
 
-// probe checks a resource out of its turn. It changes nothing, but a caller may act on the decision:
-// the handover stops the units that it names, and a purge takes the entries that its directory lists.
+// probe calls a resource's Check out of order. It changes nothing, but callers may act on the result: the handover stops
+// the listed units, and a purge deletes the entries that its directory listed.
 func probe(ctx context.Context, spec model.Spec, ask model.Ask) (model.Decision, error) {
 	ask.IsAside = true
 	return spec.Check(ctx, ask)
 }
 
-// probeDeclared probes a declared resource with the answers that the walk gives it at its turn.
+// probeDeclared checks declared resource n out of order, with the same inputs as when it is processed normally.
 func (w *Walk) probeDeclared(ctx context.Context, n int, ask model.Ask) (model.Decision, error) {
 	t := engine.Task{Resource: w.node(n), Index: n, Ask: ask}
 	w.prepare(ctx, &t)
 	return probe(ctx, t.Resource.Spec, t.Ask)
 }
 
-// askAfter returns the ask for a probe of a declared resource that has ended with a result.
+// askAfter returns the Check input for rechecking resource n, which finished with result o.
 func (w *Walk) askAfter(n int, o *model.Result) model.Ask {
 	return model.Ask{ID: o.ID, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(w.node(n)))}
 }
 
-// askBefore returns the ask for a probe of a removal before its turn. asking is the ask of the node that has its turn.
+// askBefore returns the Check input for checking removal r early. asking is the input of the node being processed.
 func (r *removal) askBefore(asking model.Ask) model.Ask {
 	return model.Ask{
 		ID: r.resource.ID(), Preview: true, NeedsReversal: r.walk.run.NeedsReversal(),
@@ -39,26 +39,25 @@ func (r *removal) askBefore(asking model.Ask) model.Ask {
 	}
 }
 
-// predict returns the decision of a removal before its turn. asking is as in askBefore.
+// predict runs the Check of removal r early. asking is as in askBefore.
 func (r *removal) predict(ctx context.Context, asking model.Ask) model.Decision {
 	d, err := probe(ctx, r, r.askBefore(asking))
-	if err != nil { // the removal reports it at its turn
+	if err != nil { // the removal reports the error when it runs
 		d.Act = false
 	}
 	return d
 }
 
-// Foresee plans resources outside of a walk, and returns their results. It records nothing and shows nothing.
-// opts.Act is engine.Preview, or a function that ends in it.
+// Foresee plans resources outside a Walk and returns their results, without recording or displaying anything. opts.Act must
+// be engine.Preview or a wrapper around it.
 func Foresee(ctx context.Context, plan *model.Plan, opts engine.Options) []model.Result {
 	opts.Journal = engine.NoJournal{}
 	opts.Now = time.Now
-	results, _ := engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
+	results, _ := engine.Run(ctx, plan, opts) // only a journal or a saved plan can cause an error
 	return results
 }
 
-// foreseeRest plans the nodes that the walk has yet to reach, and keeps the results in w.foreseen. Only the first
-// call makes a plan.
+// foreseeRest plans the nodes not processed yet, and stores the results in w.foreseen. Later calls do nothing.
 func (w *Walk) foreseeRest(ctx context.Context, skipGuards bool) {
 	if w.foreseen != nil {
 		return

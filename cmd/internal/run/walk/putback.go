@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An object goes before a declared resource that needs its path or its id. If that resource fails, the
-// machine would have neither, so the object comes back.
+// An orphan is removed before a declared resource that needs its path, uid or gid. If that resource then fails, the machine
+// would have neither, so the orphan is restored.
 
-// putBack brings back the objects that were removed for the node n, if its result o leaves the place empty.
+// putBack restores the objects that were removed to make room for node n, if its result o shows that it failed.
 func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 	if o.Status == model.Changed || w.pruneNow && leavesPlaceEmpty(o) {
 		w.putBackNeeded(ctx, n, o)
@@ -39,7 +39,8 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 	}
 }
 
-// putBackNeeded brings back the paths that a declared resource uses, and that the checkout at the node n lacks.
+// putBackNeeded restores files that were removed to make room for the git checkout at node n, if a declared resource uses
+// them and the checkout does not provide them.
 func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 	hasMadeRoom := func(r *removal) bool {
 		return r != nil && !r.isPurge() && r.left.IsInTheWay && slices.Contains(r.scheduled.Replacements, n)
@@ -54,7 +55,7 @@ func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 		if !hasMadeRoom(r) || r.undo == nil || w.records.Options.Exists(r.left.Name) {
 			continue
 		}
-		user, _, _ := w.findUsers(ctx, model.Ask{}, r.left) // a service reports the error itself
+		user, _, _ := w.findUsers(ctx, model.Ask{}, r.left) // the service reports any error itself
 		if user == "" {
 			continue
 		}
@@ -77,14 +78,14 @@ func leavesPlaceEmpty(o *model.Result) bool {
 	return o.Stop != nil && o.Status != model.Changed
 }
 
-// hasMadeRoomInVain reports whether the object was removed for the node n, and no other replacement has its place.
+// hasMadeRoomInVain reports whether r removed its object to make room for node n, and no replacement was created.
 func (r *removal) hasMadeRoomInVain(n int) bool {
 	replacements := r.scheduled.Replacements
 	hasActed := func(n int) bool { return r.walk.hasStatus(n, model.Changed) }
 	return r.undo != nil && slices.Contains(replacements, n) && !slices.ContainsFunc(replacements, hasActed)
 }
 
-// takeBack brings back the removed object with its record. It tries that once, also after a signal.
+// takeBack restores the removed object and its ownership record. It makes one attempt, even after a signal.
 func (r *removal) takeBack(ctx context.Context) error {
 	resume := r.walk.batches.pause()
 	defer resume()
@@ -96,7 +97,7 @@ func (r *removal) takeBack(ctx context.Context) error {
 	return r.walk.ledger.Put(r.left.Creation)
 }
 
-// backUpRecord lets settle restore put a record back together with its file.
+// backUpRecord saves an ownership record in the backup, so that settle restore restores it along with the file.
 func (w *Walk) backUpRecord(c *model.Creation) {
-	_ = backup.SaveRecord(w.opts.BackupDir, w.whole.Identity, c) // without it the file comes back as someone else's
+	_ = backup.SaveRecord(w.opts.BackupDir, w.whole.Identity, c) // on error, a restored file is just not owned by settle
 }

@@ -11,26 +11,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// removal is a removal, a closing or a purge of the schedule, with what the walk has learned of it. Except for
-// a purge it is also the Spec of its node: it asks the step of the type, and adds the rules and the record.
+// removal is the runtime state of a node that removes an orphan, expires an account or purges a directory. Except for a
+// purge, it is also the node's Spec: it wraps the resource type's removal step with the rules of stay.go and the ownership
+// record.
 type removal struct {
 	walk      *Walk
 	scheduled *schedule.Removal
-	left      *prune.Leftover // nil for a purge
+	left      *prune.Leftover // the orphan; nil for a purge
 	ofType    model.Spec
-	resource  model.Resource // its node
+	resource  model.Resource // the node that represents the removal
 
-	kept    prune.Stay // why its last check has kept the object
-	waiting prune.Stay // the failure or check that has put it off
+	kept    prune.Stay // why the last Check kept the object
+	waiting prune.Stay // the failure or health check that delayed the removal
 
-	stops      []model.Object // Prospects.Stops of its last check
-	endsLogins bool           // Prospects.Closes of its last check
-	keepsGate  bool           // Prospects.KeepsGate of its last check
+	stops      []model.Object // Prospects.Stops from the last Check
+	endsLogins bool           // Prospects.Closes from the last Check
+	keepsGate  bool           // Prospects.KeepsGate from the last Check
 
 	daemon    daemon
-	predicted *model.Decision             // see isLeaving
-	early     *model.Result               // see retryAfterPurges
-	undo      func(context.Context) error // as in model.Effect
+	predicted *model.Decision             // cache for isLeaving
+	early     *model.Result               // result of a purge that ran early; see retryAfterPurges
+	undo      func(context.Context) error // restores the removed object; see model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
@@ -42,7 +43,7 @@ func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
 	return r
 }
 
-// removalAt returns the removal of a node, or nil for a declared resource.
+// removalAt returns the removal at node n, or nil for a declared resource.
 func (w *Walk) removalAt(n int) *removal {
 	if n < len(w.declared) {
 		return nil
@@ -50,7 +51,7 @@ func (w *Walk) removalAt(n int) *removal {
 	return w.removals[n-len(w.declared)]
 }
 
-// removalOf returns the removal of a leftover, or nil when this pass has none.
+// removalOf returns the removal of orphan l, or nil if this pass does not remove l.
 func (w *Walk) removalOf(l *prune.Leftover) *removal {
 	scheduled := w.Schedule.RemovalOf(l)
 	if scheduled == nil {
@@ -63,7 +64,7 @@ func (r *removal) isPurge() bool { return r.left == nil }
 
 func (r *removal) isClosing() bool { return r.scheduled.Closes }
 
-// object returns what has left the manifest. A purge has no such object.
+// object returns the object to remove, or the zero Object for a purge.
 func (r *removal) object() model.Object {
 	if r.isPurge() {
 		return model.Object{}
@@ -71,19 +72,20 @@ func (r *removal) object() model.Object {
 	return r.left.Object
 }
 
-// result returns nil before the removal has ended.
+// result returns the removal's result, or nil if it has not finished.
 func (r *removal) result() *model.Result { return r.walk.resultOf(r.scheduled.Index) }
 
-// wait notes why the removal waits, and returns its result.
+// wait records why the removal is delayed, and returns a skipped result.
 func (r *removal) wait(stay prune.Stay) model.Result {
 	r.waiting = stay
 	return model.Result{ID: r.resource.ID(), Status: model.Skipped, RootCause: stay.ID, Reason: stay.Text}
 }
 
-// About returns the facts of the type's step.
+// About implements model.Spec by delegating to the resource type's removal step.
 func (r *removal) About() model.About { return r.ofType.About() }
 
-// Check asks the type whether the object is there, and the rules of stay.go whether it is kept.
+// Check calls the resource type to find out whether the object exists, and then applies the rules in stay.go that may keep
+// it.
 func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	switch {
 	case r.isClosing():
@@ -98,7 +100,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	r.stops = d.Stops
 	r.endsLogins = d.Closes
 	r.keepsGate = d.KeepsGate
-	if r.daemon.isLeftStopped && isGone(&d) { // the record has to stay while the unit may come back
+	if r.daemon.isLeftStopped && isGone(&d) { // keep the ownership record while the unit may still be restarted
 		d.Act = true
 		d.Action = model.ActionRemove
 	}
@@ -106,7 +108,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d.Traces = nil
 	d.LastState = ""
 
-	r.kept = prune.Stay{} // a rule may ask another removal, which must not see the former answer
+	r.kept = prune.Stay{} // reset first: a rule may check another removal, which reads this field
 	checked := checkedRemoval{removal: r, ask: ask, decision: &d, err: err}
 	r.kept = checked.findStay(ctx)
 	d.Keep = r.kept.Text
@@ -127,16 +129,16 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, nil
 }
 
-// isGone reports whether the step of a type has found nothing to remove.
+// isGone reports whether a removal's Check found nothing to remove.
 func isGone(d *model.Decision) bool { return !d.Act && d.Keep == "" && len(d.Unread) == 0 }
 
 // Run removes the object.
 func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := r.ofType.Run(ctx, stage)
-	if r.isClosing() { // the record stays as it is
+	if r.isClosing() { // expiring an account keeps its ownership record
 		return effect, err
 	}
-	if r.daemon.beforeStop != nil || r.daemon.isLeftStopped { // the stop was a part of the removal
+	if r.daemon.beforeStop != nil || r.daemon.isLeftStopped { // stopping the unit earlier counts as part of this removal
 		effect.Began = true
 		effect.Unchanged = false
 	}
@@ -151,8 +153,8 @@ func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	return effect, err
 }
 
-// traceGone returns the traces of a finished removal, which drop its record. Of the type's traces it keeps
-// what is handed over to another object, and the memberships that have ended.
+// traceGone returns the ownership record updates for a finished removal, which drop the object's record. From ofType it
+// keeps only transfers to another object and ended group memberships.
 func (r *removal) traceGone(ofType []model.Trace) (traces []model.Trace) {
 	for _, t := range ofType {
 		switch {
@@ -166,7 +168,8 @@ func (r *removal) traceGone(ofType []model.Trace) (traces []model.Trace) {
 	return append(traces, model.Trace{Object: r.left.Object, Part: r.left.Part, How: model.TraceGone})
 }
 
-// respell returns the outcomes of a path, and of the remains of a killed run beside it, under their other names.
+// respell returns copies of a removal's planned outcomes under each other name of its path, including those for files that
+// a killed run left next to it.
 func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 	for _, spelling := range r.scheduled.Spellings {
 		for i, left := range leaves {
@@ -184,14 +187,15 @@ func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 	return others
 }
 
-// explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
+// explain returns the reason to report for a removal. A plan lists removals last, so there it also names the resource that
+// the removal runs before.
 func (r *removal) explain(ask model.Ask, ofType string) string {
 	reason := "no longer in the manifest"
 	if r.left.OffBy.Property != "" {
 		reason = "its condition no longer holds: " + r.left.OffBy.Condition
 	}
 	isNamed := strings.Contains(ask.ID, r.left.Name) || prune.IsAccess(r.left.Creation)
-	if isLoginKey(r.ofType) && ofType != "" { // it says whose key goes
+	if isLoginKey(r.ofType) && ofType != "" { // the type's reason says whose key is removed
 		reason = ofType + ": " + reason
 	} else if !isNamed {
 		reason = r.left.String() + ": " + reason
@@ -202,8 +206,8 @@ func (r *removal) explain(ask model.Ask, ofType string) string {
 	return reason
 }
 
-// askTwin returns why the twin of a removal may have its object, as the end of a sentence, or "". A type that
-// knows the spellings keeps such an object itself, unless a guard has kept the twin from looking.
+// askTwin checks whether the resource scheduled.Twin may declare the removed object under another spelling, and returns a
+// message fragment if so, or "". A type with knowsSpellings detects that itself, unless a guard skipped the resource.
 func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings bool) string {
 	w := r.walk
 	twin := w.node(r.scheduled.Twin)
@@ -214,7 +218,7 @@ func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings boo
 	if o := w.resultOf(r.scheduled.Twin); o != nil {
 		found = model.Decision{Traces: o.Traces, Causes: o.Causes}
 	} else {
-		found, _ = probe(ctx, twin.Spec, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards}) // its turn has the error
+		found, _ = probe(ctx, twin.Spec, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards}) // the resource reports any error when it is processed
 	}
 	isForeign := func(t model.Trace) bool { return t.Kind == r.left.Kind && t.How == model.TraceFound }
 	if !knowsSpellings && slices.ContainsFunc(found.Traces, isForeign) {
@@ -227,7 +231,7 @@ func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings boo
 	return ""
 }
 
-// isLeaving reports whether a removal of this run removes an object.
+// isLeaving reports whether this run removes object o.
 func (w *Walk) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
 	at := slices.IndexFunc(w.removals, func(r *removal) bool { return !r.isPurge() && r.left.Object == o })
 	if at < 0 {

@@ -12,17 +12,17 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// progress has the results of the nodes that have ended. It stays empty in a walk of declared resources alone.
+// progress collects the results of finished nodes. It stays empty if the schedule has only declared resources.
 type progress struct {
 	mu       sync.Mutex
-	results  []*model.Result // by node
-	failures []failure       // in the order of the nodes
-	guarded  []int           // the declared resources that their onlyif stops, or may stop
-	declared int             // how many declared resources have ended
+	results  []*model.Result // by node index
+	failures []failure       // sorted by node index
+	guarded  []int           // declared resources that `onlyif` skipped, or may skip
+	declared int             // number of finished declared resources
 }
 
-// follow returns a watch that notes the results. It shows a directory and its purge as one
-// resource, which ends with the purge.
+// follow wraps shown in a Watch that also records results in w.progress. A directory and its purge are displayed as one
+// resource, which finishes with the purge.
 func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
 	if len(w.Schedule.Nodes) == len(w.declared) {
 		return shown
@@ -47,8 +47,8 @@ func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
 			shown.Finished(n, o)
 		}
 	}
-	// A result of an earlier pass counts from its place in the order on. The resource may have failed
-	// only because a removal before that place had to wait for a fact.
+	// A result from an earlier pass takes effect only at its position in the run order. The resource may have failed only
+	// because a removal before that position had to wait for a fact.
 	watch.Passed = func(n int, o *model.Result) {
 		w.putBack(ctx, n, o)
 		w.noteResult(n, o)
@@ -59,15 +59,15 @@ func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
 	return watch
 }
 
-// hasPurge reports whether a node is a directory with a purge.
+// hasPurge reports whether node n is a directory that purges undeclared entries.
 func (w *Walk) hasPurge(n int) bool {
 	return w.kindOf(n) == schedule.KindResource && schedule.Purges(w.node(n))
 }
 
-// listEntries has a directory of an earlier pass list the entries for its purge. The manifest was loaded again
-// since that pass.
+// listEntries rechecks a directory from an earlier pass so that it lists the entries to purge, because the manifest was
+// reloaded since.
 func (w *Walk) listEntries(ctx context.Context, dir int) {
-	_, _ = w.probeDeclared(ctx, dir, model.Ask{ID: w.node(dir).ID()}) // after an error the purge has no entries
+	_, _ = w.probeDeclared(ctx, dir, model.Ask{ID: w.node(dir).ID()}) // on error, the purge deletes nothing
 }
 
 func (w *Walk) noteResult(n int, o *model.Result) {
@@ -87,20 +87,20 @@ func (w *Walk) noteResult(n int, o *model.Result) {
 	}
 }
 
-// resultOf returns the result of a node, or nil before it has ended.
+// resultOf returns the result of node n, or nil if it has not finished.
 func (w *Walk) resultOf(n int) *model.Result {
 	w.progress.mu.Lock()
 	defer w.progress.mu.Unlock()
 	return w.progress.results[n]
 }
 
-// hasStatus reports whether a node has ended with one of some statuses.
+// hasStatus reports whether node n finished with one of the given statuses.
 func (w *Walk) hasStatus(n int, statuses ...model.Status) bool {
 	o := w.resultOf(n)
 	return o != nil && slices.Contains(statuses, o.Status)
 }
 
-// hasEndedWell reports whether a node has ended, and lets the nodes run that depend on it.
+// hasEndedWell reports whether node n finished and does not block its dependents.
 func (w *Walk) hasEndedWell(n int) bool {
 	o := w.resultOf(n)
 	return o != nil && !o.Blocks()
@@ -118,7 +118,7 @@ func (p *progress) listGuarded() []int {
 	return slices.Sorted(slices.Values(p.guarded))
 }
 
-// listSucceeded returns the ids of the resources that are as declared by now, or in a plan will be.
+// listSucceeded returns the ids of the resources that now match their declaration or, in a plan, will.
 func (p *progress) listSucceeded() map[string]bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -131,12 +131,13 @@ func (p *progress) listSucceeded() map[string]bool {
 	return ids
 }
 
-// listEnded returns Plan.Done for a further walk of the nodes. Their refreshes belong to this walk, and are left out.
+// listEnded returns the finished nodes as Plan.Done for another traversal. Their refreshes are left out, because this
+// traversal delivers them.
 func (w *Walk) listEnded() map[string]model.Result {
 	w.progress.mu.Lock()
 	defer w.progress.mu.Unlock()
 	done := map[string]model.Result{}
-	for id, o := range w.Schedule.Input.Done { // the walk may not have passed it yet
+	for id, o := range w.Schedule.Input.Done { // results of earlier passes that this pass may not have reached yet
 		if hasSucceeded(&o) {
 			done[id] = model.Result{ID: id, Status: model.Stable, Acted: o.Acted}
 		}
@@ -157,5 +158,5 @@ func hasSucceeded(o *model.Result) bool { return o.Status == model.Stable || o.S
 
 func isStoppedByGuard(o *model.Result) bool { return model.HasCause(o.Causes, model.CauseGuard) }
 
-// isAsDeclared reports whether a result leaves the objects of its resource as declared, or in a plan will.
+// isAsDeclared reports whether result o leaves the resource's objects as declared or, in a plan, will.
 func isAsDeclared(o *model.Result) bool { return !o.Blocks() && !hasFailed(o) && !isStoppedByGuard(o) }

@@ -7,7 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// review asks the resources whose effect depends on what the whole run leaves. left has the outcomes of a plan.
+// review calls Footprint.Review to report resources that have no effect given the final state of the run. In a plan, left
+// is the planned state.
 func (w *Walk) review(left *model.Outcomes) {
 	if !w.Schedule.IsLast {
 		return
@@ -32,8 +33,8 @@ func (w *Walk) review(left *model.Outcomes) {
 	}
 }
 
-// advise adds the notes of Footprint.Advise. It also asks the unchanged resources, because the change of one
-// file can take the effect from another. ahead is nil after an apply.
+// advise adds the notes from Footprint.Advise. Unchanged resources are included, because changing one file can override
+// another. ahead is nil in an apply.
 func (w *Walk) advise(ctx context.Context, ahead *model.Foresight) {
 	var asked []int
 	isDue := ahead != nil

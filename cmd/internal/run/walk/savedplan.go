@@ -8,10 +8,11 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A saved plan that shows the removal of an account also allows the steps that end its access while that removal waits.
+// If a saved plan shows the removal of an account, it also allows the steps that revoke the account's access while that
+// removal is delayed.
 
-// chooseAct returns the function that checks a node. A closing compares itself with a saved plan: a refusal by the
-// engine would stop the other closings.
+// chooseAct returns the engine.Act for node n. An account expiry compares itself with the saved plan, because a refusal by
+// the engine would also stop the other expiries.
 func (w *Walk) chooseAct(n int) engine.Act {
 	r := w.removalAt(n)
 	if r == nil || w.isPlan {
@@ -23,7 +24,8 @@ func (w *Walk) chooseAct(n int) engine.Act {
 	return w.opts.Engine.Act
 }
 
-// checkNode is the Act of a node. In a second walk, a saved plan binds only what is due: the work that it has shown is done.
+// checkNode runs the Check of a node and returns the function that applies it, if needed. In a second traversal, only nodes
+// that need a change are compared with the saved plan, because the planned work is already done.
 func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 	if t.Ask.IsRepeated && w.run.HasSavedPlan {
 		if o, rest := engine.Apply(ctx, t); rest == nil {
@@ -33,8 +35,7 @@ func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engi
 	return w.chooseAct(t.Index)(ctx, t)
 }
 
-// goesWithShownAccount reports whether a removal takes a membership from an account whose own removal a saved plan
-// has shown.
+// goesWithShownAccount reports whether r removes a group membership of an account whose removal the saved plan showed.
 func (r *removal) goesWithShownAccount() bool {
 	if r.isPurge() || !r.left.GoesWithAccount {
 		return false
@@ -45,8 +46,8 @@ func (r *removal) goesWithShownAccount() bool {
 	})
 }
 
-// isUnplannedClosing reports whether the run follows a saved plan that has shown neither this closing nor the removal
-// of its account.
+// isUnplannedClosing reports whether the run follows a saved plan that showed neither this account's expiry nor its
+// removal.
 func (r *removal) isUnplannedClosing() bool {
 	w := r.walk
 	if !w.run.HasSavedPlan || w.wasShown(r.resource.ID()) {

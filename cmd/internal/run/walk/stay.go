@@ -9,14 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file decides at the turn of a removal whether its object stays. prune/stay.go has the reasons that are known
-// before the walk; an object with one of those gets no removal. There are two stages, whose tables are asked from top to bottom:
+// This file decides, when a removal is processed, whether its object is kept. Reasons known before the pass are in
+// prune/stay.go; such objects get no removal node. There are two stages, and each table is evaluated from top to bottom:
 //
-//  1. The rules of listKeepRules keep an object for what the machine says. The removal is then unchanged.
-//  2. For a removal that is still due, limitRules and then waitRules or accessRules put it off for what has
-//     happened in the run. The removal is then skipped, and so is what depends on it.
+//  1. listKeepRules keep an object because of the machine's state. The removal is reported as unchanged.
+//  2. Otherwise limitRules, and then waitRules or accessRules, delay the removal because of events in this run. The removal
+//     and its dependents are skipped.
 
-// Why an object is kept.
+// Reasons to keep an orphaned object.
 const (
 	respelled      prune.Why = "respelled"
 	keptByType     prune.Why = "kept by its type"
@@ -25,7 +25,7 @@ const (
 	ownedByPackage prune.Why = "owned by a package"
 )
 
-// Why a removal waits, or in a plan may wait.
+// Reasons why a removal is delayed or, in a plan, may be.
 const (
 	overLimit       prune.Why = "over the limit"
 	undoneChange    prune.Why = "undone change"
@@ -37,25 +37,26 @@ const (
 	failedAccess    prune.Why = "failed access"
 )
 
-// listKeepRules returns the rules that keep an object. It is no variable, because a rule may ask another removal.
+// listKeepRules returns the rules that keep an orphaned object. A variable would be an initialization cycle, because a rule
+// may check another removal.
 func listKeepRules() []keepRule {
 	return []keepRule{
-		findTwin,             // a declared resource may have the object in another spelling
-		findHeldGate,         // the removal of this rule of a firewall was undone
+		findTwin,             // a resource may declare the object under another spelling
+		findHeldGate,         // removing this firewall rule was rolled back before
 		findObjectionOfType,  // for example, someone has edited the file
-		findStayingDependent, // another departed object is in use, and has required this one
-		findUser,             // a declared resource runs the program, or runs as the account
-		findOwningPackage,    // an installed package has taken the path over
+		findStayingDependent, // another orphan that depends on this object is still in use
+		findUser,             // a declared resource runs this program, or runs as this account
+		findOwningPackage,    // the path now belongs to an installed package
 	}
 }
 
-// limitRules come first for every removal and purge.
+// limitRules are evaluated first for every removal and purge.
 var limitRules = []waitRule{
 	{find: findExcess, then: failFirst, despitePruneNow: true},
 }
 
-// waitRules follow for all but the groups and keys of a person. A doubt is for a plan, and the later rules are
-// still asked.
+// waitRules delay all removals except those of a person's group memberships and ssh keys. A doubt rule only marks a plan
+// result as "may run", and evaluation continues.
 var waitRules = []waitRule{
 	{find: findUndoneChange, then: skip, despitePruneNow: true},
 	{find: findFailedResource, then: wait},
@@ -67,30 +68,30 @@ var waitRules = []waitRule{
 	{find: findCheckToPass, then: doubt},
 }
 
-// accessRules follow for a group or keys that a person loses. Access has to end also while something else fails,
-// so it waits only where the person may be the last admin.
+// accessRules delay the removal of a person's group membership or ssh keys. Access must be revoked even while other
+// resources fail, so the removal waits only if the person may be the last admin.
 var accessRules = []waitRule{
 	{find: findOwnUndoneChange, then: skip, despitePruneNow: true},
 	{find: whenLockingOut(findFailedCheck), then: wait},
 	{find: whenLockingOut(findCheckToPass), then: doubt},
 }
 
-// failedAccessRules replace accessRules while a resource fails that may keep the other admins out.
+// failedAccessRules replace accessRules while a failing resource may lock out the other admins.
 var failedAccessRules = append(slices.Clip(waitRules), waitRule{find: findFailedAccess, then: wait})
 
-// keepRule returns why the object of a checked removal is kept, or no reason.
+// keepRule returns why the object of a removal is kept, or the zero Stay.
 type keepRule func(context.Context, *checkedRemoval) prune.Stay
 
-// checkedRemoval is a removal with the answer of its type.
+// checkedRemoval is a removal together with the result of its resource type's Check.
 type checkedRemoval struct {
 	removal  *removal
 	ask      model.Ask
 	decision *model.Decision
-	err      error          // of the type, or of a question that a rule has put to the machine
-	packages []model.Object // that have its path; findUser sets them
+	err      error          // from the type's Check, or from a rule that queried the machine
+	packages []model.Object // packages that contain the path; set by findUser
 }
 
-// findStay returns the reason of the first rule that keeps the object.
+// findStay returns the reason from the first rule that keeps the object.
 func (c *checkedRemoval) findStay(ctx context.Context) prune.Stay {
 	for _, rule := range listKeepRules() {
 		if stay := rule(ctx, c); stay.IsSet() {
@@ -107,8 +108,8 @@ func isInUse(stay prune.Stay) bool {
 	return stay.Why == dependentStays || stay.Why == usedByResource || stay.Why == ownedByPackage
 }
 
-// findTwin keeps the object if its twin finds an object that may be the same, or has not looked. Where the edition
-// does not keep it, the rule only adds a note.
+// findTwin keeps the object if a declared resource may manage it under another spelling: that resource found a similar
+// object, or was skipped by its guard. In older editions the rule may only add a note.
 func findTwin(ctx context.Context, c *checkedRemoval) prune.Stay {
 	r := c.removal
 	if r.scheduled.Twin < 0 || !c.decision.Act {
@@ -126,7 +127,8 @@ func findTwin(ctx context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{Why: respelled, ID: id, Text: id + " " + finding}
 }
 
-// findHeldGate replaces the objection of a firewall, which misses the held successor of its rule and advises force.
+// findHeldGate keeps a firewall rule whose removal was rolled back. It overrides the firewall type's own message, which
+// would advise `force` because the successor rule, blocked by an undo hold, is missing.
 func findHeldGate(_ context.Context, c *checkedRemoval) prune.Stay {
 	w, resource := c.removal.walk, &c.removal.resource
 	if !c.decision.KeepsGate || w.whole.Access == nil || !w.opts.Supervisor.WasUndone(resource.ID()) {
@@ -156,10 +158,11 @@ func findStayingDependent(_ context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{}
 }
 
-// findUser passes over a line or block, whose file stays anyway, and over an entry that has to make room.
+// findUser keeps an object that a declared resource still uses. It ignores lines and blocks, whose file stays anyway, and
+// paths that must make room for a declared resource.
 func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
 	left := c.removal.left
-	isRefusedAccount := c.err != nil && left.Kind == model.ObjectUser // as for the processes of the unit that needs it
+	isRefusedAccount := c.err != nil && left.Kind == model.ObjectUser // for example, because a unit's processes run as the user
 	if !c.isDue() && !isRefusedAccount || model.IsPiece(left.Part) || left.IsInTheWay {
 		return prune.Stay{}
 	}
@@ -173,7 +176,8 @@ func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{Why: usedByResource, ID: id, Text: id + " still needs it"}
 }
 
-// findOwningPackage judges the packages that findUser has found, so it follows that rule.
+// findOwningPackage keeps a path that belongs to a package that stays installed. It must come after findUser, which sets
+// c.packages.
 func findOwningPackage(ctx context.Context, c *checkedRemoval) prune.Stay {
 	for _, o := range c.packages {
 		if !c.removal.walk.isLeaving(ctx, c.ask, o) {
@@ -183,7 +187,7 @@ func findOwningPackage(ctx context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{}
 }
 
-// findExcess applies when the run has more removals than max under prune allows.
+// findExcess applies if the run has more removals than `prune.max` allows.
 func findExcess(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.walk.isOverLimit(ctx, d.ask) {
 		return prune.Stay{}
@@ -191,7 +195,7 @@ func findExcess(ctx context.Context, d *dueRemoval) prune.Stay {
 	return prune.Stay{Why: overLimit, Text: tooMany}
 }
 
-// findUndoneChange applies when the hold of an undone change covers the removal.
+// findUndoneChange applies if an undo hold, which blocks reapplying a rolled-back change, covers the removal.
 func findUndoneChange(_ context.Context, d *dueRemoval) prune.Stay {
 	why := d.walk.opts.Supervisor.Hold(&d.removal.resource)
 	if why == "" {
@@ -200,7 +204,7 @@ func findUndoneChange(_ context.Context, d *dueRemoval) prune.Stay {
 	return prune.Stay{Why: undoneChange, Text: why}
 }
 
-// findOwnUndoneChange applies only when this very removal was undone.
+// findOwnUndoneChange applies only if this same removal was rolled back.
 func findOwnUndoneChange(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.walk.opts.Supervisor.WasUndone(d.result.ID) {
 		return prune.Stay{}
@@ -208,26 +212,25 @@ func findOwnUndoneChange(ctx context.Context, d *dueRemoval) prune.Stay {
 	return findUndoneChange(ctx, d)
 }
 
-// findFailedResource applies when a resource has failed that the schedule connects with the removal, or when a failure
-// has skipped an edit that may take over the content of the object.
+// findFailedResource delays a removal if a related resource failed, or if a failure skipped an edit that may carry over the
+// object's content.
 func findFailedResource(ctx context.Context, d *dueRemoval) prune.Stay {
 	w := d.walk
 	failed := w.findFailure(d.removal, w.listFailures(), hasFailed)
-	skipping := w.findSkippedEdit(ctx, d.removal) // also after a failure: later removals reuse the answer
+	skipping := w.findSkippedEdit(ctx, d.removal) // called even after a failure, to fill the cache for later removals
 	if failed != "" {
 		return waitFor(failedResource, failed, "has failed")
 	}
 	return waitFor(skippedEdit, skipping, "has failed")
 }
 
-// findStoppedResource applies when onlyif has stopped a successor, as a failed test of its configuration does.
+// findStoppedResource delays a removal if `onlyif` skipped its successor, for example because a configuration test failed.
 func findStoppedResource(ctx context.Context, d *dueRemoval) prune.Stay {
 	id := d.walk.findStopped(ctx, d.ask, d.removal, prune.IsStopped)
 	return waitFor(stoppedByGuard, id, "is stopped by its onlyif")
 }
 
-// findForeseenFailure applies to a removal that goes before a declared resource, when a plan shows that a
-// later resource is going to fail.
+// findForeseenFailure delays a removal that runs before declared resources if a later resource is predicted to fail.
 func findForeseenFailure(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
@@ -237,7 +240,8 @@ func findForeseenFailure(ctx context.Context, d *dueRemoval) prune.Stay {
 	return waitFor(foreseenFailure, w.findFailure(d.removal, w.listForeseenFailures(), willFail), "would fail")
 }
 
-// findPossibleFailure applies when a plan cannot tell whether a resource fails, as with a package that the index lacks.
+// findPossibleFailure applies if a plan cannot predict whether a resource will fail, such as a package that is missing from
+// the index.
 func findPossibleFailure(_ context.Context, d *dueRemoval) prune.Stay {
 	if d.result.Status != model.WouldRun {
 		return prune.Stay{}
@@ -246,7 +250,7 @@ func findPossibleFailure(_ context.Context, d *dueRemoval) prune.Stay {
 	return removeUnless(failedResource, w.findFailure(d.removal, w.listFailures(), mayFail), "fails")
 }
 
-// findPossibleStop applies when a plan cannot tell whether the onlyif of a successor passes.
+// findPossibleStop applies if a plan cannot predict whether a successor's `onlyif` will pass.
 func findPossibleStop(ctx context.Context, d *dueRemoval) prune.Stay {
 	if d.result.Status != model.WouldRun {
 		return prune.Stay{}
@@ -255,8 +259,8 @@ func findPossibleStop(ctx context.Context, d *dueRemoval) prune.Stay {
 	return removeUnless(stoppedByGuard, id, "is stopped by its onlyif")
 }
 
-// findFailedCheck applies when a check fails after the changes of an apply. A removal that a declared resource
-// follows comes too early to ask the checks.
+// findFailedCheck delays a removal if a health check fails after the apply's changes. It does not apply to a removal that
+// runs before declared resources, when it is too early for health checks.
 func findFailedCheck(ctx context.Context, d *dueRemoval) prune.Stay {
 	if d.walk.isPlan || d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
@@ -264,7 +268,7 @@ func findFailedCheck(ctx context.Context, d *dueRemoval) prune.Stay {
 	return waitFor(failedCheck, d.walk.opts.Supervisor.FindObjection(ctx, d.result), "fails")
 }
 
-// findCheckToPass is findFailedCheck for a plan, whose changes may yet mend the check.
+// findCheckToPass is findFailedCheck for a plan, whose changes may still fix the health check.
 func findCheckToPass(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.walk.isPlan || d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
@@ -276,12 +280,13 @@ func findCheckToPass(ctx context.Context, d *dueRemoval) prune.Stay {
 	return prune.Stay{Why: failedCheck, ID: id, Text: "will be removed if " + id + " passes"}
 }
 
-// findFailedAccess applies also to a failure that is older than the removal, which the other rules pass over.
+// findFailedAccess delays a removal if a login-related resource fails. Unlike the other rules, it also counts failures
+// older than the removal.
 func findFailedAccess(_ context.Context, d *dueRemoval) prune.Stay {
 	return waitFor(failedAccess, d.accessFailure, "has not succeeded")
 }
 
-// whenLockingOut limits a rule to a run that may have locked the admins out.
+// whenLockingOut restricts a rule to runs that may have locked the admins out.
 func whenLockingOut(find findWait) findWait {
 	return func(ctx context.Context, d *dueRemoval) prune.Stay {
 		if !d.mayLockOut {
@@ -291,7 +296,7 @@ func whenLockingOut(find findWait) findWait {
 	}
 }
 
-// waitFor returns the reason to wait for the resource or check with an id, and no reason for the id "".
+// waitFor returns a reason to delay a removal because of the resource or health check id, or the zero Stay if id is "".
 func waitFor(why prune.Why, id, event string) prune.Stay {
 	if id == "" {
 		return prune.Stay{}
@@ -299,7 +304,7 @@ func waitFor(why prune.Why, id, event string) prune.Stay {
 	return prune.Stay{Why: why, ID: id, Text: "its removal waits, because " + id + " " + event}
 }
 
-// removeUnless is waitFor for a plan that cannot tell.
+// removeUnless is like waitFor, for a plan that cannot predict the outcome.
 func removeUnless(why prune.Why, id, event string) prune.Stay {
 	if id == "" {
 		return prune.Stay{}

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// act is the first half of the turn of a node, in a plan and in an apply. It returns the second
-// half when the node has to act.
+// act checks a node, in both plan and apply. If the node must be applied, act also returns the function that does so,
+// turn.work.
 func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 	w.working.RLock()
 	defer w.working.RUnlock()
@@ -50,7 +50,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{walk: w, task: t, checked: o, rest: rest}).work
 }
 
-// admit returns the result of a node that is due and must not begin, or nil.
+// admit returns a result if a node that needs a change must not start, or nil.
 func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
 	if waiting := w.putOffReboot(ctx, t); waiting != nil {
 		return waiting
@@ -64,17 +64,17 @@ func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
 	return nil
 }
 
-// turn is a node that has to act.
+// turn is the state of one node while it is being applied.
 type turn struct {
 	walk    *Walk
 	task    engine.Task
 	checked model.Result
 	rest    engine.Rest
 	stage   model.Stage
-	result  model.Result // of the last attempt
+	result  model.Result // result of the latest attempt
 }
 
-// work is the second half of the turn.
+// work applies the node, with all the steps before and after the change.
 func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	w := t.walk
 	w.working.RLock()
@@ -99,7 +99,8 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	return t.result
 }
 
-// attempt lets the node act, between the records of what it creates.
+// attempt applies the node once. It writes the rollback snapshots and ownership records before the change, and completes
+// them afterwards.
 func (t *turn) attempt(ctx context.Context) {
 	w := t.walk
 	step, isDescribed := t.describeChange(ctx)
@@ -121,7 +122,8 @@ func (t *turn) attempt(ctx context.Context) {
 	t.result.Stop = cmp.Or(t.result.Stop, ledgerErr, recorderErr, journalErr)
 }
 
-// oweRestarts records that the refreshes of a removal are restarts. A later run cannot tell that from the manifest.
+// oweRestarts records in the journal that a removal's refreshes are restarts, because a later run cannot derive that from
+// the manifest.
 func (t *turn) oweRestarts() error {
 	w := t.walk
 	r := w.Schedule.RemovalAt(t.task.Index)
@@ -138,7 +140,7 @@ func (t *turn) oweRestarts() error {
 	return w.opts.Engine.Journal.Append(records, false)
 }
 
-// noteStaleFact says that a fact was read before a resource that it requires has acted, as after a removal.
+// noteStaleFact adds a note if this resource changed after a fact that requires it was read, as can happen after a removal.
 func (t *turn) noteStaleFact() {
 	fact := t.walk.run.Project.Facts.RequiredBy[t.task.ID]
 	if fact != "" && t.result.Status == model.Changed {
@@ -148,7 +150,7 @@ func (t *turn) noteStaleFact() {
 
 func (t *turn) note(text string) { t.result.Notes = append(t.result.Notes, text) }
 
-// waitUntilAlone waits for the other nodes that check or act, and lets no further node begin until end is called.
+// waitUntilAlone waits until no other node is being checked or applied, and blocks new nodes until end is called.
 func (w *Walk) waitUntilAlone() (end func()) {
 	w.working.RUnlock()
 	w.working.Lock()
@@ -158,7 +160,7 @@ func (w *Walk) waitUntilAlone() (end func()) {
 	}
 }
 
-// prepare gives a task the answers of the run: who owns an object, and what a guard has said.
+// prepare fills in the run-wide parts of t.Ask, such as the lookups for object owners and cached guard results.
 func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	t.Ask.Owner = w.owners[t.Resource.Type]
 	t.Ask.Proof = w.ledger.FindProof
@@ -181,8 +183,8 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	}
 }
 
-// failOnWarnings makes a warning a failure of its resource, for --strict: dependents are skipped, and
-// no subscriber is refreshed.
+// failOnWarnings turns a resource's warning into a failure under --strict, so that its dependents are skipped and its
+// subscribers are not refreshed.
 func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
 	if !w.run.Strict || len(o.Warnings) == 0 || !hasSucceeded(o) {
 		return
@@ -193,7 +195,7 @@ func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
 	o.Reason = o.Warnings[0] + " (--strict)"
 }
 
-// confirm records the objects of a resource that need not act.
+// confirm writes the ownership records for a resource that needs no change.
 func (w *Walk) confirm(r *model.Resource, o *model.Result) {
 	if o.Status == model.Stable && len(o.Traces) > 0 {
 		o.Stop = w.ledger.Confirm(r, o.Traces)

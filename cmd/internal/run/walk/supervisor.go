@@ -9,28 +9,30 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Supervisor judges the changes of a run, and keeps it from repeating what was undone.
+// Supervisor verifies the changes of a run, and enforces undo holds, which block reapplying a rolled-back change.
 type Supervisor interface {
-	// BeforeChange is called before anything is done for a checked resource.
+	// BeforeChange is called after a resource's Check, before anything is changed for it.
 	BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result)
-	// Hold returns why a resource must not act, as the end of a sentence, or "".
+	// Hold returns a message fragment if an undo hold blocks r, or "".
 	Hold(r *model.Resource) string
-	// NoteRemoval is called for a due removal, before Hold and WasUndone.
+	// NoteRemoval is called for each removal that would make a change, before Hold and WasUndone.
 	NoteRemoval(ctx context.Context, left model.Object, checked *model.Result)
-	// AwaitsSight reports whether a resource is held until a person applies. A leaver must not wait that long.
+	// AwaitsSight reports whether an undo hold blocks the resource until a person runs an apply, which can detect a
+	// lockout. Revoking a removed user's access must not wait that long.
 	AwaitsSight(id string) bool
-	// WasUndone reports whether the removal with an id would repeat what was undone.
+	// WasUndone reports whether the removal with this id would repeat a rolled-back change.
 	WasUndone(id string) bool
-	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
-	// holds for further removals of plain files.
+	// FindObjection returns the id of a failing health check that should delay a removal, or "". The result is reused for
+	// later removals of plain files.
 	FindObjection(ctx context.Context, checked *model.Result) string
-	// ConfirmAccess reports whether the test of the key access would undo a lock-out. It may make that test.
+	// ConfirmAccess reports whether the `access` key's login test would detect and roll back a lockout. It may run that
+	// test.
 	ConfirmAccess(ctx context.Context) bool
-	// BeforeReboot is FindObjection for a reboot. Without an objection, the run has its verdict.
+	// BeforeReboot is like FindObjection, for a reboot. If no health check fails, it marks the run as verified.
 	BeforeReboot(ctx context.Context) (string, error)
 }
 
-// skipHeld returns the result of a declared resource whose change was undone, or nil.
+// skipHeld returns a skipped result if an undo hold blocks reapplying the declared resource, or nil.
 func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 	if t.Resource.Removal {
 		return nil
@@ -41,7 +43,7 @@ func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 	return nil
 }
 
-// putOffReboot returns the result of a due reboot that has to wait, because the run has made the machine worse, or nil.
+// putOffReboot returns a result if a reboot must wait because the run caused a regression, or nil.
 func (w *Walk) putOffReboot(ctx context.Context, t *engine.Task) *model.Result {
 	if !t.Resource.Spec.About().Reboots {
 		return nil
@@ -59,14 +61,15 @@ func (w *Walk) putOffReboot(ctx context.Context, t *engine.Task) *model.Result {
 	return nil
 }
 
-// superviseChange tells the supervisor of a node that is about to change something.
+// superviseChange notifies the supervisor that the node is about to make a change.
 func (t *turn) superviseChange(ctx context.Context) {
 	if undo.IsRecorded(t.task.Resource) {
 		t.walk.opts.Supervisor.BeforeChange(ctx, t.task.Resource, &t.checked)
 	}
 }
 
-// describeChange records what the node is about to change. After an error it has failed without having begun.
+// describeChange takes the rollback snapshots for the node's change. On error it marks the node as failed and returns
+// false.
 func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 	w := t.walk
 	var left []model.Object
@@ -86,13 +89,14 @@ func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 	return step, err == nil
 }
 
-// unitWatch is the answer of Recorder.WatchUnits, which a pass asks once.
+// unitWatch caches the result of Recorder.WatchUnits, which is called once per pass.
 type unitWatch struct {
 	once sync.Once
 	err  error
 }
 
-// watchUnits records the declared units before the first package that a pass installs.
+// watchUnits takes snapshots of the declared units before the pass installs its first package, whose scripts may start
+// them.
 func (t *turn) watchUnits(ctx context.Context) error {
 	if !hasTrace(&t.checked, model.TraceCreated, model.ObjectPackage) {
 		return nil
@@ -102,7 +106,8 @@ func (t *turn) watchUnits(ctx context.Context) error {
 	return w.units.err
 }
 
-// describeStops records the units of a removal before they are stopped for a successor. The removal may never follow.
+// describeStops takes rollback snapshots of a removal's units before they are stopped for a successor, because the removal
+// itself may never run.
 func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision) error {
 	stop := model.Result{Status: model.Changed}
 	stop.Reversal = &model.Reversal{Subjects: listUnits(d.Reversal)}
@@ -113,7 +118,7 @@ func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision)
 	return w.run.Recorder.Conclude(ctx, step, &stop, 0)
 }
 
-// listUnits returns the units among the subjects of a reversal, which may be nil.
+// listUnits returns the units among the objects that r rolls back. r may be nil.
 func listUnits(r *model.Reversal) (units []model.Subject) {
 	if r == nil {
 		return nil

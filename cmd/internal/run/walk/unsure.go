@@ -6,15 +6,15 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A plan says "may run" of a removal that only the apply can decide. stay.go has the doubts about failures, guards
-// and checks. These are the doubts about what the manifest declares.
+// A plan shows a removal as "may run" if only the apply can decide it. stay.go covers uncertainty about failures, guards
+// and health checks. This file covers uncertainty about what the manifest declares.
 
 func makeUnsure(o *model.Result) {
 	o.Status = model.MayRun
 	o.Refreshes = model.Maybe
 }
 
-// doubtPurge makes a planned purge as uncertain as its directory, and as the facts that wait.
+// doubtPurge marks a planned purge as "may run" if its directory is, or if unread facts may declare more entries.
 func (w *Walk) doubtPurge(t *engine.Task, o *model.Result) {
 	if !schedule.Purges(t.Resource) {
 		return
@@ -29,7 +29,8 @@ func (w *Walk) doubtPurge(t *engine.Task, o *model.Result) {
 	}
 }
 
-// doubtForFact makes a planned removal uncertain while a resource that waits for a fact may have its object.
+// doubtForFact marks a planned removal as "may run" if a resource that depends on an unread fact may declare the same
+// object.
 func (w *Walk) doubtForFact(t *engine.Task, o *model.Result) {
 	r := w.removalAt(t.Index)
 	if r == nil || r.isPurge() || r.isClosing() {

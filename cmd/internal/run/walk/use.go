@@ -12,23 +12,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// uses are the objects that declared resources need without claiming them, each with the id of
-// such a resource.
+// uses lists the objects that declared resources need but do not own, each with the id of one such resource.
 type uses struct {
-	objects  map[model.Object]string // paths also without links, and the directories above them
-	paths    []string                // without those directories
-	packages map[model.Object]string // the packages that alone contain one of paths; nil until it is needed
+	objects  map[model.Object]string // paths are also listed with symlinks resolved, and with their parents
+	paths    []string                // the used paths, without their parent directories
+	packages map[model.Object]string // packages that are the sole provider of a used path; computed lazily
 }
 
-// useCache keeps the answers of the machine until another declared resource has ended.
+// useCache caches which objects are in use, until another declared resource finishes.
 type useCache struct {
 	mu       sync.Mutex
 	known    *uses
-	knownAt  int                       // how many declared resources had ended
-	packages map[string][]model.Object // of the departing paths; nil until it is needed
+	knownAt  int                       // number of finished declared resources when known was computed
+	packages map[string][]model.Object // packages that contain each orphaned path; computed lazily
 }
 
-// findUsers returns a resource that needs a leftover, or else the packages that have its path.
+// findUsers returns the id of a resource that needs orphan l or, if there is none, the packages that contain l's path.
 func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) (string, []model.Object, error) {
 	w.uses.mu.Lock()
 	defer w.uses.mu.Unlock()
@@ -53,7 +52,8 @@ func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) 
 	return "", nil, nil
 }
 
-// spareUsed returns the Ask.Owner of a purge or of the removal of a user, which also names the resources that use an object of a kind.
+// spareUsed wraps ask.Owner so that a resource that only uses an object of the given kind counts as its owner. Purges and
+// user removals then keep that object.
 func (w *Walk) spareUsed(ctx context.Context, ask model.Ask, kind string) func(model.Object) string {
 	return func(o model.Object) string {
 		if owner := ask.Owner(o); owner != "" || o.Kind != kind {
@@ -61,7 +61,7 @@ func (w *Walk) spareUsed(ctx context.Context, ask model.Ask, kind string) func(m
 		}
 		w.uses.mu.Lock()
 		defer w.uses.mu.Unlock()
-		u, _ := w.listUses(ctx, ask) // a service reports the error itself
+		u, _ := w.listUses(ctx, ask) // the service reports any error itself
 		if o.Kind == model.ObjectPath {
 			o = model.PathObject(w.records.Resolve(o.Name))
 		}
@@ -69,8 +69,8 @@ func (w *Walk) spareUsed(ctx context.Context, ask model.Ask, kind string) func(m
 	}
 }
 
-// listUses returns the objects that the declared resources use now. After an error it returns a part of them.
-// The caller has locked w.uses.
+// listUses returns the objects that the declared resources currently use. On error the result is partial. The caller must
+// hold w.uses.mu.
 func (w *Walk) listUses(ctx context.Context, ask model.Ask) (*uses, error) {
 	cache := &w.uses
 	ended := w.progress.countDeclared()
@@ -91,7 +91,7 @@ func (w *Walk) listUses(ctx context.Context, ask model.Ask) (*uses, error) {
 	return u, nil
 }
 
-// addDeclaredUses adds the uses that the manifest tells.
+// addDeclaredUses adds the paths that resources use according to the manifest.
 func (w *Walk) addDeclaredUses(u *uses) {
 	succeeded := w.progress.listSucceeded()
 	for i := range w.whole.Resources {
@@ -101,7 +101,7 @@ func (w *Walk) addDeclaredUses(u *uses) {
 				w.addUse(u, model.PathObject(name), r.ID())
 			}
 		}
-		if isLink(r) && !succeeded[r.ID()] { // it still leads to its former target
+		if isLink(r) && !succeeded[r.ID()] { // the symlink still points to its previous target
 			w.addUse(u, model.PathObject(prune.FindOwnPath(r)), r.ID())
 		}
 	}
@@ -111,7 +111,7 @@ func isLink(r *model.Resource) bool {
 	return r.Footprint.Leaf && len(r.Footprint.Uses) > 0 && len(r.Objects) > 0
 }
 
-// addNeeds adds the uses that the types read from the machine, such as the account of a unit.
+// addNeeds adds the uses that resource types read from the machine, such as the account that a unit runs as.
 func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 	for _, typ := range w.records.Options.Types {
 		var needs map[model.Object]string
@@ -132,7 +132,8 @@ func (w *Walk) addNeeds(ctx context.Context, ask model.Ask, u *uses) error {
 	return nil
 }
 
-// describeComingFiles tells a type which files will differ after the run, so that a departing drop-in keeps nothing.
+// describeComingFiles returns the files that the run will change or prune, so that a systemd drop-in that is being removed
+// does not keep objects in use.
 func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
 	foreseen := map[string]model.Outcome{}
 	for _, o := range w.outcomes.Foresight().ListBelow("") {
@@ -143,7 +144,7 @@ func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
 			if r.object() != model.PathObject(name) || model.IsPiece(r.left.Part) {
 				return false
 			}
-			d, err := probe(ctx, r.ofType, model.Ask{ID: r.left.ID}) // the rules of stay.go would ask for the uses again
+			d, err := probe(ctx, r.ofType, model.Ask{ID: r.left.ID}) // not r.Check, whose rules would call listUses again
 			return err == nil && d.Act
 		})
 	}
@@ -161,7 +162,7 @@ func (w *Walk) addUse(u *uses, o model.Object, id string) {
 	for _, name := range slices.Compact(spellings) {
 		u.paths = append(u.paths, name)
 		for ; len(name) > 1; name = path.Dir(name) {
-			if u.objects[model.PathObject(name)] != "" { // and so are the directories above it
+			if u.objects[model.PathObject(name)] != "" { // the parent directories are already recorded too
 				break
 			}
 			u.objects[model.PathObject(name)] = id
@@ -169,7 +170,7 @@ func (w *Walk) addUse(u *uses, o model.Object, id string) {
 	}
 }
 
-// findUsedPackages finds the packages without which a used path would be gone.
+// findUsedPackages sets u.packages to the packages whose removal would delete a used path.
 func (w *Walk) findUsedPackages(ctx context.Context, u *uses) error {
 	if u.packages != nil {
 		return nil
@@ -187,7 +188,7 @@ func (w *Walk) findUsedPackages(ctx context.Context, u *uses) error {
 	return nil
 }
 
-// findPackages returns the packages that have the path of a leftover. It asks for all leftovers at once.
+// findPackages returns the packages that contain the path of orphan l. The first call looks up all orphans at once.
 func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []model.Object, err error) {
 	if w.uses.packages == nil {
 		var paths []string
@@ -201,7 +202,7 @@ func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []mode
 	return w.uses.packages[l.Name], err
 }
 
-// askPackages asks the types which of their objects contain some paths.
+// askPackages returns the installed packages that contain each of paths.
 func (w *Walk) askPackages(ctx context.Context, paths []string) (map[string][]model.Object, error) {
 	all := map[string][]model.Object{}
 	for _, typ := range w.records.Options.Types {

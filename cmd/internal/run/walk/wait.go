@@ -9,47 +9,47 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// This file asks the rules of stay.go by which a removal waits, and writes their answer into its result.
+// This file evaluates the rules in stay.go that delay a removal, and updates the removal's result.
 
-// waitRule is a reason for a due removal to wait.
+// waitRule is a rule that may delay a removal.
 type waitRule struct {
 	find findWait
-	// then changes the result of the removal, and reports whether the removal is put off.
+	// then updates the removal's result, and reports whether the removal is delayed.
 	then            func(*dueRemoval, prune.Stay) bool
 	despitePruneNow bool // the rule also applies with --prune-now
 }
 
-// findWait returns why a removal waits, or no reason.
+// findWait returns why a removal must wait, or the zero Stay.
 type findWait func(context.Context, *dueRemoval) prune.Stay
 
-// dueRemoval is a removal or purge that would act now.
+// dueRemoval is a removal or purge that will make a change unless a waitRule delays it.
 type dueRemoval struct {
 	walk    *Walk
 	removal *removal
 	ask     model.Ask
-	result  *model.Result // of its check
+	result  *model.Result // the result of its Check
 
-	// chooseRules sets these for the groups and keys of a person.
+	// Set by chooseRules when removing a person's group membership or ssh keys.
 	accessFailure string // see findAccessFailure
 	mayLockOut    bool
 }
 
-// putOff reports whether a checked node is a removal that has to wait. It then replaces the result.
+// putOff reports whether the checked node is a removal that must be delayed. If so, it replaces the result o.
 func (w *Walk) putOff(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
 	r := w.removalAt(t.Index)
 	if r == nil || r.isClosing() {
 		return false
 	}
-	if o.Stop != nil && isInUse(r.kept) { // a saved plan accepts that an object in use stays
+	if o.Stop != nil && isInUse(r.kept) { // keeping an object that is in use does not violate a saved plan
 		o.Status = model.Stable
 		o.Stop = nil
 	}
-	// A removal that differs from a saved plan may wait too, and then does not stop the run.
+	// A removal that differs from the saved plan may be delayed too, and then does not stop the run.
 	isDue := hasWork || o.Pending || o.Stop != nil
 	if !isDue || r.isReplaced() {
 		return false
 	}
-	result := *o // a copy, so that only the results of due removals move to the heap
+	result := *o // copied here so that only removals with work to do allocate
 	w.opts.Supervisor.NoteRemoval(ctx, r.object(), &result)
 	d := &dueRemoval{walk: w, removal: r, ask: t.Ask, result: &result}
 	waits := d.apply(ctx, limitRules) || d.apply(ctx, d.chooseRules(ctx))
@@ -57,8 +57,8 @@ func (w *Walk) putOff(ctx context.Context, t *engine.Task, o *model.Result, hasW
 	return waits
 }
 
-// isReplaced reports whether the transaction of a declared package has taken the package of a removal
-// along. The removal then only reports that, and waits for nothing.
+// isReplaced reports whether installing a declared package already removed r's package. The removal then only reports that,
+// and is never delayed.
 func (r *removal) isReplaced() bool {
 	if r.object().Kind != model.ObjectPackage {
 		return false
@@ -72,14 +72,14 @@ func (r *removal) isReplaced() bool {
 	})
 }
 
-// chooseRules returns the table that follows limitRules.
+// chooseRules returns the rules to evaluate after limitRules.
 func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	w, r := d.walk, d.removal
 	if !r.endsLogins || !r.takesAccess() {
 		return waitRules
 	}
 	d.accessFailure = w.findAccessFailure(ctx, func(n int) bool {
-		areBothKeys := isLoginKey(r.left.Spec) && isLoginKey(w.node(n).Spec) // their type has said whether one waits for the other
+		areBothKeys := isLoginKey(r.left.Spec) && isLoginKey(w.node(n).Spec) // the key type decides itself whether one key waits for another
 		return w.Schedule.DelaysClosing(n) && !areBothKeys
 	})
 	if d.accessFailure != "" && !w.pruneNow {
@@ -94,7 +94,7 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	return accessRules
 }
 
-// apply asks rules in their order, until one puts the removal off. It reports whether one has.
+// apply evaluates rules in order until one delays the removal, and reports whether any did.
 func (d *dueRemoval) apply(ctx context.Context, rules []waitRule) bool {
 	for _, rule := range rules {
 		if d.walk.pruneNow && !rule.despitePruneNow {
@@ -111,20 +111,20 @@ func (d *dueRemoval) apply(ctx context.Context, rules []waitRule) bool {
 	return false
 }
 
-// wait skips the removal, and has the report name what it waits for.
+// wait skips the removal and reports it as waiting for stay.ID.
 func wait(d *dueRemoval, stay prune.Stay) bool {
 	*d.result = d.removal.wait(stay)
 	return true
 }
 
-// skip skips the removal, and has the report give the reason as that of a kept object.
+// skip skips the removal and reports its object as kept.
 func skip(d *dueRemoval, stay prune.Stay) bool {
 	*d.result = model.Result{ID: d.result.ID, Status: model.Skipped, Reason: stay.Text}
 	d.result.Keep = stay.Text
 	return true
 }
 
-// failFirst fails the first removal over the limit, and skips the others for that failure.
+// failFirst fails the first removal of a run that exceeds `prune.max`, and skips the others because of that failure.
 func failFirst(d *dueRemoval, stay prune.Stay) bool {
 	skip(d, stay)
 	l := &d.walk.limit
@@ -138,14 +138,14 @@ func failFirst(d *dueRemoval, stay prune.Stay) bool {
 	return true
 }
 
-// doubt has a plan say that the removal may run.
+// doubt marks the removal as "may run" in a plan.
 func doubt(d *dueRemoval, stay prune.Stay) bool {
 	makeUnsure(d.result)
 	d.result.Reason = stay.Text
 	return false
 }
 
-// doubtForResource is doubt with a declared resource as the cause.
+// doubtForResource is like doubt, and also records the resource stay.ID as the cause.
 func doubtForResource(d *dueRemoval, stay prune.Stay) bool {
 	resource := model.Object{Kind: model.ObjectResource, Name: stay.ID}
 	d.result.Causes = append(d.result.Causes, model.Cause{Kind: model.CauseUpstream, Object: resource})

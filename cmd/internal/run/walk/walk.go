@@ -14,41 +14,41 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// Options are what a walk needs beside its run and its schedule.
+// Options are the inputs of a Walk besides the run and the schedule.
 type Options struct {
-	Engine     engine.Options // its Watch is told of the resources of Schedule.ListReported
+	Engine     engine.Options // its Watch receives the resources of Schedule.ListReported
 	Memory     model.Memory
 	BackupDir  string
-	Replay     func() model.Memory   // returns the state as it is by now
+	Replay     func() model.Memory   // returns the current state from the journal
 	Guards     *declaredfacts.Guards // nil for a manifest without facts
 	Supervisor Supervisor
 }
 
-// Walk is one pass of a run. Its nodes are numbered as the resources of Schedule.Manifest.
+// Walk executes one pass of a run. A node's number is its index in Schedule.Manifest.Resources.
 type Walk struct {
-	// Schedule is what is walked.
+	// Schedule is the schedule being executed.
 	Schedule *schedule.Schedule
-	// Decisions are the results as a saved plan binds them: a purge apart from its directory.
+	// Decisions has one result per node, as a saved plan stores them: a directory and its purge are separate.
 	Decisions []model.Result
-	// Notes are for the report.
+	// Notes are run-level messages for the report.
 	Notes model.Problems
 
 	run  *scope.Run
 	opts Options
 
-	// These are parts of Schedule.
+	// Shortcuts to parts of Schedule.
 	records  *prune.Records
-	whole    *model.Manifest  // with the resources that are not selected
+	whole    *model.Manifest  // includes the resources that are not selected
 	declared []model.Resource // the selected resources, which are the first nodes
 	isPlan   bool
 	pruneNow bool
 
-	ledger   *prune.Ledger                        // nil for a run that records nothing
-	removals []*removal                           // the nodes after the declared ones
-	owners   map[string]func(model.Object) string // Ask.Owner by type
+	ledger   *prune.Ledger                        // writes ownership records; nil if the run stores no state
+	removals []*removal                           // the nodes after the declared resources
+	owners   map[string]func(model.Object) string // the Ask.Owner function for each resource type
 
-	working   sync.RWMutex // read by each node that checks or acts; see waitUntilAlone
-	outOfTurn sync.Mutex   // locked while a node stops, starts or puts back the object of another node
+	working   sync.RWMutex // read-locked while a node is checked or applied; see waitUntilAlone
+	outOfTurn sync.Mutex   // locked while a node stops, starts or restores another node's object
 
 	progress progress
 	handover handover
@@ -59,15 +59,15 @@ type Walk struct {
 	limit    limit
 	units    unitWatch
 
-	outcomes     model.Outcomes            // of a plan
+	outcomes     model.Outcomes            // the planned state, in a plan
 	packaged     map[string][]model.Object // see findPackaged
-	skippedEdits sync.Map                  // see hasEdit
+	skippedEdits sync.Map                  // cache for hasEdit
 	foreseen     []model.Result            // see foreseeRest
-	secondNotes  map[int]string            // by node: why the second walk has looked at it
+	secondNotes  map[int]string            // by node, why the second traversal rechecked it
 	isCutShort   bool                      // see closeAfterStop
 }
 
-// New returns the walk of a schedule.
+// New returns a Walk that executes s.
 func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{
 		Schedule: s,
@@ -93,8 +93,8 @@ func New(run *scope.Run, s *schedule.Schedule, opts Options) *Walk {
 	return w
 }
 
-// Run walks the schedule, and returns a result for each resource of ListReported. With stop, an error of
-// the state, it reaches no further resource.
+// Run executes the schedule and returns a result for each resource of Schedule.ListReported. If stop, an earlier state
+// error, is not nil, no further resource is processed.
 func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err error) {
 	if w.opts.Engine.RemembersState && stop == nil {
 		w.ledger, stop = w.records.Open(w.opts.Engine.Journal, w.Schedule.Manifest)
@@ -140,12 +140,12 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	return w.mergePurges(), cmp.Or(stop, err)
 }
 
-// makePlan returns the nodes for the engine, which passes over those that have a result in done.
+// makePlan returns the engine's input. The engine skips nodes that have a result in done.
 func (w *Walk) makePlan(memory model.Memory, done map[string]model.Result) *model.Plan {
 	return &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.run.Report().Run, Done: done}
 }
 
-// node returns the node with a number, with the edges that the schedule has added.
+// node returns node n, including the dependencies that the schedule added.
 func (w *Walk) node(n int) *model.Resource { return &w.Schedule.Manifest.Resources[n] }
 
 func (w *Walk) kindOf(n int) schedule.Kind { return w.Schedule.Nodes[n].Kind }
