@@ -21,8 +21,8 @@ func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
 }
 
 // needs reports whether resource n must succeed before removal r, no matter how long n has been failing. That is the case
-// if n succeeds the removed object, or if a replacement depends on n. A resource of the same type counts as a successor if
-// it has never succeeded, or fails to apply an edit.
+// if n takes over from the removed object, or if a resource that replaces the object depends on n. A resource of the same
+// type is assumed to take over if it has never succeeded, or fails to apply an edit.
 func (s *Schedule) needs(r *Removal, n int) bool {
 	needed := &s.Manifest.Resources[n]
 	if r.wasDeclaredBy(needed) || slices.Contains(r.Replacements, n) {
