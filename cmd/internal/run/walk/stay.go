@@ -12,7 +12,7 @@ import (
 // This file decides, when a removal is processed, whether its object is kept. Reasons known before the pass are in
 // prune/stay.go; such objects get no removal node. There are two stages, and each table is evaluated from top to bottom:
 //
-//  1. listKeepRules keep an object because of the machine's state. The removal is reported as unchanged.
+//  1. The rules of listKeepRules keep an object because of the machine's state. The removal is reported as unchanged.
 //  2. Otherwise limitRules, and then waitRules or accessRules, delay the removal because of events in this run. The removal
 //     and its dependents are skipped.
 
