@@ -1,4 +1,5 @@
-// Package check makes the Spec of a check: from its declaration, or from the form that an earlier run has stored.
+// Package check builds runnable health checks, either from a manifest entry (Options.Decode) or from the "form", the
+// serialized check that an earlier run stored (Options.Restore). Packages resources and resources/exec use it.
 package check
 
 import (
@@ -11,18 +12,18 @@ import (
 	"github.com/settle-cm/settle/providers/fetch"
 )
 
-// Ask asks a check once. The check passes with a Reading without an error.
+// Ask runs a health check once. The check passes if Reading.Err is nil.
 type Ask = func(context.Context) model.Reading
 
-// Options are the functions that checks need from the program.
+// Options supplies the functions that run commands and probe URLs.
 type Options struct {
 	DecodeCommand  func(*model.Body) (Ask, Command)
 	RestoreCommand func(Command) Ask
 	Probe          func(context.Context, fetch.Probe) error
-	Settled        func(path string) string // returns a path of the project as it is in every run
+	Settled        func(path string) string // maps a project path to a path that is stable across runs
 }
 
-// Decode returns the Spec of a check. The loader has checked that its properties go together.
+// Decode returns the Spec of a health check. The loader has already rejected conflicting properties.
 func (o *Options) Decode(b *model.Body) model.Spec {
 	var s *spec
 	if b.Has("command") {
@@ -39,7 +40,7 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 
 var errUnreadable = errors.New("the stored form of the check cannot be read")
 
-// Restore returns the check whose Form is given.
+// Restore rebuilds a health check from its serialized form.
 func (o *Options) Restore(form []byte) (model.FactReader, error) {
 	f, err := decodeFields(form)
 	if err != nil {
@@ -48,7 +49,8 @@ func (o *Options) Restore(form []byte) (model.FactReader, error) {
 	return o.restore(f, form)
 }
 
-// RestoreAnywhere is Restore for a machine that may no longer have the project. A command starts in / when its directory is gone.
+// RestoreAnywhere is like Restore, but runs a command in / if its working directory no longer exists, as when the project
+// has been deleted.
 func (o *Options) RestoreAnywhere(form []byte) (model.FactReader, error) {
 	f, err := decodeFields(form)
 	if err != nil {
@@ -62,7 +64,7 @@ func (o *Options) RestoreAnywhere(form []byte) (model.FactReader, error) {
 	return o.restore(f, form)
 }
 
-// Wrap returns a check that cannot be stored.
+// Wrap turns a function into a health check that cannot be serialized.
 func Wrap(ask Ask) model.FactReader { return &spec{ask: ask} }
 
 func (o *Options) restore(f fields, form []byte) (model.FactReader, error) {
@@ -80,16 +82,16 @@ func (o *Options) restore(f fields, form []byte) (model.FactReader, error) {
 	return &spec{ask: o.RestoreCommand(command), form: form}, nil
 }
 
-// spec is a check. It is no resource, so no run calls Check or Run.
+// spec is a health check. Check and Run exist only to satisfy model.Spec, and are never called.
 type spec struct {
 	ask    Ask
 	form   []byte
-	inputs []string // as in model.About
+	inputs []string
 }
 
 func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 
-// Form implements model.StorableCheck. It is nil for a sensitive check.
+// Form returns the serialized health check, or nil if the check is `sensitive`. It implements model.StorableCheck.
 func (s *spec) Form() []byte { return s.form }
 
 func (s *spec) About() model.About { return model.About{Guarded: true, Inputs: s.inputs} }

@@ -6,16 +6,16 @@ import (
 	"time"
 )
 
-// Command is the command of a check, with all that it needs without the manifest.
+// Command has everything needed to run a health check's command without the manifest.
 type Command struct {
 	Argv        []string
 	Environment []string // KEY=VALUE
-	Cwd         string   // "" for the home of User
+	Cwd         string   // "" means User's home directory
 	User        string
 	Returns     []int
 	Timeout     time.Duration
 	CleanEnv    bool
-	// Quoted are the values that Argv has only in the quotes of a shell, where a redactor would miss a secret.
+	// Quoted has the values that appear in Argv only in shell-quoted form, where secret redaction would miss them.
 	Quoted []string
 }
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// fields are the content of a form. A form has a line "NAME LENGTH TEXT" for each text. It escapes
-// nothing, so that a redactor finds a secret in it, and a text need not be UTF-8.
+// fields is a health check's settings by name, serialized as one "NAME LENGTH VALUE" line per value. Nothing is escaped, so
+// that redaction can find secrets and values need not be UTF-8.
 type fields map[string][]string
 
 func (f fields) encode() (form []byte) {
@@ -39,7 +39,7 @@ func decodeFields(form []byte) (fields, error) {
 	return f, nil
 }
 
-// text returns a field that has one text.
+// text returns the value of a single-valued field.
 func (f fields) text(name string) string { return strings.Join(f[name], "") }
 
 func (f fields) numbers(name string) (numbers []int, err error) {
@@ -53,7 +53,7 @@ func (f fields) numbers(name string) (numbers []int, err error) {
 	return numbers, nil
 }
 
-// formatSet returns numbers whose order means nothing.
+// formatSet returns the numbers as strings, sorted and without duplicates.
 func formatSet(numbers []int) (texts []string) {
 	for _, n := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
 		texts = append(texts, strconv.Itoa(n))

@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/providers/fetch"
 )
 
-// urlTimeout is the limit of a request without the property timeout.
+// urlTimeout is the default `timeout` of a URL check.
 const urlTimeout = 10 * time.Second
 
 func (o *Options) decodeURL(b *model.Body) *spec {
@@ -33,7 +33,7 @@ func (o *Options) decodeURL(b *model.Body) *spec {
 	s := &spec{}
 	stored := p
 	if b.Has("ca") {
-		p.CA, _ = b.ResolvePath("ca", b.Values["ca"]) // it has refused a wrong path
+		p.CA, _ = b.ResolvePath("ca", b.Values["ca"]) // ResolvePath reports an invalid path itself
 		stored.CA = o.Settled(p.CA)
 		s.inputs = []string{p.CA}
 	}
@@ -55,7 +55,7 @@ func (o *Options) newProbe(p fetch.Probe, isSensitive bool) Ask {
 	}
 }
 
-// secretless returns a URL without its user and password, which HideURL would take for the host.
+// secretless strips the user and password from a URL, because HideURL would mistake them for the host.
 func secretless(url string) string {
 	return strings.Replace(secret.HideCredentials(url), "***@", "", 1)
 }
@@ -86,12 +86,12 @@ func decodeStatuses(b *model.Body) (statuses []int) {
 
 var (
 	headerName = model.Pattern("^[A-Za-z0-9!#$%&'*+.^_`|~-]+$")
-	// secretHeader matches the names of headers that grant access. The value of a header such as Host is no
-	// secret: it would be redacted in the whole report.
+	// secretHeader matches the names of headers that carry credentials. Other headers, such as Host, must not count as
+	// secrets, or their values would be redacted throughout the report.
 	secretHeader = model.Pattern(`(?i)auth|cookie|token|key|secret|passw`)
 )
 
-// minSecret is the length from which a secret can be redacted.
+// minSecret is the minimum length of a secret that can be redacted.
 const minSecret = 4
 
 func decodeHeader(b *model.Body) http.Header {
@@ -114,7 +114,7 @@ func decodeHeader(b *model.Body) http.Header {
 	return header
 }
 
-// headerField begins the name of the field for a header.
+// headerField is the name prefix of the serialized fields that store HTTP headers.
 const headerField = "header:"
 
 func listProbeFields(p fetch.Probe) fields {
