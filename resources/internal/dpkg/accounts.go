@@ -14,7 +14,7 @@ var (
 	accountComment = model.Pattern(`(?m)^\s*#.*|(--gecos|--comment|-c)[ =]+("[^"]*"|'[^']*')`)
 )
 
-// Accounts has a set of names for each script or rule by which a package makes accounts.
+// Accounts has one set of user and group names for each install script or rule that creates accounts.
 type Accounts [][]string
 
 // Has reports whether one set has all of the names.
@@ -24,12 +24,12 @@ func (a Accounts) Has(names ...string) bool {
 	})
 }
 
-// ReadAccounts returns the names that the base system, sysusers and the scripts of packages give to accounts.
+// ReadAccounts returns the account names found in base-passwd, sysusers.d and the packages' install scripts.
 func (db *Database) ReadAccounts() (all Accounts) {
 	for line := range strings.Lines(db.read("/usr/share/base-passwd/passwd.master") + db.read("/usr/share/base-passwd/group.master")) {
 		all = append(all, strings.Split(line, ":")[:1])
 	}
-	rules, _ := filepath.Glob("/usr/lib/sysusers.d/*.conf") // the pattern is valid
+	rules, _ := filepath.Glob("/usr/lib/sysusers.d/*.conf")
 	for _, file := range rules {
 		for line := range strings.Lines(db.read(file)) {
 			words := strings.Fields(line)
@@ -40,19 +40,20 @@ func (db *Database) ReadAccounts() (all Accounts) {
 	}
 	for _, p := range db.Packages {
 		all = append(all, p.accounts())
-		if !p.IsInstalled { // its scripts are gone, and its account is not
+		if !p.IsInstalled { // removal deletes the scripts but keeps the account, so guess its name
 			all = append(all, []string{p.Name, p.Source})
 		}
 	}
 	return all
 }
 
-// MayMakeAccount reports whether a script of the package may make a user or a group, itself or by a rule of sysusers.
+// MayMakeAccount reports whether the package's install scripts may create the named user or group, directly or through
+// systemd-sysusers.
 func (p *Package) MayMakeAccount(name string) bool {
 	return slices.Contains(p.accounts(), name) || strings.Contains(p.scripts(), "systemd-sysusers")
 }
 
-// listAccountWords returns the words of a script that may name an account which it makes.
+// listAccountWords returns the words in an install script that may be names of accounts it creates.
 func listAccountWords(name, script string) []string {
 	if !slices.ContainsFunc([]string{"adduser", "addgroup", "useradd", "groupadd"}, func(word string) bool { return strings.Contains(script, word) }) {
 		return nil

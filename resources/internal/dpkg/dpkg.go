@@ -1,5 +1,6 @@
-// Package dpkg reads what dpkg, ucf and apt have recorded: which files and accounts the packages have made, and when.
-// It reads their files, because their programs would take a process for each question.
+// Package dpkg reads the databases and logs of dpkg, ucf and apt to find which files and accounts packages created, and
+// when. Package survey uses it to separate those from manual changes. It parses the files directly, to avoid starting a
+// process per query. Start at Read.
 package dpkg
 
 import (
@@ -19,43 +20,43 @@ const (
 	infoDir    = "/var/lib/dpkg/info/"
 )
 
-// Package is a package that is installed, or whose configuration is left.
+// Package is a Debian package that is installed, or removed but not purged.
 type Package struct {
 	Name, Source, Version, Arch string
 
 	IsInstalled, IsHeld bool
-	IsBasic             bool     // every system has it
-	Brings              []string // what it depends on or recommends
-	Services            []string // the units of this kind that it ships, or else those of its init scripts
+	IsBasic             bool     // essential, or of priority required or important
+	Brings              []string // names in Pre-Depends, Depends and Recommends
+	Services            []string // its .service units, or else the units for its init scripts
 
-	info     string   // the start of the paths of its files in infoDir
-	topics   []string // the names of its entries in /etc
+	info     string   // path prefix of its files in infoDir
+	topics   []string // names of the top-level /etc entries that it ships
 	scripts  func() string
 	postrm   func() string
 	sums     func() map[string]string
 	accounts func() []string // see listAccountWords
 
 	provides, suggests []string
-	succeeds           []string // what it provides, replaces or conflicts with
+	succeeds           []string // names in Provides, Replaces and Conflicts
 }
 
-// Conffile is the record of a configuration file.
+// Conffile is what dpkg or ucf recorded about a configuration file.
 type Conffile struct {
-	Package    *Package // nil if ucf does not name one
+	Package    *Package // nil if ucf's registry names no package
 	Sum        string   // MD5
-	UCFSum     string   // as ucf has recorded it; see templates
-	IsExpected bool     // the installed package has put it there
+	UCFSum     string   // ucf's own checksum, which may differ from Sum; see templates
+	IsExpected bool     // an installed package ships the file, so it should exist
 }
 
-// Database is the records of a machine. The zero value is a machine without dpkg.
+// Database is a host's package database and history. The zero value represents a host without dpkg.
 type Database struct {
-	Packages  []*Package // by name
+	Packages  []*Package // sorted by name
 	Conffiles map[string]Conffile
-	Unread    map[string]error // by path
+	Unread    map[string]error // read errors, by path
 
 	byName   map[string]*Package
 	holders  map[string][]*Package
-	shipped  map[string]string // see FindCopy
+	shipped  map[string]string // checksum to path; built by FindCopy
 	unpurged []*Package
 	history
 }
@@ -72,7 +73,7 @@ func Read() *Database {
 	return db
 }
 
-// read returns the text of a file, and "" for a missing one.
+// read returns a file's content, or "" if it is missing. Other errors are recorded in Unread.
 func (db *Database) read(name string) string {
 	data, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -128,7 +129,7 @@ func (db *Database) addPackage(fields map[string]string) {
 	p.postrm = sync.OnceValue(func() string { return db.read(p.info + ".postrm") })
 	p.accounts = sync.OnceValue(func() []string { return listAccountWords(p.Name, p.scripts()) })
 	p.sums = sync.OnceValue(func() map[string]string { return db.readSums(p.info + ".md5sums") })
-	if db.byName[p.Name] == nil { // another architecture has the same configuration
+	if db.byName[p.Name] == nil { // list a multi-arch package once; the configuration is shared
 		db.Packages, db.byName[p.Name] = append(db.Packages, p), p
 	}
 	for line := range strings.Lines(fields["Conffiles"]) {
@@ -140,7 +141,7 @@ func (db *Database) addPackage(fields map[string]string) {
 	db.readList(p)
 }
 
-// bulk has most files of the packages, and none that a survey asks for.
+// bulk lists the directories that are not indexed: they contain most packaged files, and none is ever looked up.
 var bulk = []string{"/usr/share/doc/", "/usr/share/man/", "/usr/share/locale/", "/usr/share/icons/", "/usr/include/", "/usr/src/", "/usr/lib/modules/"}
 
 func (db *Database) readList(p *Package) {
@@ -166,7 +167,7 @@ func (db *Database) readList(p *Package) {
 	}
 }
 
-// mergeUsr returns the real path of a file that a package lists behind one of the links to /usr.
+// mergeUsr maps a path in /lib, /bin or /sbin to its real path in /usr.
 func mergeUsr(name string) string {
 	if strings.HasPrefix(name, "/lib/") || strings.HasPrefix(name, "/bin/") || strings.HasPrefix(name, "/sbin/") {
 		return "/usr" + name
@@ -199,7 +200,7 @@ func (db *Database) readUCF() {
 	}
 }
 
-// Installed returns the installed package of a name, or nil.
+// Installed returns the named package, or nil if it is not installed.
 func (db *Database) Installed(name string) *Package {
 	p := db.byName[name]
 	if p == nil || !p.IsInstalled {
@@ -211,13 +212,15 @@ func (db *Database) Installed(name string) *Package {
 // Holders returns the packages that ship a path.
 func (db *Database) Holders(name string) []*Package { return db.holders[mergeUsr(name)] }
 
-// AsksFor reports whether p brings another package or what that provides. For a daemon, a suggestion counts too.
+// AsksFor reports whether p depends on or recommends other, or a name that other provides. If p ships a service, Suggests
+// counts too.
 func (p *Package) AsksFor(other *Package) bool {
 	isIt := func(name string) bool { return name == other.Name || slices.Contains(other.provides, name) }
 	return slices.ContainsFunc(p.Brings, isIt) || p.Services != nil && slices.ContainsFunc(p.suggests, isIt)
 }
 
-// MakesPath reports whether a package ships a path or names it in a script. In its own part of /etc the name of the file is enough, except for a drop-in.
+// MakesPath reports whether a package ships the path or mentions it in an install script. In the script of the package that
+// FindOwner returns, the base name is enough, unless the path is in a drop-in directory.
 func (db *Database) MakesPath(name string) bool {
 	if db.Holders(name) != nil || db.Conffiles[name].Sum != "" {
 		return true
@@ -261,8 +264,8 @@ func (db *Database) FindOwner(name string) *Package {
 	return db.Installed(topic)
 }
 
-// findTopic returns the name of the entry in /etc that a path belongs to. In a directory that all packages
-// share, and outside of /etc, it is the name of the file.
+// findTopic returns the first path element below /etc, such as "nginx". For paths in the shared /etc/default or outside
+// /etc, it returns the base name.
 func findTopic(name string) string {
 	topic, _, _ := strings.Cut(strings.TrimPrefix(name, "/etc/"), "/")
 	if topic == "" || topic == "default" {

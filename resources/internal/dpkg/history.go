@@ -16,20 +16,20 @@ import (
 // LogFile is dpkg's log.
 const LogFile = "/var/log/dpkg.log"
 
-// history is what the logs of dpkg and apt tell.
+// history is the data parsed from dpkg's and apt's logs.
 type history struct {
 	LogBegins time.Time // zero without a log
-	Commands  []Command // the oldest first
+	Commands  []Command // oldest first
 
 	runs      []span
-	steps     map[int64][]*Package // by the second in which dpkg worked on them; nil for one that is gone
-	installed map[string]time.Time // when a package came last that was not there before
+	steps     map[int64][]*Package // packages that dpkg worked on, by Unix second; nil is a purged package
+	installed map[string]time.Time // time of each package's latest fresh install
 	removed   map[string]time.Time
-	unlogged  map[*Package][]time.Time // see wasUnpackedBefore
-	lastWrite time.Time                // of the database
+	unlogged  map[*Package][]time.Time // cache for wasUnpackedBefore
+	lastWrite time.Time                // modification time of statusFile
 }
 
-// span has the first and the last second of a run.
+// span is the first and last logged second of a dpkg run.
 type span struct{ from, to time.Time }
 
 // Command is one entry of apt's history.
@@ -41,9 +41,9 @@ type event struct {
 	verb, name string
 }
 
-// readRotated returns the text of a log and of its rotated files, the oldest first.
+// readRotated returns the content of a log and its rotated files, oldest first.
 func (db *Database) readRotated(log string) string {
-	names, _ := filepath.Glob(log + "*") // the pattern is valid
+	names, _ := filepath.Glob(log + "*")
 	var texts []string
 	for _, name := range names {
 		text := db.read(name)
@@ -56,7 +56,7 @@ func (db *Database) readRotated(log string) string {
 		}
 		texts = append(texts, text)
 	}
-	slices.Sort(texts) // each begins with its date
+	slices.Sort(texts) // each file begins with a date
 	return strings.Join(texts, "\n")
 }
 
@@ -71,7 +71,7 @@ func gunzip(text string) ([]byte, error) {
 func (db *Database) readLogs() {
 	db.steps, db.installed, db.removed = map[int64][]*Package{}, map[string]time.Time{}, map[string]time.Time{}
 	events := parseLog(db.readRotated(LogFile))
-	status, _ := files.ReadDates(statusFile) // without it there is no package
+	status, _ := files.ReadDates(statusFile) // without the file there are no packages
 	db.lastWrite = status.Modified
 	correctZones(events, db.lastWrite, func(e event) time.Time {
 		if e.verb == "install" && db.byName[e.name] != nil {
@@ -91,7 +91,7 @@ func (db *Database) readLogs() {
 func parseLog(text string) (events []event) {
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
-		if len(words) < 5 || words[3] == "triggers-pending" { // that line may come before the start of its run
+		if len(words) < 5 || words[3] == "triggers-pending" { // may be logged before its run's startup line
 			continue
 		}
 		at, err := time.Parse(time.DateTime, words[0]+" "+words[1])
@@ -108,10 +108,11 @@ func parseLog(text string) (events []event) {
 	return events
 }
 
-// correctZones turns the local times of the log into true ones. The zone may have changed since, so it is taken from the
-// files that dpkg wrote at the same time. A run without such a file has the zone of the run before it.
+// correctZones converts the log's local timestamps to absolute times. The host's time zone may have changed since, so each
+// dpkg run's zone is inferred from files written at the same moment. A run without such a file inherits the previous run's
+// zone.
 func correctZones(events []event, lastWrite time.Time, unpacked func(event) time.Time) {
-	zones, run := map[int]*time.Location{}, 0 // by the first event of a run
+	zones, run := map[int]*time.Location{}, 0 // keyed by the index of each run's first event
 	for i, e := range events {
 		switch {
 		case e.verb == "startup":
@@ -129,12 +130,13 @@ func correctZones(events []event, lastWrite time.Time, unpacked func(event) time
 	}
 }
 
-// readIn returns the moment at which the clocks of a zone showed a logged time.
+// readIn interprets t's wall-clock time in zone.
 func readIn(zone *time.Location, t time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, zone)
 }
 
-// findZone returns the zone in which a logged time is that of a file, or nil. The present zone also knows summer time.
+// findZone returns the time zone in which a log timestamp matches a file's time, or nil. It prefers time.Local, which
+// handles daylight saving time.
 func findZone(logged, written time.Time) *time.Location {
 	const unpacking = 5 * time.Second
 	east := logged.Sub(written).Round(15 * time.Minute)
@@ -166,7 +168,7 @@ func (db *Database) addEvent(e event) {
 	}
 }
 
-// unpacked returns when the present version was unpacked. p may be nil.
+// unpacked returns when the current version was unpacked. p may be nil.
 func (p *Package) unpacked() time.Time {
 	if p == nil {
 		return time.Time{}
@@ -175,7 +177,7 @@ func (p *Package) unpacked() time.Time {
 	return list.Modified
 }
 
-// born returns when the package came, by a directory that outlasts upgrades.
+// born returns when the package was first installed, using its /usr/share/doc directory, which survives upgrades.
 func (p *Package) born() time.Time {
 	doc, err := files.ReadDates("/usr/share/doc/" + p.Name)
 	if err != nil {
@@ -184,10 +186,10 @@ func (p *Package) born() time.Time {
 	return doc.Made()
 }
 
-// IsLogged reports whether the log reaches back to a time.
+// IsLogged reports whether dpkg's log reaches back to t.
 func (db *Database) IsLogged(t time.Time) bool { return db.runs != nil && !t.Before(db.LogBegins) }
 
-// IsInstalledSince reports whether a package came after a time.
+// IsInstalledSince reports whether the package was installed after since.
 func (db *Database) IsInstalledSince(name string, since time.Time) bool {
 	at, isLogged := db.installed[name]
 	if isLogged || db.IsLogged(since) || db.byName[name] == nil {
@@ -197,13 +199,14 @@ func (db *Database) IsInstalledSince(name string, since time.Time) bool {
 	return at.After(since) && !db.IsLogged(at)
 }
 
-// IsRemovedSince reports whether the log has the removal of a package after a time.
+// IsRemovedSince reports whether dpkg's log shows that the package was removed after since.
 func (db *Database) IsRemovedSince(name string, since time.Time) bool {
 	return db.Installed(name) == nil && !db.removed[name].Before(since.Truncate(time.Second))
 }
 
-// WasWriting reports whether a package has probably written a path at a time. The log has whole seconds, and a script
-// of the admin may share the first and the last with dpkg. In these, the path has to do with a package of that moment.
+// WasWriting reports whether a package probably wrote the path at time t. The log has one-second resolution, so an admin's
+// script may overlap the first or last second of a dpkg run. In those seconds, the path must also relate to a package that
+// dpkg was processing.
 func (db *Database) WasWriting(name string, t time.Time) bool {
 	second := t.Truncate(time.Second)
 	switch {
@@ -217,12 +220,13 @@ func (db *Database) WasWriting(name string, t time.Time) bool {
 	return slices.ContainsFunc(db.steps[t.Unix()], func(p *Package) bool { return db.mayWrite(p, name) })
 }
 
-// IsDoubtful reports whether neither the log nor a script tells that a package has written a file at a time.
+// IsDoubtful reports whether there is no evidence that a package wrote the file: the log does not cover t, and no package
+// ships or mentions the path.
 func (db *Database) IsDoubtful(name string, t time.Time) bool {
 	return !db.IsLogged(t) && !db.MakesPath(name)
 }
 
-// configuring is how long after its unpacking a package is taken to write files, where no log tells.
+// configuring is how long a package is assumed to write files after it is unpacked, if the log does not cover that time.
 const configuring = time.Minute
 
 func (db *Database) wasUnpackedBefore(name string, t time.Time) bool {
@@ -236,7 +240,8 @@ func (db *Database) wasUnpackedBefore(name string, t time.Time) bool {
 	return slices.ContainsFunc(db.Packages, func(p *Package) bool { return slices.ContainsFunc(db.unlogged[p], isNear) && db.mayWrite(p, name) })
 }
 
-// mayWrite reports whether a package ships a path or names it in a script, or whether the path is in its own part of /etc.
+// mayWrite reports whether p ships the path, mentions it in an install script, or has its configuration in the same /etc
+// subdirectory.
 func (db *Database) mayWrite(p *Package, name string) bool {
 	if p == nil {
 		return name == "/etc/shells"

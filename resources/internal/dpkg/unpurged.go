@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// listUnpurged returns the removed packages whose configuration is left. It leaves out those whose files another program or a successor may read.
+// listUnpurged returns the packages that were removed but not purged, except those whose configuration another program or a
+// replacement package may still use.
 func (db *Database) listUnpurged() []*Package {
 	return slices.DeleteFunc(slices.Clone(db.Packages), func(p *Package) bool {
 		return p.IsInstalled || db.isStillWritten(p) || slices.ContainsFunc(db.Packages, func(other *Package) bool {
@@ -21,14 +22,15 @@ func (db *Database) listUnpurged() []*Package {
 	})
 }
 
-// isStillWritten reports whether a file in a removed package's own directory in /etc is newer than the removal, as when certbot now comes from a snap.
+// isStillWritten reports whether a file in a removed package's /etc directory was written after the removal, as when
+// certbot now comes from a snap.
 func (db *Database) isStillWritten(p *Package) (isWritten bool) {
 	removed := p.unpacked()
 	for _, topic := range p.topics {
 		if db.hasInstalledHolder("/etc/" + topic) {
 			continue
 		}
-		_ = filepath.WalkDir("/etc/"+topic, func(name string, e fs.DirEntry, _ error) error { // the survey reports what cannot be read
+		_ = filepath.WalkDir("/etc/"+topic, func(name string, e fs.DirEntry, _ error) error { // package survey reports read errors
 			if d, err := files.ReadDates(name); err == nil && e != nil && !e.IsDir() {
 				isWritten = isWritten || d.Written().After(removed)
 			}
@@ -42,13 +44,14 @@ func (db *Database) hasInstalledHolder(name string) bool {
 	return slices.ContainsFunc(db.holders[name], func(holder *Package) bool { return holder.IsInstalled })
 }
 
-// FindUnpurged returns the removed package that has left a path in /etc behind, or nil. What was written after the removal is still in use.
+// FindUnpurged returns the removed package that left a path in /etc, or nil. A file written after the removal is still in
+// use, and yields nil.
 func (db *Database) FindUnpurged(name string, written time.Time) *Package {
 	if !strings.HasPrefix(name, "/etc/") {
 		return nil
 	}
 	for _, p := range db.unpurged {
-		if !written.After(p.unpacked()) && db.hasLeft(p, name) { // a removal writes the list of files anew
+		if !written.After(p.unpacked()) && db.hasLeft(p, name) { // removal rewrites the .list file, so this is the removal time
 			return p
 		}
 	}
@@ -71,11 +74,11 @@ func (db *Database) hasLeft(p *Package, name string) bool {
 
 var (
 	removeCommand = model.Pattern(`\brm .*`)
-	// Scripts often keep the account at a purge, and have the command only as a comment.
+	// accountRemoval also matches in comments: postrm scripts often keep the account and have the command commented out.
 	accountRemoval = model.Pattern(`(\b(deluser|delgroup|userdel|groupdel)\b|(USER|GROUP)\w*=).*`)
 )
 
-// FindUnpurgedAccount returns the removed package that has left a system account behind, or nil. A group has no home.
+// FindUnpurgedAccount returns the removed package that left a system user or group, or nil. For a group, home is "".
 func (db *Database) FindUnpurgedAccount(name, home string) *Package {
 	for _, p := range db.unpurged {
 		isHome := strings.Count(home, "/") > 2 && hasWord(p.postrm(), home)
