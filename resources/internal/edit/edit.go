@@ -1,5 +1,7 @@
-// Package edit has the resource types line and block, which change a part of a file. They
-// differ only in their properties and in the edit that they declare.
+// Package edit implements the `line` and `block` resource types, like Ansible's lineinfile and blockinfile. Package
+// resources registers them, and package textedit does the string manipulation.
+//
+// A "piece" is one line or block resource; start at piece.Check. remove.go prunes the pieces that are no longer declared.
 package edit
 
 import (
@@ -22,49 +24,49 @@ import (
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
-// Editor is shared by the lines and blocks of a run.
+// Editor is the state shared by all line and block resources in a run.
 type Editor struct {
 	env    *kit.Env
-	pieces map[string][]*piece // by path, with and without links; it is complete when the manifest is loaded
-	// headers has the header of each section that settle is known to have added. Any piece that is
-	// added below it may be the last to leave.
+	pieces map[string][]*piece // by declared and by resolved path; complete once the manifest is loaded
+	// headers is the set of section headers that settle added. Every piece added to such a section records that, because
+	// the last piece to be pruned also removes the header.
 	headers sync.Map
-	located sync.Map // by path, the result of textedit.Locate before the run
-	digests sync.Map // by path, *digests
-	secrecy sync.Map // by path without links, secrecy
+	located sync.Map // caches textedit.Locate of each file before the run, by path
+	digests sync.Map // path to *digests
+	secrecy sync.Map // resolved path to secrecy
 }
 
-// header names a section of a file.
+// header identifies a section of an INI file.
 type header struct{ path, section string }
 
 // New returns the editor for one run.
 func New(env *kit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
 
-// piece is one line or block as declared.
+// piece is a declared line or block resource.
 type piece struct {
 	editor    *Editor
 	ref       model.Ref
 	pos       model.Pos
 	path      string
-	resolved  string // path without the links that exist when the manifest is loaded
-	dir       string // of the manifest
-	part      string // of the file, as in Body.Owns
-	former    string // the part of a block under its alias; "" without one
-	marker    string // of a block; "" for settle's own
+	resolved  string // path with symlinks resolved at load time
+	dir       string // the manifest's directory
+	part      string // identifies the owned part of the file; see model.Body.Owns
+	former    string // a block's part under its `alias`, or ""
+	marker    string // a block's custom `marker`, or ""
 	apply     func(text string) (textedit.Result, error)
 	line      *textedit.Line // nil for a block
-	section   string         // of a line
+	section   string         // set only for a line
 	header    header
-	text      string // that the file will hold
+	text      string // the declared line, block or replacement
 	declared  string // the properties as written, for Reversal.Goal
 	writer    kit.Writer
 	create    bool
 	sensitive bool
 	isGuarded bool
-	rivals    []*piece // lines that may undo this one, or the reverse
+	rivals    []*piece // line resources that may revert this edit, or vice versa
 }
 
-// sharedProperties returns the properties of both types that follow their own. noun names the type.
+// sharedProperties returns the properties common to line and block. noun is the type's name.
 func sharedProperties(noun string) []model.Property {
 	return []model.Property{
 		{
@@ -94,7 +96,7 @@ var pathProperty = model.Property{
 	Meaning: "the file; a relative path starts at the manifest's directory. A name that serves as the path must be absolute",
 }
 
-// decode reads the shared properties.
+// decode decodes the properties common to line and block.
 func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, dir: b.Dir, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
 	switch {
@@ -132,7 +134,7 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	return p, place
 }
 
-// decodeSection returns the text between the outer brackets of the section's header.
+// decodeSection validates `section` and returns the section header without its outer brackets.
 func decodeSection(b *model.Body) string {
 	section := b.Text("section")
 	inner, hasBrackets := textedit.SectionOf(section)
@@ -147,7 +149,7 @@ func decodeSection(b *model.Body) string {
 	return section
 }
 
-// resolve returns a path without links. The disk is asked once for each file.
+// resolve resolves the symlinks in a path, reading the disk only once per file.
 func (e *Editor) resolve(file string) string {
 	if earlier := e.pieces[file]; len(earlier) > 0 {
 		return earlier[0].resolved
@@ -155,7 +157,7 @@ func (e *Editor) resolve(file string) string {
 	return e.env.Disk.Real(file)
 }
 
-// EditedBy names a resource that edits the file at a path, with its place. It returns "" without one.
+// EditedBy returns the id and source position of a resource that edits the file, or "".
 func (e *Editor) EditedBy(file string) string {
 	if pieces := e.pieces[file]; len(pieces) > 0 {
 		return pieces[0].locate()
@@ -184,8 +186,8 @@ func decodePattern(b *model.Body, property string) *regexp.Regexp {
 	return re
 }
 
-// claim makes the resource the owner of the part of its file that has this key. It owns the part
-// also behind a link, so that those who use another name for the file take turns with it.
+// claim registers the resource as the owner of the part of its file identified by key. It also claims the symlink-resolved
+// path, so that resources that use different names for one file never run concurrently.
 func (p *piece) claim(b *model.Body, key string) model.Spec {
 	p.part = model.Piece(key)
 	for _, name := range slices.Compact([]string{p.path, p.resolved}) {
@@ -199,12 +201,12 @@ func (p *piece) claim(b *model.Body, key string) model.Spec {
 	return p
 }
 
-// About says that the resource reads and changes only its file.
+// About reports that the resource reads and changes only its file.
 func (p *piece) About() model.About {
 	return model.About{Independent: true, Inputs: p.writer.Validator.Inputs()}
 }
 
-// edit applies the declaration to a file.
+// edit returns the result of editing f, without writing it.
 func (p *piece) edit(f kit.File) (textedit.Result, error) {
 	r, err := p.apply(f.Text)
 	if err == nil && r.Changed() {
@@ -219,14 +221,14 @@ func (p *piece) edit(f kit.File) (textedit.Result, error) {
 	return r, nil
 }
 
-// missingError reports a file that is not there to be edited.
+// missingError reports that the file to edit does not exist.
 type missingError struct{ path string }
 
 func (e missingError) Error() string {
 	return e.path + " does not exist: require the resource that installs it, or set create: true"
 }
 
-// Check applies the edit to the content that the earlier resources will leave.
+// Check computes the edit, using the content that the file will have after earlier resources have run.
 func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	f, err := p.editor.env.ReadFile(ask.Ahead, p.path)
 	if err != nil {
@@ -236,7 +238,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	switch {
 	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
 		return p.await()
-	case errors.Is(err, missingError{p.path}): // an earlier package may bring the file
+	case errors.Is(err, missingError{p.path}): // an earlier package may install the file
 		return model.Decision{}, model.UnreadyError{Err: err, Words: p.path + " does not exist"}
 	case err != nil:
 		return model.Decision{}, err
@@ -251,7 +253,6 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	return p.decideChange(ask, f, r), nil
 }
 
-// decideChange returns the decision for an edit that changes its file.
 func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model.Decision {
 	secrecy := p.findSecrecy()
 	f.Private = f.Private || secrecy.isClosed
@@ -269,14 +270,14 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	return d
 }
 
-// await returns the decision for a file that an earlier resource has yet to create. The diff
-// has the declared text, whose place is not known.
+// await returns the decision for a file that an earlier resource has yet to create. The diff shows only the declared text,
+// since its position is unknown.
 func (p *piece) await() (model.Decision, error) {
-	if p.isReplacement() { // it may match nothing
+	if p.isReplacement() { // `match` may match nothing, so no diff can be predicted
 		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
 	file := model.PathObject(p.path)
-	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // only a plan waits
+	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // nothing to roll back: this happens only in a plan
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.containsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"
@@ -288,8 +289,8 @@ func (p *piece) adviseDirectory() error {
 	return fmt.Errorf("the directory %s does not exist: declare it as a file resource", path.Dir(p.path))
 }
 
-// unread returns the answer of a check that could not read its file. Without the right to read
-// it, a plan has to say so, and an apply fails when it acts.
+// unread handles a read error in Check. A permission error is not fatal: a plan reports the file as unreadable, and an
+// apply fails later in Run.
 func unread(err error) (model.Decision, error) {
 	if errors.Is(err, model.ErrNotPermitted) {
 		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{fmt.Sprintf("the file (%s)", err)}}, nil
@@ -323,8 +324,8 @@ func (p *piece) containsSecret() bool {
 	return p.sensitive || p.editor.env.Redact.Redact(p.text) != p.text
 }
 
-// diff returns the change of a file. bare leaves out the lines around it: they may hold the
-// former value of a secret, which nothing redacts any more.
+// diff returns the file's diff. bare omits the context lines, which may contain a secret's previous value that is no longer
+// redacted.
 func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 	diff := e.env.Diff(f, after, hidden)
 	if !bare {
@@ -333,7 +334,7 @@ func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 	return model.WithoutContext(diff)
 }
 
-// Run reads the file again, and replaces it by its edited content.
+// Run rereads the file and writes the edited content.
 func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
 	var traces []model.Trace
 	var marks string

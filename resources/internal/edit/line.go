@@ -65,7 +65,7 @@ func (e *Editor) decodeLine(b *model.Body) model.Spec {
 		Multiple: textedit.Multiple(b.Text("multiple")), IfMissing: textedit.IfMissing(b.Text("if_missing")),
 	}
 	if l.Absent && b.Values["multiple"].Default && l.Multiple != textedit.All {
-		l.Multiple = "" // a default applies only where it fits
+		l.Multiple = "" // ignore a default `multiple` that does not suit `ensure: absent`
 	}
 	p.apply, p.line, p.text, p.section = l.Apply, l, l.Text, place.Section
 	if l.Replace = decodeReplace(b, l.Match); l.Replace != nil {
@@ -86,18 +86,18 @@ func (e *Editor) decodeLine(b *model.Body) model.Spec {
 	return p.claim(b, key)
 }
 
-// IsAbout reports whether the resource that claims a part of a file finds a line there.
+// IsAbout reports whether the line resource that owns part matches the given line of a file.
 func IsAbout(part, line string) bool {
 	_, key, _ := strings.Cut(part, "\n")
 	pattern, hasMatch := strings.CutPrefix(key, "~")
 	if !hasMatch {
 		return key == "="+line
 	}
-	matches, _ := regexp.MatchString(pattern, line) // the loader has compiled it
+	matches, _ := regexp.MatchString(pattern, line) // the pattern was validated at load time
 	return matches
 }
 
-// refuseLine refuses the first combination of properties that could not converge.
+// refuseLine reports the first combination of properties that is invalid or not idempotent.
 func refuseLine(b *model.Body, l *textedit.Line) {
 	_, isHeader := textedit.SectionOf(l.Text)
 	for _, c := range []struct {
@@ -121,11 +121,12 @@ func refuseLine(b *model.Body, l *textedit.Line) {
 	}
 }
 
-// maxRivals bounds the comparisons for one line, so that loading stays linear.
+// maxRivals limits how many other resources a line is compared with, so that load time stays linear.
 const maxRivals = 500
 
-// refuseRivals refuses a line that another resource would replace or remove, or the reverse. The
-// loader refuses two resources with the same part. Where the file decides, it notes the rivals.
+// refuseRivals reports a validation error if another resource would replace or remove p's line, or vice versa. If that
+// depends on the file's content, it records the pair for checkRivals. The loader itself rejects two resources with the same
+// part.
 func (p *piece) refuseRivals(b *model.Body, part string) {
 	earlier := p.editor.pieces[p.resolved]
 	for _, other := range earlier[max(len(earlier)-maxRivals, 0):] {
@@ -147,12 +148,13 @@ func (p *piece) refuseRivals(b *model.Body, part string) {
 	}
 }
 
-// isNear rules out most pairs of lines quickly: neither has the text of the other, or may find it.
+// isNear is a cheap test for a possible conflict: the two lines have equal text, or either's `match` matches the other's
+// text.
 func (p *piece) isNear(other *piece) bool {
 	return p.text == other.text || p.line.Matches(other.text) || other.line.Matches(p.text)
 }
 
-// mayMeet reports whether two resources that always run may be about the same line of a file.
+// mayMeet reports whether two resources, both without `onlyif` or `unless`, may edit the same line.
 func (p *piece) mayMeet(other *piece) bool {
 	apart := p.section != "" && other.section != "" && p.section != other.section
 	if apart || p.isGuarded || other.isGuarded || p.line.Absent && other.line.Absent {
@@ -161,8 +163,8 @@ func (p *piece) mayMeet(other *piece) bool {
 	return p.text == other.text && !p.isReplacement() || p.line.Matches(other.text) || other.line.Matches(p.text)
 }
 
-// checkRivals returns an error when this line and another one would undo each other in every run.
-// text is the file after this edit.
+// checkRivals returns an error if p and another line resource would revert each other on every run. text is the file's
+// content after p's edit.
 func (p *piece) checkRivals(text string) error {
 	for _, other := range p.rivals {
 		if changeInTurn(text, other, p, other, p) {
@@ -172,7 +174,7 @@ func (p *piece) checkRivals(text string) error {
 	return nil
 }
 
-// changeInTurn reports whether each edit changes the result of the one before it.
+// changeInTurn applies the edits to text in order, and reports whether every edit changed it.
 func changeInTurn(text string, edits ...*piece) bool {
 	for _, p := range edits {
 		r, err := p.apply(text)
@@ -184,7 +186,7 @@ func changeInTurn(text string, edits ...*piece) bool {
 	return true
 }
 
-// undoes reports whether one declaration always replaces or removes the line of another.
+// undoes reports whether l always replaces or removes the line that other declares.
 func undoes(l, other *textedit.Line) bool {
 	switch {
 	case other.Absent || other.Replace != nil || other.IfMissing == textedit.Skip || l.Section != "" && l.Section != other.Section:

@@ -7,13 +7,13 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// secrecy is why the diffs of a file leave out the lines around an edit.
+// secrecy lists the reasons to omit context lines from a file's diffs.
 type secrecy struct {
-	hasSecret bool // one of its edits holds a secret
-	isClosed  bool // others may not enter one of its directories
+	hasSecret bool // a line or block for the file contains a secret
+	isClosed  bool // a parent directory is not world-searchable
 }
 
-// findSecrecy answers once for each file.
+// findSecrecy caches its result per file.
 func (p *piece) findSecrecy() secrecy {
 	found, ok := p.editor.secrecy.Load(p.resolved)
 	if !ok {
@@ -23,8 +23,8 @@ func (p *piece) findSecrecy() secrecy {
 	return found.(secrecy)
 }
 
-// isInClosedDirectory reports whether a directory keeps others from the file. Above the file's own
-// directory, those that also hold the manifest do not count: a site is often in a private home.
+// isInClosedDirectory reports whether a parent directory denies other users access to the file. Above the file's own
+// directory, directories that also contain the manifest are ignored, because projects often live in a private home.
 func (p *piece) isInClosedDirectory() bool {
 	const othersEnter = 0o001
 	for dir := path.Dir(p.resolved); dir != path.Dir(dir); dir = path.Dir(dir) {

@@ -7,17 +7,17 @@ import (
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
-// digests finds the lines of one file by the digests in their records. Without it, each removal
-// would compute the digest of every line.
+// digests indexes a file's lines by the digest used in ownership records, so that pruning does not rehash every line for
+// each removal.
 type digests struct {
 	mu    sync.Mutex
-	text  string             // whose lines were added last
-	known map[[2]string]bool // sections and lines
-	lines map[string]string  // by digest
+	text  string             // the most recently indexed file content
+	known map[[2]string]bool // indexed (section, line) pairs
+	lines map[string]string  // digest to line
 }
 
-// findRecorded returns the line of a text that the proofs of a record are for. It returns "" when they
-// are for several lines, and false when they are for no line.
+// findRecorded returns the line of text that matches an ownership record's fingerprints (proofs). line is "" if several
+// different lines match, and ok is false if none does.
 func (e *Editor) findRecorded(path, text string, proofs []string) (line string, ok bool) {
 	stored, _ := e.digests.LoadOrStore(path, &digests{known: map[[2]string]bool{}, lines: map[string]string{}})
 	d := stored.(*digests)
@@ -31,7 +31,7 @@ func (e *Editor) findRecorded(path, text string, proofs []string) (line string, 
 	return line, count > 0
 }
 
-// lookUp returns how many proofs are for a known line, and the line if they agree.
+// lookUp counts the fingerprints that match an indexed line, and returns that line if they all match the same line.
 func (d *digests) lookUp(proofs []string) (line string, count int) {
 	for _, proof := range proofs {
 		_, sum, _ := strings.Cut(proof, ":")

@@ -14,14 +14,15 @@ import (
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
-// The marks of a piece. They are its last state, and stand before the digest in its proof.
+// Marks are one-letter flags that record how a line or block was written. They are saved as the resource's LastState, and
+// at the start of its fingerprint.
 const (
 	madeSection = "s"
 	hadSecret   = "h"
 	wasInPlace  = "w"
 )
 
-// listMarks returns the marks after an edit. last are those before it.
+// listMarks returns the flags to record after an edit, given the previously recorded flags.
 func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	if r.Kind == textedit.Replaced {
 		marks = strings.NewReplacer(hadSecret, "", wasInPlace, "").Replace(last)
@@ -39,21 +40,22 @@ func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	return marks
 }
 
-// noteHeader tells the later pieces of the section when the marks say that settle has added it.
+// noteHeader records, for later resources in the same section, that settle added the section header, if marks has
+// madeSection.
 func (p *piece) noteHeader(marks string) {
 	if p.header.section != "" && strings.Contains(marks, madeSection) {
 		p.editor.headers.Store(p.header, true)
 	}
 }
 
-// prove returns the proof of the piece: its marks, its validator and its marker with commas between them, and a colon and its digest.
+// prove returns the fingerprint for the ownership record, in the format "MARKS,VALIDATOR,MARKER:DIGEST".
 func (p *piece) prove(marks string) string {
 	return strings.TrimRight(marks+","+p.writer.Validator.Store()+","+hex.EncodeToString([]byte(p.marker)), ",") + ":" + p.editor.env.Sum(p.section, p.text)
 }
 
-// listTraces returns what the journal keeps of an edit. A line that replaced another one is never
-// removed. A block is always settle's own, also one that it has renamed. A new file has a record
-// of its own, and goes when it is empty again.
+// listTraces returns the ownership records for an edit, which decide what is pruned later. An added line and any block,
+// even a renamed block, count as created by settle; a line that replaced another is never pruned. A newly created file gets
+// its own record, and is pruned once it is empty again.
 func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.Trace {
 	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: p.prove(marks)}
 	switch {
@@ -69,8 +71,8 @@ func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.
 	return []model.Trace{{Object: t.Object, Part: model.PartParent, How: model.TraceCreated, Proof: empty}, t}
 }
 
-// renew makes the records fit a piece that is as declared, although settle may not have written it
-// so: it was edited by hand, or has become a secret. It creates no record.
+// renew updates the fingerprint in an existing ownership record when a line or block needs no change. The fingerprint may
+// be stale because the text was edited by hand or has become a secret. renew never creates a record.
 func (p *piece) renew(d *model.Decision, ask model.Ask) {
 	if !ask.RemembersState || p.line != nil && (p.line.Absent || p.isReplacement()) {
 		return
@@ -87,8 +89,8 @@ func (p *piece) renew(d *model.Decision, ask model.Ask) {
 	d.Traces = []model.Trace{{Object: model.PathObject(p.path), Part: p.part, Proof: p.prove(marks)}}
 }
 
-// Keeps reports whether a record is of this line, whose match has changed since it was added, or
-// which has gained or lost its section and stays in its place.
+// Keeps reports whether an orphaned ownership record still refers to this line, which then is not pruned. That happens if
+// `match` changed, or if `section` was added or dropped without moving the line.
 func (p *piece) Keeps(left model.Leftover) bool {
 	if p.line == nil || p.line.Absent || p.isReplacement() {
 		return false
@@ -99,23 +101,23 @@ func (p *piece) Keeps(left model.Leftover) bool {
 	})
 }
 
-// isRecorded reports whether a record has the proof of a text that was declared for a section.
+// isRecorded reports whether an ownership record has the fingerprint of this section and text.
 func (e *Editor) isRecorded(left model.Leftover, section, text string) bool {
 	sum := e.env.Sum(section, text)
 	return sum != "" && slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
 }
 
-// locate returns the sections of each line of a file, which it reads once.
+// locate maps each line of a file to the sections it appears in. The result is cached.
 func (e *Editor) locate(path string) map[string][]string {
 	sections, ok := e.located.Load(path)
 	if !ok {
-		f, _ := e.env.ReadFile(nil, path) // the checks report the error
+		f, _ := e.env.ReadFile(nil, path) // Check reports the error
 		sections, _ = e.located.LoadOrStore(path, textedit.Locate(f.Text))
 	}
 	return sections.(map[string][]string)
 }
 
-// removal is the step for a line or block that settle has added, and that has left the manifest.
+// removal prunes a line or block that settle added and the manifest no longer declares.
 type removal struct {
 	editor *Editor
 	noun   string
@@ -138,7 +140,7 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		r.marks += marks
 	}
 	validator, stored, _ := strings.Cut(validator, ",")
-	marker, _ := hex.DecodeString(stored) // prove has written it
+	marker, _ := hex.DecodeString(stored) // encoded by prove, so valid
 	r.undo.Marker = string(marker)
 	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
 	if model.ValidatesPrunedEdits.In(left.Edition) {
@@ -153,9 +155,10 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	return r
 }
 
-// findValidator gives a removal the validate of an edit that the manifest still has for its file, or else its own.
+// findValidator chooses a removal's `validate` command. It prefers the command of a resource that still edits the file, and
+// falls back to the stored command.
 func (e *Editor) findValidator(r *removal, stored string) {
-	if own := e.env.LoadValidator(stored); own.Find() == nil { // its program may have left too
+	if own := e.env.LoadValidator(stored); own.Find() == nil { // the program may have been removed too
 		r.writer.Validator = own
 	}
 	for _, p := range e.pieces[r.path] {
@@ -165,14 +168,14 @@ func (e *Editor) findValidator(r *removal, stored string) {
 	}
 }
 
-// declares reports whether a resource wants a line where it stands.
+// declares reports whether a resource still declares this line in this section.
 func (e *Editor) declares(path, section, text string) bool {
 	return slices.ContainsFunc(e.pieces[path], func(p *piece) bool {
 		return p.line != nil && !p.line.Absent && p.line.Text == text && (p.section == section || p.section == "")
 	})
 }
 
-// apply returns a text without the line or block.
+// apply returns text without the line or block.
 func (r *removal) apply(text string) (textedit.Result, error) {
 	undo := r.undo
 	if undo.Block == "" {
@@ -184,10 +187,10 @@ func (r *removal) apply(text string) (textedit.Result, error) {
 	return undo.Apply(text)
 }
 
-// About says that the step reads and changes only its file.
+// About reports that the removal reads and changes only its file.
 func (r *removal) About() model.About { return model.About{Independent: true} }
 
-// Check looks for the line or block.
+// Check plans the removal if the line or block is still in the file.
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	f, err := r.editor.env.ReadFile(ask.Ahead, r.path)
 	if err != nil {
@@ -209,7 +212,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	return d, nil
 }
 
-// findOwner returns another manifest that declares a line, whatever its match is.
+// findOwner returns another manifest that declares the same line, regardless of `match`, or "".
 func (r *removal) findOwner(ask model.Ask, line string) string {
 	if ask.Owner == nil || r.undo.Block != "" {
 		return ""
@@ -221,7 +224,8 @@ func (r *removal) findOwner(ask model.Ask, line string) string {
 	return owner
 }
 
-// isFollowed reports whether an edit of the file is due whose validate will see the whole result.
+// isFollowed reports whether another resource will change the file after this removal and run `validate` on the combined
+// result.
 func (r *removal) isFollowed() bool {
 	f, err := r.editor.env.ReadFile(nil, r.path)
 	if err != nil {
@@ -240,11 +244,12 @@ func (r *removal) isFollowed() bool {
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	var cut textedit.Cut
-	var after uint64 // a hash: the run keeps Undo, and a file may have thousands of removals
+	var after uint64 // hash, not content: Undo stays in memory, and a file may have thousands of removals
 	seed := maphash.MakeSeed()
 	writer, unchecked := r.writer, r.writer
 	unchecked.Validator = kit.Validator{}
-	// The file may be invalid with neither line. One that fails as it is says nothing: the validator's script may have left too.
+	// Skip validation if another edit follows, since the file may be invalid in between. Also skip it if the unchanged file
+	// already fails: the validation script may have been removed too.
 	if writer.Validator.Words != nil && (r.isFollowed() || writer.Validator.Ready(ctx, &model.Effect{})(r.path) != nil) {
 		writer = unchecked
 	}

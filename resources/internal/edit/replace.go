@@ -9,10 +9,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// reference matches what may name a group in replace. $1 has one digit, so that a number can follow.
+// reference matches possible capture group references in `replace`. $1 takes only one digit, so that a number can follow
+// it.
 var reference = model.Pattern(`\$\$|\$\d|\$\{\w+\}|\$|\\\d|\\g<\w+>`)
 
-// decodeReplace returns replace as a template for regexp.Regexp.Expand, or nil without it.
+// decodeReplace converts `replace` to a template for regexp.Regexp.Expand. It returns nil if `replace` is not set.
 func decodeReplace(b *model.Body, match *regexp.Regexp) *string {
 	v, ok := b.Values["replace"]
 	switch {
@@ -34,8 +35,8 @@ func decodeReplace(b *model.Body, match *regexp.Regexp) *string {
 	return new("")
 }
 
-// escapeValues returns the text of replace with the signs of inserted values made plain: a password
-// may hold $1. A value that is the whole text may name the groups of match, as in a loop.
+// escapeValues returns `replace` with $ and \ escaped in interpolated values, because a password may contain $1. If a
+// single value makes up the whole string, as in a loop, and `match` has groups, nothing is escaped.
 func escapeValues(v model.Value, match *regexp.Regexp) string {
 	if v.Template() == model.PlaceholderByte && match.NumSubexp() > 0 {
 		return v.Text
@@ -52,10 +53,11 @@ func escapeValues(v model.Value, match *regexp.Regexp) string {
 	return text
 }
 
-// backslash stands for a backslash of a value until translate has run. No text of replace has it.
+// backslash is a placeholder for a backslash in an interpolated value, until translate restores it. `replace` cannot
+// contain a carriage return.
 const backslash = "\r"
 
-// translate returns a text with ${GROUP} for each reference, and $$ for every other dollar sign.
+// translate rewrites each capture group reference as ${GROUP}, and every other dollar sign as $$.
 func translate(b *model.Body, text string, match *regexp.Regexp) string {
 	text = reference().ReplaceAllStringFunc(text, func(found string) string {
 		group := strings.Trim(strings.TrimPrefix(found, `\g`), `$\{}<>`)
