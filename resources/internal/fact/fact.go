@@ -1,4 +1,5 @@
-// Package fact reads the facts that a manifest declares, and generates the files of those with generate.
+// Package fact implements the facts that a manifest declares: values read from a file or command on the host. With
+// `generate`, a missing file is created with a random value. Package resources calls Options.Decode.
 package fact
 
 import (
@@ -14,15 +15,15 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// Options are the functions and settings that facts need from the program.
+// Options has the dependencies for reading and generating facts.
 type Options struct {
 	Disk     disk.Functions
 	StateDir string
-	Query    func(*model.Body) func(context.Context) model.Reading // decodes a command
-	Mode     func(*model.Body) *uint32                             // decodes the property mode; nil without it
+	Query    func(*model.Body) func(context.Context) model.Reading // decodes `command` into a function that runs it
+	Mode     func(*model.Body) *uint32                             // decodes `mode`; returns nil if it is unset
 }
 
-// Decode returns the Spec of a fact. The loader has checked that its properties go together.
+// Decode returns the Spec of a fact. The loader has already rejected conflicting properties.
 func (o *Options) Decode(b *model.Body) model.Spec {
 	if b.Has("command") {
 		return &reader{read: o.Query(b), isCommand: true, isLate: b.Bool("late"), mayPrune: b.Bool("prune")}
@@ -40,7 +41,7 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 	return &reader{read: func(context.Context) model.Reading { return o.readFile(path) }}
 }
 
-// reader is a fact that changes nothing. No run checks it.
+// reader is a read-only fact. Its Check method is never called.
 type reader struct {
 	read      func(context.Context) model.Reading
 	isCommand bool
@@ -48,10 +49,11 @@ type reader struct {
 	mayPrune  bool
 }
 
-// IsLate reports whether the fact also waits for a required command that can change nothing.
+// IsLate reports whether the fact has `late: true`. It is then read only after all commands in `require` have run, even
+// those with `unchanged: true`.
 func (r *reader) IsLate() bool { return r.isLate }
 
-// About says with Guarded that reading starts a process.
+// About sets Guarded if reading the fact starts a process.
 func (r *reader) About() model.About { return model.About{Guarded: r.isCommand} }
 
 func (r *reader) Read(ctx context.Context) model.Reading {

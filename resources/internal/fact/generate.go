@@ -16,14 +16,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// The lengths of a generated value. A shorter one could not be redacted.
+// Length limits of a generated value. A shorter value could not be redacted.
 const (
 	minLength = 4
 	maxLength = 4096
 )
 
-// generated is a fact whose file settle creates once. Its last state lists the files that the fact has
-// had, one on each line: settle removes none of them, and does not create one of them again.
+// generated is a fact whose file settle creates once, with a random value. Its LastState lists every path that the fact has
+// used, one per line. settle never removes or regenerates these files.
 type generated struct {
 	*Options
 	path         string
@@ -44,11 +44,11 @@ func (o *Options) decodeGenerated(b *model.Body, path string) model.Spec {
 	b.NeedsAccount("owner", "group")
 	b.ClaimContent("file", path)
 	b.Needs(model.PathObject(path))
-	b.Needs(model.PathObject(filepath.Dir(path))) // a file that sets the mode goes after the fact, and would hide its directory
+	b.Needs(model.PathObject(filepath.Dir(path))) // explicit, since a file resource that sets the mode runs after the fact
 	return g
 }
 
-// About returns the facts that need no look at the machine.
+// About returns the properties that are known without reading the host.
 func (g *generated) About() model.About { return model.About{KeepsState: true} }
 
 // Read returns the content of the file.
@@ -60,13 +60,13 @@ func (g *generated) Read(context.Context) model.Reading {
 	return reading
 }
 
-// Check decides to create the file if it is missing and was never there.
+// Check plans to create the file if it is missing and has never existed.
 func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	found, err := g.Disk.Look(g.path)
 	switch {
 	case err != nil:
 		return model.Decision{}, err
-	case found.Kind == disk.Regular && found.Size == 0: // it has no key to remember, so its removal must not count as a loss
+	case found.Kind == disk.Regular && found.Size == 0: // do not record an empty file, so that deleting it is no error
 		return model.Decision{Reason: g.path + " exists"}, nil
 	case found.Kind != disk.Missing:
 		return model.Decision{Reason: g.path + " exists", LastState: g.remember(ask.LastState)}, nil
@@ -76,7 +76,7 @@ func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, err
 	d := model.Decision{
 		Act: true, Action: model.ActionCreate, Reason: "generate " + g.path,
 		Causes: []model.Cause{{Kind: model.CauseMissing, Object: model.PathObject(g.path)}},
-		// The key stays: data may be encrypted with it by then.
+		// An undo keeps the file: data may already be encrypted with the generated key.
 		Reversal: &model.Reversal{},
 	}
 	for _, account := range []model.Object{model.UserObject(g.owner), model.GroupObject(g.group)} {
@@ -87,7 +87,7 @@ func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, err
 	return d, g.Disk.CheckOutsideState(g.path, g.StateDir, false)
 }
 
-// remember returns a last state with the path added, or "" when it has the path.
+// remember returns lastState with the path added, or "" if the path is already listed.
 func (g *generated) remember(lastState string) string {
 	if slices.Contains(strings.Split(lastState, "\n"), g.path) {
 		return ""
@@ -95,7 +95,7 @@ func (g *generated) remember(lastState string) string {
 	return strings.TrimPrefix(lastState+"\n"+g.path, "\n")
 }
 
-// Run creates the file. A file that has appeared meanwhile stays.
+// Run creates the file. It does not overwrite a file that appeared after Check.
 func (g *generated) Run(_ context.Context, stage model.Stage) (model.Effect, error) {
 	uid, err := lookUp(g.owner, accounts.UID)
 	if err != nil {
@@ -126,7 +126,7 @@ func lookUp(name string, find func(string) (uint32, error)) (id *uint32, err err
 	return id, err
 }
 
-// draw returns random letters and digits, each as likely as any other.
+// draw returns uniformly distributed random letters and digits.
 func draw(length int) []byte {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
 	text := make([]byte, 0, length)

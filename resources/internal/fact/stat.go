@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// status holds the values of Ansible's module stat that do not change with the time.
+// status is the result of Ansible's stat module, without the time-dependent fields.
 type status struct {
 	Exists    bool   `json:"exists"`
 	Path      string `json:"path"`
@@ -31,7 +31,7 @@ type status struct {
 	Resolved  string `json:"lnk_source,omitempty"`
 }
 
-// readStat describes the entry at a path as JSON. It does not follow a link.
+// readStat returns a path's status as JSON. It does not follow a symlink.
 func readStat(path string) model.Reading {
 	const form = `{"changed": false, "failed": false, "stat": %s}`
 	info, err := os.Lstat(path)
@@ -49,7 +49,7 @@ func readStat(path string) model.Reading {
 	if group, err := user.LookupGroupId(strconv.Itoa(int(s.GID))); err == nil {
 		s.Group = group.Name
 	}
-	if s.IsLink { // a link that leads nowhere has no source
+	if s.IsLink { // Resolved stays empty for a dangling symlink
 		s.Target, _ = os.Readlink(path)
 		s.Resolved, _ = filepath.EvalSymlinks(path)
 	}
