@@ -1,4 +1,5 @@
-// Package library has the types that settle ships as folders.
+// Package library embeds the built-in resource types that are defined as folders of YAML and scripts rather than in Go.
+// Package resources calls Types.
 package library
 
 import (
@@ -9,8 +10,8 @@ import (
 //go:embed types
 var files embed.FS
 
-// Types returns a directory with one folder for each type. Nothing is read before a type is used.
+// Types returns a file system with one folder per resource type. A folder is read only when its type is used.
 func Types() fs.FS {
-	types, _ := fs.Sub(files, "types") // the name is valid
+	types, _ := fs.Sub(files, "types")
 	return types
 }
