@@ -11,19 +11,19 @@ const (
 	beginWord = " BEGIN settle: "
 	endWord   = " END settle: "
 
-	markerWord = " settle: " // is in both
+	markerWord = " settle: " // substring of both
 )
 
-// Mark stands for BEGIN and END in Block.Marker.
+// Mark is the placeholder for BEGIN and END in Block.Marker.
 const Mark = "{mark}"
 
-// Block is the declaration of lines between two marker lines.
+// Block declares a group of lines between two marker lines, like Ansible's blockinfile.
 type Block struct {
 	Place
 	Name    string
-	Alias   string // a former name, whose markers are taken over; may be ""
-	Comment string // starts the marker lines
-	Marker  string // both marker lines, with Mark for BEGIN and END; it replaces Name, Alias and Comment unless it is ""
+	Alias   string // a previous name, whose markers also match; may be ""
+	Comment string // comment prefix of the marker lines
+	Marker  string // custom marker line containing Mark; if set, overrides Name, Alias and Comment
 	Content string
 	Absent  bool
 }
@@ -34,7 +34,7 @@ type marker struct {
 	begins bool
 }
 
-// closerOf returns what ends a comment that does not end with its line.
+// closerOf returns the terminator for an HTML or C comment opener, and "" for a line comment.
 func closerOf(comment string) string {
 	switch strings.TrimSpace(comment) {
 	case "<!--":
@@ -45,7 +45,7 @@ func closerOf(comment string) string {
 	return ""
 }
 
-// markerOf reads a marker line. Any comment counts, so that the comment of a block can change.
+// markerOf parses a marker line. It accepts any comment prefix, so that a block's prefix can change.
 func markerOf(line string) (marker, bool) {
 	comment, name, begins := strings.Cut(line, beginWord)
 	ends := false
@@ -59,7 +59,7 @@ func markerOf(line string) (marker, bool) {
 	return marker{name: name, begins: begins}, true
 }
 
-// HasMarker reports whether a line of a text would be read as the marker of a block.
+// HasMarker reports whether text contains a line that would be parsed as a block marker.
 func HasMarker(text string) bool {
 	return strings.Contains(text, beginWord) || strings.Contains(text, endWord)
 }
@@ -92,7 +92,7 @@ func (b *Block) change(d *document) (Kind, []int, error) {
 	return Replaced, number, nil
 }
 
-// move takes the block out of the text, and adds it to its section.
+// move removes the block and adds it to its declared section.
 func (b *Block) move(d *document, found span) error {
 	d.splice(found, "")
 	rest, err := parse(d.mark+d.text, true)
@@ -111,7 +111,7 @@ func (d *document) linesOf(in span) (lines []string) {
 	return lines
 }
 
-// find returns the block with its markers. The span is empty without a block.
+// find returns the span of the block including its markers, or an empty span if the block is missing.
 func (b *Block) find(d *document) (span, error) {
 	var begins, ends, all []row
 	word := markerWord
@@ -142,7 +142,7 @@ func (b *Block) find(d *document) (span, error) {
 	return span{begins[0].from, ends[0].to}, nil
 }
 
-// readMarker reports whether a line is a marker of this block, and whether it is the first one.
+// readMarker reports whether line is this block's BEGIN marker (begins), or either of its markers (ok).
 func (b *Block) readMarker(line string) (begins, ok bool) {
 	if b.Marker != "" {
 		begin, end := b.markers()
@@ -163,7 +163,6 @@ func (b *Block) markers() (begin, end string) {
 // Text returns the block with its markers, as Undo.IsOurs receives it.
 func (b *Block) Text() string { return strings.Join(b.lines(), "\n") }
 
-// lines returns the markers with the content between them.
 func (b *Block) lines() []string {
 	begin, end := b.markers()
 	lines := []string{begin}

@@ -9,12 +9,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Derived is the declaration of a line that someone has edited. Its patterns quote only the original,
-// which holds no secret, except for the Match of an added line.
+// Derived is a Line that reproduces a manual edit. Its patterns quote only the original file, which has no secrets. The
+// exception is an added line's Match, which quotes the new setting's name.
 type Derived struct {
 	Line
-	Former  string // the line that it replaces or removes
-	IsKeyed bool   // Match finds its setting with any value, and no other line
+	Former  string // the original line that is replaced or removed
+	IsKeyed bool   // Match matches the setting's name with any value, and no other line
 }
 
 var settingKey = model.Pattern(`^[#;/\s]*([A-Za-z_$][\w.:-]*\w)[\s=:]`)
@@ -28,7 +28,8 @@ func FindKey(line string) string {
 	return match[1]
 }
 
-// Derive returns at most limit declarations that make one text of another, byte for byte, and then change nothing. Otherwise it returns nil.
+// Derive returns idempotent line edits that turn original into edited, byte for byte. It returns nil if it cannot do that
+// in at most limit edits.
 func Derive(original, edited string, limit int) (all []Derived) {
 	if !utf8.ValidString(original + edited) {
 		return nil
@@ -51,7 +52,7 @@ func Derive(original, edited string, limit int) (all []Derived) {
 	return all
 }
 
-// measureHunk returns how many lines go and come before both texts agree again.
+// measureHunk returns how many lines are removed and added before have and want agree again.
 func measureHunk(have, want []string, limit int) (gone, added int) {
 	for sum := range 2*limit + 1 {
 		for gone = max(0, sum-len(want)); gone <= min(sum, len(have)); gone++ {
@@ -68,7 +69,8 @@ func matchWhole(line string) *regexp.Regexp {
 	return regexp.MustCompile("^" + regexp.QuoteMeta(line) + "$")
 }
 
-// proposeEdit returns the lines after the first edit of a hunk, and the declarations that may make it, the most readable first.
+// proposeEdit returns the lines after the first edit in a diff hunk, and candidate declarations for that edit, most
+// readable first.
 func proposeEdit(have, want []string, at, gone, added int) (next []string, candidates []Derived) {
 	switch {
 	case added == 0:
@@ -94,7 +96,8 @@ func proposeEdit(have, want []string, at, gone, added int) (next []string, candi
 	return slices.Concat(have[:at], want[at:at+1], have[at+1:]), candidates
 }
 
-// withKeys returns added lines with a match for their setting, so that another value replaces them.
+// withKeys returns copies of the added lines that Match on the setting's name, so that changing the value replaces the line
+// instead of adding another.
 func withKeys(added []Derived) (keyed []Derived) {
 	for _, d := range added {
 		d.IsKeyed, d.Match = true, regexp.MustCompile(`^\s*`+regexp.QuoteMeta(FindKey(d.Text))+`[\s=:]`)
@@ -105,7 +108,7 @@ func withKeys(added []Derived) (keyed []Derived) {
 	return keyed
 }
 
-// quotes reports whether the line before the new one is the original's. The other patterns always are.
+// quotes reports whether d.After, if set, matches a line of the original file. Only After could quote an edited line.
 func (d *Derived) quotes(original string) bool {
 	return d.After == nil || slices.ContainsFunc(strings.Split(original, "\n"), d.After.MatchString)
 }

@@ -9,22 +9,21 @@ import (
 
 const byteOrderMark = "\ufeff"
 
-// document is a text that is being edited. It is searched and not split into lines, because
-// every declaration of a manifest visits its whole file.
+// document is file content being edited. It is searched in place rather than split into lines, for speed: every line or
+// block resource scans the whole file.
 type document struct {
 	mark    string // byte order mark
-	text    string // without the mark
+	text    string // without the byte order mark
 	headers []header
 	blocks  []span // each from its BEGIN line to its END line
 
-	newSection bool // an edit has added a header
-	added      int  // the offset of the lines that an edit has added
+	newSection bool // an edit added a section header
+	added      int  // offset of the lines that an edit added
 }
 
 // span is a range of whole lines, as offsets into the text.
 type span struct{ from, to int }
 
-// row is one line of a text.
 type row struct {
 	span
 	text string
@@ -37,14 +36,14 @@ type header struct {
 	name string
 }
 
-// parse returns the document for a text. Only an edit that names a section needs the headers.
+// parse builds a document. It indexes section headers only if withSections is set.
 func parse(text string, withSections bool) (*document, error) {
 	switch {
 	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "\xfe\xff"):
 		return nil, errors.New("it is encoded as UTF-16: convert it to UTF-8, or declare its whole content with file")
 	case strings.Contains(text, "\x00"):
 		return nil, errors.New("it is not a text file: it contains a zero byte")
-	case !strings.Contains(text, "\n") && strings.Contains(text, "\r"): // a match would replace all of it
+	case !strings.Contains(text, "\n") && strings.Contains(text, "\r"): // the whole file would be matched as one line
 		return nil, errors.New("its lines end with a carriage return alone: convert them to LF or CRLF")
 	}
 	d := &document{text: strings.TrimPrefix(text, byteOrderMark)}
@@ -62,7 +61,7 @@ func parse(text string, withSections bool) (*document, error) {
 
 func (d *document) all() span { return span{0, len(d.text)} }
 
-// rowAt returns the line that has the byte at an offset.
+// rowAt returns the line that contains the byte offset at.
 func (d *document) rowAt(at int) row {
 	r := row{span: span{strings.LastIndexByte(d.text[:at], '\n') + 1, len(d.text)}}
 	r.text = d.text[r.from:]
@@ -89,8 +88,8 @@ func (d *document) rowsWith(literal string, in span) iter.Seq[row] {
 	}
 }
 
-// index is strings.Index that starts with the byte of the literal which is rarest at the end of the
-// text. The lines of a file often begin alike, and that makes strings.Index slow.
+// index is like strings.Index, but searches from literal's rarest byte, sampled at the end of text. strings.Index is slow
+// when many lines begin alike.
 func index(text, literal string) int {
 	const sampled = 256
 	if len(text) < 8*sampled || len(literal) < 2 {
@@ -117,10 +116,10 @@ func index(text, literal string) int {
 	}
 }
 
-// number returns the number of the line at an offset.
+// number returns the 1-based line number of an offset.
 func (d *document) number(at int) int { return strings.Count(d.text[:at], "\n") + 1 }
 
-// numbers returns the numbers of lines that are in order.
+// numbers returns the line numbers of rows, which must be sorted.
 func (d *document) numbers(rows []row) []int {
 	list, at, n := make([]int, len(rows)), 0, 1
 	for i, r := range rows {
@@ -139,8 +138,7 @@ func (d *document) sectionAt(at int) (name string, isHeader bool) {
 	return d.headers[i-1].name, d.headers[i-1].from == at
 }
 
-// spansOf returns the parts of the text that belong to a section, each with its header. The
-// section "" is the whole text.
+// spansOf returns the spans that belong to a section, each including its header. Section "" is the whole text.
 func (d *document) spansOf(section string) (spans []span) {
 	if section == "" {
 		return []span{d.all()}
@@ -157,7 +155,7 @@ func (d *document) spansOf(section string) (spans []span) {
 	return spans
 }
 
-// findBlocks pairs the markers. Blocks that overlap count as one.
+// findBlocks pairs BEGIN and END markers. Overlapping blocks are merged.
 func (d *document) findBlocks() {
 	open := map[string]int{}
 	for r := range d.rowsWith(markerWord, d.all()) {
@@ -176,7 +174,7 @@ func (d *document) findBlocks() {
 	}
 }
 
-// blockAt returns the block that has the byte at an offset.
+// blockAt returns the block that contains the byte offset at.
 func (d *document) blockAt(at int) (span, bool) {
 	i := sort.Search(len(d.blocks), func(i int) bool { return d.blocks[i].to > at })
 	if i == len(d.blocks) || d.blocks[i].from > at {
@@ -193,7 +191,7 @@ func (d *document) inBlock(at int) bool {
 // splice replaces a span. The headers and blocks are out of date afterwards.
 func (d *document) splice(s span, text string) { d.text = d.text[:s.from] + text + d.text[s.to:] }
 
-// rewrite replaces lines that are in order by the results of a function, which include the ending.
+// rewrite replaces each row with the result of with, which includes the line ending. rows must be sorted.
 func (d *document) rewrite(rows []row, with func(row) string) {
 	var b strings.Builder
 	b.Grow(len(d.text))
@@ -207,7 +205,7 @@ func (d *document) rewrite(rows []row, with func(row) string) {
 	d.text = b.String()
 }
 
-// lineEnd returns the ending for new lines at an offset: that of the nearest line above.
+// lineEnd returns the line ending to use for new lines at an offset, copied from the nearest line above.
 func (d *document) lineEnd(at int) string {
 	i := strings.LastIndexByte(d.text[:at], '\n')
 	if i < 0 {

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// Multiple says what happens when several lines match. The zero value fails.
+// Multiple selects what happens when several lines match. With the zero value, the edit fails.
 type Multiple string
 
 // The values of Multiple that do not fail.
@@ -20,7 +20,7 @@ const (
 	All   Multiple = "all"
 )
 
-// IfMissing says what happens when no line matches. The zero value adds the line.
+// IfMissing selects what happens when no line matches. With the zero value, the line is added.
 type IfMissing string
 
 // The values of IfMissing that add nothing.
@@ -29,23 +29,23 @@ const (
 	Fail IfMissing = "fail"
 )
 
-// Line is the declaration of one line. It does not see the lines of blocks.
+// Line declares one line of a file, like Ansible's lineinfile. Lines inside a Block are ignored.
 type Line struct {
 	Place
-	Text      string         // without its ending; "" with Absent leaves the choice to Match
-	Match     *regexp.Regexp // nil: only Text itself matches
+	Text      string         // without line ending; may be "" with Absent, so that only Match applies
+	Match     *regexp.Regexp // if nil, only lines equal to Text match
 	Absent    bool
 	Multiple  Multiple
 	IfMissing IfMissing
-	// Replace takes the place of each match inside of a line, and Text is "". It is a template for
-	// regexp.Regexp.Expand. nil: the declaration is about whole lines.
+	// Replace, if set, replaces each match within a line instead of the whole line, and Text must be "". It is a template
+	// for regexp.Regexp.Expand.
 	Replace *string
 
 	literal *string // a string that every match contains; see Matches
 }
 
-// Matches reports whether Match finds a line. Every declaration is tried on the lines of the
-// others, so most lines are ruled out without the regular expression.
+// Matches reports whether l.Match matches line. It tries a cheap substring test first, because every declared line is
+// compared with the others.
 func (l *Line) Matches(line string) bool {
 	return l.Match != nil && strings.Contains(line, l.findLiteral()) && l.Match.MatchString(line)
 }
@@ -57,7 +57,7 @@ func (l *Line) findLiteral() string {
 	return *l.literal
 }
 
-// Rewrite returns the text for a line that the declaration has found.
+// Rewrite returns the new text for a matched line.
 func (l *Line) Rewrite(line string) string {
 	if l.Replace == nil {
 		return l.Text
@@ -65,7 +65,7 @@ func (l *Line) Rewrite(line string) string {
 	return l.Match.ReplaceAllString(line, *l.Replace)
 }
 
-// findLiteral returns the longest string that stands directly in an expression, or "".
+// findLiteral returns the longest top-level literal in re, which every match must contain, or "".
 func findLiteral(re *regexp.Regexp) (longest string) {
 	tree, err := syntax.Parse(re.String(), syntax.Perl)
 	if err != nil {
@@ -119,7 +119,7 @@ func (l *Line) change(d *document) (Kind, []int, error) {
 	return d.add(l.Place, []string{l.Text})
 }
 
-// needle returns a string that is in every line which the declaration is about.
+// needle returns a substring of every line that l could match, for use as a fast filter.
 func (l *Line) needle() string {
 	switch {
 	case l.Match == nil:
@@ -130,13 +130,13 @@ func (l *Line) needle() string {
 	return ""
 }
 
-// find returns the lines that the declaration is about. The declared line
-// counts also when it does not match: it may be the result of an earlier run.
+// find returns the lines that l applies to. A line equal to Text counts even if Match does not match it, because an earlier
+// run may have written it.
 func (l *Line) find(d *document) ([]row, error) {
 	var found, matches []row
 	differs := false
 	for _, in := range d.spansOf(l.Section) {
-		for r := range d.rowsWith(l.needle(), span{max(in.from, d.added), in.to}) { // the first search found none above
+		for r := range d.rowsWith(l.needle(), span{max(in.from, d.added), in.to}) { // when verifying an edit, skip the text above the added lines
 			switch {
 			case l.Section != "" && r.from == in.from, d.inBlock(r.from):
 			case l.Matches(r.text):
@@ -150,7 +150,7 @@ func (l *Line) find(d *document) ([]row, error) {
 	return l.choose(d, found, matches, differs)
 }
 
-// choose applies Multiple. differs says that one of the matches is not as declared.
+// choose selects among the found lines according to Multiple. differs is true if any match needs a change.
 func (l *Line) choose(d *document, found, matches []row, differs bool) ([]row, error) {
 	switch {
 	case len(found) < 2 || l.Multiple == All:

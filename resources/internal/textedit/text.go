@@ -1,5 +1,8 @@
-// Package textedit changes one line or one marked block of a text, and keeps every other
-// byte. It does no IO. An edit that is applied to its own result changes nothing.
+// Package textedit changes one line or one marked block in a string, and preserves every other byte. Edits are idempotent,
+// and do no I/O. Start at Line.Apply and Block.Apply.
+//
+// Package edit uses it for the `line` and `block` resource types. Package survey uses Derive to turn manual edits into
+// `line` resources.
 package textedit
 
 import (
@@ -23,30 +26,30 @@ const (
 	Skipped // the line is missing, and is not to be added
 )
 
-// Result is a text after an edit.
+// Result is the outcome of an edit.
 type Result struct {
 	Text  string
 	Kind  Kind
 	Lines []int // numbers of the lines that were replaced or removed, or of the first new line
 	// NewSection is set when the header of the section was added too.
 	NewSection bool
-	Cut        Cut // of Undo
+	Cut        Cut // set only by Undo
 }
 
 // Changed reports whether the edit changed the text.
 func (r Result) Changed() bool { return r.Kind != Unchanged && r.Kind != Skipped }
 
-// Place says where a new line or block goes. The zero value is the end of the text.
+// Place specifies where a new line or block is inserted. The zero value is the end of the text.
 type Place struct {
-	Section string         // of an INI file; "" is the whole text
+	Section string         // INI section; "" is the whole text
 	Before  *regexp.Regexp // before the first line that matches
 	After   *regexp.Regexp // after the last line that matches
 }
 
-// errRepeats is the error of an edit that a second run would make again.
+// errRepeats reports an edit that is not idempotent.
 var errRepeats = errors.New("the next run would not find the edit where it belongs: choose another place for it")
 
-// edit applies a change to a text, and refuses one that a second run would repeat.
+// edit applies change to text. It fails with errRepeats if applying change again would alter the result.
 func edit(text string, withSections bool, change func(*document) (Kind, []int, error)) (Result, error) {
 	d, err := parse(text, withSections)
 	if err != nil {
@@ -68,7 +71,7 @@ func edit(text string, withSections bool, change func(*document) (Kind, []int, e
 	return r, nil
 }
 
-// SectionOf returns the name of the INI section that a line starts. That of [[a]] in TOML is [a].
+// SectionOf parses an INI section header and returns its name. For TOML's [[a]], the name is "[a]".
 func SectionOf(line string) (name string, ok bool) {
 	line, ok = strings.CutPrefix(strings.TrimSpace(line), "[")
 	for i := 0; ok && i < len(line); i++ {
@@ -84,13 +87,13 @@ func isBlankOrComment(line string) bool {
 	return line == "" || line[0] == '#' || line[0] == ';'
 }
 
-// add puts lines at their place, and returns the number of the first. It adds a missing section.
+// add inserts lines at place, creating the section if needed, and returns the first new line's number.
 func (d *document) add(place Place, lines []string) (Kind, []int, error) {
 	if spans := d.spansOf(place.Section); len(spans) > 0 {
 		at := d.insert(d.findPlace(place, spans), lines)
 		return Added, []int{d.number(at)}, nil
 	}
-	for _, h := range d.headers { // TOML does not allow both
+	for _, h := range d.headers { // TOML does not allow both [a] and [[a]]
 		if h.name == "["+place.Section+"]" {
 			return Unchanged, nil, fmt.Errorf("it has [%s] and no [%s]: write section: \"[%[1]s]\"", h.name, place.Section)
 		}
@@ -107,7 +110,7 @@ func (d *document) add(place Place, lines []string) (Kind, []int, error) {
 	return Added, []int{d.number(at) + len(heading)}, nil
 }
 
-// findPlace returns the offset for new lines in the spans of a section. It is never inside of a block.
+// findPlace returns the offset at which to insert new lines within a section's spans. It is never inside a block.
 func (d *document) findPlace(place Place, spans []span) int {
 	for _, in := range spans {
 		for r := range d.matches(place.Before, in) {
@@ -131,7 +134,7 @@ func (d *document) findPlace(place Place, spans []span) int {
 	return d.findEnd(place.Section, spans[len(spans)-1])
 }
 
-// matches returns the lines of a span that match an expression, and none for nil.
+// matches returns the lines in the span that match re. A nil re matches nothing.
 func (d *document) matches(re *regexp.Regexp, in span) iter.Seq[row] {
 	return func(yield func(row) bool) {
 		if re == nil {
@@ -145,8 +148,8 @@ func (d *document) matches(re *regexp.Regexp, in span) iter.Seq[row] {
 	}
 }
 
-// findEnd returns the end of a section. The comments after its last setting usually describe the
-// next section, and so does a block in which the next section starts.
+// findEnd returns the offset at which to append to a section. That is before any trailing comments, which usually describe
+// the next section, and before a block that contains the next header.
 func (d *document) findEnd(section string, in span) int {
 	at := in.to
 	if block, ok := d.blockAt(at); ok && block.from > in.from {
@@ -162,8 +165,7 @@ func (d *document) findEnd(section string, in span) int {
 	return d.leaveBlock(at, in)
 }
 
-// leaveBlock moves an offset that is between the markers of a block to its end. It moves the offset
-// to the start of a block that reaches into the next section.
+// leaveBlock moves an offset inside a block to the block's end, or to its start if the block extends into the next section.
 func (d *document) leaveBlock(at int, in span) int {
 	block, ok := d.blockAt(at)
 	switch {
@@ -175,7 +177,7 @@ func (d *document) leaveBlock(at int, in span) int {
 	return block.to
 }
 
-// ListLines returns "line 3" or "lines 3, 7 and 9". It counts the lines after the tenth.
+// ListLines formats line numbers as "line 3" or "lines 3, 7 and 9". After ten, it abbreviates to "and N more".
 func ListLines(lines []int) string {
 	const most = 10
 	var words []string

@@ -5,23 +5,24 @@ import (
 	"strings"
 )
 
-// Errors of Undo: the text may be someone else's, so it stays.
+// Errors that Undo returns instead of removing text that someone else may have written.
 var (
 	ErrRepeated = errors.New("the line is there more than once, and settle added only one")
 	ErrModified = errors.New("the block was changed since settle wrote it")
 )
 
-// Undo removes a line or a block that an earlier edit added, and that is known by a digest only.
+// Undo removes a line or block that an earlier edit added. Only a digest of the text was stored, so the IsOurs callback
+// identifies it.
 type Undo struct {
 	Block string // the name of the block; "" for a line
-	// Marker is that of a block which has one of its own.
+	// Marker is the block's custom marker, if any; see Block.Marker.
 	Marker string
-	// IsOurs reports whether a line in a section, or a block with its markers, is what was
-	// added. The section of a block is "".
+	// IsOurs reports whether text, a line or a block with its markers, is what the earlier edit added. For a block, section
+	// is "".
 	IsOurs func(section, text string) bool
-	// Line is the text of the line, if the caller has found it out. IsOurs is then asked about no other.
+	// Line is the line's text, if the caller knows it. IsOurs is then called only for equal lines.
 	Line string
-	// Section also removes the header of the section, if nothing else is in it.
+	// Section also removes the section header if the section becomes empty.
 	Section bool
 }
 
@@ -33,11 +34,11 @@ func (u *Undo) Apply(text string) (Result, error) {
 	return r, err
 }
 
-// Cut is the text that Undo has removed. It shares no memory with the file.
+// Cut is the text that Undo removed. Its strings are copies, so they do not keep the whole file in memory.
 type Cut struct {
 	At   int // offset in the result
 	Text string
-	Line string // the first line of the line or block, without its ending
+	Line string // the first removed line of content, without its ending
 }
 
 func (u *Undo) change(d *document, cut *Cut) (Kind, []int, error) {
@@ -58,7 +59,7 @@ func (u *Undo) change(d *document, cut *Cut) (Kind, []int, error) {
 	return Removed, []int{number}, nil
 }
 
-// addEmptySection extends a span by its header, if nothing else is in the section.
+// addEmptySection extends s to include the section header, if the section has no other content.
 func (d *document) addEmptySection(s span) span {
 	above, next := d.rowAt(s.from-1), len(d.text)
 	for r := range d.rowsWith("", span{s.to, next}) {
@@ -73,9 +74,9 @@ func (d *document) addEmptySection(s span) span {
 	case !startsSection || !endsSection && next < len(d.text):
 		return s
 	case above.from > 0 && d.rowAt(above.from-1).text == "":
-		return span{d.rowAt(above.from - 1).from, s.to} // add put the empty line before the header
+		return span{d.rowAt(above.from - 1).from, s.to} // also the blank line that add inserted before the header
 	case above.from == 0 && endsSection:
-		return span{0, next} // add put the empty line before the next header
+		return span{0, next} // also the blank line that add inserted before the next header
 	}
 	return span{above.from, s.to}
 }
@@ -101,8 +102,7 @@ func (u *Undo) findBlock(d *document) (span, error) {
 	return found, nil
 }
 
-// Locate returns for each line outside of blocks the sections in which it stands. It returns nil
-// for a text that cannot be edited.
+// Locate maps each line outside blocks to the sections it appears in. It returns nil if the text cannot be edited.
 func Locate(text string) map[string][]string {
 	d, err := parse(text, true)
 	if err != nil {
