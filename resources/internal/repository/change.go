@@ -15,10 +15,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// managed is one of the files of a repository, as it is and as it shall be.
+// managed is the current and the desired state of one of a repository's files.
 type managed struct {
 	kit.File
-	wanted string // "" for a file that shall not exist
+	wanted string // desired content; "" if the file must not exist
 	mode   uint32
 }
 
@@ -29,26 +29,26 @@ func (f managed) isDue() bool {
 	return f.Text != f.wanted || f.State.Kind == disk.Regular && f.State.Mode != f.mode
 }
 
-// state is the comparison of a repository with the machine.
+// state is the result of comparing a declared repository with the host.
 type state struct {
 	manager              string
-	entry                entry // with its defaults
-	key                  *key  // with its local content; nil without one
+	entry                entry // with defaults filled in
+	key                  *key  // with local content loaded; nil if no key is declared
 	source, keyring, pin managed
-	downloads            bool // the wanted keyring is known only after a download
+	downloads            bool // the key must be downloaded, so keyring.wanted is not known yet
 	renews               bool // the keyring is as declared, but a key in it has expired
 
-	signedBy   string      // that the source will have
-	twins      []aptSource // apt's other sources of the same repository
-	namesakes  []string    // dnf's other files with the same id
-	alsoPinned []string    // see formatPin
+	signedBy   string      // the Signed-By value that the source will have
+	twins      []aptSource // other apt sources for the same repository
+	namesakes  []string    // other dnf files that define the same id
+	alsoPinned []string    // other source files that the pin also affects
 }
 
 func (s state) isDue() bool {
 	return s.downloads || s.source.isDue() || s.keyring.isDue() || s.pin.isDue()
 }
 
-// compare reads the files, and makes what they shall hold as far as that needs no network.
+// compare reads the repository's files and computes their desired content, without using the network.
 func (r *repository) compare(ctx context.Context, ask model.Ask) (s state, err error) {
 	if s.manager, err = r.manager(); err != nil {
 		return s, err
@@ -77,7 +77,7 @@ func (r *repository) compare(ctx context.Context, ask model.Ask) (s state, err e
 
 func (r *repository) compareKey(ahead *model.Foresight, s *state) (err error) {
 	if r.key == nil {
-		s.keyring.Exists = s.keyring.Exists && !r.isNamedByOther(ahead, s.keyring.Path) // else it stays
+		s.keyring.Exists = s.keyring.Exists && !r.isNamedByOther(ahead, s.keyring.Path) // keep a keyring that another source uses
 		return nil
 	}
 	s.signedBy = s.keyring.Path
@@ -111,7 +111,7 @@ func (r *repository) compareForApt(ctx context.Context, ask model.Ask, s *state)
 	return r.comparePin(ask.Ahead, s, others)
 }
 
-// checkExpiry returns an error for a keyring of which apt accepts no key. rpm mostly ignores expiry.
+// checkExpiry returns an error on apt hosts if every key in the keyring has expired. rpm mostly ignores expiry.
 func (r *repository) checkExpiry(manager, keyring string) error {
 	if end := findEnd(keyring, r.key.now); manager == apt && !end.IsZero() {
 		return fmt.Errorf("its publisher has not extended it since %s", end.Format(time.DateOnly))
@@ -119,8 +119,8 @@ func (r *repository) checkExpiry(manager, keyring string) error {
 	return nil
 }
 
-// renew downloads a key again that has expired. When that fails the keyring stays, and the
-// resource only warns: the lapse of a vendor must not stop all packages of the machine.
+// renew downloads an expired key again. On failure it keeps the old keyring and only warns, so that one vendor's lapse does
+// not block all of the host's packages.
 func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) {
 	keyring, err := s.key.fetch(ctx, r.Download, r.sensitive)
 	if err == nil {
@@ -134,7 +134,7 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 	s.keyring.wanted, effect.Reason = keyring, "the expired key was downloaded again"
 }
 
-// Check compares the files. It downloads nothing.
+// Check compares the repository's files with the declaration. It downloads nothing.
 func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Read: []string{"repository"}, Reason: "as declared"}
 	s, err := r.compare(ctx, ask)
@@ -143,7 +143,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	}
 	d.Warnings, d.Notes = s.listDoubts()
 	conflict := r.checkSource(ctx, ask, s)
-	if conflict != nil && !s.source.isDue() { // a package or an admin has added the other source since
+	if conflict != nil && !s.source.isDue() { // the conflicting source was added later, so only warn
 		d.Warnings, conflict = append(d.Warnings, conflict.Error()), nil
 	}
 	object := packages.Repository(r.id)
@@ -164,7 +164,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	default:
 		d.Causes = listDifferences(object, s)
 	}
-	if !s.isDue() { // the publisher may have nothing newer
+	if !s.isDue() { // renewal only; the vendor may have no newer key
 		d.MayChange, d.Optional, d.Reason = true, true, "the key has expired: apply downloads it again"
 	}
 	d.Traces, d.Leaves = []model.Trace{trace}, listOutcomes(s)
@@ -178,7 +178,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	return d, nil
 }
 
-// listSubjects returns the reversal of a change, or nil when the walk needs none.
+// listSubjects lists the files to snapshot for undo. It returns nil if the run needs no snapshots.
 func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
 	if !ask.NeedsReversal {
 		return nil
@@ -192,14 +192,14 @@ func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
 			all.Subjects = append(all.Subjects, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Subjects...)
 		case f.isDue():
 			subject := kit.PathSubject(f.Path)
-			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the manifest no longer names a password
+			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the old URL may have a password that the manifest no longer lists
 			all.Subjects = append(all.Subjects, subject)
 		}
 	}
 	return all
 }
 
-// listDoubts returns what the package manager may do otherwise than declared.
+// listDoubts returns warnings and notes about ways in which apt or dnf may not behave as declared.
 func (s state) listDoubts() (warnings, notes []string) {
 	warnings = s.entry.warnOfOptions()
 	if len(s.alsoPinned) > 0 {
@@ -211,7 +211,7 @@ func (s state) listDoubts() (warnings, notes []string) {
 	return warnings, notes
 }
 
-// prove returns the proof of a trace.
+// prove returns the source file's fingerprint for the ownership record.
 func (m *machine) prove(manager, source string) string { return manager + " " + m.Sum(source) }
 
 func listDifferences(object model.Object, s state) (causes []model.Cause) {
@@ -270,7 +270,7 @@ func (r *repository) diff(s state) string {
 	return text
 }
 
-// Run checks the key and the source before it writes anything.
+// Run validates the key and the source, and then writes the files.
 func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	if err := r.NeedRoot("changing repositories"); err != nil {
 		return effect, err
@@ -299,7 +299,7 @@ func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effec
 	return effect, err
 }
 
-// write brings the files to their state, in an order that never leaves a source without its pin.
+// write updates the files in an order that never leaves a source without its apt pin.
 func (r *repository) write(ctx context.Context, s state, effect *model.Effect) error {
 	if s.pin.wanted != "" {
 		if err := r.put(ctx, s.pin, effect); err != nil {
@@ -312,7 +312,7 @@ func (r *repository) write(ctx context.Context, s state, effect *model.Effect) e
 	return r.put(ctx, s.pin, effect)
 }
 
-// writeSource never leaves a source without its key.
+// writeSource updates the source and the keyring in an order that never leaves the source without its key.
 func (r *repository) writeSource(ctx context.Context, s state, effect *model.Effect) error {
 	if s.keyring.wanted == "" {
 		if err := r.put(ctx, s.source, effect); err != nil {
@@ -342,7 +342,7 @@ func (r *repository) put(ctx context.Context, f managed, effect *model.Effect) e
 				return err
 			}
 		}
-		done, err := r.Disk.Remove(f.Path, false) // a link itself, not what it leads to
+		done, err := r.Disk.Remove(f.Path, false) // removes a symlink, not its target
 		effect.Began = effect.Began || done
 		return err
 	}

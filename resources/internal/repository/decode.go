@@ -21,11 +21,11 @@ var (
 	// validID matches the names that apt reads in sources.list.d; it ignores other files.
 	validID     = model.Pattern(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
 	validURL    = model.Pattern(`^[a-z][a-z0-9+]*:/`)
-	credentials = model.Pattern(`^[a-z0-9+]+://[^/$@]*@`) // dnf may take them from its variables
+	credentials = model.Pattern(`^[a-z0-9+]+://[^/$@]*@`) // excludes $, since dnf may take credentials from variables
 	fingerprint = model.Pattern(`^([0-9A-F]{40}|[0-9A-F]{64})$`)
 )
 
-// decode reads one resource, and records every mistake in the body.
+// decode decodes a repository resource, and records all validation errors in b.
 func (m *machine) decode(b *model.Body) model.Spec {
 	if b.Bool("ansible") {
 		return m.decodeListed(b)
@@ -105,12 +105,13 @@ func (r *repository) checkSuites(b *model.Body) {
 	}
 }
 
-// claim declares the objects. Which package manager the machine has is not known yet.
+// claim registers the files and objects that the resource owns and needs. Without `provider` it claims the files for both
+// apt and dnf, because the host's package manager is not known yet.
 func (r *repository) claim(b *model.Body) {
 	b.Owns("repository", packages.Repository(r.id), model.Whole)
 	b.Provides(packages.Repository(""))
 	for _, other := range r.declared {
-		if r.url != "" && placeOf(other.url) == placeOf(r.url) && other.id != r.id && !other.absent { // they have to agree in their key
+		if r.url != "" && placeOf(other.url) == placeOf(r.url) && other.id != r.id && !other.absent { // apt requires the same key for both, so order them
 			b.Needs(packages.Repository(other.id))
 		}
 	}
@@ -133,7 +134,7 @@ func (r *repository) claim(b *model.Body) {
 	}
 }
 
-// decodeKey reads key, fingerprint and checksum. It returns nil without a key.
+// decodeKey decodes `key`, `fingerprint` and `checksum`. It returns nil if `key` is not set.
 func (m *machine) decodeKey(b *model.Body) *key {
 	v, ok := b.Values["key"]
 	if !ok {
@@ -179,12 +180,12 @@ func decodeFingerprints(b *model.Body) (all []string) {
 	return all
 }
 
-// isLoopback reports whether a URL leads to a server on this machine.
+// isLoopback reports whether text is an http URL for localhost or a loopback address.
 func isLoopback(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" {
 		return false
 	}
-	address, _ := netip.ParseAddr(u.Hostname()) // the zero address is not a loopback
+	address, _ := netip.ParseAddr(u.Hostname()) // on error, IsLoopback is false
 	return u.Hostname() == "localhost" || address.IsLoopback()
 }

@@ -6,20 +6,19 @@ import (
 	"strings"
 )
 
-// The package managers.
 const (
 	apt = "apt"
 	dnf = "dnf"
 )
 
-// header also tells package apt which sources to verify.
+// header starts the source and pin files. Package providers/apt uses it to recognize the sources to verify.
 const header = "# Written by settle. Change the manifest, not this file.\n"
 
-// places are the two files of a repository.
+// places has the paths of a repository's source file and keyring.
 type places struct{ source, keyring string }
 
-// placesOf returns the files of a repository. The keyring has a name of settle's own, so that it
-// never replaces a key which another source uses.
+// placesOf returns a repository's paths. The keyring name has a "settle-" prefix, so that it never overwrites another
+// source's key.
 func placesOf(manager, id string) places {
 	if manager == dnf {
 		return places{"/etc/yum.repos.d/" + id + ".repo", "/etc/pki/rpm-gpg/settle-" + id + ".asc"}
@@ -27,7 +26,7 @@ func placesOf(manager, id string) places {
 	return places{"/etc/apt/sources.list.d/" + id + ".sources", "/etc/apt/keyrings/settle-" + id + ".asc"}
 }
 
-// entry is what the package manager is told of a repository.
+// entry is the repository configuration to write for apt or dnf.
 type entry struct {
 	id, url                           string
 	suites, components, architectures []string
@@ -35,7 +34,7 @@ type entry struct {
 	options                           []field
 }
 
-// findAptProperty returns the first property that is set and that only apt has, "" without one.
+// findAptProperty returns the first apt-only property that is set, or "".
 func (e entry) findAptProperty() string {
 	switch {
 	case len(e.suites) > 0:
@@ -51,8 +50,8 @@ func (e entry) findAptProperty() string {
 // isDirectory reports whether a suite is the directory of a flat repository, which has no components.
 func isDirectory(suite string) bool { return strings.HasSuffix(suite, "/") }
 
-// formatDeb822 returns the entry as sources.list(5) describes it. keyring may be "".
-// The field Signed-By names the keyring, so that apt trusts its keys for this source alone.
+// formatDeb822 formats the entry for sources.list(5). keyring may be "". Otherwise it is written as Signed-By, so that apt
+// trusts its keys only for this source.
 func (e entry) formatDeb822(keyring string) string {
 	if len(e.components) == 0 && !slices.ContainsFunc(e.suites, isDirectory) {
 		e.components = []string{"main"}
@@ -62,8 +61,8 @@ func (e entry) formatDeb822(keyring string) string {
 		words("Components", e.components), words("Architectures", e.architectures), field{"Signed-By", keyring})
 }
 
-// formatRepo returns the entry as dnf.conf(5) describes it. keyring may be "". Fedora skips a
-// repository that does not answer, and would install its own version in silence.
+// formatRepo formats the entry for dnf.conf(5). keyring may be "". It disables skip_if_unavailable, because Fedora would
+// skip an unreachable repository and silently install its own version of a package.
 func (e entry) formatRepo(keyring string) string {
 	priority := ""
 	if e.priority != nil {

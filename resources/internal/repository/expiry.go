@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// This file reads when a key of version 4 expires (RFC 9580, 5.2.3). The answer only decides
-// whether the key is downloaded again, so no signature is verified for it.
+// This file reads the expiry time of version 4 OpenPGP keys (RFC 9580, 5.2.3). No signature is verified, because the result
+// only decides whether to download the key again.
 
-// The types of the subpackets of a signature.
+// Signature subpacket types.
 const (
 	subpacketCreated  = 2
 	subpacketLifetime = 9
@@ -18,18 +18,18 @@ const (
 
 // validity is the lifetime of a primary key or a subkey, in seconds.
 type validity struct {
-	created  uint32 // of the key, since 1970
-	signed   uint32 // of the newest signature that the key has of its owner, since 1970
-	lifetime uint32 // that this signature states; 0 is for ever
+	created  uint32 // key creation, in Unix time
+	signed   uint32 // newest self-signature, in Unix time
+	lifetime uint32 // from that signature; 0 means no expiry
 }
 
 func (v validity) end() time.Time { return time.Unix(int64(v.created)+int64(v.lifetime), 0).UTC() }
 
 func (v validity) isOver(now time.Time) bool { return v.lifetime > 0 && !now.Before(v.end()) }
 
-// listValidities returns the validity of the primary key, and then those of its subkeys.
+// listValidities returns the validity of the primary key, followed by each subkey's.
 func (k publicKey) listValidities() (all []validity) {
-	id, _ := hex.DecodeString(k.fingerprint[len(k.fingerprint)-16:]) // settle has encoded it
+	id, _ := hex.DecodeString(k.fingerprint[len(k.fingerprint)-16:])
 	for data := k.packets; len(data) > 0; {
 		p, err := cutPacket(data)
 		if err != nil {
@@ -39,7 +39,7 @@ func (k publicKey) listValidities() (all []validity) {
 		switch {
 		case p.tag == tagPublicKey || p.tag == tagPublicSubkey:
 			all = append(all, validity{created: readSeconds(p.body[min(1, len(p.body)):])})
-		case p.tag == tagSignature && bytes.Contains(p.body, id): // it names the key as its issuer
+		case p.tag == tagSignature && bytes.Contains(p.body, id): // a self-signature
 			last := &all[len(all)-1]
 			if signed, lifetime := readBinding(p.body); signed > last.signed {
 				last.signed, last.lifetime = signed, lifetime
@@ -49,8 +49,8 @@ func (k publicKey) listValidities() (all []validity) {
 	return all
 }
 
-// readBinding returns the time of a signature that binds a name or a subkey to a key, and the
-// lifetime in it. Both are 0 for any other signature.
+// readBinding returns the creation time and key lifetime from a user ID certification or subkey binding signature. Both are
+// 0 for any other signature.
 func readBinding(body []byte) (signed, lifetime uint32) {
 	const head, firstCertification, lastCertification, subkeyBinding = 6, 0x10, 0x13, 0x18
 	if len(body) < head || body[0] != 4 || (body[1] < firstCertification || body[1] > lastCertification) && body[1] != subkeyBinding {
@@ -58,7 +58,7 @@ func readBinding(body []byte) (signed, lifetime uint32) {
 	}
 	area := body[head:min(len(body), head+int(binary.BigEndian.Uint16(body[4:])))]
 	for subpacket, rest := cutSubpacket(area); len(subpacket) > 0; subpacket, rest = cutSubpacket(rest) {
-		switch subpacket[0] & 0x7f { // the first bit marks it as critical
+		switch subpacket[0] & 0x7f { // the high bit is the "critical" flag
 		case subpacketCreated:
 			signed = readSeconds(subpacket[1:])
 		case subpacketLifetime:
@@ -68,7 +68,7 @@ func readBinding(body []byte) (signed, lifetime uint32) {
 	return signed, lifetime
 }
 
-// cutSubpacket returns the first subpacket from its type on, nil when there is no whole one.
+// cutSubpacket splits off the first subpacket, without its length prefix. It returns nil if the data is truncated.
 func cutSubpacket(area []byte) (subpacket, rest []byte) {
 	var head [5]byte
 	copy(head[:], area)
@@ -103,9 +103,9 @@ func countExpired(keys []publicKey, now time.Time) (n int) {
 	return n
 }
 
-// findEnd returns when the last key of a keyring has expired, the zero time while one is valid.
+// findEnd returns when the keyring's last primary key expired, or the zero time if any is still valid.
 func findEnd(keyring string, now time.Time) (end time.Time) {
-	keys, _ := parseKeys([]byte(keyring)) // a damaged keyring has none
+	keys, _ := parseKeys([]byte(keyring)) // a damaged keyring yields no keys
 	for _, k := range keys {
 		primary := k.listValidities()[0]
 		if !primary.isOver(now) {

@@ -13,17 +13,17 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// maxKey is the size in bytes of the largest file of keys that is downloaded.
+// maxKey is the maximum size of a downloaded key file, in bytes.
 const maxKey = 8 << 20
 
 // key is the declared signing key.
 type key struct {
-	path, url, text string // at most one of them is set
-	parts           []*key // of a list
-	local           []byte // the content of the files and texts; set by readKey
+	path, url, text string // at most one is set
+	parts           []*key // the items, if `key` is a list
+	local           []byte // content of the key files and inline keys; set by readKey
 	fingerprints    []string
 	checksum        download.Checksum
-	now             time.Time // of the run
+	now             time.Time // the time against which expiry is checked
 }
 
 // String names the key in messages.
@@ -42,7 +42,8 @@ func (k *key) String() string {
 	return strings.Join(names, ", ")
 }
 
-// makeKeyring returns the keyring for the content of the key's file, or why that does not match.
+// makeKeyring verifies a key file's content against the declared checksum and fingerprints, and returns the keyring to
+// install.
 func (k *key) makeKeyring(content []byte) (string, error) {
 	sum := k.checksum.New()
 	sum.Write(content)
@@ -59,8 +60,8 @@ func (k *key) makeKeyring(content []byte) (string, error) {
 	return k.format(keys), nil
 }
 
-// format returns the keyring for keys. It notes how many of them have expired, so that the next
-// expiry leads to one more download. With a checksum, that could bring nothing new.
+// format returns the armored keyring for keys. If downloading again could renew them (a URL without `checksum`), the
+// comment records how many have expired, so that each further expiry triggers a new download.
 func (k *key) format(keys []publicKey) string {
 	comment := k.seal(keys)
 	if n := countExpired(keys, k.now); n > 0 && k.canRenew() {
@@ -69,7 +70,7 @@ func (k *key) format(keys []publicKey) string {
 	return armor(keys, comment)
 }
 
-// expiredNote matches what format adds to the seal.
+// expiredNote matches the count of expired keys that format adds to the keyring's comment.
 var expiredNote = model.Pattern(`, \d+ expired\n`)
 
 func (k *key) canRenew() bool { return k.isRemote() && k.checksum == download.Checksum{} }
@@ -80,8 +81,8 @@ func (k *key) hasAged(keyring string) bool {
 	return err == nil && keyring != k.format(keys)
 }
 
-// verify returns an error for a key whose fingerprint is not declared: the package manager trusts
-// every key of a keyring.
+// verify returns an error if `fingerprint` is set and omits any of the keys, because the package manager trusts every key
+// in a keyring.
 func (k *key) verify(keys []publicKey) error {
 	var others []string
 	for _, found := range keys {
@@ -98,8 +99,8 @@ func (k *key) verify(keys []publicKey) error {
 	return fmt.Errorf("it also holds %s: add each key that you trust to fingerprint", strings.Join(others, " and "))
 }
 
-// seal returns the comment of a keyring. It ties the keys to the declaration that they were
-// downloaded for, so that a later run needs no network to see that both still agree.
+// seal returns the keyring's comment: a digest of the keys and, if they were downloaded, of their declaration. It lets a
+// later run verify offline that the keyring is up to date.
 func (k *key) seal(keys []publicKey) string {
 	sum := sha256.New()
 	if k.isRemote() {
@@ -113,13 +114,13 @@ func (k *key) seal(keys []publicKey) string {
 	return fmt.Sprintf("written by settle, seal %x", sum.Sum(nil)[:16])
 }
 
-// isInstalled reports whether a keyring is the result of an earlier download of the key.
+// isInstalled reports whether keyring came from an earlier download for this same declaration.
 func (k *key) isInstalled(keyring string) bool {
 	keys, err := parseKeys([]byte(keyring))
 	return err == nil && k.verify(keys) == nil && expiredNote().ReplaceAllString(keyring, "\n") == armor(keys, k.seal(keys))
 }
 
-// boundedBuffer takes at most maxKey bytes.
+// boundedBuffer is a writer that fails beyond maxKey bytes.
 type boundedBuffer struct{ data bytes.Buffer }
 
 func (b *boundedBuffer) Write(p []byte) (int, error) {
@@ -129,7 +130,7 @@ func (b *boundedBuffer) Write(p []byte) (int, error) {
 	return b.data.Write(p)
 }
 
-// listFingerprints returns the fingerprints in a keyring, none for a damaged one.
+// listFingerprints returns the fingerprints in a keyring, or nil if it is damaged.
 func listFingerprints(keyring string) (all []string) {
 	keys, _ := parseKeys([]byte(keyring))
 	for _, found := range keys {

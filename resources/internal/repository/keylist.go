@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// A key is a file, a URL, a text, or a list of them. A list has its items in key.parts.
+// The `key` property is a file, a URL, an inline key, or a list of these.
 
 // each returns the items of a list, or the key itself.
 func (k *key) each() []*key {
@@ -21,7 +21,7 @@ func (k *key) each() []*key {
 	return []*key{k}
 }
 
-// isRemote reports whether the keyring is known only after a download.
+// isRemote reports whether any item of the key must be downloaded.
 func (k *key) isRemote() bool {
 	return slices.ContainsFunc(k.each(), func(part *key) bool { return part.url != "" })
 }
@@ -35,8 +35,7 @@ func (k *key) listPaths() (paths []string) {
 	return paths
 }
 
-// add adds the content of an item to the content of a key. The items of a list are joined
-// without their armor.
+// add appends more, the data of one list item, to content, in binary form. If k is not a list, it returns more unchanged.
 func (k *key) add(content []byte, part *key, more []byte) ([]byte, error) {
 	if part == k {
 		return more, nil
@@ -51,7 +50,7 @@ func (k *key) add(content []byte, part *key, more []byte) ([]byte, error) {
 	return content, nil
 }
 
-// readKey returns the key with the content of its files and texts.
+// readKey returns a copy of the declared key with its files and inline keys loaded.
 func (r *repository) readKey(ahead *model.Foresight) (*key, error) {
 	k := new(*r.key)
 	for _, part := range k.each() {
@@ -108,7 +107,7 @@ func (k *key) check(content []byte) (string, error) {
 	return keyring, nil
 }
 
-// decodePart reads one item of key.
+// decodePart decodes one item of `key`.
 func (m *machine) decodePart(b *model.Body, v model.Value, k *key) {
 	const advice = "write https://HOST/PATH, or the path of a file"
 	refuse := func(message, suggestion string) { b.RefuseAt(v.Pos, "key", message, suggestion) }

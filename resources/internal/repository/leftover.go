@@ -8,8 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// leftover is the removal of a repository that settle has added, and that no resource declares
-// any more.
+// leftover prunes a repository that settle added and the manifest no longer declares.
 type leftover struct {
 	*repository
 	proofs []string
@@ -26,7 +25,8 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	return leftover{r, l.Proofs}
 }
 
-// Check keeps a repository whose file is not as settle wrote it, or is now that of another resource.
+// Check plans the removal, unless the source file was modified since settle wrote it, or another resource now uses the
+// repository's files.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	s, err := l.compare(ctx, ask)
 	if err != nil {
@@ -44,7 +44,7 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		}
 	}
 	d, err := l.repository.Check(ctx, ask)
-	if d.Act { // the URL may hold a secret that the manifest no longer names
+	if d.Act { // show only paths: the URL may have a secret that is no longer redacted
 		d.Diff = "- " + s.source.Path + "\n"
 		for _, f := range []managed{s.keyring, s.pin} {
 			if f.Exists {

@@ -14,21 +14,24 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// listed is a repository with ansible: true, which is one line in any of apt's files in the one-line format.
+// listed is a repository with `ansible: true`. As with Ansible's apt_repository, it is one line in sources.list or any
+// *.list file.
 type listed struct {
 	*machine
 	line    string // with single spaces, and without a comment
-	file    string // for a new line
+	file    string // where to add the line if it is missing
 	absent  bool
 	backsUp bool
 }
 
-// listedProof marks the record of such a repository. The name of its object is the line.
+// listedProof is the fixed fingerprint in the ownership record of an `ansible: true` repository. The record's object name
+// is the source line.
 const listedProof = "line"
 
 const listDir = "/etc/apt/sources.list.d"
 
-// aptLists stands for all those files. A line may be in any of them, so the owners of lines take turns.
+// aptLists represents all of apt's one-line source files. Each `ansible: true` repository claims a part of it, so that they
+// never edit those files concurrently.
 var aptLists = model.Object{Kind: "lists of", Name: "apt"}
 
 var (
@@ -36,7 +39,8 @@ var (
 	notInFileName = model.Pattern(`[^a-zA-Z0-9]+`)
 )
 
-// readListLine returns the source in a line of a list, "" for none, and whether a # turns it off.
+// readListLine parses a line of sources.list. It returns the normalized source, or "", and whether the line is commented
+// out.
 func readListLine(text string) (source string, isDisabled bool) {
 	text, isDisabled = strings.CutPrefix(strings.TrimSpace(text), "#")
 	text, _, _ = strings.Cut(text, "#")
@@ -75,12 +79,12 @@ func (m *machine) decodeListed(b *model.Body) model.Spec {
 	return r
 }
 
-// About says that the resource reads and changes only files.
+// About reports that the resource reads and changes only files.
 func (r *listed) About() model.About { return model.About{Independent: true} }
 
 // compare returns the files that have to change, each with its new text.
 func (r *listed) compare(ahead *model.Foresight) (due []managed, err error) {
-	files, _ := filepath.Glob(listDir + "/*.list") // the pattern is well-formed
+	files, _ := filepath.Glob(listDir + "/*.list")
 	isListed := false
 	files = append(files, "/etc/apt/sources.list", r.file)
 	for _, file := range slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(files))), func(file string) bool { return file == "" }) {
@@ -103,7 +107,8 @@ func (r *listed) compare(ahead *model.Foresight) (due []managed, err error) {
 	return []managed{f}, err
 }
 
-// rewrite returns a list with the line turned on or removed, and whether the list has had it.
+// rewrite uncomments the source line in list, or removes it for `ensure: absent`. hasLine reports whether list contained
+// the line.
 func (r *listed) rewrite(list string) (text string, hasLine bool) {
 	var b strings.Builder
 	for line := range strings.Lines(list) {
@@ -119,7 +124,7 @@ func (r *listed) rewrite(list string) (text string, hasLine bool) {
 	return b.String(), hasLine
 }
 
-// Check looks for the line.
+// Check compares apt's source files with the declared line.
 func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	d, object := model.Decision{Read: []string{"repository"}, Reason: "as declared"}, packages.Repository(r.line)
 	due, err := r.compare(ask.Ahead)
@@ -131,7 +136,7 @@ func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error)
 	}
 	d.Act, d.Reason, d.Action, d.Causes = true, "in "+due[0].Path, model.ActionCreate, []model.Cause{{Kind: model.CauseMissing, Object: object}}
 	d.Traces = []model.Trace{{Object: object, How: model.TraceCreated, Proof: listedProof}}
-	if strings.Count(due[0].wanted, "\n") == strings.Count(due[0].Text, "\n") { // the line was there, behind a #
+	if strings.Count(due[0].wanted, "\n") == strings.Count(due[0].Text, "\n") { // the line existed, but was commented out
 		d.Traces[0].How = model.TraceChanged
 	}
 	if r.absent {
@@ -157,10 +162,10 @@ func (r *listed) Check(_ context.Context, ask model.Ask) (model.Decision, error)
 	return d, nil
 }
 
-// isRemoved reports whether a list goes with its last line.
+// isRemoved reports whether f is deleted because its last line is removed.
 func (r *listed) isRemoved(f managed) bool { return f.wanted == "" && path.Dir(f.Path) == listDir }
 
-// Run writes the lists.
+// Run updates apt's source files.
 func (r *listed) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	if err := r.NeedRoot("changing repositories"); err != nil {
 		return effect, err

@@ -12,15 +12,15 @@ import (
 	"strings"
 )
 
-// This file splits a file of OpenPGP keys (RFC 9580) and computes their fingerprints. It verifies
-// no signature: the package manager does. gpg is missing on a minimal server.
+// This file parses OpenPGP key files (RFC 9580) and computes fingerprints, because minimal servers have no gpg. Signatures
+// are verified by the package manager, not here.
 
 const (
 	armorBegin = "-----BEGIN PGP PUBLIC KEY BLOCK-----"
 	armorEnd   = "-----END PGP PUBLIC KEY BLOCK-----"
 )
 
-// The types of packets.
+// OpenPGP packet tags.
 const (
 	tagSignature    = 2
 	tagSecretKey    = 5
@@ -43,8 +43,7 @@ type publicKey struct {
 	packets     []byte
 }
 
-// parseKeys reads keys in binary form or in armor. It drops the packets that are no part of a
-// key, such as the trust values in a keyring of gpg.
+// parseKeys parses binary or ASCII-armored keys. It drops packets that are not part of a key, such as gpg's trust packets.
 func parseKeys(content []byte) (keys []publicKey, err error) {
 	data, err := dearmor(content)
 	for err == nil && len(data) > 0 {
@@ -73,7 +72,7 @@ func parseKeys(content []byte) (keys []publicKey, err error) {
 	return keys, nil
 }
 
-// dearmor returns the packets of all blocks of armor in a text, and binary content as it is.
+// dearmor decodes all ASCII-armored blocks in content. Binary content is returned unchanged.
 func dearmor(content []byte) ([]byte, error) {
 	text := strings.TrimPrefix(string(content), "\ufeff")
 	switch {
@@ -100,7 +99,7 @@ func dearmor(content []byte) ([]byte, error) {
 	return data, nil
 }
 
-// decodeBlock decodes the lines between the first and the last one of a block of armor.
+// decodeBlock decodes the text between an armored block's BEGIN and END lines.
 func decodeBlock(block string) ([]byte, error) {
 	var digits strings.Builder
 	sum := ""
@@ -125,7 +124,7 @@ type packet struct {
 	whole, body []byte
 }
 
-// cutPacket returns the first packet. Keys have none of indefinite or partial length.
+// cutPacket returns the first packet. It rejects indefinite and partial lengths, which keys never use.
 func cutPacket(data []byte) (packet, error) {
 	var head [6]byte
 	copy(head[:], data)
@@ -172,8 +171,8 @@ func fingerprintOf(body []byte) (string, error) {
 	return "", fmt.Errorf("it is a key of version %d, which package managers do not accept", body[0])
 }
 
-// armor returns keys in the form that apt and rpm both read. Each has a block of its own,
-// because older versions of rpm import one key of a block.
+// armor returns keys in ASCII armor, which both apt and rpm read. Each key gets its own block, because older rpm versions
+// import only one key per block.
 func armor(keys []publicKey, comment string) string {
 	const width = 64
 	var b strings.Builder
@@ -187,7 +186,7 @@ func armor(keys []publicKey, comment string) string {
 	return b.String()
 }
 
-// checksumLine returns the CRC-24 of a block of armor.
+// checksumLine returns the CRC-24 line of an armored block.
 func checksumLine(data []byte) string {
 	crc := uint32(0xb704ce)
 	for _, c := range data {

@@ -10,18 +10,18 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// field is a line of the file of a source.
+// field is a setting in a .sources or .repo file.
 type field struct{ name, value string }
 
 var (
 	fieldName = model.Pattern(`^[A-Za-z][A-Za-z0-9_.-]*$`)
-	// propertyOf has the fields that a property sets, by their names in lower case.
+	// propertyOf maps lowercase field names to the manifest property that sets the field.
 	propertyOf = map[string]string{
 		"uris": "url", "baseurl": "url", "suites": "suites", "components": "components", "architectures": "architectures", "priority": "priority",
 	}
-	// keyFields would replace the declared key, or end its use.
+	// keyFields are the fields that would override or disable the declared key.
 	keyFields = []string{"signed-by", "trusted", "allow-insecure", "gpgkey", "gpgcheck", "pkg_gpgcheck"}
-	// aptFields are the other fields of sources.list(5). apt ignores an unknown one.
+	// aptFields are the other fields in sources.list(5). apt ignores unknown fields.
 	aptFields = []string{
 		"Types", "Enabled", "Architectures-Add", "Architectures-Remove", "Languages", "Languages-Add", "Languages-Remove", "Targets",
 		"Targets-Add", "Targets-Remove", "PDiffs", "By-Hash", "Allow-Insecure", "Allow-Weak", "Allow-Downgrade-To-Insecure", "Trusted",
@@ -61,7 +61,7 @@ func (e entry) option(name string) string {
 
 func (e entry) hasOption(name string) bool { return e.option(name) != "" }
 
-// formatFields returns the fields that have a value, and the options in place of those with their names.
+// formatFields formats the non-empty fields and the entry's `options`. An option overrides a field with the same name.
 func (e entry) formatFields(separator string, fields ...field) string {
 	fields = slices.DeleteFunc(fields, func(f field) bool { return e.hasOption(f.name) })
 	var b strings.Builder
@@ -73,7 +73,7 @@ func (e entry) formatFields(separator string, fields ...field) string {
 	return b.String()
 }
 
-// warnOfOptions names the options that apt would ignore.
+// warnOfOptions returns a warning for each option that apt would ignore.
 func (e entry) warnOfOptions() (warnings []string) {
 	for _, f := range e.options {
 		isKnown := func(name string) bool { return strings.EqualFold(name, f.name) }

@@ -8,15 +8,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// pinPath returns the file with apt's pin for a repository.
 func pinPath(id string) string { return "/etc/apt/preferences.d/settle-" + id + ".pref" }
 
-// formatPin returns the pin as apt_preferences(5) describes it. apt cannot pin a URL. The pin names
-// the host, or else the suites if only these tell the repository from the other sources. alsoFor
-// lists the files of the sources that the pin cannot leave out.
+// formatPin formats the pin for apt_preferences(5). apt cannot pin by URL, so the pin selects the hostname, or the suites
+// if only they distinguish the repository from other sources. alsoFor lists the other source files that the pin unavoidably
+// affects.
 func formatPin(e entry, others []aptSource, codename string) (text string, alsoFor []string) {
 	others = slices.DeleteFunc(slices.Clone(others), func(other aptSource) bool {
-		return other.overlaps(e) && isDirectory(e.suites[0]) // the same packages
+		return other.overlaps(e) && isDirectory(e.suites[0]) // the same flat repository, so the same packages
 	})
 	for _, other := range others {
 		if other.sharesHost(e) && !slices.Contains(alsoFor, other.file) {
@@ -34,8 +33,8 @@ func formatPin(e entry, others []aptSource, codename string) (text string, alsoF
 	return header + strings.Join(pins, "\n"), alsoFor
 }
 
-// pinSuites returns the pins for suites, which may be codenames or archives. Debian's own
-// repository has one of the general names as its archive, whatever its source says.
+// pinSuites returns pins that match each suite by codename (n=) and by archive (a=). Names such as "stable" get no archive
+// pin, because it could also match Debian's own repository.
 func pinSuites(suites []string) (pins []string) {
 	for _, suite := range suites {
 		pins = append(pins, "release n="+suite)
@@ -46,7 +45,8 @@ func pinSuites(suites []string) (pins []string) {
 	return pins
 }
 
-// comparePin reads the pin. Only a file that settle has written goes when priority is dropped.
+// comparePin reads the pin file and computes its desired content. Without `priority`, the file is removed only if settle
+// wrote it.
 func (r *repository) comparePin(ahead *model.Foresight, s *state, others []aptSource) (err error) {
 	s.pin.mode = 0o644
 	s.pin.File, err = r.ReadFile(ahead, pinPath(r.id))
@@ -54,7 +54,7 @@ func (r *repository) comparePin(ahead *model.Foresight, s *state, others []aptSo
 		s.pin.Exists = strings.HasPrefix(s.pin.Text, header)
 		return nil
 	}
-	for _, other := range r.declared { // they count before they are written, so that one run converges
+	for _, other := range r.declared { // include sources not written yet, so that one run converges
 		file := placesOf(apt, other.id).source
 		others = slices.DeleteFunc(others, func(s aptSource) bool { return s.file == file })
 		if e, err := other.resolve(); err == nil && other != r && !other.absent && other.provider != dnf {
@@ -65,7 +65,7 @@ func (r *repository) comparePin(ahead *model.Foresight, s *state, others []aptSo
 	return err
 }
 
-// decodePriority returns nil without the property.
+// decodePriority returns `priority`, or nil if it is not set.
 func decodePriority(b *model.Body) *int {
 	v, ok := b.Values["priority"]
 	if !ok {

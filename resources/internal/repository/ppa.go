@@ -8,12 +8,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// keyServer has the key of each PPA under its fingerprint. It is not trusted: the key is compared as any other.
+// keyServer serves PPA keys by fingerprint. It is not trusted: downloaded keys are verified like any other.
 const keyServer = "https://keyserver.ubuntu.com/pks/lookup?op=get&options=mr&exact=on&search=0x"
 
 var ppaName = model.Pattern(`^ppa:[a-z0-9][a-z0-9.+-]*/[a-z0-9][a-z0-9.+-]*$`)
 
-// decodePPA replaces the url ppa:OWNER/NAME by its address, and reads the key.
+// decodePPA expands a `url` of the form ppa:OWNER/NAME to the Launchpad URL, and decodes the key.
 func (r *repository) decodePPA(b *model.Body) {
 	name := strings.TrimPrefix(r.url, "ppa:")
 	switch {

@@ -1,5 +1,5 @@
-// Package repository is the resource type for a package repository of apt or dnf: one file
-// that names it, and one keyring that serves it alone.
+// Package repository implements the `repository` resource type for apt and dnf. Each repository gets a source file, its own
+// keyring and, for apt's `priority`, a pin file. Package resources registers Type. Start at Check and Run in change.go.
 package repository
 
 import (
@@ -14,20 +14,19 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// Options are what the type needs to know of the machine.
+// Options has the functions that query the host.
 type Options struct {
-	Detect   func() string // the package manager: apt, dnf, or "" without one
-	Codename func() string // of the release, "" without one
-	// CheckSource returns an error when apt could not read its sources with this text in the
-	// file at a path.
+	Detect   func() string // returns the package manager: "apt", "dnf" or ""
+	Codename func() string // returns the OS release's codename, or ""
+	// CheckSource returns an error if apt would reject its sources when the file at path contains text.
 	CheckSource func(ctx context.Context, path, text string) error
 }
 
-// machine is what all repositories of a run share.
+// machine is the state shared by all repository resources in a run.
 type machine struct {
 	*kit.Env
 	Options
-	declared []*repository // complete when the manifest is loaded
+	declared []*repository // complete once the manifest is loaded
 }
 
 // Type returns the repository type.
@@ -45,21 +44,21 @@ func Type(env *kit.Env, opts Options) model.Type {
 	}
 }
 
-// repository is one resource as declared.
+// repository is a declared repository resource.
 type repository struct {
 	*machine
 	entry
-	provider  string // "" is detected
+	provider  string // "" means autodetect
 	absent    bool
 	isPPA     bool
 	sensitive bool
-	backsUp   bool // removed files go to the backup of the run
-	key       *key // nil: the keys that the system trusts
+	backsUp   bool // back up files before removing them
+	key       *key // if nil, the system's trusted keys apply
 	timeout   time.Duration
 	labelling disk.Labelling
 }
 
-// About returns the facts that are known without reading the machine.
+// About returns the properties that are known without reading the host.
 func (r *repository) About() model.About {
 	about := model.About{Independent: true}
 	if r.key != nil {
@@ -87,7 +86,7 @@ func (r *repository) manager() (string, error) {
 	return name, nil
 }
 
-// resolve returns the entry for apt, with the suite of this machine as the default.
+// resolve returns the apt entry, with `suites` defaulting to the host's codename.
 func (r *repository) resolve() (entry, error) {
 	e := r.entry
 	if len(e.suites) == 0 {

@@ -15,7 +15,7 @@ import (
 
 // This file compares a repository with the other sources of its package manager.
 
-// listOtherFiles returns the files with sources that exist or are declared, except this one's.
+// listOtherFiles returns the existing or declared source files, except r's own.
 func (r *repository) listOtherFiles(manager string) []string {
 	patterns := []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d/*.list", "/etc/apt/sources.list.d/*.sources"}
 	if manager == dnf {
@@ -23,7 +23,7 @@ func (r *repository) listOtherFiles(manager string) []string {
 	}
 	var files []string
 	for _, pattern := range patterns {
-		found, _ := filepath.Glob(pattern) // the patterns are well-formed
+		found, _ := filepath.Glob(pattern)
 		files = append(files, found...)
 	}
 	for _, other := range r.declared {
@@ -33,12 +33,12 @@ func (r *repository) listOtherFiles(manager string) []string {
 	return slices.DeleteFunc(slices.Compact(files), func(file string) bool { return file == placesOf(manager, r.id).source })
 }
 
-// readOther returns the text of another file as earlier resources will leave it.
+// readOther returns the content that a file will have after earlier resources have run.
 func (r *repository) readOther(ahead *model.Foresight, file string) string {
 	if f, err := r.ReadFile(ahead, file); err == nil {
 		return f.Text
 	}
-	text, _ := os.ReadFile(file) // the package manager reports a file that cannot be read
+	text, _ := os.ReadFile(file) // the package manager reports unreadable files
 	return string(text)
 }
 
@@ -49,8 +49,8 @@ func (r *repository) readOtherSources(ahead *model.Foresight) (all []aptSource) 
 	return all
 }
 
-// shareKey makes the source name the key of another source of the same repository, because apt
-// refuses all sources otherwise. A declared key is replaced only by a keyring that trusts no more.
+// shareKey adopts the Signed-By value of another source for the same repository, because apt rejects all sources if the two
+// differ. If `key` is declared, it does so only if the other keyring has no additional keys.
 func (r *repository) shareKey(ctx context.Context, ask model.Ask, s *state) {
 	at := slices.IndexFunc(s.twins, func(twin aptSource) bool { return twin.signedBy != "" })
 	switch {
@@ -58,7 +58,7 @@ func (r *repository) shareKey(ctx context.Context, ask model.Ask, s *state) {
 		return
 	case r.key != nil && !r.trustsAll(ask.Ahead, s.twins[at].signedBy, s.keyring.wanted):
 		return
-	case r.key == nil && s.source.Text == s.source.wanted: // apt accepts that in some orders of the files
+	case r.key == nil && s.source.Text == s.source.wanted: // depending on file order, apt accepts a missing Signed-By
 		if ask.SkipGuards || r.CheckSource(ctx, s.source.Path, s.source.Text) == nil {
 			return
 		}
@@ -77,8 +77,8 @@ func (r *repository) trustsAll(ahead *model.Foresight, signedBy, keyring string)
 	return len(theirs) > 0 && !slices.ContainsFunc(theirs, func(one string) bool { return !slices.Contains(ours, one) })
 }
 
-// checkSource returns why the package manager would not use the source. It asks apt only where
-// the files are as apt will find them.
+// checkSource returns an error if the package manager would reject or ignore the source. It does not run apt if earlier
+// resources in a plan have yet to change /etc/apt.
 func (r *repository) checkSource(ctx context.Context, ask model.Ask, s state) error {
 	switch {
 	case s.source.wanted == "":
@@ -101,12 +101,12 @@ func (r *repository) checkSource(ctx context.Context, ask model.Ask, s state) er
 	return err
 }
 
-// listNamesakes returns the other files of dnf that define the id.
+// listNamesakes returns the other dnf files that define the same repository id.
 func (r *repository) listNamesakes(ahead *model.Foresight) []string {
 	return slices.DeleteFunc(r.listOtherFiles(dnf), func(file string) bool { return !definesID(r.readOther(ahead, file), r.id) })
 }
 
-// checkID returns an error when dnf takes the id from a file that it reads earlier.
+// checkID returns an error if a file that dnf reads first defines the same repository id.
 func (r *repository) checkID(s state) error {
 	if len(s.namesakes) == 0 || s.namesakes[0] > s.source.Path {
 		return nil
@@ -114,7 +114,7 @@ func (r *repository) checkID(s state) error {
 	return errors.New("dnf takes the repository " + r.id + " from " + s.namesakes[0] + ", and ignores this one: require a resource that removes that file, or choose another name")
 }
 
-// isNamedByOther reports whether another source of apt needs a keyring.
+// isNamedByOther reports whether another apt source uses the keyring.
 func (r *repository) isNamedByOther(ahead *model.Foresight, keyring string) bool {
 	return path.Dir(keyring) == path.Dir(placesOf(apt, r.id).keyring) &&
 		slices.ContainsFunc(r.readOtherSources(ahead), func(other aptSource) bool { return other.signedBy == keyring })

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// aptSource is one entry of a file of apt's sources, as far as it can collide with another.
+// aptSource has the fields of an apt source that can conflict with another source.
 type aptSource struct {
 	file         string
 	urls, suites []string
-	signedBy     string // the field as deb822 writes it; "" without one
+	signedBy     string // Signed-By in deb822 syntax, or ""
 }
 
 // parseSources reads a file in either format of sources.list(5).
@@ -53,7 +53,7 @@ func parseLine(file, line string) (s aptSource, ok bool) {
 	return s, true
 }
 
-// parseStanza returns the fields by their names in lower case. A value keeps its further lines.
+// parseStanza returns a deb822 stanza's fields by lowercase name. Values include their continuation lines.
 func parseStanza(stanza string) map[string]string {
 	fields, name := map[string]string{}, ""
 	for line := range strings.SplitSeq(stanza, "\n") {
@@ -70,13 +70,13 @@ func parseStanza(stanza string) map[string]string {
 	return fields
 }
 
-// placeOf returns a URL as apt compares it: without its scheme and its last slash.
+// placeOf normalizes a URL as apt does for comparison, dropping the scheme and the trailing slash.
 func placeOf(address string) string {
 	_, rest, _ := strings.Cut(address, ":")
 	return strings.Trim(rest, "/")
 }
 
-// hostOf returns the host that a pin by origin compares: "" for a repository on this machine.
+// hostOf returns the hostname that an apt origin pin matches, or "" for a local repository.
 func hostOf(address string) string {
 	if u, err := url.Parse(address); err == nil {
 		return u.Hostname()
@@ -88,8 +88,7 @@ func (s aptSource) hasSuite(suites []string) bool {
 	return slices.ContainsFunc(s.suites, func(suite string) bool { return slices.Contains(suites, suite) })
 }
 
-// overlaps reports whether apt takes the entry for the same repository as another, so that their
-// options have to agree.
+// overlaps reports whether apt treats s and e as the same repository, in which case their options must agree.
 func (s aptSource) overlaps(e entry) bool {
 	return s.hasSuite(e.suites) && slices.ContainsFunc(s.urls, func(u string) bool { return placeOf(u) == placeOf(e.url) })
 }
@@ -104,7 +103,7 @@ func isSameKey(a, b string) bool {
 	return slices.Equal(words(a), words(b))
 }
 
-// definesID reports whether a file of dnf has a section for a repository.
+// definesID reports whether a dnf configuration file has a section for the repository id.
 func definesID(text, id string) bool {
 	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
 		if strings.HasPrefix(line, "["+id+"]") {
