@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// firstID is the id of the first person.
+// firstID is the lowest uid or gid of a regular, non-system account.
 const firstID = 1000
 
 func toDay(t time.Time) int { return int(t.Unix() / (24 * 60 * 60)) }
@@ -25,7 +25,7 @@ func (s *survey) isNewAccount(o model.Object) bool {
 	return s.byObject[o] != nil && s.byObject[o].Kind == model.FoundNew
 }
 
-// findAccounts finds the users and groups that no package has made, and what the admin has given to the others.
+// findAccounts finds manually created users and groups, and manual additions to the other accounts.
 func (s *survey) findAccounts() {
 	packaged, users := s.db.ReadAccounts(), s.accounts.Users()
 	lastOld := s.findLastOldUser()
@@ -49,13 +49,13 @@ func (s *survey) findAccounts() {
 	}
 }
 
-// findLastOldUser returns the index of the last user who surely came with the image. An account has no date,
-// but its home has one, and new accounts are added at the end.
+// findLastOldUser returns the index of the last user that certainly came with the OS image, or -1. Accounts have no
+// timestamp, so it relies on the home's age and on new users being appended to /etc/passwd.
 func (s *survey) findLastOldUser() int {
 	isUntouched := !dates("/etc/passwd").Written().After(s.Since)
 	for i, u := range slices.Backward(s.accounts.Users()) {
 		home := dates(u.Home)
-		isUsual := u.Home == "/home/"+u.Name || path.Dir(u.Home) == "/var/lib" // another directory may be older than its user
+		isUsual := u.Home == "/home/"+u.Name || path.Dir(u.Home) == "/var/lib" // a home elsewhere may predate its user
 		if isUntouched || isUsual && home.UID == u.UID && !home.Made().After(s.Since) {
 			return i
 		}
@@ -81,7 +81,8 @@ func (s *survey) findGroups(packaged dpkg.Accounts, old []*passwd.User) {
 	}
 }
 
-// isChosenID reports whether a person has chosen an id. One that the system chose may be taken on a new machine.
+// isChosenID reports whether a uid or gid looks manually chosen. An automatically assigned id is not captured, since it may
+// be taken on a new host.
 func isChosenID(id uint32) bool { return id >= firstID+500 }
 
 func (s *survey) addGroup(g *passwd.Group) {
@@ -118,7 +119,7 @@ func (s *survey) addUser(u *passwd.User) {
 	s.setKeys(f, u)
 }
 
-// setHome declares the home, and its directory if useradd would make that in another way.
+// setHome sets the user's home properties, and drafts the directory too if useradd would give it a different owner or mode.
 func (s *survey) setHome(f *finding, u *passwd.User) {
 	setUnless(f, "home", u.Home, "/home/"+u.Name)
 	home := &file{Dated: dates(u.Home), path: resolve(u.Home)}
@@ -156,7 +157,8 @@ func setGroups(f *finding, groups []string) {
 	}
 }
 
-// setPassword declares the hash and the lock. A locked password alone still lets a key in, and locked: true would not.
+// setPassword sets `password` or `locked`. Only an expired account gets `locked: true`, because that also blocks ssh keys,
+// which a locked password does not.
 func setPassword(f *finding, u *passwd.User) {
 	switch {
 	case isExpired(u):
@@ -178,7 +180,8 @@ func setPassword(f *finding, u *passwd.User) {
 	}
 }
 
-// setKeys declares the keys of a user. A file with other lines, or of another owner, remains a file.
+// setKeys sets the user's `ssh_keys`. If authorized_keys has other lines or another owner, it is left to be captured as a
+// file.
 func (s *survey) setKeys(f *finding, u *passwd.User) {
 	if s.leaveKeysToProgram(u) {
 		return
@@ -195,7 +198,8 @@ func (s *survey) setKeys(f *finding, u *passwd.User) {
 	}
 }
 
-// findGiven finds the groups, keys and password that the admin has given to an account that a rule sets aside.
+// findGiven finds the groups, ssh keys and password that were manually added to an account that would otherwise be filtered
+// out by rule.
 func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.SurveyRule) {
 	object := model.UserObject(u.Name)
 	owner := s.cover.owners[object]
@@ -208,7 +212,7 @@ func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.Su
 	case !s.hasNewKeys(u) && len(groups) == 0 && !hasPassword:
 		s.setAside("user#"+u.Name, rule)
 		return
-	case rule == model.AsideImage: // another image may lack it
+	case rule == model.AsideImage: // capture the whole user, which another OS image may lack
 		s.addUser(u)
 		return
 	}
@@ -239,7 +243,7 @@ func (s *survey) hasNewKeys(u *passwd.User) bool {
 	return dates(name).Size > 0 && dates(name).UID == u.UID && s.isByHand(name, dates(name).Written()) && !s.cover.hasPath(name)
 }
 
-// hasNewPassword also counts the lock of a person's account.
+// hasNewPassword reports whether the password was set after s.Since, or a regular account may have been expired since then.
 func (s *survey) hasNewPassword(u *passwd.User) bool {
 	isNew := strings.HasPrefix(u.Password, "$") && u.PasswordSet >= toDay(s.Since)
 	return (isNew || isExpired(u) && !passwd.IsSystemUID(u.UID)) && dates("/etc/shadow").Written().After(s.Since)

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// choose marks the findings that are asked for, with all that they need.
+// choose marks the findings that the command line selects, and their dependencies.
 func (s *survey) choose() {
 	for _, f := range s.all {
 		if !f.isUnlisted && s.isAskedFor(f.ID) {
@@ -25,7 +25,7 @@ func (s *survey) choose() {
 	})
 }
 
-// typeOrder is the order of the list, and within a file. Other types stand in the place of "".
+// typeOrder orders resource types in the report and in each generated file. "" marks the position of all other types.
 var typeOrder = []string{"debconf", "package", "group", "user", "git", "pip", "file", "line", "postgres_role", "postgres_database", "", "exec", "service", "ufw_rule", "ufw"}
 
 func findRank(order []string, name string) int {
@@ -60,7 +60,7 @@ func (s *survey) take(f *finding) {
 	}
 }
 
-// declareChosen completes the declarations, and puts them in order.
+// declareChosen completes the draft resources for the selected findings, and sorts them.
 func (s *survey) declareChosen(ctx context.Context) {
 	s.learnSecrets(ctx)
 	var chosen []*finding
@@ -101,7 +101,7 @@ func (s *survey) addDrafts(f *finding, namedBy []string) {
 
 func compareSubjects(a, b *finding) int {
 	place := func(f *finding) int {
-		if f.subject == "packages" && f.file != nil { // the sources go before the packages
+		if f.subject == "packages" && f.file != nil { // apt sources go before the packages
 			return -1
 		}
 		return findRank(subjects, f.subject)
@@ -109,7 +109,8 @@ func compareSubjects(a, b *finding) int {
 	return cmp.Or(cmp.Compare(place(a), place(b)), strings.Compare(a.subject, b.subject))
 }
 
-// learnSecrets reads all files, also those that are not written: a password in one may stand without a keyword in another.
+// learnSecrets collects secrets from all found files, even unselected files, because a password in one file may appear
+// unlabeled in another.
 func (s *survey) learnSecrets(ctx context.Context) {
 	s.secrets.Add(s.ask.Secrets...)
 	for _, f := range s.all {
@@ -122,7 +123,7 @@ func (s *survey) learnSecrets(ctx context.Context) {
 	}
 }
 
-// listIDs returns the resources that declare some objects, in the manifest or in this capture.
+// listIDs returns the ids of the resources that declare the objects, in the manifest or in this capture.
 func (s *survey) listIDs(objects []model.Object) (ids []string) {
 	for _, o := range objects {
 		r, f := s.cover.findResource(o), s.byObject[o]

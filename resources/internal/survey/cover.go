@@ -14,20 +14,20 @@ import (
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
-// cover is what the project says of the machine.
+// cover indexes what the existing project already declares or ignores.
 type cover struct {
-	owners   map[model.Object]*model.Resource      // of a path: the resource that decides its content
-	present  map[string]*model.Resource            // the paths that a resource makes, whatever they hold
-	pieces   map[string][]string                   // by path: the parts that line and block own
-	lines    map[string]map[string]*model.Resource // by path and text
-	departed map[model.Object]bool                 // settle has created them for resources that are gone
-	left     map[model.Object]string               // the id of such a resource, by an object that it had in part, or had found
-	trees    map[string]*model.Resource            // the directories that a resource fills
-	own      []string                              // the project and settle itself
+	owners   map[model.Object]*model.Resource      // the declaring resource; for a path, the resource that sets its content
+	present  map[string]*model.Resource            // paths that a resource creates, with or without managing the content
+	pieces   map[string][]string                   // the parts owned by line and block resources, by path
+	lines    map[string]map[string]*model.Resource // line resources, by path and line text
+	departed map[model.Object]bool                 // orphaned objects that settle created
+	left     map[model.Object]string               // orphaned objects that settle did not wholly create, to the resource's id
+	trees    map[string]*model.Resource            // directories whose content a resource manages
+	own      []string                              // paths of the project and the settle binary
 	ignored  *regexp.Regexp
 }
 
-// objectCommand is the kind of a command that follows files.
+// objectCommand is the object kind of a command that a file notifies, such as postmap.
 const objectCommand = "exec"
 
 func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
@@ -36,7 +36,7 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 		pieces: map[string][]string{}, lines: map[string]map[string]*model.Resource{},
 		departed: map[model.Object]bool{}, left: map[model.Object]string{}, ignored: compilePatterns(ask.Ignore...),
 	}
-	self, _ := os.Executable() // without it, settle is one more large file
+	self, _ := os.Executable() // on error, the binary is treated like any large file
 	c.own = []string{self}
 	if ask.Dir != "" {
 		c.addProject(ask.Dir, db)
@@ -64,14 +64,14 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 func (c *cover) addLeftover(made *model.Creation) {
 	switch {
 	case made.Keep || made.IsBaseline():
-	case model.IsPiece(made.Part) || made.IsForeign() && made.Kind != model.ObjectKeys: // more may be there than settle has made
+	case model.IsPiece(made.Part) || made.IsForeign() && made.Kind != model.ObjectKeys: // settle may not have created all of the object
 		c.left[made.Object] = made.ID
 	default:
 		c.departed[made.Object] = true
 	}
 }
 
-// explainLeft returns why a finding is written only when it is named, or "".
+// explainLeft returns a message if o is orphaned and is therefore captured only when named on the command line, or else "".
 func (s *survey) explainLeft(f *finding, o model.Object) string {
 	if s.cover.left[o] == "" || s.isNamed(f.ID) {
 		return ""
@@ -79,7 +79,7 @@ func (s *survey) explainLeft(f *finding, o model.Object) string {
 	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " + s.env.Join([]string{"settle", "capture", f.ID})
 }
 
-// addProject takes the whole directory for the project's, unless it is a home or one of the system.
+// addProject excludes the project's files from the scan. It excludes all of dir, unless dir is a home or system directory.
 func (c *cover) addProject(dir string, db *dpkg.Database) {
 	c.own = append(c.own, dir+"/captured", dir+"/files", dir+"/secrets", dir+"/.recipients")
 	isOfSystem := slices.Contains(roots, dir) || db.Holders(dir) != nil && dir != "/etc/settle"
@@ -88,9 +88,9 @@ func (c *cover) addProject(dir string, db *dpkg.Database) {
 	}
 }
 
-// compilePatterns returns an expression for the references and paths, and for all that is below them.
+// compilePatterns returns a regexp that matches the given ids or paths, and everything below them. * is a wildcard.
 func compilePatterns(patterns ...string) *regexp.Regexp {
-	quoted := []string{`\z.`} // it matches nothing
+	quoted := []string{`\z.`} // matches nothing, in case there are no patterns
 	for _, p := range patterns {
 		p = strings.ToValidUTF8(strings.TrimSuffix(strings.TrimPrefix(p, "file#"), "/"), "*")
 		quoted = append(quoted, strings.ReplaceAll(regexp.QuoteMeta(p), `\*`, ".*"))
@@ -142,7 +142,7 @@ func (c *cover) addPath(r *model.Resource, claim model.Claim) {
 	}
 }
 
-// findOwner returns the resource that decides the content of a path, or nil, and the file of the project that has the content.
+// findOwner returns the resource that manages a path's content, or nil, and the project file that the content comes from.
 func (c *cover) findOwner(name string) (r *model.Resource, source string) {
 	r = c.owners[model.PathObject(name)]
 	if r != nil {
@@ -169,7 +169,7 @@ func (c *cover) findResource(o model.Object) *model.Resource {
 	return c.owners[o]
 }
 
-// hasRemarked reports whether the manifest knows the path of a remark.
+// hasRemarked reports whether the manifest declares the path that r is about.
 func (c *cover) hasRemarked(r model.Remark) bool {
 	if !path.IsAbs(r.ID) {
 		return false
@@ -184,7 +184,7 @@ func (c *cover) isOwn(name string) bool {
 	return slices.ContainsFunc(c.own, func(dir string) bool { return disk.IsWithin(name, dir) })
 }
 
-// subtract sets aside what the project declares or ignores.
+// subtract filters out the findings that the project declares, ignores or has orphaned.
 func (s *survey) subtract(ctx context.Context) {
 	for _, f := range s.all {
 		switch {
@@ -206,19 +206,19 @@ func (s *survey) drop(f *finding, rule model.SurveyRule) {
 	}
 }
 
-// coversFile reports whether the manifest says all that is to be said of a file.
+// coversFile reports whether the manifest fully accounts for a found file.
 func (s *survey) coversFile(ctx context.Context, f *finding) bool {
 	name := f.file.path
 	owner, _ := s.cover.findOwner(name)
 	maker := s.cover.present[name]
 	switch {
-	case owner != nil && owner.Type != "file" && maker == nil && s.cover.pieces[name] == nil: // a checkout or an archive has the tree
+	case owner != nil && owner.Type != "file" && maker == nil && s.cover.pieces[name] == nil: // the file is in a checkout or an extracted archive
 		return !f.isBeside && !s.isNamed(f.ID)
 	case owner != nil, maker != nil && len(f.file.content) == 0:
 		return true
 	case s.cover.pieces[name] != nil && f.file.content != nil:
 		return s.coversLines(ctx, f)
-	case maker != nil && (maker.Type != "file" || maker.Footprint.Leaf): // as with replace: false
+	case maker != nil && (maker.Type != "file" || maker.Footprint.Leaf): // such as a file with `replace: false`
 		return true
 	case maker != nil:
 		f.Reason, f.obstacle = "only its owner or mode is declared", "give a source to "+locate(maker)

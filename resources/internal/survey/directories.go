@@ -13,7 +13,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// isForType reports whether a directory is a checkout or a virtual environment. Configuration is often kept in git, too.
+// isForType reports whether dir is a Python virtualenv or a git checkout, which have their own resource types. Checkouts in
+// /etc do not count: they are version-controlled configuration.
 func isForType(dir string) bool {
 	return exists(dir+"/pyvenv.cfg") || exists(dir+"/.git") && !disk.IsWithin(dir, "/etc")
 }
@@ -23,7 +24,7 @@ func (s *survey) visitDirectory(ctx context.Context, f *file) {
 		s.walkDirectory(ctx, f)
 		return
 	}
-	if s.ask.Dir != f.path && disk.IsWithin(s.ask.Dir, f.path) { // the checkout that holds the project
+	if s.ask.Dir != f.path && disk.IsWithin(s.ask.Dir, f.path) { // the checkout contains the project
 		s.setAside(f.path, model.AsideDeclared)
 		return
 	}
@@ -55,12 +56,13 @@ func (s *survey) walkDirectory(ctx context.Context, f *file) {
 		}
 	case s.hasNewRights(f):
 		s.addFile(f, model.FoundChanged, "its owner or mode was changed")
-	case f.Mode&0o001 == 0 && slices.ContainsFunc(s.all[first:], isReadable): // only the directory protects that file
+	case f.Mode&0o001 == 0 && slices.ContainsFunc(s.all[first:], isReadable): // keep the mode: it protects a world-readable file inside
 		s.addFile(f, model.FoundChanged, "").isUnlisted = true
 	}
 }
 
-// isImplied reports whether another resource makes a directory as it is.
+// isImplied reports whether the directory needs no resource of its own, because something else, such as a user resource,
+// creates it.
 func (s *survey) isImplied(f *file) bool {
 	if certbotDirs().MatchString(f.path) && f.hasUsualRights() {
 		return true
@@ -78,18 +80,19 @@ func (f *file) hasUsualRights() bool {
 	return f.UID == 0 && f.GID == 0 && (f.Mode == 0o755 || f.Mode == 0o644)
 }
 
-// hasNewRights reports whether the owner or the mode of a directory is the admin's. Each new entry hides the time of a chown.
+// hasNewRights reports whether a directory's owner or mode was changed by hand. This is a heuristic, because adding an
+// entry overwrites the ctime that a chown leaves.
 func (s *survey) hasNewRights(f *file) bool {
 	if f.hasUsualRights() || !s.isByHand(f.path, f.Changed) {
 		return false
 	}
 	const moment = time.Second / 10
-	isCopiedUp := func(entry string) bool { return f.Changed.Sub(dates(entry).Born).Abs() < moment } // an overlay then touches the directory
+	isCopiedUp := func(entry string) bool { return f.Changed.Sub(dates(entry).Born).Abs() < moment } // an overlayfs copy-up also touches the directory
 	isLast := f.Changed.Sub(f.Written()) > moment && !slices.ContainsFunc(glob(f.path+"/*"), isCopiedUp)
 	return isLast || disk.IsWithin(f.path, "/var/www") || s.isNewAccount(model.UserObject(f.owner())) || s.isNewAccount(model.GroupObject(f.group()))
 }
 
-// addDataDirectory declares a directory without what is in it.
+// addDataDirectory reports a directory as data, and captures it without its content.
 func (s *survey) addDataDirectory(f *file, reason string) {
 	if !s.isByHand(f.path, f.Changed) {
 		s.setAside(f.path, s.dateRule(f))
@@ -103,7 +106,7 @@ func (s *survey) addDataDirectory(f *file, reason string) {
 	}
 }
 
-// explainData returns why a directory holds data, or "".
+// explainData returns why a directory seems to contain data rather than configuration, or "".
 func (s *survey) explainData(f *file) string {
 	limit := maxTreeFiles
 	switch {
@@ -130,7 +133,8 @@ func (s *survey) explainData(f *file) string {
 	return ""
 }
 
-// isShared reports whether a directory is made for others to write: a share, or the one part of an application that its service owns.
+// isShared reports whether a directory is meant for others to write to, such as a file share or an application's
+// service-owned subdirectory.
 func isShared(f *file) bool {
 	if glob(f.path+"/index.php", f.path+"/index.htm*") != nil && strings.Contains(f.path, "/www/") {
 		return false
@@ -142,9 +146,10 @@ func isShared(f *file) bool {
 	return f.UID != 0 && passwd.IsSystemUID(f.UID) && dates(dir).UID != f.UID && !slices.Contains(roots, dir) && dir != "/var/www/html" && dir != "/srv/www"
 }
 
-// countEntries counts a tree until it exceeds a limit, without the directories that are not copied anyway.
+// countEntries counts the entries in a tree, stopping once past limit. It does not descend into directories that are never
+// captured.
 func countEntries(dir string, limit int) int {
-	entries, _ := readDir(dir, limit) // the walk reports the error
+	entries, _ := readDir(dir, limit) // the directory traversal reports the error
 	count := len(entries)
 	for _, e := range entries {
 		inner := path.Join(dir, e.Name())

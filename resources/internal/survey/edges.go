@@ -15,7 +15,7 @@ import (
 
 var namedPath = model.Pattern(`(?:^|[\s="':(<>,])-?(/[\w.@+-]+(?:/[\w.@+-]+)*)`)
 
-// listNamed returns the paths that a link leads to, or that a text names outside of its comments.
+// listNamed returns a symlink's target, or the absolute paths that a text file mentions outside comments.
 func (f *file) listNamed() (names []string) {
 	switch {
 	case path.IsAbs(f.target):
@@ -38,14 +38,14 @@ func (f *file) listNamed() (names []string) {
 	return slices.Compact(names)
 }
 
-// isRead reports whether the system takes paths from a file: it is configuration, a job or a script. What a web
-// application may have written must not lead the survey to other files.
+// isRead reports whether to follow the paths that the file mentions: it is configuration, a cron job or a script. Files
+// that a web application may have written must not steer the scan to other files.
 func (f *file) isRead() bool {
 	return disk.IsWithin(f.path, "/etc") || path.Dir(f.path) == crontabDir || findUnit(f.path) != "" ||
 		f.Mode&0o100 != 0 && (f.UID == 0 || !disk.IsWithin(f.path, "/var/www"))
 }
 
-// followPaths looks at the paths that the files found so far name, and at the directories above them.
+// followPaths examines the paths mentioned in the files found so far, and their parent directories.
 func (s *survey) followPaths(ctx context.Context) {
 	for i := 0; i < len(s.all) && !s.Since.IsZero(); i++ {
 		f := s.all[i].file
@@ -76,7 +76,7 @@ func (s *survey) follow(ctx context.Context, from *file, name string) {
 		case isForType(f.path), from.has("WorkingDirectory="+f.path) && !disk.IsWithin(f.path, "/var"):
 			s.visit(ctx, f.path)
 			return
-		case s.cover.hasPath(from.path), from.has("Directory=" + path.Base(f.path)): // systemd makes a StateDirectory
+		case s.cover.hasPath(from.path), from.has("Directory=" + path.Base(f.path)): // systemd creates a unit's StateDirectory itself
 		case s.isNewDirectory(f):
 			s.visited[f.path] = true
 			s.addDataDirectory(f, from.path+" names it")
@@ -88,12 +88,13 @@ func (f *file) has(line string) bool { return bytes.Contains(f.content, []byte(l
 
 var configurationName = model.Pattern(`(\.(sh|py|pl|rb|php|js|conf|cnf|cfg|ini|ya?ml|toml|env|pem|crt|key|zone)|/(db)?\.[^/]+)$|^/usr/`)
 
-// isConfiguration reports whether a file outside of the usual places is a program or a setting, and not what a job writes.
+// isConfiguration reports whether a file outside the scanned directories looks like a program or configuration, rather than
+// a job's output.
 func (f *file) isConfiguration() bool {
 	return f.Mode&0o100 != 0 || configurationName().MatchString(f.path)
 }
 
-// connectFiles gives each file its package, its subject, and the services and commands that follow it.
+// connectFiles assigns each found file its required package, its output YAML file, and the services and commands to notify.
 func (s *survey) connectFiles() {
 	for _, f := range s.all {
 		if f.file != nil && !f.isAside && f.file.Kind != disk.Missing {
@@ -139,7 +140,7 @@ func (s *survey) connect(f *finding) {
 		f.subject = "packages"
 		return
 	case disk.IsWithin(name, "/etc/ssl"):
-		return // it belongs to the service that names it
+		return // connectNamed assigns it to the service that refers to it
 	}
 	s.notifyCommand(f)
 	if p == nil {
@@ -152,10 +153,11 @@ func (s *survey) connect(f *finding) {
 	}
 }
 
-// unwatched are read anew at each use, or by a daemon that must not restart.
+// unwatched matches files that notify no service: they are reread on each use, or their daemon must not be restarted.
 var unwatched = patterns(`/var /etc/cron* /etc/pam.d /etc/logrotate.d /etc/apt /etc/network /etc/dbus-1 /etc/cloud /etc/ssh/ssh_config* /etc/ufw/applications.d`)
 
-// listServices returns the enabled services that read a file of a package: its own, or else those of the same source.
+// listServices returns the enabled services to notify when p's file changes. These are p's services or, if it has none, the
+// services from the same source package.
 func (s *survey) listServices(p *dpkg.Package, name string) (services []string) {
 	switch {
 	case unwatched().MatchString(name):
@@ -180,7 +182,8 @@ func (s *survey) listServices(p *dpkg.Package, name string) (services []string) 
 	})
 }
 
-// notifyCommand adds the command that makes the system use a file. The database of a map would hold its passwords in clear text.
+// notifyCommand makes the file notify the command that activates it, such as postmap. A Postfix map's .db file is rebuilt
+// rather than captured, because it would expose passwords in clear text.
 func (s *survey) notifyCommand(f *finding) {
 	name := f.file.path
 	var argv []string
@@ -205,7 +208,8 @@ func (s *survey) notifyCommand(f *finding) {
 	set(command, "undo", "again")
 }
 
-// connectNamed lets the services of a file follow what the file names. For a directory the file waits, so that the edge goes with the file.
+// connectNamed makes the files that f mentions notify the same services as f. For a mentioned directory, f requires the
+// directory instead, so that deleting f's resource also deletes the dependency.
 func (s *survey) connectNamed(f *finding) {
 	services := slices.DeleteFunc(slices.Clone(f.notifies), func(o model.Object) bool { return o.Kind != model.ObjectUnit })
 	for _, name := range f.file.named {
@@ -224,7 +228,7 @@ func (s *survey) connectNamed(f *finding) {
 	}
 }
 
-// findNearest returns the finding that makes a path or a directory above it, or nil.
+// findNearest returns the finding for a path or its nearest parent directory, or nil.
 func (s *survey) findNearest(name string) *finding {
 	for ; name != "/"; name = path.Dir(name) {
 		f := cmp.Or(s.speakers[name+"/"], s.byObject[model.PathObject(name)])

@@ -21,7 +21,8 @@ import (
 func (f *file) owner() string { return accounts.UserName(f.UID) }
 func (f *file) group() string { return accounts.GroupName(f.GID) }
 
-// read returns the content of a file, and nil after a gap. A link that a user has put in its place is not followed.
+// read returns a file's content. On error it reports the file as unreadable and returns nil. It does not follow a symlink
+// that a user has swapped in.
 func (s *survey) read(name string) []byte {
 	content, err := s.readQuietly(name)
 	if err != nil {
@@ -31,7 +32,7 @@ func (s *survey) read(name string) []byte {
 	return content
 }
 
-// readQuietly is read without a gap, which -q would print.
+// readQuietly is like read, but returns the error instead of reporting it, which would show even with -q.
 func (s *survey) readQuietly(name string) ([]byte, error) {
 	r, err := s.env.Disk.Open(name)
 	if err != nil {
@@ -41,7 +42,7 @@ func (s *survey) readQuietly(name string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, maxNamedBytes))
 }
 
-// dateRule returns the rule for an entry that was not written by hand.
+// dateRule attributes a file that was not written by hand to dpkg or the OS image, by its timestamp.
 func (s *survey) dateRule(f *file) model.SurveyRule {
 	if f.Written().After(s.Since) {
 		return model.AsideDpkg
@@ -56,7 +57,7 @@ func (s *survey) isWrittenByHand(f *file) bool {
 	return s.isByHand(f.path, f.Written()) || s.isByHand(f.path, f.Born)
 }
 
-// judgeFile adds a file or a link as a finding or a remark, or returns the rule that sets it aside.
+// judgeFile records a file or symlink as a finding or remark, or else returns the rule that filters it out.
 func (s *survey) judgeFile(f *file) model.SurveyRule {
 	_, isConffile := s.db.Conffiles[f.path]
 	isTouched := s.isWrittenByHand(f) || s.isByHand(f.path, f.Changed)
@@ -105,7 +106,8 @@ func (s *survey) judgeTouched(f *file, kind model.FindingKind, reason string) mo
 	return ""
 }
 
-// isCopy reports whether a file equals a template. Where the log tells that no package has copied it, the admin has.
+// isCopy reports whether a file is a copy from /etc/skel or of a packaged file. The latter counts only if dpkg's log does
+// not cover the write; otherwise the admin made the copy.
 func (s *survey) isCopy(f *file) bool {
 	skeleton, err := os.ReadFile("/etc/skel/" + path.Base(f.path))
 	if err == nil && path.Dir(f.path) != "/etc/skel" && bytes.Equal(skeleton, f.content) {
@@ -116,7 +118,7 @@ func (s *survey) isCopy(f *file) bool {
 
 const pamPrefix = "/etc/pam.d/common-"
 
-// judgeRecorded compares a file with what its package has recorded.
+// judgeRecorded compares a file with its package's recorded checksum.
 func (s *survey) judgeRecorded(f *file) model.SurveyRule {
 	content := s.read(f.path)
 	isSame := dpkg.Sum(content) == s.db.FindSum(f.path)
@@ -143,7 +145,8 @@ func (s *survey) judgeRecorded(f *file) model.SurveyRule {
 	return ""
 }
 
-// hasStockRights reports whether a package would give a file this owner and mode. dpkg records neither.
+// hasStockRights reports whether the file's owner and mode look like a package's defaults. This is a guess, since dpkg
+// records neither.
 func (f *file) hasStockRights(content []byte) bool {
 	if model.FindGrantor(f.path) == "sudo" && f.Mode == 0o440 {
 		return f.UID == 0 && f.GID == 0
@@ -152,7 +155,8 @@ func (f *file) hasStockRights(content []byte) bool {
 	return f.hasUsualRights() && !isDisabled
 }
 
-// isSurelyByHand is isByHand for a weak sign. Without a log, a long install must not count as an edit.
+// isSurelyByHand is a stricter isByHand for weak evidence. If dpkg's log does not cover t, t must be over an hour after the
+// file's creation, so that a slow install is not mistaken for an edit.
 func (s *survey) isSurelyByHand(f *file, t time.Time) bool {
 	return s.isByHand(f.path, t) && (s.db.IsLogged(t) || !f.Born.IsZero() && t.Sub(f.Born) > time.Hour)
 }
@@ -176,7 +180,7 @@ func listParents(name string) (dirs []model.Object) {
 	return dirs
 }
 
-// declareFile gives the finding of an entry its properties.
+// declareFile fills in the draft resource for a file, directory or symlink.
 func (s *survey) declareFile(ctx context.Context, found *finding) {
 	f := found.file
 	switch {
@@ -208,7 +212,7 @@ func (s *survey) declareRights(found *finding) {
 	if f.Kind != disk.Link {
 		setUnless(found, "owner", f.owner(), "root")
 		setUnless(found, "group", f.group(), "root")
-		set(found, "mode", fmt.Sprintf("%04o", f.Mode)) // else that of the source would count, which git does not keep
+		set(found, "mode", fmt.Sprintf("%04o", f.Mode)) // always set, since git does not preserve the source file's mode
 	}
 	if found.Kind != model.FoundChanged && s.mayLackDirectory(found) {
 		set(found, "parents", true)
@@ -220,7 +224,7 @@ func (s *survey) declareRights(found *finding) {
 	}
 }
 
-// mayLackDirectory reports whether neither a new machine nor another resource is sure to have the directory of a file.
+// mayLackDirectory reports whether the file's parent directory may be missing on a new host, with no resource to create it.
 func (s *survey) mayLackDirectory(found *finding) bool {
 	dir := path.Dir(found.file.path)
 	holders := s.db.Holders(dir)
@@ -229,7 +233,7 @@ func (s *survey) mayLackDirectory(found *finding) bool {
 	return !isMade && dir != unitDir && !slices.Contains([]string{"/", "/usr/local", "/home"}, path.Dir(dir))
 }
 
-// addParents declares the directories above a file that no walk has reached, and that parents: true would not make as they are.
+// addParents captures the unvisited parent directories whose owner or mode differs from what `parents: true` would create.
 func (s *survey) addParents(name string) {
 	for _, o := range listParents(name) {
 		dir := &file{Dated: dates(o.Name), path: o.Name}
@@ -248,7 +252,6 @@ func isPrivate(name string) bool {
 	return isHidden && !alwaysPrivate().MatchString(name)
 }
 
-// isSecretLine reports whether a line of a file counts as secret.
 func (s *survey) isSecretLine(name, line string) bool {
 	return credentials.HasSecretName(name) || isPrivate(name) && !credentials.IsPlainSetting(line) || s.secrets.Judge(line) != ""
 }

@@ -17,16 +17,16 @@ import (
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
-// maxLines is the number of edits above which the whole file reads better.
+// maxLines is the most edits to capture as `line` resources. Beyond that, a whole `file` is more readable.
 const maxLines = 6
 
-// maxPartLines is the limit for a file that has declared lines already.
+// maxPartLines replaces maxLines if the manifest already declares lines in the file.
 const maxPartLines = 100
 
-// declareLines declares an edited file by its lines, and reports whether it could.
+// declareLines tries to capture an edited file as `line` resources, and reports whether it succeeded.
 func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	f, limit := found.file, maxLines
-	if found.isPart { // the whole file would conflict with its declared lines
+	if found.isPart { // a whole `file` would conflict with the declared lines
 		limit = maxPartLines
 	}
 	original, ok := s.findOriginal(ctx, f.path)
@@ -39,7 +39,7 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	})
 	isUnfit := func(l textedit.Derived) bool {
 		isSuccessor := func(other textedit.Derived) bool { return other.IsKeyed && other.Match.MatchString(l.Former) }
-		return !s.standsAlone(f.path, l) || !l.IsKeyed && slices.ContainsFunc(lines, isSuccessor) // two resources would have one setting
+		return !s.standsAlone(f.path, l) || !l.IsKeyed && slices.ContainsFunc(lines, isSuccessor) // or two resources would manage one setting
 	}
 	if len(lines) == 0 || slices.ContainsFunc(lines, isUnfit) || s.explainLostLine(f.path, string(f.content)) != "" {
 		return false
@@ -53,28 +53,29 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 
 var matchBlock = model.Pattern(`(?im)^[ \t]*Match\s`)
 
-// dependsOnOrder reports whether the place of a line decides who has access.
+// dependsOnOrder reports whether line order in the file affects access, as in sudoers, or sshd_config with Match blocks.
 func dependsOnOrder(f *file) bool {
 	return model.FindGrantor(f.path) == "sudo" || model.FindGrantor(f.path) == "sshd" && matchBlock().Match(f.content)
 }
 
-// standsAlone reports whether a line makes a good resource. Without a match for its setting, another value would leave the former one in force.
+// standsAlone reports whether an edit makes a safe `line` resource. A setting needs a `match` on its name, or changing the
+// value later would leave the previous line in effect.
 func (s *survey) standsAlone(name string, l textedit.Derived) bool {
 	switch {
 	case l.Absent || isComment(l.Text):
 		return true
-	case l.Former == "" && s.isSecretLine(name, l.Text): // its match quotes its first word
+	case l.Former == "" && s.isSecretLine(name, l.Text): // `match` would reveal the line's first word
 		return l.IsKeyed && settingName().MatchString(l.Text) && !credentials.HasSecretName(name)
 	}
 	return l.IsKeyed
 }
 
-// isComment also counts an empty line.
+// isComment reports whether line is a comment or blank.
 func isComment(line string) bool {
 	return strings.ContainsAny((strings.TrimSpace(line) + "#")[:1], "#;")
 }
 
-// settingName matches a line whose first word is no secret, even if the rest is.
+// settingName matches a line that starts with a plain setting name, which is not secret even if the value is.
 var settingName = model.Pattern(`^\s*[A-Za-z_.-]{2,30}[ \t=]`)
 
 func (s *survey) declareLine(found *finding, l textedit.Derived) {
@@ -96,7 +97,7 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 		set(found, "ensure", "absent")
 	}
 	if l.IsKeyed && l.Place == (textedit.Place{}) && model.FindGrantor(name) == "sshd" {
-		l.Before = regexp.MustCompile(`(?i)^\s*Match\s`) // a block that is added later reaches to the end
+		l.Before = regexp.MustCompile(`(?i)^\s*Match\s`) // at the end, the line could fall into a future Match block
 	}
 	for i, pattern := range []*regexp.Regexp{l.Match, l.After, l.Before} {
 		if pattern != nil {
@@ -105,17 +106,18 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	}
 }
 
-// isTaken reports whether a resource of the manifest has a name.
+// isTaken reports whether the manifest already has a resource named ref.
 func (s *survey) isTaken(ref model.Ref) bool {
 	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool { return r.Ref == ref && r.Off == "" })
 }
 
-// hasLine reports whether a resource writes, replaces or removes a line of a file.
+// hasLine reports whether a declared resource writes, replaces or removes this line of the file.
 func (c *cover) hasLine(name, line string) bool {
 	return line != "" && (c.lines[name][line] != nil || slices.ContainsFunc(c.pieces[name], func(part string) bool { return edit.IsAbout(part, line) }))
 }
 
-// hasAdded reports whether a resource writes a new line of a file, or would replace it. One whose own line is there has done its work.
+// hasAdded reports whether a declared resource accounts for a line that was added to the file: it writes the line, or
+// matches it and its own line is still missing.
 func (c *cover) hasAdded(name, line string, present map[string][]string) bool {
 	return c.lines[name][line] != nil || slices.ContainsFunc(c.pieces[name], func(part string) bool {
 		isDone := func(declared string) bool { return present[declared] != nil && edit.IsAbout(part, declared) }
@@ -123,7 +125,8 @@ func (c *cover) hasAdded(name, line string, present map[string][]string) bool {
 	})
 }
 
-// coversLines reports whether the lines and blocks of the manifest explain all settings in which a file differs from its original.
+// coversLines reports whether the manifest's `line` and `block` resources account for every setting that differs from the
+// packaged file.
 func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	name := found.file.path
 	original, isKnown := s.findOriginal(ctx, name)
@@ -142,7 +145,8 @@ func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	return count == 0
 }
 
-// explainLostLine names a declared line that a file lacks, or returns "". A new line may be its edit, and an apply would then write both.
+// explainLostLine returns a message if a declared line is missing from the file, or else "". A new line may be an edited
+// version of the missing line, and capturing it would make an apply write both.
 func (s *survey) explainLostLine(name, text string) string {
 	present := textedit.Locate(text)
 	for _, line := range slices.Sorted(maps.Keys(s.cover.lines[name])) {
@@ -163,7 +167,7 @@ func countUnexplained(lines, others map[string][]string, isDeclared func(string)
 	return count
 }
 
-// findHostLines offers the lines of /etc/hosts that are about other machines.
+// findHostLines adds findings for the /etc/hosts lines that name other hosts.
 func (s *survey) findHostLines() {
 	const hosts = "/etc/hosts"
 	owner, _ := s.cover.findOwner(hosts)
@@ -190,7 +194,7 @@ func namesOtherHost(words []string) bool {
 		return false
 	}
 	_, err := netip.ParseAddr(words[0])
-	own, _ := os.Hostname() // without a name, its line is offered too
+	own, _ := os.Hostname() // on error, this host's own line is listed too
 	own, _, _ = strings.Cut(own, ".")
 	return err == nil && words[0] != "127.0.1.1" && !slices.ContainsFunc(words[1:], func(name string) bool {
 		short, _, _ := strings.Cut(name, ".")

@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
 
-// generated are made by the installer or by a program of a package, and no record says so. An editor may have given them a new date of birth.
+// generated matches files that the installer or a package's tools create without any record. They never get `own: true`.
+// Their creation time is unreliable, since editors may reset it.
 var generated = patterns(`/etc/environment /etc/motd /etc/profile /etc/aliases /etc/mailname /etc/modules /etc/networks /etc/shells /etc/nsswitch.conf
 	/etc/locale.* /etc/localtime /etc/timezone /etc/default/locale /etc/default/keyboard /etc/default/console-setup /etc/default/grub
 	/etc/apt/sources.list /etc/apt/trusted.gpg /etc/apt/sources.list.d/debian.sources /etc/apt/sources.list.d/ubuntu.sources /etc/pam.d/common-*
@@ -19,19 +20,20 @@ var generated = patterns(`/etc/environment /etc/motd /etc/profile /etc/aliases /
 	/etc/postfix/main.cf /etc/postfix/master.cf /etc/ldap/slapd.d /etc/letsencrypt/options-ssl-* /etc/letsencrypt/ssl-dhparams.pem /root/.bashrc /root/.profile
 	/etc/*cloud-init*`)
 
-// wayIn is what all admins need to log in and to become root, and the firewall that guards it, so no deletion may remove it.
+// wayIn matches the ssh, sudo and firewall packages and files that admins need to log in and become root. They never get
+// `own: true`, so that pruning cannot remove them.
 var wayIn = patterns(`package#ssh package#openssh-* package#dropbear* package#sudo package#sudo-* package#ufw package#firewalld package#nftables
 	/etc/ssh /etc/dropbear /etc/systemd/system/ssh.* /etc/pam.d/sshd /root/.ssh`)
 
-// mayOwn reports whether a project may own the object of a finding, or lines of its file.
+// mayOwn reports whether `own: true` is allowed on the finding's resources.
 func (f *finding) mayOwn() bool {
 	return f.Kind != model.FoundUnsure && !wayIn().MatchString(strings.TrimPrefix(f.ID, "file#"))
 }
 
-// isOwnable reports whether an admin has made the object of a finding, so that the machine can do without it.
+// isOwnable reports whether the object was created by hand, and so can get `own: true`, which lets pruning remove it.
 func (s *survey) isOwnable(f *finding) bool {
 	switch {
-	case !f.mayOwn(), s.Since.IsZero(): // without dpkg's records nothing is known
+	case !f.mayOwn(), s.Since.IsZero(): // without dpkg's records, the object's origin is unknown
 		return false
 	case f.file != nil:
 		return f.Kind == model.FoundNew && !f.isData && s.isOwnableEntry(f.file)
@@ -46,7 +48,7 @@ func (s *survey) isOwnableEntry(f *file) bool {
 	switch {
 	case generated().MatchString(f.path), identity().MatchString(f.path), certbotState().MatchString(f.path), f.path == certbotDir:
 		return false
-	case disk.IsWithin(f.path, "/home"), owner != nil && owner.Home == f.path: // a home keeps its data
+	case disk.IsWithin(f.path, "/home"), owner != nil && owner.Home == f.path: // homes contain user data
 		return false
 	case dataFile().MatchString(f.path) && !disk.IsWithin(f.path, "/etc"):
 		return false
@@ -54,7 +56,7 @@ func (s *survey) isOwnableEntry(f *file) bool {
 	return s.isByHand(f.path, f.Made()) && !s.db.MakesPath(f.path)
 }
 
-// isOwnableUnit reports whether an admin has written a unit, or has enabled an instance of a template.
+// isOwnableUnit reports whether an admin wrote the systemd unit, or enabled it as an instance of a template unit.
 func (s *survey) isOwnableUnit(f *finding) bool {
 	unit := f.object.Name
 	if strings.Contains(unit, "@") && s.made[f.object] {
@@ -72,7 +74,7 @@ func definesUnit(name, unit string) bool {
 	return path.Base(name) == unit || path.Base(name) == units.Template(unit)
 }
 
-// findOwnable finds the resources in captured/ that a new capture would own.
+// findOwnable lists the existing resources in captured/ that a fresh capture would mark with `own: true`.
 func (s *survey) findOwnable(ctx context.Context) {
 	if s.ask.Manifest == nil {
 		return
@@ -84,7 +86,7 @@ func (s *survey) findOwnable(ctx context.Context) {
 			ids[r.ID()] = f.mayOwn()
 		}
 	}
-	for _, u := range s.accounts.Users() { // a declared user is no finding
+	for _, u := range s.accounts.Users() { // declared users may have no finding
 		ids["user#"+u.Name] = s.made[model.UserObject(u.Name)] && s.findUnpurgedUser(u) == nil
 	}
 	s.Ownable = map[string][]string{}
@@ -96,7 +98,7 @@ func (s *survey) findOwnable(ctx context.Context) {
 	}
 }
 
-// listAddedLines returns the resources that add a line to the original of a file. f may be nil.
+// listAddedLines returns the declared resources that add a line to the packaged version of f. f may be nil.
 func (s *survey) listAddedLines(ctx context.Context, f *file) (added []*model.Resource) {
 	if f == nil || s.cover.lines[f.path] == nil {
 		return nil
@@ -113,5 +115,5 @@ func (s *survey) listAddedLines(ctx context.Context, f *file) (added []*model.Re
 	return added
 }
 
-// isAdded reports whether a file is as its package has made it once a line is taken out.
+// isAdded reports whether l only adds a line, so that removing the line restores the packaged file.
 func isAdded(l textedit.Derived) bool { return l.Former == "" && !l.Absent }

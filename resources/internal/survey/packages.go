@@ -11,13 +11,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
-// kernelPackage matches the packages that each upgrade of the kernel brings.
+// kernelPackage matches the versioned packages that each kernel upgrade installs.
 var kernelPackage = model.Pattern(`^linux-[a-z-]+-\d+\.\d`)
 
 // findPackages finds the packages that were installed, held or removed by hand.
 func (s *survey) findPackages(ctx context.Context) error {
 	automatic, err := apt.Manager{}.Automatic(ctx)
-	s.findRemovedPackages(false) // they may be in the way of their successors
+	s.findRemovedPackages(false) // first, since they may conflict with their replacements
 	var recent, older []*dpkg.Package
 	for _, p := range s.db.Packages {
 		isManual := automatic[p.Name] == nil && !kernelPackage().MatchString(p.Name)
@@ -38,8 +38,9 @@ func (s *survey) findPackages(ctx context.Context) error {
 	return err
 }
 
-// findWanted finds for each package the manual one to declare for it: declaring a dependency would mark it as manual.
-// One of the same source or name goes first, and then the nearest.
+// findWanted maps each package to the manually installed package that pulls it in. That package is the one to declare,
+// because declaring a dependency would mark it as manual. Packages with the same source or name prefix are preferred, then
+// the shortest dependency path.
 func (s *survey) findWanted(manual []*dpkg.Package) {
 	s.wanted = map[string]*dpkg.Package{}
 	for _, p := range manual {
@@ -85,7 +86,7 @@ func (s *survey) addPackage(name string, kind model.FindingKind, reason string) 
 	return f
 }
 
-// repeatInstall gives a package the options of the command that has installed it.
+// repeatInstall sets the package's properties from the options of the apt command that installed it.
 func (s *survey) repeatInstall(f *finding) {
 	var last dpkg.Command
 	for _, c := range s.db.Commands {
@@ -104,8 +105,8 @@ func (s *survey) repeatInstall(f *finding) {
 	}
 }
 
-// findRemovedPackages finds the packages that a command has removed by name: those of the image, or with isBrought
-// those that another package would bring again.
+// findRemovedPackages finds packages that were explicitly removed with apt. It selects packages from the OS image or, if
+// isBrought is set, later packages that an installed package would pull in again.
 func (s *survey) findRemovedPackages(isBrought bool) {
 	for _, c := range s.db.Commands {
 		for _, name := range c.Removes {
@@ -125,7 +126,8 @@ func (s *survey) findRemovedPackages(isBrought bool) {
 	}
 }
 
-// wantPackage returns the package to declare so that a new machine has p, or nothing if every system has it. p may be nil.
+// wantPackage returns the package to declare so that p gets installed on a new host, or nil if the base system has p. p may
+// be nil.
 func (s *survey) wantPackage(p *dpkg.Package) []model.Object {
 	if p == nil {
 		return nil

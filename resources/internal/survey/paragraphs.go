@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// arrange orders the findings so that those which an admin deletes together stand together, as a paragraph at the place of its head.
+// arrange sorts the findings into paragraphs: groups that an admin would delete together, such as a user and the user's
+// crontab. Each group takes the position of its main finding, the head.
 func (s *survey) arrange(chosen []*finding) {
 	for _, head := range chosen {
 		if head.object.Kind == model.ObjectUser && head.Kind == model.FoundNew {
@@ -22,7 +23,7 @@ func (s *survey) arrange(chosen []*finding) {
 	for _, head := range slices.Backward(chosen) {
 		switch {
 		case head.head != nil:
-		case head.object.Kind == objectCommand: // without its files it would get a warning
+		case head.object.Kind == objectCommand: // left without the files that notify it, the command would cause a warning
 			gather(chosen, head, func(f *finding) bool { return slices.Contains(f.notifies, head.object) })
 		case head.object.Kind == model.ObjectUnit && s.isOwnable(head) && s.findUnitOwner(head.object.Name) == nil:
 			gatherUnit(chosen, head)
@@ -40,7 +41,7 @@ func (s *survey) arrange(chosen []*finding) {
 	})
 }
 
-// gather adds the findings that are in no paragraph yet to that of head.
+// gather adds the ungrouped findings that satisfy belongs to head's group.
 func gather(chosen []*finding, head *finding, belongs func(*finding) bool) {
 	for _, f := range chosen {
 		if f.head == nil && belongs(f) {
@@ -64,7 +65,7 @@ func (s *survey) belongsToUser(f *finding, name string) bool {
 	return path.Dir(u.Home) == "/home" && disk.IsWithin(f.file.path, resolve(u.Home))
 }
 
-// grantsOnly reports whether all rules in a file of sudoers are about one user.
+// grantsOnly reports whether every rule in a sudoers file is for the named user.
 func grantsOnly(text, name string) bool {
 	isNamed := false
 	for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", " ")) {
@@ -80,7 +81,8 @@ func grantsOnly(text, name string) bool {
 	return isNamed
 }
 
-// gatherSite gathers a link and its file. The link waits, because a package that is installed in between may reload the server.
+// gatherSite groups a symlink in a *-enabled directory with its target. The symlink requires the target, because a package
+// installed in between could reload the server while the symlink dangles.
 func gatherSite(chosen []*finding, link *finding) {
 	target := model.PathObject(link.file.listNamed()[0])
 	gather(chosen, link, func(f *finding) bool { return f.object == target && f.file.Kind == disk.Regular })
@@ -89,7 +91,8 @@ func gatherSite(chosen []*finding, link *finding) {
 	}
 }
 
-// gatherUnit gathers the units of one name, such as a service and its timer, their files, and the files that only these name.
+// gatherUnit groups systemd units with the same base name, such as a service and its timer, with their unit files and the
+// files that only they mention.
 func gatherUnit(chosen []*finding, head *finding) {
 	family := nameFamily(head.object.Name)
 	gather(chosen, head, func(f *finding) bool {
@@ -110,11 +113,11 @@ func gatherUnit(chosen []*finding, head *finding) {
 	}
 	gather(chosen, head, func(f *finding) bool {
 		isNewFile := f.file != nil && f.file.Kind != disk.Directory && f.Kind == model.FoundNew
-		return isNewFile && isInside[f.file.path] && f.subject == head.subject // no package reads it
+		return isNewFile && isInside[f.file.path] && f.subject == head.subject // a different subject means that a package uses the file
 	})
 }
 
-// nameFamily returns the name of a unit without its instance and its suffix.
+// nameFamily returns a systemd unit's base name: "a" for "a@b.service".
 func nameFamily(unit string) string {
 	name, _, _ := strings.Cut(strings.TrimSuffix(unit, units.Suffix(unit)), "@")
 	return name
@@ -125,7 +128,8 @@ var (
 	nameOfUser = model.Pattern(`[\w./-]+`)
 )
 
-// listNaming returns the findings outside of a user's paragraph that have the user as owner, name the user, or have one of the user's keys.
+// listNaming returns the ids of findings outside the user's group of drafts that are owned by the user, mention the user,
+// or share an ssh key.
 func listNaming(chosen []*finding, user *finding) (ids []string) {
 	if user.object.Kind != model.ObjectUser {
 		return nil
@@ -140,7 +144,7 @@ func listNaming(chosen []*finding, user *finding) (ids []string) {
 	return ids
 }
 
-// namesUser reports whether a finding is a grant, a job or a unit that names a user.
+// namesUser reports whether f is a sudoers, sshd, cron or systemd unit file that mentions the user.
 func (f *finding) namesUser(name string) bool {
 	switch {
 	case f.file == nil:

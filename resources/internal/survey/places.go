@@ -13,16 +13,16 @@ const (
 	crontabDir = "/var/spool/cron/crontabs"
 )
 
-// roots are the directories that a survey walks.
+// roots are the directories that are scanned recursively.
 var roots = []string{
 	"/etc", "/usr/local/bin", "/usr/local/sbin", "/usr/local/etc", "/usr/local/share/ca-certificates", "/usr/local/lib/systemd",
 	"/usr/lib/systemd/system", "/usr/share/keyrings", "/srv", "/opt", "/var/www", crontabDir,
 }
 
-// standardDirs are on each system, although no package lists them.
+// standardDirs exist on every system, although no package lists them.
 var standardDirs = []string{"/mnt", "/media", "/usr/local", "/usr/local/lib", "/usr/local/share"}
 
-// inHomes are looked at in each home, beside its dot files and scripts.
+// inHomes are the patterns scanned in each home, besides its dotfiles and shell scripts.
 var inHomes = []string{".ssh", ".aws", ".config/rclone", ".config/systemd", "bin", "scripts", "*compose.y*ml", "[^.]*/*compose.y*ml"}
 
 func patterns(words string) func() *regexp.Regexp {
@@ -30,7 +30,7 @@ func patterns(words string) func() *regexp.Regexp {
 }
 
 var (
-	// neverCopied is refused also by its name.
+	// neverCopied matches paths that are never captured, even if named on the command line.
 	neverCopied = patterns(`/etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/machine-id /etc/ssh/ssh_host_* /proc /sys /dev`)
 	ofOtherType = patterns(`/etc/passwd /etc/shadow /etc/group /etc/gshadow /etc/subuid /etc/subgid /etc/alternatives`)
 	identity    = patterns(`/etc/machine-id /etc/machine-info /etc/hostname /etc/hosts /etc/resolv.conf /etc/fstab /etc/crypttab /etc/mdadm/mdadm.conf
@@ -49,8 +49,8 @@ var (
 	dataDir  = model.Pattern(`(?i)^(uploads?|data|cache|logs?|tmp|temp|backups?|dumps?|storage|sessions|media|v?mail|maildir|node_modules|.+\.git)$`)
 	dataFile = model.Pattern(`\.(log|log\.\d+|sqlite3?|db|db-wal|db-shm|rdb|jnl|dump|tar|t?gz|xz|zst|bz2|zip|deb)$`)
 
-	// A path that a file names is not followed to these.
+	// notFollowed matches paths that are skipped even if a found file mentions them.
 	notFollowed = patterns(`/proc /sys /dev /run /tmp /var/tmp /boot /snap /usr/share/doc /usr/include /usr/src /usr/lib/modules /var/lib/settle`)
-	// Their programs ask for a private mode, which says nothing of a secret.
+	// alwaysPrivate matches files that normally have a restrictive mode, so the mode does not suggest a secret.
 	alwaysPrivate = patterns(`/etc/sudoers /etc/sudoers.d */.vimrc */.ssh/config */pg_hba.conf ` + crontabDir)
 )

@@ -14,12 +14,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/credentials"
 )
 
-// isNamed reports whether a reference of the command line has exactly this id or path.
+// isNamed reports whether exactly this id or path was given on the command line.
 func (s *survey) isNamed(id string) bool {
 	return slices.ContainsFunc(s.ask.Refs, func(ref model.Ref) bool { return id == ref.String() || ref.Type == "file" && id == ref.Name })
 }
 
-// includes reports whether a reference asks for an id, a path or a type. A path includes all that is below it.
+// includes reports whether the command-line argument ref selects id, which is a resource id, a path or a type. A path
+// selects everything below it.
 func includes(ref model.Ref, id string) bool {
 	name := id
 	if !strings.HasPrefix(id, "/") {
@@ -32,7 +33,7 @@ func (s *survey) isAskedFor(id string) bool {
 	return s.ask.Refs == nil || slices.ContainsFunc(s.ask.Refs, func(ref model.Ref) bool { return includes(ref, id) })
 }
 
-// spellRefs returns the references as the findings have them.
+// spellRefs normalizes the command-line references to match finding ids, and removes duplicates.
 func (c *cover) spellRefs(refs []model.Ref) (spelled []model.Ref) {
 	for _, ref := range refs {
 		for name, r := range c.present {
@@ -55,7 +56,7 @@ func (c *cover) spellRefs(refs []model.Ref) (spelled []model.Ref) {
 
 const askedFor = "asked for"
 
-// lookAtRefs adds the objects that the references name, also those that a rule has set aside.
+// lookAtRefs adds findings for the objects named on the command line, even if a rule filtered them out.
 func (s *survey) lookAtRefs(ctx context.Context) {
 	for _, ref := range s.ask.Refs {
 		switch {
@@ -112,10 +113,10 @@ func (s *survey) lookAtPath(ctx context.Context, name string) {
 	}
 }
 
-// addEdit takes the present content of a declared file for its source.
+// addEdit records a declared file's current content, to be copied back to its `source` in the project.
 func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource, source string) {
 	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Decrypted[source] != ""}
-	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // after an error it is not local
+	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // on error, IsLocal below is false
 	other := slices.IndexFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
 		return r.Ref != owner.Ref && disk.IsWithin(source, r.FindSource())
 	})
@@ -136,21 +137,22 @@ func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource
 	}
 }
 
-// mayBeAhead reports whether the source of a file has changed since settle wrote the file. An earlier capture may have done that.
+// mayBeAhead reports whether a file's `source` has changed since settle wrote the file, for example through an earlier
+// capture.
 func (s *survey) mayBeAhead(ctx context.Context, r *model.Resource) bool {
-	d, _ := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true}) // after an error nothing is known
+	d, _ := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true}) // on error, there are no causes
 	return slices.ContainsFunc(d.Causes, func(c model.Cause) bool {
 		return c.Kind == model.CauseSourceChanged || c.Kind == model.CauseManifestChanged && c.Property == "content"
 	})
 }
 
-// judgeEdit looks for a secret in the lines that a source in clear text would gain.
+// judgeEdit looks for secrets in the lines that a manual edit would add to an unencrypted `source` file.
 func (s *survey) judgeEdit(edit *model.HandEdit) {
-	if edit.Source == "" { // its diff would show the whole edit
+	if edit.Source == "" { // drop the content, or a diff would print it all
 		edit.Content = model.Content{Secret: s.explainSecret(edit.Path, string(edit.Bytes))}
 		return
 	}
-	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // without it, each line is new
+	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // if unreadable, every line counts as new
 	var added strings.Builder
 	isPlain := true
 	for line := range strings.Lines(string(edit.Bytes)) {
@@ -160,12 +162,12 @@ func (s *survey) judgeEdit(edit *model.HandEdit) {
 		}
 	}
 	edit.Secret = s.secrets.Judge(added.String())
-	if !isPlain { // its name and its mode count too
+	if !isPlain { // also consider the file's name and mode
 		edit.Secret = s.explainSecret(edit.Path, added.String())
 	}
 }
 
-// checkRefs refuses the references that have led to nothing.
+// checkRefs reports each command-line reference that produced nothing to capture.
 func (s *survey) checkRefs() {
 	for _, ref := range s.ask.Refs {
 		id := ref.String()

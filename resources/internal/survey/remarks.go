@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// nameNeeded names the files that the chosen findings name, and that a new machine would lack.
+// nameNeeded reports the files that selected findings mention, but that a new host would lack.
 func (s *survey) nameNeeded() {
 	seen := map[string]bool{}
 	for _, f := range s.all {
@@ -35,7 +35,7 @@ func (f *file) redirectsTo(name string) bool {
 
 var output = patterns(`/var/log /var/cache /var/mail *.log *.pid *.lock`)
 
-// isLeftOut reports whether a file is there, and neither a package nor the project brings it back.
+// isLeftOut reports whether a file exists, but neither a package nor the project would recreate it.
 func (s *survey) isLeftOut(name string) bool {
 	f, found := &file{Dated: dates(name), path: name}, s.byObject[model.PathObject(name)]
 	switch {
@@ -51,7 +51,7 @@ func (s *survey) isLeftOut(name string) bool {
 	return false
 }
 
-// nameDiffering names the declared files that are there, and are not as declared.
+// nameDiffering reports the declared files that exist but have drifted from the manifest.
 func (s *survey) nameDiffering(ctx context.Context) {
 	if s.ask.Refs != nil {
 		return
@@ -78,7 +78,8 @@ func (s *survey) nameDiffering(ctx context.Context) {
 	}
 }
 
-// differs leaves out a resource with a guard, because a survey runs no command of the manifest.
+// differs reports whether r needs a change. It returns false if r has `onlyif` or `unless`, because a scan never runs the
+// manifest's commands.
 func (s *survey) differs(ctx context.Context, r *model.Resource) bool {
 	if r.Spec == nil || r.Spec.About().Guarded {
 		return false

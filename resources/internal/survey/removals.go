@@ -16,13 +16,13 @@ import (
 
 func glob(patterns ...string) (all []string) {
 	for _, pattern := range patterns {
-		names, _ := filepath.Glob(pattern) // ours are valid
+		names, _ := filepath.Glob(pattern)
 		all = append(all, names...)
 	}
 	return all
 }
 
-// findRemovals finds the entries that a package makes, and that are gone.
+// findRemovals finds the files and symlinks that a package installs, but that are missing.
 func (s *survey) findRemovals() {
 	explained := map[string]bool{}
 	for _, name := range s.listExpected() {
@@ -43,7 +43,7 @@ func (s *survey) findRemovals() {
 	s.findLostEntries(explained)
 }
 
-// lostEntries is the kind of a finding that has nothing to write.
+// lostEntries is the object kind for a directory from which something unknown was removed. No resource is written for it.
 const lostEntries = "entries"
 
 func (s *survey) findLostEntries(explained map[string]bool) {
@@ -56,16 +56,17 @@ func (s *survey) findLostEntries(explained map[string]bool) {
 	}
 }
 
-// wasThere reports whether a missing entry was probably there at the first boot or later: its package is newer, or its directory was changed by hand.
+// wasThere reports whether a missing file probably existed at or after first boot: its package was installed later, or its
+// directory was modified by hand.
 func (s *survey) wasThere(name string) bool {
 	p, dir := s.findPackage(name), path.Dir(name)
 	return p != nil && (s.db.IsInstalledSince(p.Name, s.Since) || s.isByHand(dir, dates(dir).Modified))
 }
 
-// apachePage would hide an index.php on a new machine.
+// apachePage is Apache's default page. Its removal is captured, because it would shadow index.php on a new host.
 const apachePage = "/var/www/html/index.html"
 
-// findPackage returns the package that has to be there before a file, or nil.
+// findPackage returns the package that must be installed before the file is written, or nil.
 func (s *survey) findPackage(name string) *dpkg.Package {
 	switch {
 	case name == apachePage:
@@ -78,7 +79,7 @@ func (s *survey) findPackage(name string) *dpkg.Package {
 
 var phpPriority = model.Pattern(`priority=(\d+)`)
 
-// listExpected returns the configuration files of dpkg, and the links that nginx, Apache and PHP make when they are installed.
+// listExpected returns dpkg's conffiles, and the symlinks that nginx, Apache and PHP create on installation.
 func (s *survey) listExpected() []string {
 	names := []string{}
 	for name, c := range s.db.Conffiles {
@@ -106,7 +107,7 @@ func (s *survey) listExpected() []string {
 	for _, marker := range glob("/var/lib/php/modules/*/*/disabled_by_admin/*") {
 		words := strings.Split(marker, "/")
 		dir, module := "/etc/php/"+words[5], words[8]+".ini"
-		text, _ := os.ReadFile(dir + "/mods-available/" + module) // without the module there is no link
+		text, _ := os.ReadFile(dir + "/mods-available/" + module) // a missing module has no symlink
 		for _, match := range phpPriority().FindAllStringSubmatch(string(text), 1) {
 			names = append(names, path.Join(dir, words[6], "conf.d", match[1]+"-"+module))
 		}
@@ -115,13 +116,14 @@ func (s *survey) listExpected() []string {
 	return names
 }
 
-// hasLostEntry reports whether a package's directory was last changed by hand, at a time that none of its entries explains.
+// hasLostEntry reports whether something seems to have been deleted by hand from a package's directory: no remaining entry
+// explains its modification time.
 func (s *survey) hasLostEntry(dir string) bool {
 	d := dates(dir)
 	if d.Kind != disk.Directory || s.db.Holders(dir) == nil || !s.db.IsLogged(d.Modified) || !s.isByHand(dir, d.Modified) {
 		return false
 	}
-	const editing = 10 * time.Minute // an editor removes its own files when it ends
+	const editing = 10 * time.Minute // editors delete their temporary files on exit
 	return !slices.ContainsFunc(glob(dir+"/*"), func(name string) bool {
 		changed := dates(name).Changed
 		return d.Modified.Sub(changed) < time.Second || d.Modified.Sub(changed) < editing && s.isByHand(name, changed)

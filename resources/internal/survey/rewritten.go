@@ -18,11 +18,12 @@ const certbotDir = "/etc/letsencrypt"
 
 var (
 	certbotState = model.Pattern(`^/etc/letsencrypt/((accounts|archive|csr|keys|live|renewal)(/|$)|\.updated-)`)
-	certbotDirs  = model.Pattern(`^/etc/letsencrypt(/renewal-hooks(/(pre|deploy|post))?)?$`) // each run of certbot makes these directories
+	certbotDirs  = model.Pattern(`^/etc/letsencrypt(/renewal-hooks(/(pre|deploy|post))?)?$`) // certbot creates these on every run
 	gitServerKey = model.Pattern(`(?i)^\s*([\w-]+(="[^"]*")?,)*command="[^"]*\b((gitea|forgejo|gogs)\b[^"]* serv |gitlab-shell|gitolite-shell)`)
 )
 
-// isCertbots reports whether certbot rewrites an entry. It keeps its settings for TLS up to date while they have the digest that it has recorded.
+// isCertbots reports whether certbot manages the file. That includes its TLS settings files, as long as they match
+// certbot's recorded digest.
 func isCertbots(f *file) bool {
 	if f.Kind != disk.Regular || path.Dir(f.path) != certbotDir || certbotState().MatchString(f.path) {
 		return certbotState().MatchString(f.path)
@@ -31,11 +32,12 @@ func isCertbots(f *file) bool {
 	if err != nil {
 		return false
 	}
-	content, _ := os.ReadFile(f.path) // the walk reports the error
+	content, _ := os.ReadFile(f.path) // the directory traversal reports the error
 	return string(digest) == fmt.Sprintf("%x", sha256.Sum256(content))
 }
 
-// leaveToCertbot names certbot's state as data, and reports whether an entry is part of it.
+// leaveToCertbot reports whether f is certbot's state and must be skipped. If so, it lists /etc/letsencrypt as data to copy
+// by hand.
 func (s *survey) leaveToCertbot(f *file) bool {
 	namesIt := func(ref model.Ref) bool { return certbotState().MatchString(ref.Name) && includes(ref, f.path) }
 	if !isCertbots(f) || slices.ContainsFunc(s.ask.Refs, namesIt) {
@@ -48,12 +50,14 @@ func (s *survey) leaveToCertbot(f *file) bool {
 	return true
 }
 
-// areManaged reports whether each key runs a git server that writes the file of keys itself. An admin writes other commands, such as that of borg.
+// areManaged reports whether every ssh key has the forced command of a git server, which writes authorized_keys itself.
+// Other forced commands, such as borg's, are written by admins.
 func areManaged(keys []string) bool {
 	return len(keys) > 0 && !slices.ContainsFunc(keys, func(key string) bool { return !gitServerKey().MatchString(key) })
 }
 
-// leaveKeysToProgram names the keys of a git server's account as data, and reports whether they are such keys.
+// leaveKeysToProgram reports whether a git server manages u's authorized_keys. If so, it lists the file as data instead of
+// capturing it.
 func (s *survey) leaveKeysToProgram(u *passwd.User) bool {
 	name := keyFile(u)
 	if u.UID == 0 || dates(name).Kind != disk.Regular {
@@ -73,19 +77,21 @@ func (s *survey) leaveKeysToProgram(u *passwd.User) bool {
 
 const gitHomeReason = "it is the home of a git server, which rewrites its files"
 
-// isGitHome reports whether a directory is the home of a git server's account, and no reference names it.
+// isGitHome reports whether dir is the home of a git server's account, and was not named on the command line.
 func (s *survey) isGitHome(dir string) bool {
 	return !s.isNamed(dir) && slices.ContainsFunc(s.gitAccounts, func(u *passwd.User) bool { return keyFile(u) == dir+"/.ssh/authorized_keys" })
 }
 
-// isOfNamedGitAccount reports whether a path has the keys that the declaration of a named user lacks.
+// isOfNamedGitAccount reports whether name is the authorized_keys file of a git server's account that was named on the
+// command line.
 func (s *survey) isOfNamedGitAccount(name string) bool {
 	return slices.ContainsFunc(s.gitAccounts, func(u *passwd.User) bool { return keyFile(u) == name && s.isNamed("user#"+u.Name) })
 }
 
 func isCaptured(pos model.Pos) bool { return path.Base(path.Dir(pos.File)) == "captured" }
 
-// NoteRewritten returns a type whose resources in captured/ get a note when they declare what a program rewrites. Release 0.4 has captured such resources.
+// NoteRewritten wraps t so that a resource in captured/ gets a note if it declares files or ssh keys that certbot or a git
+// server manages. Projects captured by release 0.4 have such resources.
 func NoteRewritten(t model.Type) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {

@@ -16,7 +16,8 @@ import (
 // virtualHost is a name that a web server serves on a port.
 type virtualHost struct{ name, port string }
 
-// ListSites returns a URL for each name and port at which nginx or Apache answers now. Of ports 443 and 80, one is enough.
+// ListSites returns a URL for each nginx or Apache virtual host that currently responds. If a name responds on port 443,
+// port 80 is omitted.
 func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	ask := func(argv ...string) string {
 		cmd := env.System(argv)
@@ -48,7 +49,8 @@ func ListSites(ctx context.Context, env *kit.Env) (sites []model.Site) {
 	return sites
 }
 
-// probe returns the first way in which a host answers, or the zero Site. It follows a redirect only to one of all.
+// probe returns the first URL and status with which the virtual host responds, or the zero Site. It accepts a followed
+// redirect only to a name in all.
 func (h virtualHost) probe(ctx context.Context, all []virtualHost) model.Site {
 	urls := []string{"http://" + h.name + ":" + h.port + "/", "https://" + h.name + ":" + h.port + "/"}
 	switch h.port {
@@ -62,7 +64,7 @@ func (h virtualHost) probe(ctx context.Context, all []virtualHost) model.Site {
 			p := fetch.Probe{URL: url, Address: "127.0.0.1", Statuses: statuses, Timeout: 5 * time.Second}
 			site := model.Site{URL: url, Status: cmp.Or(statuses...)}
 			isServed := true
-			if statuses == nil { // once the site is gone, the server's default site answers in its place
+			if statuses == nil { // record the title, since the default site would still respond for a removed site
 				p.Read = func(host string, body []byte) {
 					site.Title = string(pageTitle().Find(body))
 					isServed = slices.ContainsFunc(all, func(other virtualHost) bool { return strings.EqualFold(other.name, host) })

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/credentials"
 )
 
-// findOriginal returns a file as its package has made it. It asks once, because that may unpack an archive.
+// findOriginal returns the packaged version of a file. The result is cached, because the lookup may unpack a .deb.
 func (s *survey) findOriginal(ctx context.Context, name string) (string, bool) {
 	text, isAsked := s.originals[name]
 	if !isAsked {
@@ -24,10 +24,11 @@ func (s *survey) findOriginal(ctx context.Context, name string) (string, bool) {
 	return *text, true
 }
 
-// leadsOn matches a line whose value or command goes on in the next one.
+// leadsOn matches a line whose value or command continues on the next line.
 var leadsOn = model.Pattern(`^[^#;].*([\\(,:]|: *[|>]-?)$`)
 
-// dropStock returns the text of a file without the lines that its package ships, which are no secret. NAME.local is usually a copy of NAME.conf.
+// dropStock returns f's content without the lines that its package ships, which cannot be secrets. NAME.local is compared
+// with NAME.conf, which it is usually copied from.
 func (s *survey) dropStock(ctx context.Context, f *file) string {
 	name := f.path
 	if path.Ext(name) == ".local" {
@@ -54,7 +55,7 @@ func (s *survey) dropStock(ctx context.Context, f *file) string {
 	return own.String()
 }
 
-// explainSecret returns why a text of a file counts as secret, or "".
+// explainSecret returns why text from the named file counts as secret, or "".
 func (s *survey) explainSecret(name, text string) string {
 	switch {
 	case text == "", credentials.IsPublic(text):

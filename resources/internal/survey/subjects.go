@@ -8,8 +8,9 @@ import (
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
-// movePackages puts packages into the file of their configuration, so that one deletion removes both. A package that
-// something else uses stays in the first transaction: without it, apt might choose another provider, or a service might not start.
+// movePackages moves each package into the YAML file that has its configuration, so that deleting that file removes both. A
+// package that something else uses stays in packages.yaml and is installed first; otherwise apt might choose another
+// provider, or a service might not start.
 func (s *survey) movePackages(chosen []*finding) {
 	seen := map[string]bool{}
 	for _, first := range chosen {
@@ -31,7 +32,7 @@ func (s *survey) movePackages(chosen []*finding) {
 	}
 }
 
-// listPackagesOf returns the admin's packages that a subject requires or is named after.
+// listPackagesOf returns the manually installed packages that the output file subject requires or is named after.
 func (s *survey) listPackagesOf(chosen []*finding, subject string) (own []model.Object) {
 	for _, p := range chosen {
 		if p.object.Kind != model.ObjectPackage || !s.isOwnable(p) {
@@ -45,7 +46,7 @@ func (s *survey) listPackagesOf(chosen []*finding, subject string) (own []model.
 	return own
 }
 
-// hasDependents reports whether a new package beside the brought ones asks for one of own.
+// hasDependents reports whether a newly installed package that is not in brought depends on a package in own.
 func (s *survey) hasDependents(own []model.Object, brought []*dpkg.Package) bool {
 	return slices.ContainsFunc(s.db.Packages, func(p *dpkg.Package) bool {
 		isOther := p.IsInstalled && s.db.IsInstalledSince(p.Name, s.Since) && !slices.Contains(brought, p)
@@ -53,13 +54,13 @@ func (s *survey) hasDependents(own []model.Object, brought []*dpkg.Package) bool
 	})
 }
 
-// usesSubject reports whether a finding may need the packages of the subject of first.
+// usesSubject reports whether f may need the packages that would move to first's output file.
 func usesSubject(f, first *finding, own []model.Object, brought []*dpkg.Package) bool {
 	objects := slices.Concat(f.needs, f.requires)
 	switch {
 	case slices.ContainsFunc(objects, func(o model.Object) bool { return slices.Contains(own, o) }):
 		return true
-	case f.object.Kind == model.ObjectPackage: // it has to be removed after the package that brings it
+	case f.object.Kind == model.ObjectPackage: // f must be removed after the package that pulls it in is installed
 		return f.Kind == model.FoundRemoved && slices.ContainsFunc(brought, func(p *dpkg.Package) bool { return slices.Contains(p.Brings, f.object.Name) })
 	case compareSubjects(f, first) > 0:
 		return false
@@ -70,7 +71,8 @@ func usesSubject(f, first *finding, own []model.Object, brought []*dpkg.Package)
 	})
 }
 
-// mentions reports whether the file of a service or a property has a word, as a jail names the log of nginx, or a user its shell.
+// mentions reports whether word appears in a service's configuration file, or in a path in f's properties. For example, a
+// fail2ban jail mentions nginx's log, and a user mentions a shell.
 func (f *finding) mentions(word string) bool {
 	if f.file != nil {
 		return len(f.notifies) > 0 && bytes.Contains(f.file.content, []byte(word))

@@ -1,8 +1,17 @@
-// Package survey finds what an admin has made on a machine, subtracts what a manifest claims, and declares the rest.
-// It only reads, and keeps no state.
+// Package survey implements the scan behind `settle capture`. It finds what an admin set up by hand on a host, subtracts
+// what the manifest already declares, and drafts resources for the rest. It only reads, and keeps no state.
+// resources.Survey calls it; start at Run.
 //
-// files.go has the rules by which it lists a file, and places.go the patterns. Package dpkg knows the dates, and package
-// credentials the secrets. own.go and paragraphs.go decide which drafts get own: true.
+// Terms:
+//   - finding: a file, package, account or other object that the manifest does not cover
+//   - draft: a resource generated for a finding
+//   - set aside: filtered out, for example because it came with the OS image or a package
+//   - gap: something that could not be examined
+//   - subject: the generated file, captured/SUBJECT.yaml, that a draft goes into
+//   - paragraph: adjacent drafts that are meant to be deleted together
+//
+// files.go has the rules for files, and places.go the path patterns. own.go and paragraphs.go decide on `own: true` and
+// paragraphs.
 package survey
 
 import (
@@ -22,7 +31,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// survey is one look at the machine.
+// survey is the state of one scan of the host.
 type survey struct {
 	model.Capture
 	ask      model.SurveyAsk
@@ -35,42 +44,43 @@ type survey struct {
 	all      []*finding
 	byObject map[model.Object]*finding
 	visited  map[string]bool
-	trees    []string                 // checkouts and virtual environments, which are for the types
-	speakers map[string]*finding      // by the paths that types speak for; nil for a path of the whole type
-	wanted   map[string]*dpkg.Package // by package: the one that was installed by hand, and brings it
+	trees    []string                 // git checkouts and Python virtualenvs, left to the `git` and `pip` types
+	speakers map[string]*finding      // paths managed by other resource types, with their finding, if any
+	wanted   map[string]*dpkg.Package // package name to the manually installed package that pulls it in
 
 	gitAccounts []*passwd.User        // see leaveKeysToProgram
-	made        map[model.Object]bool // the objects other than files that an admin has made, also the declared ones
-	originals   map[string]*string    // see findOriginal
+	made        map[model.Object]bool // non-file objects created by hand, including declared objects
+	originals   map[string]*string    // cache for findOriginal
 }
 
-// finding is an object with its declaration.
+// finding is an object found on the host, with the resources drafted for it.
 type finding struct {
 	model.Finding
 	object   model.Object
 	subject  string
 	drafts   []model.Draft
-	obstacle string   // why it has none
-	file     *file    // nil for another object
-	keys     []string // of a user
-	head     *finding // of its paragraph; nil if it stands alone
+	obstacle string   // why no resource can be written for it, or ""
+	file     *file    // nil unless the object is a path
+	keys     []string // a user's ssh keys
+	head     *finding // the main finding of its paragraph (group of drafts), or nil
 
-	needs    []model.Object // are written with it; settle finds the order itself
-	requires []model.Object // the same, with an edge
+	needs    []model.Object // captured with it; settle infers the order
+	requires []model.Object // captured with it, and listed in `require`
 	notifies []model.Object
 
-	isUnlisted bool // it is written only for a file: as its directory, or as what it notifies
-	isPart     bool // a resource declares the rest of its object
-	isBeside   bool // it lies in the tree of another object, which does not bring it back
-	isData     bool // it is a directory that is declared without its content
+	isUnlisted bool // not reported; captured only as a file's directory or `notify` target
+	isPart     bool // the manifest already declares part of the object
+	isBeside   bool // inside another object's tree, but not recreated by that object
+	isData     bool // a directory that is captured without its content
 	isAside    bool
 	isChosen   bool
 }
 
-// The subjects that are no package, in the order in which a new machine needs them. The packages stand in the place of "".
+// subjects lists the generated YAML files in the order in which a new host needs them. "" marks the position of the
+// per-package files.
 var subjects = []string{"packages", "accounts", "system", "", "databases", "apps", "firewall"}
 
-// Run surveys the machine.
+// Run scans the host and returns the findings, with draft resources if ask requests them.
 func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture, error) {
 	s := &survey{ask: ask, env: env, db: dpkg.Read(), byObject: map[model.Object]*finding{}, visited: map[string]bool{}}
 	s.cover, s.made, s.originals = newCover(ask, s.db), map[model.Object]bool{}, map[string]*string{}
@@ -132,12 +142,12 @@ func (s *survey) lookAround(ctx context.Context) error {
 	return errors.Join(err, s.accounts.ShadowErr)
 }
 
-// findFirstBoot returns when the machine got its id, or when its installer ended.
+// findFirstBoot returns when /etc/machine-id was written or the installer finished, whichever is later.
 func findFirstBoot() time.Time {
 	return slices.MaxFunc([]time.Time{dates("/etc/machine-id").Written(), dates("/var/log/installer").Modified}, time.Time.Compare)
 }
 
-// dates returns the zero value for a missing entry.
+// dates returns a path's metadata and timestamps, or the zero value if it is missing.
 func dates(path string) files.Dated {
 	d, _ := files.ReadDates(path)
 	return d
@@ -148,12 +158,12 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// isByHand reports whether neither the image nor a package was at work on a path at a time.
+// isByHand reports whether a change to path at time t was manual: later than the OS image, and not made by a package.
 func (s *survey) isByHand(path string, t time.Time) bool {
 	return t.After(s.Since) && !s.db.WasWriting(path, t)
 }
 
-// add adds a finding, with a declaration that has no properties yet. It replaces an earlier one of the object.
+// add adds a finding with an empty draft resource, replacing any earlier finding for the object.
 func (s *survey) add(o model.Object, ref model.Ref, kind model.FindingKind, reason string) *finding {
 	f := s.byObject[o]
 	if f == nil {
@@ -164,15 +174,15 @@ func (s *survey) add(o model.Object, ref model.Ref, kind model.FindingKind, reas
 	return f
 }
 
-// set gives a property to the last declaration of a finding.
+// set adds a property to the finding's last draft resource.
 func set[T string | bool | int | uint32 | []string](f *finding, key string, v T) *model.Setting {
-	text, _ := json.Marshal(v) // each of these types has a form in JSON
+	text, _ := json.Marshal(v) // cannot fail for these types
 	d := &f.drafts[len(f.drafts)-1]
 	d.Settings = append(d.Settings, model.Setting{Key: key, Value: text})
 	return &d.Settings[len(d.Settings)-1]
 }
 
-// setUnless is set for a text that a new object would not have by itself.
+// setUnless calls set unless text equals the default, usual.
 func setUnless(f *finding, key, text, usual string) {
 	if text != usual {
 		set(f, key, text)
@@ -199,7 +209,7 @@ func (s *survey) addUnread(path string, err error) {
 	s.addGap(path, "it cannot be read: "+model.WithoutPath(err).Error())
 }
 
-// report lists the chosen findings, and keeps the remarks that are of interest.
+// report fills in s.Findings, and drops the remarks that are ignored, not requested or covered by the manifest.
 func (s *survey) report() {
 	for _, name := range slices.Sorted(maps.Keys(s.db.Unread)) {
 		s.addUnread(name, s.db.Unread[name])

@@ -13,13 +13,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/credentials"
 )
 
-// typeSubjects has the subjects of the library's types, by the first word of their names. Other types are "apps".
+// typeSubjects maps the first word of a built-in type's name to its output YAML file. Other types go to "apps".
 var typeSubjects = map[string]string{
 	"debconf": "packages", "timezone": "system", "locale": "system", "alternative": "system",
 	"postgres": "databases", "mysql": "databases", "ufw": "firewall",
 }
 
-// askTypes adds the objects that the types list, and sets aside the files that they speak for.
+// askTypes adds the objects that each resource type's List function reports, and filters out the files that those types
+// manage.
 func (s *survey) askTypes(ctx context.Context) {
 	types := slices.DeleteFunc(slices.Clone(s.ask.Types), func(t model.Type) bool { return t.List == nil })
 	slices.SortFunc(types, func(a, b model.Type) int { return strings.Compare(a.Name, b.Name) })
@@ -37,7 +38,7 @@ func (s *survey) askTypes(ctx context.Context) {
 		}
 		needed = append(needed, s.addListing(t.Name, listings[i])...)
 	}
-	for len(s.trees) > 0 { // a walk may find more
+	for len(s.trees) > 0 { // walkDirectory may append to s.trees
 		dir := s.trees[0]
 		s.trees = s.trees[1:]
 		if s.speakers[dir+"/"] == nil {
@@ -63,7 +64,7 @@ func (s *survey) dropSpoken(needed []string) {
 	}
 }
 
-// addListing returns the files that the objects need.
+// addListing adds findings for the objects that a type listed, and returns the files that they need.
 func (s *survey) addListing(typeName string, listing model.Listing) (needed []string) {
 	for _, note := range listing.Notes {
 		s.addGap(typeName, note)
@@ -78,7 +79,7 @@ func (s *survey) addListing(typeName string, listing model.Listing) (needed []st
 			f.needs = append(f.needs, listParents(name)...)
 		}
 		for _, name := range o.Files {
-			if compilePatterns(o.Paths...).MatchString(name) { // settle writes it after the object
+			if compilePatterns(o.Paths...).MatchString(name) { // the file is inside the object, so it is written afterwards
 				f.needs = append(f.needs, model.PathObject(name))
 			} else {
 				f.requires = append(f.requires, model.PathObject(name))
@@ -102,7 +103,7 @@ func (s *survey) addListed(typeName string, o model.Listed) *finding {
 	for _, name := range o.Packages {
 		f.needs = append(f.needs, s.wantPackage(s.db.Installed(name))...)
 	}
-	properties := json.NewDecoder(bytes.NewReader(o.Properties)) // a map would lose their order
+	properties := json.NewDecoder(bytes.NewReader(o.Properties)) // decode by token, since a map would lose the order
 	_, err := properties.Token()
 	for err == nil && properties.More() {
 		key, _ := properties.Token() // Decode returns the error again

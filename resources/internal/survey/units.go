@@ -15,18 +15,18 @@ import (
 	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
-// enabledDir is where Debian records the links that packages have made for their units.
+// enabledDir is where Debian records the symlinks that packages created to enable their units.
 const enabledDir = "/var/lib/systemd/deb-systemd-helper-enabled"
 
 const shippedDir = "/usr/lib/systemd/system/"
 
-// isUnitSwitch reports whether an entry is a link that systemctl makes to enable or to mask a unit.
+// isUnitSwitch reports whether f is a symlink that systemctl creates to enable or mask a unit.
 func isUnitSwitch(f *file) bool {
 	isLinkedUnit := path.Dir(f.path) == unitDir && path.Base(f.target) == path.Base(f.path)
 	return f.Kind == disk.Link && disk.IsWithin(f.path, unitDir) && units.Suffix(f.path) != "" && !isLinkedUnit
 }
 
-// findUnit returns the unit that a file defines or amends, or "".
+// findUnit returns the systemd unit that a unit file or drop-in belongs to, or "".
 func findUnit(name string) string {
 	dir, unit := path.Split(name)
 	if strings.HasSuffix(dir, ".d/") {
@@ -68,7 +68,7 @@ func (s *survey) findDisabledUnits() {
 	}
 }
 
-// findSwitchedUnits finds the units that are enabled, disabled or masked against Debian's record.
+// findSwitchedUnits finds the units that were enabled, disabled or masked by hand, by comparing with Debian's records.
 func (s *survey) findSwitchedUnits() {
 	s.findDisabledUnits()
 	for _, link := range glob(unitDir+"/*.wants/*", unitDir+"/*.requires/*", unitDir+"/*") {
@@ -95,7 +95,8 @@ func (s *survey) addUnit(unit string, kind model.FindingKind, reason string) *fi
 	return f
 }
 
-// notify lets a file refresh a unit, or the enabled instances of a template. readUnits takes that back unless the unit runs.
+// notify makes the file f notify a unit, or each enabled instance of a template unit. readUnits later drops the units that
+// are not running.
 func (s *survey) notify(f *finding, unit string) {
 	prefix, suffix, isTemplate := strings.Cut(unit, "@.")
 	if isTemplate {
@@ -111,7 +112,7 @@ func (s *survey) notify(f *finding, unit string) {
 	f.notifies = append(f.notifies, o)
 }
 
-// readUnits asks systemd about all units at once, and declares each as it is.
+// readUnits queries systemd for all found units at once, and writes their current state into the draft resources.
 func (s *survey) readUnits(ctx context.Context) {
 	var names []string
 	for _, f := range s.all {
@@ -153,7 +154,7 @@ func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 	return list
 }
 
-// declareUnit reports whether there is such a unit.
+// declareUnit sets the service's properties from its state u, and reports whether the unit exists.
 func declareUnit(f *finding, u units.Unit) bool {
 	setUnless(f, "ensure", chooseEnsure(u), "running")
 	switch {
@@ -165,7 +166,8 @@ func declareUnit(f *finding, u units.Unit) bool {
 	return u.Load != "" && u.Load != "not-found" && (u.ID == u.Name || !f.isUnlisted)
 }
 
-// chooseEnsure leaves it open for a unit that a socket or a timer starts, or that has ended by itself.
+// chooseEnsure returns a service's `ensure` value. It is "any" if a socket or timer starts the unit, or if the unit exited
+// by itself.
 func chooseEnsure(u units.Unit) string {
 	switch {
 	case u.IsRunning() && !u.Transient && !u.IsMasked() && (u.File == "enabled" || !u.IsTriggered):

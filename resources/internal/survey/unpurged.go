@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// dropUnpurged sets aside what removed packages have left behind. An account stays while another finding needs it.
+// dropUnpurged filters out files and accounts left by removed but unpurged packages. An account is kept if another finding
+// needs it.
 func (s *survey) dropUnpurged() {
 	left := map[string][]string{}
 	for _, f := range slices.Backward(s.all) { // files, then users, then groups
@@ -55,7 +56,7 @@ func (s *survey) findUnpurgedUser(u *passwd.User) *dpkg.Package {
 	return s.db.FindUnpurgedAccount(u.Name, u.Home)
 }
 
-// dropHome takes the home of a user that is set aside off the list of data.
+// dropHome removes a filtered-out user's home from the reported data directories.
 func (s *survey) dropHome(f *finding) {
 	if f.object.Kind == model.ObjectUser {
 		s.Data = slices.DeleteFunc(s.Data, func(r model.Remark) bool { return r.ID == s.accounts.User(f.object.Name).Home })

@@ -22,20 +22,20 @@ import (
 
 const (
 	maxFileBytes  = 1 << 20
-	maxNamedBytes = 8 << 20 // of a file that a reference names; one message over ssh holds it
-	maxTreeFiles  = 200     // of an application; a larger one is deployed in another way
-	maxEntries    = 5000    // of one directory, and of a tree in /etc or one that a reference names
+	maxNamedBytes = 8 << 20 // for a file named on the command line; fits in one ssh protocol message
+	maxTreeFiles  = 200     // per application tree; larger applications are deployed by other means
+	maxEntries    = 5000    // per directory, and per tree that is in /etc or named on the command line
 )
 
-// file is an entry of the machine.
+// file is a file, directory or symlink on the host.
 type file struct {
 	files.Dated
 	path, target string
-	content      []byte   // nil when only its owner and mode count
-	named        []string // the paths that it names
+	content      []byte   // nil if only the owner and mode are captured
+	named        []string // paths that the file mentions
 }
 
-// resolve returns a path without the links above its last name.
+// resolve resolves the symlinks in a path, except in its last element.
 func resolve(name string) string {
 	dir, err := filepath.EvalSymlinks(path.Dir(name))
 	if err != nil {
@@ -50,7 +50,7 @@ func isText(text string) bool {
 
 func (s *survey) findFiles(ctx context.Context) {
 	for _, root := range roots {
-		target, err := filepath.EvalSymlinks(root) // /var/www may lead to another disk
+		target, err := filepath.EvalSymlinks(root) // /var/www may be a symlink to another disk
 		if err == nil {
 			s.walkEntries(ctx, target)
 		}
@@ -83,12 +83,12 @@ func (s *survey) listHomes() (homes []string) {
 	return homes
 }
 
-// isWalked reports whether a path is in one of the roots.
+// isWalked reports whether a path is inside a recursively scanned directory.
 func isWalked(name string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool { return disk.IsWithin(name, root) })
 }
 
-// nameUnvisited names the new directories at the top of the places that the survey does not walk.
+// nameUnvisited reports the new, unscanned directories directly below /, /usr/local and the homes.
 func (s *survey) nameUnvisited() {
 	for _, dir := range append([]string{"/", "/usr/local"}, s.listHomes()...) {
 		for _, name := range glob(path.Join(dir, "[^.]*")) {
@@ -101,9 +101,9 @@ func (s *survey) nameUnvisited() {
 	}
 }
 
-// readDir returns at most limit+1 entries, so a huge directory costs no more than a large one.
+// readDir returns at most limit+1 entries, to bound the cost of huge directories.
 func readDir(dir string, limit int) ([]fs.DirEntry, error) {
-	f, err := os.Open(dir + "/.") // a pipe in its place must not block
+	f, err := os.Open(dir + "/.") // "/." makes opening a FIFO fail instead of block
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +135,7 @@ func (s *survey) walkEntries(ctx context.Context, dir string) {
 	}
 }
 
-// look returns an entry that a manifest can name, or nil.
+// look returns a path's metadata, or nil if the path is missing, unreadable or cannot be written in a manifest.
 func (s *survey) look(name string) *file {
 	d, err := files.ReadDates(name)
 	f := &file{Dated: d, path: name}
@@ -154,7 +154,7 @@ func (s *survey) look(name string) *file {
 	return nil
 }
 
-// visit judges an entry, and all that is below it.
+// visit classifies a path and everything below it.
 func (s *survey) visit(ctx context.Context, name string) {
 	if s.visited[name] || ctx.Err() != nil {
 		return
@@ -177,7 +177,7 @@ func (s *survey) visit(ctx context.Context, name string) {
 	}
 }
 
-// judgeName returns the rule that needs only the path, or "".
+// judgeName returns the rule that filters out f without reading its content, or "".
 func (s *survey) judgeName(f *file) model.SurveyRule {
 	switch {
 	case s.cover.isOwn(f.path):
