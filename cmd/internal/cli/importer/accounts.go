@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules for users and their keys.
+// This file converts the Ansible modules for users and ssh keys.
 
 func convertUser(c *conversion) {
 	e := c.main
@@ -22,7 +22,7 @@ func convertUser(c *conversion) {
 	if e.get("ensure") == nil {
 		e.unset("remove_home")
 	}
-	if e.get("create_home") == nil { // Ansible also gives a home to a system account, and to an existing user
+	if e.get("create_home") == nil { // Ansible also creates homes for system accounts and existing users
 		e.set("create_home", word("true"))
 	}
 	c.checkAccount()
@@ -37,10 +37,10 @@ func convertUser(c *conversion) {
 	}
 }
 
-// usualShells matches the login shells that every machine has.
+// usualShells matches the login shells installed on every machine.
 var usualShells = model.Pattern(`^$|/(sh|bash|false|nologin)$`)
 
-// checkAccount says where an account may become another one than Ansible has made.
+// checkAccount adds remarks or a manual decision where settle may set up the account differently than Ansible.
 func (c *conversion) checkAccount() {
 	e := c.main
 	isOwnGroup := func(t *playbook.Task) bool {
@@ -58,7 +58,7 @@ func (c *conversion) checkAccount() {
 	c.addRemark("The missing home of an existing user gets the mode 0700, and no files of /etc/skel.")
 }
 
-// convertGroups converts groups and append. Without append, Ansible takes the user out of all other groups.
+// convertGroups converts `groups` and `append`. Without `append`, Ansible removes the user from all other groups.
 func (c *conversion) convertGroups(groups *yaml.Node) {
 	e := c.main
 	if groups.Kind == yaml.ScalarNode && !playbook.IsTemplate(groups.Value) {
@@ -99,10 +99,11 @@ func convertKey(c *conversion) {
 	}
 }
 
-// commentedKey matches one key without options and without Jinja. Its group is the comment.
+// commentedKey matches a single ssh key without options or Jinja, and captures the key's comment.
 var commentedKey = model.Pattern(`^(?:ssh|ecdsa|sk)-[\w@.-]+ +[\w+/=]+ +([^{\s][^{\n]*)\n?$`)
 
-// takeComment declares the comment in the text of a key, because Ansible replaces another one.
+// takeComment copies the ssh key's trailing comment to the `comment` property, because Ansible overwrites a differing
+// comment on the host.
 func (c *conversion) takeComment() {
 	e := c.main
 	m := commentedKey().FindStringSubmatch(e.text("key"))

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules that download and unpack.
+// This file converts the Ansible modules get_url and unarchive.
 
 func convertDownload(c *conversion) {
 	e := c.main
@@ -60,7 +60,7 @@ func convertArchive(c *conversion) {
 	c.finishArchive(source)
 }
 
-// convertToTar unpacks an archive of the host with tar, which keeps the owners in it.
+// convertToTar converts the task to an `exec` that runs tar, which preserves the file owners in the archive.
 func (c *conversion) convertToTar(source string) {
 	archive := c.main
 	c.main = nil
@@ -81,7 +81,8 @@ func (c *conversion) convertToTar(source string) {
 	c.addEnvironment(e)
 }
 
-// finishArchive converts what an archive does otherwise than Ansible: the owners, a second run, and a missing directory.
+// finishArchive handles the cases where settle's `archive` differs from Ansible: file owners, repeated unpacking, and a
+// missing destination directory.
 func (c *conversion) finishArchive(source string) {
 	e := c.main
 	hasOwners := e.get("owner") != nil && e.get("group") != nil
@@ -105,7 +106,8 @@ func (c *conversion) finishArchive(source string) {
 	}
 }
 
-// handOverDirectory gives the directory the owner of the archive. With strip, Ansible takes it for the top directory of the archive.
+// handOverDirectory applies the task's owner and group to the destination directory, as Ansible does with
+// --strip-components.
 func (c *conversion) handOverDirectory() {
 	e := c.prepareFolder(c.main.text("extract_parent"))
 	if creates := c.main.text("creates"); creates != "" {
@@ -113,7 +115,8 @@ func (c *conversion) handOverDirectory() {
 	}
 }
 
-// takeChecksum gives an archive the checksum of the task that writes its file, so that a new file is unpacked.
+// takeChecksum copies the checksum from the earlier task that writes the archive file, so that a changed archive is
+// unpacked again.
 func (c *conversion) takeChecksum(source string) {
 	isSource := func(e *entry) bool { return e.typ == "file" && e.text("path") == source }
 	for _, s := range c.draft.steps {

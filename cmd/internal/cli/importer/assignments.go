@@ -13,21 +13,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A variable has one value for the whole run. So the set_fact tasks of a name become a variable only
-// if no task can see another value than the last.
+// A settle variable has one value for the whole run. So `set_fact` tasks are converted to a variable only if no task can
+// read an intermediate value.
 
-// assignment is one variable of a set_fact.
+// assignment is one variable assignment in a `set_fact` task.
 type assignment struct {
 	*playbook.Task
-	at    int // among the tasks
+	at    int // index of the task in its unit
 	value *yaml.Node
 
-	isDefault bool // it sets the variable only if that has no value yet
+	isDefault bool // the variable is set only if it is undefined
 }
 
 var ownDefault = model.Pattern(`^(\w+)\s*\|\s*(?:default|d)\(([^(),]*)\)$`)
 
-// readFallback returns the value of a pair such as x: "{{ x | default(1) }}", and nil for another pair.
+// readFallback returns the default value from an assignment such as x: "{{ x | default(1) }}", or nil for any other form.
 func readFallback(pair playbook.Pair) *yaml.Node {
 	code, _ := wholeExpression(pair.Value.Value)
 	if m := ownDefault().FindStringSubmatch(code); m != nil && m[1] == pair.Key {
@@ -41,7 +41,8 @@ func readAssignment(t *playbook.Task, at int, pair playbook.Pair) assignment {
 	return assignment{Task: t, at: at, value: cmp.Or(readFallback(pair), pair.Value), isDefault: isAsked || readFallback(pair) != nil}
 }
 
-// planAssignments gives a draft the variables that its set_fact tasks set. It returns why each other one is a decision.
+// planAssignments converts the `set_fact` tasks of d into d.vars. For each task that cannot be converted, it returns the
+// reason.
 func (p *Project) planAssignments(d *draft) map[*playbook.Task]string {
 	var names []string
 	byName := map[string][]assignment{}
@@ -70,7 +71,8 @@ func (p *Project) planAssignments(d *draft) map[*playbook.Task]string {
 	return questions
 }
 
-// listFirstReads returns the place of the first task that reads each name, other than to ask whether to set it.
+// listFirstReads maps each variable to the index of the first task that reads it. A `set_fact` that only tests whether its
+// own variable is defined does not count.
 func (p *Project) listFirstReads(d *draft) map[string]int {
 	first := map[string]int{}
 	for at, t := range slices.Backward(d.Tasks) {
@@ -90,7 +92,7 @@ func (p *Project) listFirstReads(d *draft) map[string]int {
 
 var undefinedTest = model.Pattern(`^(?:(\w+) is (?:not defined|undefined)|not (\w+) is defined)$`)
 
-// isUnset returns the variable of a set_fact whose own condition asks whether it has no value yet, or "".
+// isUnset returns x if condition is the task's own "x is not defined" test and the task sets x. Otherwise it returns "".
 func isUnset(t *playbook.Task, condition string) string {
 	m := undefinedTest().FindStringSubmatch(condition)
 	if m == nil || t.Argument(m[1]+m[2]) == nil || slices.Contains(t.When[:t.Inherited], condition) {
@@ -101,7 +103,8 @@ func isUnset(t *playbook.Task, condition string) string {
 
 const assignOnce = ": a variable has one value for the whole run, so write it under vars as one expression"
 
-// combine returns the value that the assignments of a name give it. Without a value and without a question, they never run.
+// combine merges all assignments to name into one value, or returns the reason why it cannot. Both results are empty if the
+// assignments never take effect.
 func (p *Project) combine(d *draft, name string, all []assignment, firstRead map[string]int) (value *yaml.Node, question string) {
 	areDefaults := !slices.ContainsFunc(all, func(a assignment) bool { return !a.isDefault })
 	read, isRead := firstRead[name]
@@ -117,7 +120,7 @@ func (p *Project) combine(d *draft, name string, all []assignment, firstRead map
 		return nil, ""
 	case areDefaults && d.Play != nil && slices.ContainsFunc(p.listValues(d, name), isOfFile):
 		return nil, "it sets " + name + " only where that has no value, and the vars of a play would replace the value that a file gives it: move the fallback into group_vars/all.yml, or delete it"
-	case !areDefaults: // the last one that runs counts
+	case !areDefaults: // the last assignment that runs wins
 		if question := p.findOtherValue(d, name, all); question != "" {
 			return nil, question
 		}
@@ -130,7 +133,8 @@ func (p *Project) combine(d *draft, name string, all []assignment, firstRead map
 	return value, ""
 }
 
-// findOtherValue returns the question about assignments that compete with another value of their name, or "".
+// findOtherValue returns the reason for a manual decision if the assignments conflict with another definition of name, or
+// "".
 func (p *Project) findOtherValue(d *draft, name string, all []assignment) string {
 	isPartner := func(other *draft) bool { return other.Dir != d.Dir && other.sharesPlay(d) }
 	alwaysRuns := func(a assignment) bool { return len(a.When) == 0 }
@@ -143,7 +147,7 @@ func (p *Project) findOtherValue(d *draft, name string, all []assignment) string
 	return ""
 }
 
-// hasDefault reports whether a role's defaults/main or vars/main has a name, or the vars of a play.
+// hasDefault reports whether name is defined in the role's defaults/main or vars/main, or in the play's `vars`.
 func (p *Project) hasDefault(d *draft, name string) bool {
 	if d.Play != nil {
 		return findPair(d.Play.Vars, name) != nil
@@ -153,21 +157,23 @@ func (p *Project) hasDefault(d *draft, name string) bool {
 	})
 }
 
-// isDefinedElsewhere reports whether a file or a play gives a name a value. The set_fact of another role does not count: each role sees its own.
+// isDefinedElsewhere reports whether a variable file or a play defines name. Another role's `set_fact` does not count,
+// because each role uses its own value.
 func (p *Project) isDefinedElsewhere(d *draft, name string) bool {
 	return slices.ContainsFunc(p.site.Values[name], func(v playbook.Value) bool {
 		return v.Role == d.Dir || !slices.ContainsFunc(p.setBy[name], func(other *draft) bool { return other.Dir == v.Role })
 	})
 }
 
-// chooseValue returns a value that is that of the first assignment whose conditions hold, nil if no expression can say so.
+// chooseValue builds an expression that yields the value of the first assignment whose conditions are true. It returns nil
+// if that cannot be expressed.
 func chooseValue(name string, all []assignment) *yaml.Node {
 	code := ""
 	for _, a := range all {
 		when := conjoin(slices.DeleteFunc(slices.Clone(a.When), func(c string) bool { return isUnset(a.Task, c) == name }))
 		value := clone(a.value)
 		if truth, ok := playbook.ReadTruth(value.Value); ok && slices.Contains([]string{"true", "false", "yes", "no"}, strings.ToLower(value.Value)) {
-			value = word(fmt.Sprint(truth)) // set_fact takes these strings for booleans
+			value = word(fmt.Sprint(truth)) // `set_fact` converts these strings to booleans
 		}
 		if when == "" && code == "" && !hasForeignTag(value) {
 			return value
@@ -184,7 +190,8 @@ func chooseValue(name string, all []assignment) *yaml.Node {
 	return str("{{ " + code + "undef() }}")
 }
 
-// checkAssigned makes a decision of a task that would see another value of a set_fact than it did in Ansible.
+// checkAssigned marks the task for a manual decision if the `set_fact` variable name would have a different value than in
+// Ansible.
 func (c *conversion) checkAssigned(name string) {
 	for _, d := range c.setBy[name] {
 		switch {

@@ -21,13 +21,13 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// The loader knows best what it refuses. So the importer loads its own result for a machine that it
-// makes up, and makes a decision of each task that has a problem.
+// This file validates the generated types by loading them for a fake host. Each task that causes a validation error is
+// marked for a manual decision.
 
-// maxRounds bounds the loads of one set of plays. A problem can hide others.
+// maxRounds limits how often one set of plays is reloaded. One validation error can hide others.
 const maxRounds = 4
 
-// check makes decisions of the tasks that a load refuses.
+// check test-loads the generated types and marks each task that fails validation for a manual decision.
 func (p *Project) check(ctx context.Context) {
 	texts := map[string]string{}
 	for _, t := range p.listTrials() {
@@ -49,21 +49,21 @@ func (p *Project) check(ctx context.Context) {
 }
 
 func absolute(path string) string {
-	abs, _ := filepath.Abs(path) // without the working directory, no file has been read
+	abs, _ := filepath.Abs(path) // if Abs fails, no input file could be read either
 	return abs
 }
 
-// trial is a machine that is made up: some plays, and the values of a host that has them.
+// trial is the input for one test load: a set of plays, and the variable files of a host that runs them.
 type trial struct {
 	plays  []*playbook.Unit
 	values []manifests.ValueFile
 }
 
-// maxTrials bounds the hosts of the inventory whose values are tried.
+// maxTrials limits how many inventory hosts are test-loaded.
 const maxTrials = 24
 
-// listTrials returns a trial for each host that has other plays or files of values than the earlier ones. For
-// each play without a host, it adds a trial with the plays of the same pattern and those for all hosts.
+// listTrials returns one test load per distinct combination of plays and variable files in the inventory. A play that
+// matches no host is loaded with the plays that have the same host pattern or target all hosts.
 func (p *Project) listTrials() (trials []trial) {
 	inventory := p.readInventory()
 	if inventory != nil && !p.isLocal() {
@@ -86,7 +86,7 @@ func (p *Project) listTrials() (trials []trial) {
 func listTrialsOfHosts(inventory *hosts.Inventory, plays []*playbook.Unit) (trials []trial) {
 	playsOf := map[string][]*playbook.Unit{}
 	for _, u := range plays {
-		ids, _ := inventory.FindIDs(listTermsOf(u.Play.Hosts)) // a pattern without hosts gets a trial of its own
+		ids, _ := inventory.FindIDs(listTermsOf(u.Play.Hosts)) // listTrials handles patterns that match no host
 		for id := range ids {
 			playsOf[id] = append(playsOf[id], u)
 		}
@@ -109,7 +109,7 @@ func listTrialsOfHosts(inventory *hosts.Inventory, plays []*playbook.Unit) (tria
 
 var errNoPassword = errors.New("the import opens no vault")
 
-// load returns the problems of a trial. texts has the types, by their absolute paths.
+// load loads the generated types for t and returns the validation errors. texts maps absolute paths to type.yaml contents.
 func (p *Project) load(ctx context.Context, t trial, texts map[string]string) model.Problems {
 	w := &page{}
 	p.renderHead(w)
@@ -140,7 +140,7 @@ func (p *Project) load(ctx context.Context, t trial, texts map[string]string) mo
 	return manifests.Read(src, types).Problems
 }
 
-// readGroupValues returns the files in group_vars and host_vars for the patterns of some plays.
+// readGroupValues returns the group_vars and host_vars files for the host patterns of plays.
 func (p *Project) readGroupValues(plays []*playbook.Unit) (files []manifests.ValueFile) {
 	names := []string{"all"}
 	for _, u := range plays {
@@ -162,7 +162,7 @@ func (p *Project) readGroupValues(plays []*playbook.Unit) (files []manifests.Val
 	return files
 }
 
-// describeMachine returns the facts of the machine that is made up, so that the result does not depend on this one.
+// describeMachine returns the facts of a fake host, so that the import does not depend on the local machine.
 func describeMachine() (map[string]any, error) {
 	eth0 := map[string]any{"ipv4": "192.0.2.1", "ipv6": "2001:db8::1", "addresses": []any{"192.0.2.1/24", "2001:db8::1/64"}, "mac": "02:00:00:00:00:01", "mtu": 1500}
 	return map[string]any{
@@ -182,14 +182,14 @@ func describeForAnsible(name string) any {
 	}[name]
 }
 
-// blame makes a decision of the task of each problem, and returns the drafts that have changed.
+// blame marks the task behind each validation error for a manual decision, and returns the types that changed.
 func (p *Project) blame(problems model.Problems) (changed []*draft) {
 	for _, problem := range problems {
 		for _, d := range slices.DeleteFunc(slices.Clone(p.drafts), func(d *draft) bool { return d.isKept }) {
 			for _, s := range slices.Concat(d.steps, d.handlers) {
 				if question := p.findQuestion(problem, d, s); question != "" {
 					s.question, s.isFollower, changed = question, p.causes[question], append(changed, d)
-					p.causes[question] = problem.File != p.pathOf(d) // several tasks may read one template or value
+					p.causes[question] = problem.File != p.pathOf(d) // tasks may share a broken template or variable
 				}
 			}
 		}
@@ -200,7 +200,8 @@ func (p *Project) blame(problems model.Problems) (changed []*draft) {
 	return changed
 }
 
-// findQuestion returns the decision that a problem makes of a step, or "". A fail of the role itself makes none.
+// findQuestion returns the reason for a manual decision if s caused the validation error, or "". Errors raised by the
+// role's own `fail` or `assert` tasks are ignored.
 func (p *Project) findQuestion(problem model.Problem, d *draft, s *step) string {
 	isAbout := func(e *entry) bool { return p.isAbout(problem, d, e) || s.isReaderOf(problem, e) }
 	hasFailed := strings.HasPrefix(problem.ID, schema.Fail+"#") && problem.Property == ""
@@ -216,7 +217,7 @@ func (p *Project) findQuestion(problem model.Problem, d *draft, s *step) string 
 
 var itemNumber = model.Pattern(` \(\d+\)$`)
 
-// isAbout reports whether a problem is one of an entry: in its lines, or in a template or a value that it has read.
+// isAbout reports whether the validation error belongs to e: it is in e's lines, or in a template or variable that e reads.
 func (p *Project) isAbout(problem model.Problem, d *draft, e *entry) bool {
 	if problem.File == p.pathOf(d) && e.from <= problem.Line && problem.Line <= e.to {
 		return true
@@ -224,10 +225,11 @@ func (p *Project) isAbout(problem model.Problem, d *draft, e *entry) bool {
 	if !strings.HasPrefix(problem.ID, e.typ+"#"+e.name) || itemNumber().ReplaceAllString(problem.ID, "") != e.typ+"#"+e.name {
 		return false
 	}
-	return p.findTask(problem.File+":"+strconv.Itoa(problem.Line)) == problem.File // in no other entry
+	return p.findTask(problem.File+":"+strconv.Itoa(problem.Line)) == problem.File // the line belongs to no other entry
 }
 
-// isReaderOf reports whether a problem is one of an entry whose name Jinja computes, in a variable that its step reads.
+// isReaderOf attributes a validation error to an entry with a templated name. It reports whether the error is in a variable
+// that s reads.
 func (s *step) isReaderOf(problem model.Problem, e *entry) bool {
 	return playbook.IsTemplate(e.name) && strings.HasPrefix(problem.ID, e.typ+"#") && slices.Contains(s.reads, problem.Variable)
 }
@@ -245,7 +247,8 @@ var (
 	placeInType = model.Pattern(`[^\s(]*types/\w+/type\.yaml:\d+`)
 )
 
-// describeProblem returns a problem as the question of a decision, with the places of tasks for those in the types.
+// describeProblem formats a validation error as the reason for a manual decision. Positions in generated files are replaced
+// by positions of Ansible tasks.
 func (p *Project) describeProblem(problem model.Problem, d *draft) string {
 	text := placeInType().ReplaceAllStringFunc(inInstance().ReplaceAllString(problem.Advice.String(), ""), p.findTask)
 	text = strings.Replace(text, `give the value under with, such as`, `declare a variable under vars in the manifest, such as`, 1)
@@ -257,10 +260,11 @@ func (p *Project) describeProblem(problem model.Problem, d *draft) string {
 	return strings.ReplaceAll(text, absolute(".")+"/", "")
 }
 
-// findTask returns the place of the task that has made a line of a type.
+// findTask maps a "file:line" in a generated type to the position of the Ansible task, or returns just the file if there is
+// none.
 func (p *Project) findTask(place string) string {
 	path, number, _ := strings.Cut(place, ":")
-	line, _ := strconv.Atoi(number) // the pattern has matched digits
+	line, _ := strconv.Atoi(number) // callers pass only digits
 	if d, ok := p.findDraftAt(path); ok {
 		for _, s := range slices.Concat(d.steps, d.handlers) {
 			if slices.ContainsFunc(s.entries, func(e *entry) bool { return e.from <= line && line <= e.to }) {
@@ -271,7 +275,7 @@ func (p *Project) findTask(place string) string {
 	return path
 }
 
-// decideReaders makes decisions of the steps that read the result of one that has become a decision late.
+// decideReaders propagates manual decisions found by the test load to the steps that read those tasks' results.
 func (d *draft) decideReaders() {
 	for _, s := range slices.Concat(d.steps, d.handlers) {
 		if at := slices.IndexFunc(s.needs, func(other *step) bool { return other.question != "" }); at >= 0 && s.question == "" {

@@ -17,11 +17,11 @@ const alwaysRuns = "It runs in each apply, as it did in Ansible. Give it creates
 
 var (
 	plainWord = model.Pattern(`^[\w./:@+=,-]+$`)
-	// expanded matches what the module command replaces although it has no shell.
+	// expanded matches ~ and common environment variables, which Ansible's command module expands even without a shell.
 	expanded = model.Pattern(`(^|\s)~|\$\{?(HOME|USER|PATH|PWD|LOGNAME|SHELL)\b`)
 )
 
-// quote returns a path, which may have Jinja, as one word of a command.
+// quote quotes text, which may contain Jinja, as a single command argument.
 func quote(text string) string {
 	if plainWord().MatchString(text) {
 		return text
@@ -79,7 +79,7 @@ func (c *conversion) addCommand(e *entry, text string) {
 	}
 }
 
-// addGuards converts creates and removes.
+// addGuards converts `creates` and `removes`.
 func (c *conversion) addGuards(e *entry) {
 	creates, removes := c.text("creates"), c.text("removes")
 	paths := tag().ReplaceAllString(creates+" "+removes, "x")
@@ -103,7 +103,7 @@ func (c *conversion) addGuards(e *entry) {
 	}
 }
 
-// readers match the commands that change nothing, whatever their arguments are.
+// readers matches commands that are known to be read-only.
 var (
 	readers = model.Pattern(`^(?:/[\w/]*/)?(?:(?:cat|ls|test|\[|stat|e?grep|id|getent|which|uname|whoami|nproc|echo|readlink|realpath|dirname|basename|lsb_release|` +
 		`dpkg-query|head|tail|cut|tr|wc|df|pgrep|true|(?:md5|sha1|sha256|sha512)sum|command -v|dpkg (?:-l|-s|-L|--list|--status|--print-architecture|--get-selections)|` +
@@ -113,7 +113,7 @@ var (
 	separator = model.Pattern(`\|\||&&|[|;\n]`)
 )
 
-// isQuery reports whether a plan may run the command of a task, as it runs a fact.
+// isQuery reports whether the command can become a `fact`. Facts also run during a plan, so they must be read-only.
 func (c *conversion) isQuery(text string) bool {
 	if c.loop != nil || c.isHandler || len(c.Notify) > 0 || c.Argument("creates", "removes", "stdin") != nil || c.Keyword("until") != nil {
 		return false
@@ -130,7 +130,8 @@ func (c *conversion) isQuery(text string) bool {
 	})
 }
 
-// isRead reports whether a task of the unit, a template or a variable may read a registered name. A fact that nothing reads never runs.
+// isRead reports whether a task, template or variable of this type may read the registered variable name. An unread `fact`
+// would never run.
 func (c *conversion) isRead(name string) bool {
 	d := c.draft
 	if d.reads == nil {
@@ -149,7 +150,7 @@ func (c *conversion) isRead(name string) bool {
 	return d.reads[name]
 }
 
-// finishQuery says which exit codes of a fact end the run.
+// finishQuery sets the output format, accepted exit codes and `secret` flag of a command converted to a `fact`.
 func (c *conversion) finishQuery(e *entry) {
 	e.set("format", str("result"))
 	isIgnored, _ := playbook.ReadTruth(c.IgnoreErrors)
@@ -162,10 +163,10 @@ func (c *conversion) finishQuery(e *entry) {
 	}
 }
 
-// verbs are the words of systemctl for the states of a service. Both restart and reload start a service that is stopped.
+// verbs maps Ansible service states to systemctl commands. As in Ansible, restart and reload both start a stopped service.
 var verbs = map[string]string{"restarted": "restart", "reloaded": "reload-or-restart", "started": "start", "stopped": "stop"}
 
-// convertService converts a task that declares a state into a service, and one that does something into a command.
+// convertService converts a service task to a `service` resource, or to an `exec` for a restart, reload or handler.
 func convertService(c *conversion) {
 	name, state := c.text("name", "service", "unit"), c.text("state")
 	switch {
@@ -266,7 +267,7 @@ func convertMeta(c *conversion) {
 	}
 }
 
-// convertDebug keeps a handler that only passes its notification on.
+// convertDebug drops a `debug` task, unless it is a handler that notifies other handlers.
 func convertDebug(c *conversion) {
 	if c.isHandler && len(c.Notify) > 0 && conjoin(playbook.ListConditions(c.Keyword("changed_when"))) == "true" {
 		e := c.add("exec")

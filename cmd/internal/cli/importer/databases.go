@@ -25,7 +25,7 @@ func convertDatabase(c *conversion) {
 	}
 }
 
-// convertDatabaseUser converts the rights of mysql_user, such as shop.*:SELECT,GRANT/log.*:ALL.
+// convertDatabaseUser converts the `priv` parameter of mysql_user, such as shop.*:SELECT,GRANT/log.*:ALL.
 func convertDatabaseUser(c *conversion) {
 	var grants []string
 	for part := range strings.SplitSeq(c.text("priv"), "/") {
@@ -48,7 +48,7 @@ func convertDatabaseUser(c *conversion) {
 	}
 }
 
-// convertGrant converts the forms of postgresql_privs that grants has.
+// convertGrant converts the forms of postgresql_privs that the `grants` property can express.
 func convertGrant(c *conversion) {
 	rights, objects := strings.ToLower(c.text("privs", "priv")), c.text("objs", "obj")
 	schema, kind := cmp.Or(c.text("schema"), "public"), cmp.Or(c.text("type"), "table")

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file finds out whether the destination of a copy is a directory.
+// This file determines whether the destination of a copy is a directory.
 
 // systemFolders returns directories that every machine has.
 func systemFolders() []string {
@@ -19,17 +19,17 @@ func systemFolders() []string {
 		/etc/cron.daily /etc/cron.hourly /etc/cron.weekly /etc/cron.monthly`)
 }
 
-// isFolder reports whether the project shows that a path is a directory.
+// isFolder reports whether the playbook alone shows that the path is a directory.
 func (c *conversion) isFolder(text string) bool {
 	guessed := c.guess(text)
 	return c.folders[text] || strings.HasSuffix(guessed, "/") || strings.HasSuffix(guessed, ".d") || slices.Contains(systemFolders(), guessed)
 }
 
-// holdsFiles matches the directories whose entries are files, whatever they are called.
+// holdsFiles matches directories that usually contain only files.
 var holdsFiles = model.Pattern(`(\.d|bin|/sites-available|/sites-enabled|^/etc/default)/$`)
 
-// mayBeFolder reports whether only the host can tell if the destination of a source is a directory.
-// A name with a dot, a part of the source's name, and an entry of holdsFiles are taken for files.
+// mayBeFolder reports whether dest must be tested on the host for being a directory. dest is assumed to be a file if its
+// name contains a dot or Jinja, is part of the source's name, or its parent matches holdsFiles.
 func (c *conversion) mayBeFolder(dest, source string) bool {
 	parent, name := path.Split(c.guess(dest))
 	if strings.ContainsAny(name, ".{}") || strings.Contains(path.Base(c.guess(source)), name) {
@@ -38,7 +38,7 @@ func (c *conversion) mayBeFolder(dest, source string) bool {
 	return !holdsFiles().MatchString(parent)
 }
 
-// placeInFolder adds the name of a source to a path that is a directory, as Ansible does.
+// placeInFolder appends the source's base name to a destination that is a directory, as Ansible does.
 func (c *conversion) placeInFolder(source string) {
 	dest := c.main.text("path")
 	isFolder := c.isFolder(dest)
@@ -67,7 +67,8 @@ func (c *conversion) placeInFolder(source string) {
 	}
 }
 
-// addFolder makes a destination that ends with a slash. Ansible gives the new directories the owner and the group of the file.
+// addFolder creates the directory for a `dest` that ends in a slash. Ansible gives new directories the file's owner and
+// group.
 func (c *conversion) addFolder(dir string) {
 	switch {
 	case c.isDeclared(dir):
@@ -80,7 +81,7 @@ func (c *conversion) addFolder(dir string) {
 	}
 }
 
-// askForFolder lets a fact decide whether a name is added to the destination.
+// askForFolder adds a `fact` that tests on the host whether dest is a directory, and appends name to the path if so.
 func (c *conversion) askForFolder(dest, name string) {
 	if c.loop != nil {
 		c.decide("its dest may be a directory, and a fact cannot ask that in a loop: write the path of the file")
@@ -92,7 +93,7 @@ func (c *conversion) askForFolder(dest, name string) {
 	c.main.set("path", str(dest+"{% if "+fact.name+".rc == 0 %}/"+name+"{% endif %}"))
 }
 
-// variesByItem reports whether a loop has several sources for one destination, which is then a directory.
+// variesByItem reports whether a loop copies several sources to one destination, which must then be a directory.
 func (c *conversion) variesByItem(source string) bool {
 	readsItem := func(text string) bool { return slices.Contains(listNamesInText(text), c.loopVariable()) }
 	return readsItem(source) && !readsItem(c.main.text("path"))

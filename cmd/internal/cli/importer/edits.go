@@ -10,9 +10,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules that edit a part of a file.
+// This file converts the Ansible modules that edit part of a file.
 
-// finishEdit converts what these modules share: the place of a new line, and the attributes of the file.
+// finishEdit converts the parameters common to all file edits: the insert position and the file attributes.
 func (c *conversion) finishEdit() {
 	e := c.main
 	c.checkPath("path")
@@ -21,7 +21,7 @@ func (c *conversion) finishEdit() {
 		c.addParent()
 	}
 	if e.text("create") != "true" || c.Argument("owner") != nil && c.Argument("group") != nil {
-		c.user = "" // the file keeps its owner
+		c.user = "" // the user running the edit does not affect the file's owner
 	}
 	c.sortProperties("path", "section", "line", "match")
 	if c.Argument("owner", "group", "mode") != nil {
@@ -29,7 +29,7 @@ func (c *conversion) finishEdit() {
 	}
 }
 
-// addParent adds the directory of a file that an edit may create.
+// addParent adds a resource for the parent directory of a file that the edit may create.
 func (c *conversion) addParent() {
 	parent := parentOf(c.main.text("path"))
 	if c.isDeclared(parent) || c.isDeclared(c.main.text("path")) {
@@ -48,7 +48,7 @@ func (c *conversion) addParent() {
 	e.set("unless", str("test -d "+quote(parent)))
 }
 
-// placeEdit converts insertafter and insertbefore.
+// placeEdit converts `insertafter` and `insertbefore`.
 func (c *conversion) placeEdit() {
 	e := c.main
 	after, before, isFirst := c.text("insertafter"), c.text("insertbefore"), c.truth(false, "firstmatch")
@@ -67,7 +67,7 @@ func (c *conversion) placeEdit() {
 	}
 }
 
-// addAttributes adds a file for the owner, the group and the mode of the task.
+// addAttributes adds a `file` resource that applies the task's owner, group and mode to path.
 func (c *conversion) addAttributes(path string, mayBeMissing bool) {
 	file := c.add("file")
 	file.set("path", str(path))
@@ -76,7 +76,7 @@ func (c *conversion) addAttributes(path string, mayBeMissing bool) {
 			file.set(property, c.fit("file", property, n))
 		}
 	}
-	if mayBeMissing { // it must not create the file
+	if mayBeMissing { // do not create a missing file
 		file.set("onlyif", str("test -e "+quote(path)))
 	}
 }
@@ -92,7 +92,7 @@ func convertLine(c *conversion) {
 	_, isWhole := wholeExpression(line)
 	switch {
 	case e.get("ensure") != nil:
-		if e.set("multiple", str("all")); e.get("match") != nil { // Ansible looks only at the pattern then
+		if e.set("multiple", str("all")); e.get("match") != nil { // Ansible ignores `line` if there is a pattern
 			e.unset("line")
 		}
 		e.unset("create")
@@ -117,7 +117,7 @@ func convertLine(c *conversion) {
 	c.finishEdit()
 }
 
-// checkMatch remarks on a pattern that does not find the line of its task.
+// checkMatch adds a remark if the task's pattern does not match the line that the task writes.
 func (c *conversion) checkMatch(line string) {
 	pattern, err := regexp.Compile(c.guess(c.main.text("match")))
 	if err == nil && !pattern.MatchString(c.guess(line)) {
@@ -125,14 +125,14 @@ func (c *conversion) checkMatch(line string) {
 	}
 }
 
-// requireFile fails an edit whose file is missing, where the resource would have nothing to do.
+// requireFile makes the edit fail if the file is missing, as in Ansible. The settle resource alone would do nothing.
 func (c *conversion) requireFile() {
 	if path := c.main.text("path"); !c.truth(false, "create") && !c.isDeclared(path) {
 		c.failIf("the file is missing", "! -e "+quote(path))
 	}
 }
 
-// quotePattern returns a regular expression that finds a text, which may have Jinja.
+// quotePattern is regexp.QuoteMeta for a string that may contain Jinja.
 func quotePattern(text string) string {
 	if code, ok := toExpression(str(text)); ok && playbook.IsTemplate(text) {
 		return "{{ " + code + " | regex_escape }}"
@@ -140,7 +140,7 @@ func quotePattern(text string) string {
 	return regexp.QuoteMeta(text)
 }
 
-// matchWholeLine returns a pattern that finds all of each line in which another one finds something.
+// matchWholeLine extends pattern so that it matches the entire line.
 func matchWholeLine(pattern string) string {
 	if strings.HasPrefix(pattern, "^") && strings.HasSuffix(pattern, "$") && !strings.Contains(pattern, "|") {
 		return pattern
@@ -148,7 +148,7 @@ func matchWholeLine(pattern string) string {
 	return "^.*?(?:" + pattern + ").*$"
 }
 
-// translateReplacement returns a replacement of Python with settle's references to groups.
+// translateReplacement converts a Python regexp replacement (\1) to settle's syntax (${1}).
 func translateReplacement(text string) string {
 	return escapes().ReplaceAllStringFunc(text, func(found string) string {
 		if code, ok := wholeExpression(found); ok {
@@ -164,7 +164,7 @@ func translateReplacement(text string) string {
 var (
 	escapes    = model.Pattern(`(?s:\{\{.*?\}\})|\$|\\g<\w+>|\\.`)
 	spansLines = model.Pattern(`\\n|\n|\(\?[a-z]*s|\[\\s\\S\]|\\[AZ]`)
-	// takesEmptyLines matches a pattern whose white space also finds the empty lines around its line.
+	// takesEmptyLines matches a pattern with a leading or trailing \s that also consumes adjacent empty lines.
 	takesEmptyLines = model.Pattern(`^\^(#\?)?\\s[*+]|\\s[*+]\$$`)
 )
 
@@ -182,21 +182,21 @@ func convertReplace(c *conversion) {
 	c.finishEdit()
 }
 
-// checkGrowth makes a decision of a replacement that each run would apply again, which settle refuses.
+// checkGrowth marks the task for a manual decision if its replacement is not idempotent, which settle rejects.
 func (c *conversion) checkGrowth() {
 	fill := func(property string) string { return tag().ReplaceAllString(c.guess(c.main.text(property)), "x") }
 	pattern, err := regexp.Compile(fill("match"))
 	if err != nil {
-		return // a load reports it
+		return // the test load reports the error
 	}
-	tree, _ := syntax.Parse(pattern.String(), syntax.Perl) // it has compiled
+	tree, _ := syntax.Parse(pattern.String(), syntax.Perl) // the pattern compiled above
 	once := pattern.ReplaceAllString(makeSample(tree), fill("replace"))
 	if pattern.ReplaceAllString(once, fill("replace")) != once {
 		c.decide("its pattern finds its own result, so Ansible changes the line again in each run: write a line whose match does not find the new text, or finds all of it")
 	}
 }
 
-// makeSample returns a short text that a pattern finds.
+// makeSample returns a short string that re matches.
 func makeSample(re *syntax.Regexp) string {
 	switch {
 	case re.Op == syntax.OpLiteral:
@@ -232,7 +232,7 @@ func convertBlock(c *conversion) {
 	c.finishEdit()
 }
 
-// convertSetting converts ini_file. As there, an option that is commented out is replaced.
+// convertSetting converts ini_file. As in Ansible, a commented-out option is replaced.
 func convertSetting(c *conversion) {
 	e, option, isAbsent := c.main, c.text("option"), c.main.get("ensure") != nil
 	if option == "" || e.get("section") == nil || !isAbsent && c.Argument("value") == nil {

@@ -17,9 +17,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules that write whole files.
+// This file converts the Ansible modules that manage whole files.
 
-// checkPath makes a decision of a path that Ansible starts at the home of the login.
+// checkPath marks the task for a manual decision if the path is not absolute. Ansible resolves such paths against the login
+// user's home.
 func (c *conversion) checkPath(property string) {
 	text := c.guess(c.main.text(property))
 	if !strings.HasPrefix(text, "/") && !strings.HasPrefix(text, "{") && (text != "" || c.main.get(property) == nil) {
@@ -27,7 +28,7 @@ func (c *conversion) checkPath(property string) {
 	}
 }
 
-// takeUser uses up the become_user of a task whose resource names its owner and group.
+// takeUser discards `become_user` if it has no effect: the task sets both owner and group, or removes the file.
 func (c *conversion) takeUser() {
 	if c.main.get("owner") != nil && c.main.get("group") != nil || c.main.text("ensure") == "absent" {
 		c.user = ""
@@ -83,7 +84,7 @@ func (c *conversion) convertDirectory(recurses bool) {
 	}
 }
 
-// closesFolders matches a mode with which somebody may read a directory, but not enter it.
+// closesFolders matches a mode that grants read but not execute permission, so directories cannot be entered.
 var closesFolders = model.Pattern(`^[0-7]*[46][0-7]{0,2}$|[=+]w?rw?(,|$)`)
 
 func (c *conversion) convertRecursion() {
@@ -104,7 +105,8 @@ func (c *conversion) convertRecursion() {
 	}
 }
 
-// convertLink converts a link. Ansible gives its attributes to the target, unless follow is false.
+// convertLink converts `state: link`. Ansible applies owner, group and mode to the symlink's target, unless `follow` is
+// false.
 func (c *conversion) convertLink() {
 	e := c.main
 	link := quote(e.text("path"))
@@ -128,7 +130,7 @@ func (c *conversion) convertLink() {
 	}
 }
 
-// locateTarget returns the path of the target of a link. A relative target starts at the directory of the link.
+// locateTarget returns the symlink's target, resolving a relative target against the symlink's directory.
 func (c *conversion) locateTarget() string {
 	target := c.main.text("target")
 	parent := parentOf(c.main.text("path"))
@@ -149,7 +151,7 @@ func (c *conversion) locateTarget() string {
 
 var rolePath = model.Pattern(`^\{\{\s*(role_path|playbook_dir)\s*\}\}/`)
 
-// findSource returns the paths of the files that the src of a task may stand for, and the src for its resource.
+// findSource returns the local files that the task's `src` may refer to, and the source path for the generated resource.
 func (c *conversion) findSource(subdir string) (paths []string, source string) {
 	source = c.text("src")
 	dirs := []string{c.draft.Dir, filepath.Join(c.draft.Dir, "tasks"), filepath.Dir(c.Pos.File), c.site.Dir}
@@ -167,7 +169,7 @@ func (c *conversion) findSource(subdir string) (paths []string, source string) {
 				}
 				return []string{place}, source
 			}
-			if found, _ := filepath.Glob(place); len(found) > 0 && name != source && filepath.Dir(place) != filepath.Clean(dir) { // a malformed pattern finds nothing
+			if found, _ := filepath.Glob(place); len(found) > 0 && name != source && filepath.Dir(place) != filepath.Clean(dir) { // a malformed glob matches nothing
 				return found, source
 			}
 		}
@@ -189,7 +191,7 @@ func convertTemplate(c *conversion) {
 	c.spareExisting()
 }
 
-// spareExisting converts force: false, with which Ansible also leaves the owner and the mode of an existing file alone.
+// spareExisting converts `force: false`, with which Ansible also keeps the owner and mode of an existing file.
 func (c *conversion) spareExisting() {
 	e := c.main
 	if e.get("replace") == nil || c.Argument("owner", "group", "mode", "setype") == nil || c.truth(true, "force") {
@@ -233,11 +235,11 @@ func (c *conversion) copyFromProject() {
 	c.readSources(listBelow(paths))
 }
 
-// readSources converts what follows from the content and the mode of the files to copy.
+// readSources inspects the files to copy, and handles vaults, private keys and unusual modes.
 func (c *conversion) readSources(files []string) {
 	e, vaults, hasOwnMode := c.main, 0, false
 	for _, file := range files {
-		if data, _ := bounded.ReadStart(file, bounded.Text); outside.IsVault(data) { // a load reports the error
+		if data, _ := bounded.ReadStart(file, bounded.Text); outside.IsVault(data) { // the test load reports read errors
 			vaults++
 		} else if bounded.Contains(file, "PRIVATE KEY-----") {
 			e.set("sensitive", word("true"))
@@ -261,7 +263,8 @@ func (c *conversion) readSources(files []string) {
 	}
 }
 
-// addNewCopy gives a missing file the mode that Ansible gives it. settle would take the mode of the source.
+// addNewCopy adds a resource that creates a missing file with mode 0644, as Ansible does. settle would copy the source's
+// mode.
 func (c *conversion) addNewCopy() {
 	e := c.main
 	if e.get("mode") != nil {
@@ -274,10 +277,10 @@ func (c *conversion) addNewCopy() {
 	first.set("unless", str("test -e "+quoteComputed(e.text("path"))))
 }
 
-// listBelow returns the files at some paths and below them.
+// listBelow lists the files in paths recursively.
 func listBelow(paths []string) (files []string) {
 	for _, top := range paths {
-		_ = filepath.WalkDir(top, func(file string, d fs.DirEntry, _ error) error { // a load reports the errors
+		_ = filepath.WalkDir(top, func(file string, d fs.DirEntry, _ error) error { // the test load reports read errors
 			if d != nil && !d.IsDir() {
 				files = append(files, file)
 			}
@@ -287,7 +290,7 @@ func listBelow(paths []string) (files []string) {
 	return files
 }
 
-// copyTree converts the copy of a directory. Without a slash at the end of src, the directory itself goes into dest.
+// copyTree converts a directory copy. If `src` has no trailing slash, the directory itself is copied into `dest`.
 func (c *conversion) copyTree(source string) {
 	e := c.main
 	dest := cmp.Or(strings.TrimSuffix(e.text("path"), "/"), "/")
@@ -302,12 +305,12 @@ func (c *conversion) copyTree(source string) {
 	}
 }
 
-// isRoots reports whether an entry names no other owner and group than root.
+// isRoots reports whether e's owner and group are root or unset.
 func (e *entry) isRoots() bool {
 	return cmp.Or(e.text("owner"), "root") == "root" && cmp.Or(e.text("group"), "root") == "root"
 }
 
-// sortProperties moves some properties to the front.
+// sortProperties moves the named properties to the front.
 func (c *conversion) sortProperties(first ...string) {
 	rank := func(p playbook.Pair) int { return slices.Index(append(slices.Clip(first), p.Key), p.Key) }
 	slices.SortStableFunc(c.main.properties, func(a, b playbook.Pair) int { return rank(a) - rank(b) })
@@ -326,7 +329,7 @@ func convertCheckout(c *conversion) {
 	}
 }
 
-// convertStat converts stat into a fact. Its values that change with the time are missing.
+// convertStat converts a `stat` task to a `fact`, which omits the time-dependent fields.
 func convertStat(c *conversion) {
 	name := playbook.TextOf(c.Keyword("register"))
 	switch {
@@ -341,7 +344,8 @@ func convertStat(c *conversion) {
 	c.checkPath("file")
 }
 
-// addFact adds the fact for a register. If several tasks register one name, the later facts get a number.
+// addFact adds the `fact` for a registered variable. If several tasks register the same name, later facts get a numeric
+// suffix.
 func (c *conversion) addFact(name string) *entry {
 	return c.addNamed(model.FactType, strings.ReplaceAll(c.claim(model.FactType, name), " ", "_"))
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file keeps the variables of tasks with no_log out of plans.
+// This file keeps variables set by `no_log` tasks out of plan output.
 
-// noteHidden notes the variables that the task sets, if it has no_log.
+// noteHidden records the variables that the task sets if it has `no_log`.
 func (c *conversion) noteHidden() {
 	var names []string
 	switch {
@@ -28,18 +28,19 @@ func (c *conversion) noteHidden() {
 	}
 }
 
-// includingTag matches a tag or a lookup that may read further variables. Its group is the name of a template, where that is plain to see.
+// includingTag matches a Jinja include, import or lookup, which may read more variables. It captures a literal template
+// name.
 var includingTag = model.Pattern(`\{%[-+]?\s*(?:include|import|from|extends)\b\s*(?:['"]([^'"]+)['"]\s*(?:[-+]?%\}|as\b|import\b|with|ignore\b))?` +
 	`|\b(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?(?:template|vars)['"]`)
 
-// mayReadHidden reports whether the task may read such a variable, also through the templates that its template includes.
+// mayReadHidden reports whether the task may read a variable set by a `no_log` task, including through nested templates.
 func (c *conversion) mayReadHidden() bool {
 	if len(c.hidden) == 0 {
 		return false
 	}
 	names, paths := slices.Clone(c.reads), slices.Clone(c.templates)
 	for i := 0; i < len(paths); i++ {
-		text, _ := bounded.ReadFile(paths[i], bounded.Text) // a load reports the error
+		text, _ := bounded.ReadFile(paths[i], bounded.Text) // the test load reports read errors
 		for _, m := range includingTag().FindAllStringSubmatch(string(text), -1) {
 			found := c.findIncluded(paths[i], m[1])
 			if len(found) == 0 {
@@ -52,7 +53,7 @@ func (c *conversion) mayReadHidden() bool {
 	return slices.ContainsFunc(c.follow(names), func(name string) bool { return c.hidden[name] })
 }
 
-// findIncluded returns the files that a template may mean with a name.
+// findIncluded returns the files that an include of name in template may resolve to.
 func (c *conversion) findIncluded(template, name string) (paths []string) {
 	for _, dir := range []string{filepath.Dir(template), filepath.Join(c.draft.Dir, "templates"), c.draft.Dir, filepath.Join(c.site.Dir, "templates"), c.site.Dir} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err == nil && !info.IsDir() {
@@ -62,7 +63,7 @@ func (c *conversion) findIncluded(template, name string) (paths []string) {
 	return slices.Compact(slices.Sorted(slices.Values(paths)))
 }
 
-// hideReader gives no_log to a task that may read such a variable.
+// hideReader turns on `no_log` if the task may read a variable set by a `no_log` task.
 func (c *conversion) hideReader() {
 	if c.main == nil || !c.mayReadHidden() {
 		return

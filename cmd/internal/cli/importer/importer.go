@@ -1,12 +1,18 @@
-// Package importer converts a playbook of Ansible into a manifest and types with expressions: jinja. What it
-// converts does the same, and every other task becomes a decision. It runs nothing, and replaces no file.
+// Package importer converts an Ansible playbook into a settle manifest and one type (`expressions: jinja`) per play and
+// role. It runs nothing, replaces no file, and copies Jinja untranslated. `settle import ansible` (cmd/settle) calls it.
 //
-// It copies Jinja, and translates none. It then loads its own result, and makes a decision of each task that the loader
-// refuses. The resources of such a type are called tasks in the code: the files tasks.go below manifests read, evaluate
-// and order them.
+// A task that cannot be converted with the same result becomes a "manual decision": a `decision` placeholder that stops
+// runs until the user replaces it. So does a task that fails validation when the importer test-loads its own output.
 //
-// Each module of Ansible has a row in table.go, which names the rule that converts it. Package playbook reads plays,
-// roles and includes.
+// Terms:
+//   - draft: a type being generated
+//   - step: the result of converting one task
+//   - entry: one generated resource
+//   - question: the reason for a manual decision
+//   - remark: a comment in the generated YAML
+//
+// Start at Convert, then read Project.convert and table.go, which has a row for each Ansible module. Package playbook
+// parses the input. The tasks.go files under manifests load the generated types.
 package importer
 
 import (
@@ -27,99 +33,99 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Options say what to convert.
+// Options configures an import.
 type Options struct {
-	Path     string // of the playbook or the role
-	Manifest string // the name of the new manifest, which lies beside the playbook
-	Ansible  string // the value of its key ansible
+	Path     string // playbook file or role directory
+	Manifest string // file name of the new manifest, written next to the playbook
+	Ansible  string // ansible-core version, for the manifest's `ansible` key
 
-	Hosts []string // the inventories, or an ansible.cfg; nil for those that the site has by default
+	Hosts []string // inventory paths or an ansible.cfg; nil for the default inventory
 }
 
-// Project is a converted site that is not written yet.
+// Project is a converted Ansible site, kept in memory until Write.
 type Project struct {
 	Options
 	site   *playbook.Site
-	types  map[string]*model.Type // that settle ships, by name
+	types  map[string]*model.Type // settle's built-in types, by name
 	drafts []*draft
 	byUnit map[*playbook.Unit]*draft
 
-	becomesRoot, becomesOther, updatesIndex bool // some task of the site does
+	becomesRoot, becomesOther, updatesIndex bool // true if any task in the site does so
 
 	remarks     []string
-	withheld    map[string]origin // the variables that one role gives to later ones, and that the project lacks
+	withheld    map[string]origin // variables set at run time, which other roles cannot read in settle
 	setBy       map[string][]*draft
-	texts       map[string][]string // the words of the templates that were read, by path
-	folders     map[string]bool     // the paths that tasks declare as directories
-	causes      map[string]bool     // the problems outside of the types that have made a decision
-	readers     map[string][]*draft // of each name, by the tasks that are converted so far
-	notified    map[string]bool     // the names under notify
-	hidden      map[string]bool     // the variables that any task with no_log sets
-	isBusy      map[string]bool     // whether a handler of a name has an entry; see isIdleHandler
-	hasManifest bool                // it was there before the import
+	texts       map[string][]string // variable names in each template, cached by path
+	folders     map[string]bool     // paths that tasks use as directories
+	causes      map[string]bool     // errors in templates or variable files that already caused a decision
+	readers     map[string][]*draft // variable name -> types that read it so far
+	notified    map[string]bool     // handler names that any task notifies
+	hidden      map[string]bool     // variables set by tasks with `no_log`
+	isBusy      map[string]bool     // whether a handler generates a resource; see isIdleHandler
+	hasManifest bool                // the manifest existed before the import
 }
 
-// draft is a type that is being made of a unit.
+// draft is a settle type being generated from a play, a role, or a task file included in a loop.
 type draft struct {
 	*playbook.Unit
 	name   string
-	isKept bool // an earlier import has written the type
+	isKept bool // the type exists from an earlier import and is not rewritten
 
-	plays   []*draft // that use it
+	plays   []*draft // plays that use this type
 	uses    []use
-	becomes bool // each use of it has become
+	becomes bool // every use has `become`
 
-	hidesDiff, hidesLog bool   // a use of it does
-	isConditional       bool   // a use of it has a condition
-	keptAs              string // the description of a type that is kept
+	hidesDiff, hidesLog bool   // some use has `diff: false` or `no_log`, respectively
+	isConditional       bool   // some use has a condition
+	keptAs              string // `description` of the existing type, if isKept
 
-	handed   *playbook.Context // the user and the environment that its first use hands to its tasks
-	isVaried bool              // another use hands it other ones
+	handed   *playbook.Context // user and environment that the tasks inherit from the first use
+	isVaried bool              // the uses differ in user or environment
 
 	vars     []playbook.Pair
 	varsFrom []*yaml.Node
-	beaten   map[string]*playbook.Unit // the variables in the vars_files of a play, with the role whose value wins in Ansible
+	beaten   map[string]*playbook.Unit // `vars_files` variable -> role that overrides it in Ansible
 	steps    []*step
 	handlers []*step
 
-	names map[model.Ref]bool // of its entries
-	reads map[string]bool    // see isRead; nil until it is needed
-	local map[string]origin  // the variables that its tasks have registered or set so far
+	names map[model.Ref]bool // resource names already taken
+	reads map[string]bool    // cache for isRead
+	local map[string]origin  // variables registered or set by the tasks converted so far
 }
 
-// use is a task that runs a role or a file.
+// use is a task that runs a role or task file, together with the type that contains the task.
 type use struct {
 	*playbook.Task
 	in *draft
 }
 
-// step is the result of one task.
+// step is the result of converting one Ansible task.
 type step struct {
 	task    *playbook.Task
 	entries []*entry
-	guards  []*entry // refuse the hosts that use a parameter which settle lacks
+	guards  []*entry // `fail` entries for hosts that use an unsupported parameter
 	remarks []string
-	reads   []string // the names in it, and in their values
-	late    []string // its conditions that read a fact
-	runsAs  string   // its become_user, unless that is root
-	needs   []*step  // whose results it reads
+	reads   []string // variables that the task reads, directly or indirectly
+	late    []string // conditions that read a run-time result
+	runsAs  string   // `become_user`; "" for root
+	needs   []*step  // steps whose results this step reads
 
-	question   string // why it is a decision; "" for none
-	isFollower bool   // it is one only because of another decision
-	isForeign  bool   // it is for a system that settle does not support, so nobody has to decide
-	isBlamed   bool   // a later task is a decision because it reads the result of this one
-	asDecision *entry // stands in place of the entries once there is a question
+	question   string // why the task needs a manual decision; "" if it was converted
+	isFollower bool   // the decision is only a consequence of another decision
+	isForeign  bool   // the task is for an unsupported OS, so it needs no decision
+	isBlamed   bool   // reading this task's result already made a later task a decision
+	asDecision *entry // placeholder written instead of entries if question is set
 }
 
-// entry is a resource, or another item under resources.
+// entry is one item in the `resources` or `handlers` list of a generated type.
 type entry struct {
 	typ, name  string
 	properties []playbook.Pair
-	from, to   int  // its lines in the last text of its type
-	prepares   bool // it only prepares the change of its task, so nothing waits for its own change
+	from, to   int  // line range in the most recently rendered type.yaml
+	prepares   bool // helper resource whose own change triggers no handler or subscriber
 }
 
-// Convert converts a site. An error is model.Problems.
+// Convert converts a playbook or role in memory. Any error is a model.Problems.
 func Convert(ctx context.Context, o Options) (*Project, error) {
 	site, err := playbook.Read(o.Path, o.Hosts)
 	if err != nil {
@@ -148,7 +154,8 @@ func Convert(ctx context.Context, o Options) (*Project, error) {
 	return p, nil
 }
 
-// noteUses notes the play of each unit that a list of tasks leads to, and whether it runs as root. play is nil for a role by itself.
+// noteUses records, for u and every unit that it includes, which play uses the unit and whether `become` is always on. play
+// is nil when a single role is imported.
 func (p *Project) noteUses(u *playbook.Unit, play *draft, becomes bool, seen map[*draft]bool) {
 	if d := p.byUnit[u]; d != nil {
 		if seen[d] && (becomes || !d.becomes) {
@@ -168,7 +175,8 @@ func (p *Project) noteUses(u *playbook.Unit, play *draft, becomes bool, seen map
 	}
 }
 
-// noteUse notes the keywords that hold for a draft if any of its uses has them, also through the draft above.
+// noteUse records that task t in the type above uses d. A condition, `no_log` or `diff: false` on any use, direct or
+// inherited, applies to all of d.
 func (d *draft) noteUse(t *playbook.Task, above *draft) {
 	if !slices.Contains(d.uses, use{t, above}) {
 		d.uses = append(d.uses, use{t, above})
@@ -178,17 +186,17 @@ func (d *draft) noteUse(t *playbook.Task, above *draft) {
 	d.hidesLog = d.hidesLog || above.hidesLog || mayHold(t.NoLog)
 }
 
-// noteHanded notes the user and the environment of a use. The tasks of a role get them if all uses agree.
+// noteHanded records the user and environment of one use of a role. The role's tasks inherit them only if all uses agree.
 func (d *draft) noteHanded(c playbook.Context) {
 	d.handed = cmp.Or(d.handed, &c)
 	sameNode := func(a, b *yaml.Node) bool { return encode(clone(a)) == encode(clone(b)) }
 	d.isVaried = d.isVaried || cmp.Or(c.BecomeUser, "root") != cmp.Or(d.handed.BecomeUser, "root") || !slices.EqualFunc(c.Environment, d.handed.Environment, sameNode)
 }
 
-// convertUses converts a unit, and each unit that it uses at its first use.
+// convertUses converts the tasks of u, and of each role or task file that u uses. Each unit is converted once.
 func (p *Project) convertUses(u *playbook.Unit) {
 	d := p.byUnit[u]
-	if d == nil { // the play around a role by itself
+	if d == nil { // the synthetic play around a single imported role
 		for _, t := range u.Tasks {
 			if t.Uses != nil {
 				p.convertUses(t.Uses)
@@ -223,7 +231,7 @@ func (p *Project) convertUses(u *playbook.Unit) {
 	}
 }
 
-// handOn gives a role the user and the environment that the role above it has got.
+// handOn passes the user and environment of the including task t down to the role d.
 func (d *draft) handOn(t *playbook.Task) {
 	if d.names == nil && !d.isVaried {
 		d.handed = &t.Context
@@ -234,7 +242,7 @@ func (d *draft) handOn(t *playbook.Task) {
 
 var notInTypeName = model.Pattern(`[^a-z0-9]+`)
 
-// addDraft gives a unit a type with a name that is free and valid.
+// addDraft creates the type for u, with a valid and unused name.
 func (p *Project) addDraft(u *playbook.Unit) {
 	name, kind := strings.TrimPrefix(strings.TrimPrefix(u.Name, "ansible-role-"), "ansible-"), "role"
 	switch {
@@ -254,7 +262,8 @@ func (p *Project) addDraft(u *playbook.Unit) {
 	p.drafts, p.byUnit[u] = append(p.drafts, d), d
 }
 
-// claimName reports whether a draft can have its name. It can if the folder is missing, or has an earlier import of the same role.
+// claimName reports whether the type name d.name is available: its directory does not exist, or contains an earlier import
+// of the same role. The latter sets d.isKept.
 func (p *Project) claimName(d *draft) bool {
 	if slices.ContainsFunc(p.drafts, func(other *draft) bool { return other.name == d.name }) {
 		return false
@@ -273,7 +282,8 @@ func (p *Project) folderOf(d *draft) string { return filepath.Join(p.site.Dir, "
 
 func (p *Project) pathOf(d *draft) string { return filepath.Join(p.folderOf(d), "type.yaml") }
 
-// describe returns the description of a type. It names what the resources have got from the play, so that a later import sees it.
+// describe returns the type's `description`. It includes the user and environment inherited from the play, so that a later
+// import can detect a mismatch.
 func describe(d *draft) string {
 	text := describeSource(d)
 	if d.handed == nil || d.isVaried {
@@ -300,9 +310,9 @@ func describeSource(d *draft) string {
 	return "the role " + d.Role
 }
 
-// relate returns the way from a directory to a path.
+// relate returns path relative to dir.
 func relate(dir, path string) string {
-	from, _ := filepath.Abs(dir) // without the working directory, Rel fails too
+	from, _ := filepath.Abs(dir) // if Abs fails, so does Rel below
 	to, _ := filepath.Abs(path)
 	if way, err := filepath.Rel(from, to); err == nil {
 		return way
@@ -310,7 +320,7 @@ func relate(dir, path string) string {
 	return path
 }
 
-// survey notes what the conversion of one task has to know of all others.
+// survey collects the site-wide information needed to convert individual tasks.
 func (p *Project) survey() {
 	for _, d := range p.drafts {
 		for _, t := range slices.Concat(d.Tasks, d.Handlers) {
@@ -338,7 +348,7 @@ func (p *Project) survey() {
 	}
 }
 
-// noteFolder notes that a path is a directory. One with the item of a loop means something else in each task.
+// noteFolder records that path is a directory. It skips paths that use the loop variable `item`, which differs per task.
 func (p *Project) noteFolder(path string) {
 	if path != "" && !slices.Contains(listNamesInText(path), "item") {
 		p.folders[path] = true

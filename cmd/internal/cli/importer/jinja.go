@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// This file looks at Jinja as text, and puts expressions together. It translates none.
+// This file has helpers that scan Jinja with regular expressions, and build Jinja expressions and YAML nodes.
 
 var (
 	output      = model.Pattern(`(?s)\{\{-?\s*(.*?)\s*-?\}\}`)
@@ -24,14 +24,14 @@ var (
 	number      = model.Pattern(`^(0|-?[1-9]\d*)$`)
 )
 
-// listNamesInCode returns the words of an expression that may be variables.
+// listNamesInCode returns the identifiers in a Jinja expression that may be variables.
 func listNamesInCode(code string) (names []string) {
 	for _, word := range token().FindAllString(code, -1) {
 		if !strings.ContainsAny(word[:1], `"'.|`) {
 			names = append(names, strings.TrimSpace(word))
 		}
 	}
-	if strings.Contains(code, "ansible_facts") { // the modules that gather facts put them here
+	if strings.Contains(code, "ansible_facts") { // package_facts and service_facts store their results there
 		for _, name := range []string{"packages", "services"} {
 			if strings.Contains(code, "."+name) || strings.Contains(code, "'"+name+"'") || strings.Contains(code, `"`+name+`"`) {
 				names = append(names, "ansible_facts."+name)
@@ -62,7 +62,7 @@ func listNames(n *yaml.Node) []string {
 	return names
 }
 
-// wholeExpression returns the expression of a string that is nothing else.
+// wholeExpression returns the code inside the braces if text is exactly one {{ … }}.
 func wholeExpression(text string) (code string, ok bool) {
 	m := output().FindStringSubmatch(strings.TrimSpace(text))
 	if m == nil || m[0] != strings.TrimSpace(text) {
@@ -71,7 +71,7 @@ func wholeExpression(text string) (code string, ok bool) {
 	return m[1], true
 }
 
-// enclose puts an expression into parentheses, unless it is a name or a path.
+// enclose parenthesizes a Jinja expression, unless it is a plain variable reference such as a.b[0].
 func enclose(code string) string {
 	if simple().MatchString(code) {
 		return code
@@ -79,7 +79,8 @@ func enclose(code string) string {
 	return "(" + code + ")"
 }
 
-// toExpression returns an operand that has the value of a node. It returns false for a value that only a template can have.
+// toExpression converts a YAML node to a Jinja operand with the same value. ok is false if that is not possible, as for {%
+// … %}.
 func toExpression(n *yaml.Node) (code string, ok bool) {
 	n = parse.Target(n)
 	if n.Kind == yaml.ScalarNode {
@@ -137,7 +138,7 @@ func scalarToExpression(n *yaml.Node) (code string, ok bool) {
 	return strings.Join(parts, ""), true
 }
 
-// conjoin returns one condition that holds where all hold.
+// conjoin joins Jinja conditions with "and".
 func conjoin(conditions []string) string {
 	var parts []string
 	for _, c := range conditions {
@@ -152,9 +153,10 @@ func conjoin(conditions []string) string {
 	return strings.Join(parts, " and ")
 }
 
-// guess returns a string with the first known value in place of each variable. It says how a value probably begins and ends.
+// guess replaces each {{ variable }} in text with its first known value. The result is only a hint, such as whether a path
+// is absolute.
 func (p *Project) guess(text string) string {
-	for range 5 { // values lead to other values, perhaps in a circle
+	for range 5 { // variables may nest or form a cycle
 		text = output().ReplaceAllStringFunc(text, func(found string) string {
 			code, _ := wholeExpression(found)
 			if values := p.site.Values[code]; len(values) > 0 && values[0].Node.Kind == yaml.ScalarNode {
@@ -173,7 +175,7 @@ func choose(holds bool, then, otherwise string) string {
 	return otherwise
 }
 
-// str returns the node of a string.
+// str returns a YAML string node.
 func str(text string) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
 	switch {
@@ -187,24 +189,23 @@ func str(text string) *yaml.Node {
 	return n
 }
 
-// literal returns the node of a string whose braces are text.
+// literal returns a YAML string node that Jinja will not render.
 func literal(text string) *yaml.Node {
 	n := str(text)
 	if playbook.IsTemplate(text) {
-		n.Value, n.Tag, n.Style = strings.ReplaceAll(text, "${", "$ {"), parse.UnsafeTag, n.Style|yaml.TaggedStyle // the tag does not go with ${
+		n.Value, n.Tag, n.Style = strings.ReplaceAll(text, "${", "$ {"), parse.UnsafeTag, n.Style|yaml.TaggedStyle // !unsafe strings must not contain ${
 	}
 	return n
 }
 
-// word returns the node of a boolean or a number.
+// word returns an unquoted YAML scalar, for a boolean or number.
 func word(text string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: text} }
 
-// list returns a list on one line.
 func list(items ...*yaml.Node) *yaml.Node {
 	return &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle, Content: items}
 }
 
-// oneOrList returns the only string, or a list of all.
+// oneOrList returns a YAML scalar for a single string, and a sequence otherwise.
 func oneOrList(texts []string, style yaml.Style) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.SequenceNode, Style: style}
 	for _, text := range texts {
@@ -216,7 +217,7 @@ func oneOrList(texts []string, style yaml.Style) *yaml.Node {
 	return n
 }
 
-// mapOf returns a map in which the last value of each key counts.
+// mapOf builds a YAML mapping. For duplicate keys, the last value wins.
 func mapOf(pairs []playbook.Pair, style yaml.Style) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.MappingNode, Style: style}
 	for i, p := range pairs {
@@ -227,7 +228,7 @@ func mapOf(pairs []playbook.Pair, style yaml.Style) *yaml.Node {
 	return n
 }
 
-// clone returns a node without anchors, aliases and merge keys.
+// clone returns a deep copy of n with aliases and merge keys resolved.
 func clone(n *yaml.Node) *yaml.Node {
 	c := *parse.Target(n)
 	content := c.Content
@@ -238,13 +239,13 @@ func clone(n *yaml.Node) *yaml.Node {
 	for _, child := range content {
 		c.Content = append(c.Content, clone(child))
 	}
-	if c.Style&yaml.FoldedStyle != 0 { // yaml.v3 does not write every folded string back as it was
+	if c.Style&yaml.FoldedStyle != 0 { // yaml.v3 does not round-trip all folded strings
 		c.Style = c.Style&^yaml.FoldedStyle | str(c.Value).Style
 	}
 	return &c
 }
 
-// hasForeignTag reports whether a node has a tag, such as !vault, that a type cannot have.
+// hasForeignTag reports whether n contains a YAML tag, such as !vault, that type.yaml does not allow.
 func hasForeignTag(n *yaml.Node) bool {
 	n = parse.Target(n)
 	isKept := n.Tag == "!!str" || n.Tag == parse.UnsafeTag && n.Kind == yaml.ScalarNode && !strings.Contains(n.Value, "${")

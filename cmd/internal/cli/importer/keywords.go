@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file converts the keywords that any task may have.
+// This file converts the Ansible keywords common to all tasks.
 
-// elsewhere says what to write for a keyword that runs a task in another place or way.
+// elsewhere maps unsupported keywords, which change where or how a task runs, to advice for the user.
 var elsewhere = map[string]string{
 	"delegate_to":     "settle runs a resource only on its own host: declare it for that host, or use before and after of the key hosts",
 	"local_action":    "settle runs nothing on your machine: use before and after of the key hosts",
@@ -25,11 +25,11 @@ var elsewhere = map[string]string{
 	"module_defaults": "write them under defaults in the type",
 }
 
-// checkKeywords makes a decision of a task with a keyword that its entries cannot have.
+// checkKeywords marks the task for a manual decision if one of its keywords cannot be converted.
 func (c *conversion) checkKeywords() {
 	switch {
 	case c.actsElsewhere():
-		c.question, c.isFollower = "", false // no other advice is right before this one is followed
+		c.question, c.isFollower = "", false // override earlier reasons: this one must be resolved first
 		c.decide("it has " + c.Elsewhere + ": " + cmp.Or(elsewhere[c.Elsewhere], "settle runs all resources of a host through one login, as root"))
 	case c.Node != nil && hasForeignTag(c.Node), slices.ContainsFunc(c.with, func(p playbook.Pair) bool { return hasForeignTag(p.Value) }):
 		c.decide("it has an encrypted or tagged value: move the value into group_vars, and read it as a variable")
@@ -46,7 +46,7 @@ func (c *conversion) checkKeywords() {
 	}
 }
 
-// actsElsewhere reports whether the place in which the task runs matters.
+// actsElsewhere reports whether the task has a keyword such as `delegate_to` that affects its result.
 func (c *conversion) actsElsewhere() bool {
 	switch {
 	case c.Elsewhere == "" || slices.Contains([]string{"assert", "fail", "debug"}, c.Module):
@@ -57,21 +57,22 @@ func (c *conversion) actsElsewhere() bool {
 	return c.main != nil || c.Module == "set_fact"
 }
 
-// mayHold reports whether a keyword is true, or computed. ansible_check_mode is never true.
+// mayHold reports whether a keyword's value is true or computed by Jinja. ansible_check_mode counts as false.
 func mayHold(text string) bool {
 	truth, isLiteral := playbook.ReadTruth(text)
 	code, _ := wholeExpression(text)
 	return truth || !isLiteral && text != "" && code != "ansible_check_mode"
 }
 
-// isHidden reports whether the task or its role may have no_log. A fact and a fail do not inherit sensitive.
+// isHidden reports whether the task or its role may have `no_log`. `fact` and `fail` entries do not inherit `sensitive`
+// from the role.
 func (c *conversion) isHidden() bool { return mayHold(c.NoLog) || c.draft.hidesLog }
 
 func (c *conversion) changesNothing() bool {
 	return c.main == nil || c.main.typ == schema.Fail || c.main.typ == model.FactType
 }
 
-// hasUnreadTest reports whether failed_when or until may end a run, although no entry has taken them.
+// hasUnreadTest reports whether the task has a `failed_when` or `until` that may fail the run but was not converted.
 func (c *conversion) hasUnreadTest() bool {
 	if !c.changesNothing() || c.main != nil && c.main.get("command") != nil {
 		return false
@@ -80,7 +81,7 @@ func (c *conversion) hasUnreadTest() bool {
 	return until != "" && !succeeded().MatchString(until) || c.Keyword("failed_when") != nil && !isFalse(c.Keyword("failed_when"))
 }
 
-// addKeywords gives the entries the keywords of the task.
+// addKeywords applies the task's keywords to the generated resources.
 func (c *conversion) addKeywords() {
 	if c.IsNever() && (c.main != nil || c.Module == "set_fact") {
 		c.remark("It has the tag never. To run it on demand, make the condition a variable, and set that with --var.")
@@ -103,7 +104,8 @@ func (c *conversion) addKeywords() {
 	}
 }
 
-// selectLoop returns the loop of an entry. The attributes of a file that each item edits need none.
+// selectLoop returns the `for_each` value for e. It returns nil for a helper resource that is the same for every item, such
+// as the edited file's attributes.
 func (c *conversion) selectLoop(e *entry) *yaml.Node {
 	isFixed := c.loop != nil && len(c.loop.Content) > 0 && c.with == nil
 	names := slices.Concat(listNames(mapOf(e.properties, 0)), listNamesInCode(strings.Join(c.when, " ")))
@@ -113,7 +115,7 @@ func (c *conversion) selectLoop(e *entry) *yaml.Node {
 	return c.loop
 }
 
-// addPlace gives an entry its conditions, its loop and its own variables.
+// addPlace sets `when`, `for_each` and `with` on e, and `listen` for a handler.
 func (c *conversion) addPlace(e *entry, when []string, loop *yaml.Node, with []playbook.Pair) {
 	if loop != nil {
 		e.set("for_each", loop)
@@ -139,7 +141,7 @@ func (c *conversion) addPlace(e *entry, when []string, loop *yaml.Node, with []p
 	}
 }
 
-// addOutcome gives an entry the keywords about its change and its failure.
+// addOutcome converts the keywords for retries, failure, `no_log`, `timeout` and `notify`.
 func (c *conversion) addOutcome(e *entry) {
 	if c.Uses == nil {
 		c.readRetries(e)
@@ -159,7 +161,7 @@ func (c *conversion) addOutcome(e *entry) {
 	}
 }
 
-// addSensitive makes an entry sensitive if its task hides its log or its diff.
+// addSensitive sets `sensitive` if the task has `no_log` or `diff: false`.
 func (c *conversion) addSensitive(e *entry) {
 	e.setSwitch("sensitive", c.NoLog)
 	if (c.HidesDiff || c.draft.hidesDiff) && slices.Contains([]string{"file", "line", "block"}, e.typ) {
@@ -171,7 +173,7 @@ func (c *conversion) addSensitive(e *entry) {
 	}
 }
 
-// setSwitch sets a property to a keyword that is true or computed.
+// setSwitch sets a boolean property if text is true or computed by Jinja.
 func (e *entry) setSwitch(property, text string) {
 	if truth, _ := playbook.ReadTruth(text); truth {
 		e.set(property, word("true"))
@@ -180,7 +182,7 @@ func (e *entry) setSwitch(property, text string) {
 	}
 }
 
-// isFalse reports whether a keyword, which may be nil, is the literal false.
+// isFalse reports whether n, which may be nil, is the literal false.
 func isFalse(n *yaml.Node) bool { return slices.Equal(playbook.ListConditions(n), []string{"false"}) }
 
 var (
@@ -189,7 +191,7 @@ var (
 	codes        = model.Pattern(`^\w+\.rc (?:!= (\d+)|not in [\[(]([\d, ]+)[\])]|> (\d)|>= (\d))$`)
 )
 
-// readRetries converts until, retries and delay.
+// readRetries converts `until`, `retries` and `delay`.
 func (c *conversion) readRetries(e *entry) {
 	until, retries := conjoin(playbook.ListConditions(c.Keyword("until"))), playbook.TextOf(c.Keyword("retries"))
 	switch {
@@ -206,7 +208,7 @@ func (c *conversion) readRetries(e *entry) {
 	e.set("try_sleep", str(cmp.Or(playbook.TextOf(c.Keyword("delay")), "5")+"s"))
 }
 
-// readResultTests converts changed_when and failed_when.
+// readResultTests converts `changed_when` and `failed_when`.
 func (c *conversion) readResultTests(e *entry) {
 	switch changed := conjoin(playbook.ListConditions(c.Keyword("changed_when"))); {
 	case changed == "", changed == "true" && e.typ == "exec":
@@ -223,17 +225,17 @@ func (c *conversion) readResultTests(e *entry) {
 
 const anyExitCode = "{{ range(256) | list }}"
 
-// addExitCodes converts failed_when.
+// addExitCodes converts `failed_when`.
 func (c *conversion) addExitCodes(e *entry) {
 	returns, isIgnored := c.readFailedWhen()
-	isRetried := waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))) // so its other exit codes have to fail
+	isRetried := waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))) // retries need nonzero exit codes to fail
 	acceptsMore := returns != nil && !slices.Equal(playbook.Texts(returns), []string{"0"})
 	switch {
 	case isRetried && acceptsMore, isRetried && isIgnored && len(c.Notify) > 0:
 		c.decide("its until tries again after an exit code that its failed_when accepts, and settle tries again only after a failure: drop one of them, or repeat the command in a shell")
 	case isIgnored && c.runsCommand() && !isRetried:
 		e.set("returns", str(anyExitCode))
-		e.set("ignore_failure", word("true")) // for a program that is missing
+		e.set("ignore_failure", word("true")) // covers a missing executable
 	case isIgnored:
 		e.set("ignore_failure", word("true"))
 	case returns != nil && e.typ == "exec":
@@ -243,12 +245,13 @@ func (c *conversion) addExitCodes(e *entry) {
 	}
 }
 
-// runsCommand reports whether Ansible counts the task as changed whatever its exit code is.
+// runsCommand reports whether the task uses command, shell or raw, which Ansible reports as changed for any exit code.
 func (s *step) runsCommand() bool {
 	return slices.Contains([]string{"command", "shell", "raw"}, s.task.Module)
 }
 
-// readFailedWhen returns the exit codes that failed_when accepts, nil without the keyword, or that it accepts every failure.
+// readFailedWhen returns the exit codes that `failed_when` accepts, or nil if it is unset. isIgnored is true for
+// `failed_when: false`.
 func (c *conversion) readFailedWhen() (returns *yaml.Node, isIgnored bool) {
 	failed := conjoin(playbook.ListConditions(c.Keyword("failed_when")))
 	m := codes().FindStringSubmatch(failed)
@@ -263,7 +266,7 @@ func (c *conversion) readFailedWhen() (returns *yaml.Node, isIgnored bool) {
 	for code := range strings.FieldsSeq(strings.ReplaceAll(m[1]+m[2], ",", " ")) {
 		returns.Content = append(returns.Content, word(code))
 	}
-	limit, _ := strconv.Atoi(m[3] + m[4]) // 0 without one
+	limit, _ := strconv.Atoi(m[3] + m[4]) // 0 unless the test uses > or >=
 	for code := 0; m[3] != "" && code <= limit || code < limit; code++ {
 		returns.Content = append(returns.Content, word(strconv.Itoa(code)))
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// loopForms are the expressions that Ansible's own guide gives for the keywords with_. X stands for the value of the keyword.
+// loopForms maps `with_*` keywords to the equivalent expressions from Ansible's documentation. X is the keyword's value.
 var loopForms = map[string]string{
 	"with_dict":      "X | dict2items",
 	"with_flattened": "X | flatten",
@@ -19,7 +19,7 @@ var loopForms = map[string]string{
 	"with_file":      "query('file', X)",
 }
 
-// readLoop converts the loop of the task, and its loop_control.
+// readLoop converts the task's loop and `loop_control`.
 func (c *conversion) readLoop() {
 	loop := c.Loop()
 	if loop.Key == "" || c.Module == "include_vars" {
@@ -46,18 +46,18 @@ func (c *conversion) readLoop() {
 
 func (c *conversion) loopVariable() string { return nameItem(c.Task) }
 
-// nameItem returns the variable that has the item of a task's loop.
+// nameItem returns the name of the task's loop variable.
 func nameItem(t *playbook.Task) string {
 	return cmp.Or(playbook.TextOf(parse.Lookup(t.Keyword("loop_control"), "loop_var")), "item")
 }
 
-// isOfLoop reports whether the loop of a task sets a name.
+// isOfLoop reports whether name is the task's loop or index variable.
 func isOfLoop(t *playbook.Task, name string) bool {
 	index := playbook.TextOf(parse.Lookup(t.Keyword("loop_control"), "index_var"))
 	return t.Loop().Key != "" && (name == nameItem(t) || name == index)
 }
 
-// convertLoop returns the value of for_each, nil for a loop that has none.
+// convertLoop returns the `for_each` value for an Ansible loop, or nil if there is no equivalent.
 func (c *conversion) convertLoop(keyword string, n *yaml.Node) *yaml.Node {
 	if parse.IsNull(n) {
 		return nil
@@ -86,7 +86,8 @@ func listTerms(n *yaml.Node) []*yaml.Node {
 	return []*yaml.Node{n}
 }
 
-// composeLoop returns the expression for the terms of a keyword with_, or "". isList says that they were written as a list.
+// composeLoop returns the Jinja expression equivalent to a `with_*` keyword, or "". isList is true if terms were written as
+// a YAML list.
 func composeLoop(keyword string, terms []string, isList bool) string {
 	all := strings.Join(terms, ", ")
 	switch form := loopForms[keyword]; {
@@ -111,7 +112,7 @@ func composeLoop(keyword string, terms []string, isList bool) string {
 	return ""
 }
 
-// isFlat reports whether with_items takes a value as loop does: as far as the project shows, it is a list without lists in it.
+// isFlat reports whether n appears to be a list without nested lists, for which `with_items` behaves like `loop`.
 func (c *conversion) isFlat(n *yaml.Node) bool {
 	if n.Kind == yaml.SequenceNode {
 		return !slices.ContainsFunc(n.Content, c.mayBeList)
@@ -123,7 +124,7 @@ func (c *conversion) isFlat(n *yaml.Node) bool {
 	})
 }
 
-// mayBeList reports whether an item is a list, or an expression that is not known to give anything else.
+// mayBeList reports whether a loop item is a list, or an expression that may yield a list.
 func (c *conversion) mayBeList(n *yaml.Node) bool {
 	n = parse.Target(n)
 	code, isWhole := wholeExpression(c.guess(n.Value))

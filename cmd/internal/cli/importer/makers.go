@@ -10,10 +10,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file ties the guards that the import adds to the earlier tasks which may change their answer.
-// In a plan a guard tests the host as it is, and only a require makes that answer a "may run".
+// The importer adds guards (`onlyif`, `unless`) that test paths. A plan evaluates a guard before earlier resources have
+// created the path. This file adds a `require` on those resources ("makers"), so that the plan reports "may run" instead.
 
-// requireMakers gives each step with a test of a path its require. It runs before each rendering, because a decision cannot be required.
+// requireMakers makes each step that tests a path require the earlier resources that may create the path. It reruns before
+// each rendering, because a task that became a manual decision cannot be required.
 func (p *Project) requireMakers(d *draft) {
 	for at, s := range d.steps {
 		if s.question != "" || !s.testsPath() {
@@ -26,7 +27,7 @@ func (p *Project) requireMakers(d *draft) {
 	}
 }
 
-// testsPath reports whether the import has given a guard to a step that is about files.
+// testsPath reports whether s manages a path and has an `onlyif` or `unless` guard.
 func (s *step) testsPath() bool {
 	isAboutFiles := slices.ContainsFunc(s.entries, func(e *entry) bool { return e.listPaths() != nil })
 	return isAboutFiles && slices.ContainsFunc(s.entries, (*entry).hasGuard)
@@ -34,7 +35,8 @@ func (s *step) testsPath() bool {
 
 func (e *entry) hasGuard() bool { return e.get("onlyif") != nil || e.get("unless") != nil }
 
-// require lets the first entry of a step require some makers, and hands the doubt on to the entries that need it.
+// require makes the first affected entry of s require makers, and chains the later affected entries to it, so that a plan's
+// "may run" propagates.
 func (s *step) require(makers []*entry) {
 	isUnforeseen := slices.ContainsFunc(makers, (*entry).isUnforeseen)
 	for _, e := range s.entries {
@@ -57,7 +59,8 @@ func (s *step) require(makers []*entry) {
 	}
 }
 
-// listNameable returns the entries before a step for which a reference finds no later entry, which would change the order.
+// listNameable returns the entries before steps[at] that `require` can refer to. It omits an entry if a later one has the
+// same type and name, because requiring both would change the order.
 func listNameable(steps []*step, at int) (entries []*entry) {
 	taken := map[model.Ref]bool{}
 	for i, s := range slices.Backward(steps) {
@@ -73,10 +76,10 @@ func listNameable(steps []*step, at int) (entries []*entry) {
 	return entries
 }
 
-// isNameable reports whether the name of an entry is no pattern.
+// isNameable reports whether e's name is free of wildcards.
 func (e *entry) isNameable() bool { return !strings.Contains(e.name, "*") }
 
-// isUnforeseen reports whether an entry may make files of which a plan knows nothing.
+// isUnforeseen reports whether e may create files that a plan cannot predict.
 func (e *entry) isUnforeseen() bool {
 	if e.typ == "exec" {
 		return !e.prepares && e.get("unchanged") == nil
@@ -84,7 +87,6 @@ func (e *entry) isUnforeseen() bool {
 	return slices.Contains([]string{"archive", "git", "package", "pip", "user"}, e.typ)
 }
 
-// listPaths returns the paths that an entry is about.
 func (e *entry) listPaths() (paths []string) {
 	for _, property := range []string{"path", "target", "extract_parent"} {
 		if text := e.text(property); text != "" {
@@ -94,7 +96,7 @@ func (e *entry) listPaths() (paths []string) {
 	return paths
 }
 
-// sharesPath reports whether an entry may make or remove a path of the task, or a directory above it.
+// sharesPath reports whether maker may create or remove one of the task's paths, or a parent directory.
 func (c *conversion) sharesPath(maker *entry) bool {
 	if maker.typ != "file" && maker.get("create") == nil {
 		return false
@@ -104,7 +106,8 @@ func (c *conversion) sharesPath(maker *entry) bool {
 	return slices.ContainsFunc(c.entries, func(e *entry) bool { return slices.ContainsFunc(e.listPaths(), isRelated) })
 }
 
-// mayLeadTo reports whether a path may be another one, or a directory above it. It looks only at the last name, because the rest is often computed.
+// mayLeadTo reports whether the path upper may equal or contain lower. It compares only upper's base name, because the rest
+// is often templated.
 func mayLeadTo(upper, lower string) bool {
 	name := path.Base(upper)
 	return strings.ContainsAny(name, "{}") || slices.Contains(strings.Split(lower, "/"), name)

@@ -17,10 +17,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// isRole reports whether the site is one role, without a playbook.
+// isRole reports whether a single role is imported, without a playbook.
 func (p *Project) isRole() bool { return p.byUnit[p.site.Plays[0]] == nil }
 
-// isLocal reports whether the site is for the machine that runs it.
+// isLocal reports whether the import targets only the local machine.
 func (p *Project) isLocal() bool {
 	if p.isRole() {
 		return len(p.Hosts) == 0
@@ -28,7 +28,7 @@ func (p *Project) isLocal() bool {
 	return !slices.ContainsFunc(p.site.Plays, func(u *playbook.Unit) bool { return !u.Play.IsLocal })
 }
 
-// renderHead writes the keys that the manifest and its trials share.
+// renderHead writes the top-level keys shared by the real manifest and the test loads.
 func (p *Project) renderHead(w *page) {
 	w.add("", "edition: 3\nansible: \""+p.Ansible+"\"  # \"2.19\" for ansible-core 2.19 and later, \"2.14\" for earlier versions")
 	w.add("", "fail_fast: true  # as in Ansible, a failure ends the run on its host")
@@ -46,13 +46,12 @@ func (p *Project) renderHead(w *page) {
 	}
 }
 
-// needsManaged reports whether the manifest has to set ansible_managed, because settle would give it another value than Ansible does.
+// needsManaged reports whether the manifest must set ansible_managed, because settle's value would differ from Ansible's.
 func (p *Project) needsManaged() bool {
 	text := p.site.Config.Managed.Text
 	return p.readers["ansible_managed"] != nil && (text == "" || strings.ContainsAny(text, "{%") || p.isLocal())
 }
 
-// renderManifest returns the manifest.
 func (p *Project) renderManifest() string {
 	w := &page{}
 	w.comment("", "Imported from "+relate(p.site.Dir, p.site.Path)+". See: settle help from-ansible")
@@ -89,7 +88,7 @@ func (p *Project) renderManifest() string {
 
 var notInName = model.Pattern(`[^\w.-]+`)
 
-// renderRole writes the instances for a role by itself.
+// renderRole writes the resources that use a single imported role and its dependencies.
 func (p *Project) renderRole(w *page) {
 	for _, t := range p.site.Plays[0].Tasks {
 		if t.Uses != nil {
@@ -98,7 +97,8 @@ func (p *Project) renderRole(w *page) {
 	}
 }
 
-// listHosts returns the paths for the key hosts. Without an inventory it names a missing one, so that no run starts on the operator's machine.
+// listHosts returns the inventory paths for the `hosts` key. Without an inventory it returns a nonexistent path, so that
+// the manifest is not applied to the local machine by accident.
 func (p *Project) listHosts() (paths []string) {
 	for _, path := range p.Hosts {
 		if way := relate(p.site.Dir, path); filepath.IsLocal(way) || !filepath.IsAbs(path) {
@@ -121,13 +121,13 @@ func (p *Project) listHosts() (paths []string) {
 	return paths
 }
 
-// readInventory returns the hosts that are known without running a program, nil for none.
+// readInventory reads the static inventory files, skipping inventory scripts. It returns nil if none can be read.
 func (p *Project) readInventory() *hosts.Inventory {
 	var files []hosts.File
 	for _, source := range p.site.ListInventories() {
 		paths := []string{source}
 		if playbook.IsDir(source) {
-			paths, _ = hosts.ListDirectory(source, *p.site.Config) // a run reports the errors
+			paths, _ = hosts.ListDirectory(source, *p.site.Config) // plan and apply report the errors later
 		}
 		for _, path := range paths {
 			data, _ := bounded.ReadFile(path, bounded.Text)
@@ -159,7 +159,7 @@ func listGroupsAndHosts(inventory *hosts.Inventory) (groups, names []string) {
 	return groups, names
 }
 
-// listTermsOf returns the parts of the patterns of a play.
+// listTermsOf splits a play's host patterns into terms, such as "web" and "!db".
 func listTermsOf(patterns []string) (terms []string) {
 	for _, pattern := range patterns {
 		if strings.HasPrefix(pattern, "~") || strings.ContainsAny(pattern, "{[") {
@@ -171,12 +171,13 @@ func listTermsOf(patterns []string) (terms []string) {
 	return terms
 }
 
-// isComputed reports whether a condition cannot say which hosts a term selects.
+// isComputed reports whether a host pattern term uses Jinja or an index, so that no condition can express it.
 func isComputed(term string) bool {
 	return !strings.HasPrefix(term, "~") && strings.ContainsAny(term, "{[")
 }
 
-// translatePatterns returns the condition for the hosts of a play, "" for all hosts.
+// translatePatterns converts a play's host patterns to a `when` condition. It returns "" for all hosts or a computed
+// pattern.
 func translatePatterns(patterns, groups, names []string) string {
 	var some, all []string
 	terms := listTermsOf(patterns)
@@ -222,7 +223,7 @@ func translateTerm(term string, groups, names []string) string {
 	return fmt.Sprintf("inventory.name matches %q or any(inventory.group_names, {# matches %[1]q})", pattern)
 }
 
-// playRemarks say what stands in place of a keyword of a play.
+// playRemarks maps unsupported play keywords to advice for the user.
 var playRemarks = map[string]string{
 	"serial":              "A play has serial. settle applies all plays of a host in one run: give the key hosts a batch.",
 	"max_fail_percentage": "A play has max_fail_percentage: give the key hosts max_failures.",
@@ -232,7 +233,7 @@ var playRemarks = map[string]string{
 	"port":                "A play names its port. settle takes it from the inventory or from ansible.cfg: set ansible_port there.",
 }
 
-// remarkOnPlays adds the decisions and the remarks about whole plays.
+// remarkOnPlays adds the manual decisions and remarks that concern whole plays.
 func (p *Project) remarkOnPlays() {
 	for _, d := range slices.DeleteFunc(slices.Clone(p.drafts), func(d *draft) bool { return d.Play == nil }) {
 		tasks := d.steps

@@ -15,31 +15,31 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// module is a row of the table of modules.
+// module describes how to convert an Ansible module.
 type module struct {
-	names string // with spaces between them
-	typ   string // of its resource; "" if the rule adds the entries
+	names string // space-separated module names
+	typ   string // settle resource type; "" if rule adds the resources
 
-	// parameters has a word for each parameter, with | between its aliases:
+	// parameters is a space-separated list of the module's parameters, with | between aliases:
 	//
-	//	NAME           the property of the same name
-	//	NAME>PROPERTY  another property; the property @ is the name of the resource
-	//	NAME=VALUE     no property, and the task is a decision unless it has this value
-	//	NAME-          no property, because the result is the same
-	//	NAME*          the rule converts it
+	//	NAME           copied to the property of the same name
+	//	NAME>PROPERTY  copied to PROPERTY; @ means the resource name
+	//	NAME=VALUE     dropped; any other value needs a manual decision
+	//	NAME-          dropped, because it does not affect the result
+	//	NAME*          converted by rule
 	parameters string
-	states     string // a word STATE or STATE>ENSURE for each state. With the word *, Jinja may compute it
+	states     string // space-separated STATE or STATE>ENSURE; * allows a templated state
 	rule       func(*conversion)
 
-	hasOwner       bool // the result depends on the user who runs it
-	hasEnvironment bool // the result depends on its environment
+	hasOwner       bool // the result depends on the user who runs the module
+	hasEnvironment bool // the result depends on environment variables
 }
 
-// parameter is a word of module.parameters.
+// parameter is one parsed item of module.parameters.
 type parameter struct {
 	names []string
 	sign  string // one of > = - *
-	text  string // the property or the value
+	text  string // property name or required value
 }
 
 var parameterForm = model.Pattern(`^([\w|-]+?)(?:([>=])(.*)|([-*]))?$`)
@@ -70,7 +70,7 @@ func findModule(name string) module {
 	return module{}
 }
 
-// convertModule converts the module of a task by its row.
+// convertModule converts the task's module and arguments using the module table.
 func (c *conversion) convertModule() {
 	if c.module = findModule(c.Module); c.module.names == "" {
 		c.decide(adviseModule(c.Module))
@@ -96,7 +96,7 @@ func (c *conversion) convertModule() {
 	c.checkLogin()
 }
 
-// checkLogin converts the user and the environment that the rule of a module has left over.
+// checkLogin handles a `become_user` or `environment` that the module's rule did not convert.
 func (c *conversion) checkLogin() {
 	switch {
 	case c.main == nil || c.main.typ == "exec" || c.main.typ == model.FactType:
@@ -127,8 +127,8 @@ func (c *conversion) convertParameter(pair playbook.Pair) {
 	}
 }
 
-// limit handles an argument that has to be omitted, empty, or one of some words with commas between them. If Jinja
-// computes it, a fail refuses the hosts on which it is anything else. Otherwise the task is a decision.
+// limit handles an argument that settle supports only if it is omitted, empty, or one of the comma-separated words. A
+// templated argument gets a `fail` entry that checks it per host. Otherwise the task needs a manual decision.
 func (c *conversion) limit(text, words, reason string) {
 	code, isWhole := wholeExpression(text)
 	if !isWhole || c.isHandler {
@@ -148,7 +148,7 @@ func (c *conversion) limit(text, words, reason string) {
 	c.guards = append(c.guards, e)
 }
 
-// rename gives the resource the name of its object, and the name of the task as its description.
+// rename names the resource after the object it manages, and moves the task name to `description`.
 func (c *conversion) rename(name *yaml.Node) {
 	if playbook.TextOf(name) == "" {
 		c.decide("it names several objects: write a for_each over them")
@@ -159,7 +159,7 @@ func (c *conversion) rename(name *yaml.Node) {
 	c.main.name = name.Value
 }
 
-// isSameWord reports whether a module reads a text as one of some words, which have commas between them.
+// isSameWord reports whether text equals one of the comma-separated words, allowing Ansible's boolean spellings.
 func isSameWord(text, words string) bool {
 	truth, isTruth := playbook.ReadTruth(text)
 	return slices.Contains(strings.Split(words, ","), text) || isTruth && words == fmt.Sprint(truth)
@@ -187,7 +187,7 @@ var (
 	decimal = model.Pattern(`^[1-9]\d*$`)
 )
 
-// fit returns the argument of a module in the form that a property takes.
+// fit converts a module argument to the YAML type that the settle property expects.
 func (c *conversion) fit(typ, property string, n *yaml.Node) *yaml.Node {
 	if n = clone(n); n.Kind != yaml.ScalarNode || n.Tag == parse.UnsafeTag {
 		return n
@@ -207,7 +207,7 @@ func (c *conversion) fit(typ, property string, n *yaml.Node) *yaml.Node {
 		return word(fmt.Sprint(truth))
 	case (kind == model.Int || property == "port") && number().MatchString(n.Value):
 		return word(n.Value)
-	case n.Style == 0 && isSwitch: // the module gets a boolean, and prints it as Python does
+	case n.Style == 0 && isSwitch: // Ansible parses a boolean, and formats it as Python does
 		return str(choose(truth, "True", "False"))
 	}
 	return str(n.Value)
@@ -226,10 +226,10 @@ func (c *conversion) fitMode(n *yaml.Node) *yaml.Node {
 	return str(n.Value)
 }
 
-// text returns the text of an argument, "" without one.
+// text returns a module argument as a string, or "" if it is unset.
 func (c *conversion) text(names ...string) string { return playbook.TextOf(c.Argument(names...)) }
 
-// truth returns a boolean argument. One that Jinja computes makes the task a decision.
+// truth returns a boolean module argument. A templated value marks the task for a manual decision.
 func (c *conversion) truth(fallback bool, names ...string) bool {
 	text := c.text(names...)
 	truth, ok := playbook.ReadTruth(text)
@@ -239,7 +239,6 @@ func (c *conversion) truth(fallback bool, names ...string) bool {
 	return truth || text == "" && fallback
 }
 
-// addEnvironment gives an entry the environment of the task.
 func (c *conversion) addEnvironment(e *entry) {
 	var pairs []playbook.Pair
 	for _, n := range c.Environment {

@@ -5,23 +5,23 @@ import (
 	"strings"
 )
 
-// This file has the entries that come before the resource of a task, where a module does more than any property.
+// This file adds helper resources before a task's main resource, for module behavior that no settle property covers.
 
-// addBefore adds an entry before the resource of the task. Its name says what it is for.
+// addBefore inserts a helper resource before the task's main resource, with purpose in its name.
 func (c *conversion) addBefore(typ, purpose string) *entry {
 	e := &entry{typ: typ, name: c.claim(typ, c.title()+" ("+purpose+")")}
 	c.entries = slices.Insert(c.entries, slices.Index(c.entries, c.main), e)
 	return e
 }
 
-// prepare is addBefore for an entry whose change notifies nobody.
+// prepare is addBefore for a resource whose change triggers no handler.
 func (c *conversion) prepare(typ, purpose string) *entry {
 	e := c.addBefore(typ, purpose)
 	e.prepares = true
 	return e
 }
 
-// prepareFolder adds a directory with the owner and the group of the task's resource.
+// prepareFolder adds a directory resource with the main resource's owner and group.
 func (c *conversion) prepareFolder(path string) *entry {
 	e := c.prepare("file", "directory")
 	e.set("path", str(path))
@@ -34,20 +34,21 @@ func (c *conversion) prepareFolder(path string) *entry {
 	return e
 }
 
-// failIf fails the task where the module refuses and the resource would act. test holds the arguments of the program test.
+// failIf adds an `exec` that fails when the test(1) expression test is true. It covers cases where Ansible fails but settle
+// would make the change.
 func (c *conversion) failIf(reason, test string) {
-	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may go on
+	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may continue, so skip the change too
 		for _, e := range c.entries {
 			e.set("unless", str("test "+test))
 		}
 	}
 	e := c.prepare("exec", "fails if "+reason)
 	e.set("command", str("false"))
-	e.set("unless", str("test "+negateTest(test))) // with onlyif, a saved plan would stop once another role has made the path
+	e.set("unless", str("test "+negateTest(test))) // `onlyif` would abort a saved plan if another role creates the path
 	e.set("undo", str("skip"))
 }
 
-// negateTest returns the arguments with which the program test gives the other answer.
+// negateTest negates a test(1) expression.
 func negateTest(test string) string {
 	if rest, ok := strings.CutPrefix(test, "! "); ok && !strings.Contains(rest, " -o ") {
 		return rest
@@ -55,7 +56,8 @@ func negateTest(test string) string {
 	return "! '(' " + test + " ')'"
 }
 
-// isDeclared reports whether a path exists whenever the task runs: every machine has it, or an earlier task of the unit makes it.
+// isDeclared reports whether path is sure to exist when the task runs: it is a standard directory, or an earlier task of
+// this type creates it.
 func (c *conversion) isDeclared(path string) bool {
 	if slices.Contains(systemFolders(), path) {
 		return true
@@ -73,7 +75,7 @@ func (c *conversion) isDeclared(path string) bool {
 	return slices.ContainsFunc(c.draft.steps, isMaker)
 }
 
-// parentOf returns the directory of a path, which may have Jinja.
+// parentOf returns the parent directory of a path that may contain Jinja.
 func parentOf(path string) string {
 	at := strings.LastIndexByte(path, '/')
 	if at >= 0 && !strings.ContainsAny(path[at:], "{}") {
@@ -82,7 +84,7 @@ func parentOf(path string) string {
 	return filterText(path, "dirname")
 }
 
-// quoteComputed is quote for a path that may have statements of Jinja.
+// quoteComputed is like quote, but also handles Jinja statements ({% … %}).
 func quoteComputed(path string) string {
 	if strings.Contains(path, "{%") {
 		return filterText(path, "quote")
@@ -90,7 +92,7 @@ func quoteComputed(path string) string {
 	return quote(path)
 }
 
-// filterText returns a template that passes a text, which may have Jinja, through a filter.
+// filterText returns a template that applies a Jinja filter to text, which may itself contain Jinja.
 func filterText(text, filter string) string {
 	if code, ok := toExpression(str(text)); ok {
 		return "{{ " + code + " | " + filter + " }}"

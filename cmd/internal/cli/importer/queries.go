@@ -9,10 +9,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A fact runs only if a resource that is on reads it. In Ansible, the failure of a registered command ends the
-// run whoever reads it. This file gives such a fact a reader that is on whenever the fact is.
+// A settle `fact` runs only if an enabled resource reads it, whereas a failing registered command always fails an Ansible
+// run. This file adds a `fail` entry that reads the fact, so that the command always runs.
 
-// keepCheck adds a fail to a fact whose failure has to end the run, unless a later task is sure to read it.
+// keepCheck adds a `fail` entry after a `fact` whose failure must stop the run, unless a later task is sure to read the
+// fact.
 func (c *conversion) keepCheck() {
 	if !c.runsCommand() || !c.has(model.FactType) || c.main.get("returns") == nil {
 		return
@@ -32,20 +33,20 @@ func (c *conversion) keepCheck() {
 	c.remark("The fail below lets this command run, and end the run, also where nothing else reads its result.")
 }
 
-// shortCut matches the words of Jinja that may leave a part of an expression unread.
+// shortCut matches the Jinja operators that short-circuit.
 var shortCut = model.Pattern(`\b(and|or|if)\b`)
 
-// isSureToRead reports whether a task reads a name wherever some conditions hold.
+// isSureToRead reports whether t reads the variable name whenever the given conditions are true.
 func isSureToRead(t *playbook.Task, name string, given []string) bool {
 	if slices.Contains([]string{"debug", "set_fact", "include_vars", "meta", "stat"}, t.Module) || t.Keyword("register") != nil {
-		return false // it may be no resource, or a fact that nothing reads
+		return false // t may become no resource, or an unread fact
 	}
 	own := slices.DeleteFunc(slices.Clone(t.When), func(condition string) bool { return slices.Contains(given, condition) })
 	if t.Module == "assert" {
 		own = append(own, playbook.ListConditions(t.Argument("that"))...)
 	}
 	switch {
-	case t.Loop().Key != "": // it may have no item
+	case t.Loop().Key != "": // the loop may be empty
 		return len(own) == 0 && isReadIn(t.Loop().Value.Value, name)
 	case len(own) > 0:
 		return !strings.Contains(own[0], " if ") && slices.Contains(listNamesInCode(shortCut().Split(own[0], 2)[0]), name)
@@ -53,7 +54,7 @@ func isSureToRead(t *playbook.Task, name string, given []string) bool {
 	return isReadIn(t.Free, name) || slices.ContainsFunc(t.Arguments, func(p playbook.Pair) bool { return isReadIn(p.Value.Value, name) })
 }
 
-// isReadIn reports whether each rendering of a text reads a name.
+// isReadIn reports whether rendering text always reads the variable name.
 func isReadIn(text, name string) bool {
 	names := listNamesInText(text)
 	return slices.Contains(names, name) && !slices.ContainsFunc(names, shortCut().MatchString) && !strings.Contains(text, "{%")

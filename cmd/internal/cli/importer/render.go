@@ -11,16 +11,16 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 )
 
-// page is the text of a file that is being written.
+// page builds the contents of a generated YAML file.
 type page struct {
 	strings.Builder
 	lines   int
-	current string // the type of the last entry
-	margin  string // before each line
-	isTrial bool   // see Project.render
+	current string // resource type of the last entry written
+	margin  string // prefix for every line
+	isTrial bool   // the output is only for a test load
 }
 
-// add adds a text, with an indentation before each line.
+// add appends text, indenting each line.
 func (w *page) add(indent, text string) {
 	for line := range strings.Lines(strings.TrimSuffix(text, "\n") + "\n") {
 		if w.lines++; line != "\n" {
@@ -30,7 +30,7 @@ func (w *page) add(indent, text string) {
 	}
 }
 
-// separate adds an empty line after an entry of several lines.
+// separate adds a blank line after a multi-line entry.
 func (w *page) separate() {
 	if w.current != "" {
 		w.add("", "")
@@ -45,12 +45,11 @@ func (w *page) comment(indent string, lines ...string) {
 	}
 }
 
-// encode returns a node as YAML.
 func encode(n *yaml.Node) string {
 	var b strings.Builder
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
-	_ = e.Encode(n) // nodes that were parsed or made here can be written
+	_ = e.Encode(n) // parsed and generated nodes always encode
 	return b.String()
 }
 
@@ -58,7 +57,7 @@ func (w *page) key(name string, n *yaml.Node) {
 	w.add("", encode(mapOf([]playbook.Pair{{Key: name, Value: n}}, 0)))
 }
 
-// render returns the type of a draft. isTrial leaves out what ends a load on purpose.
+// render returns the type.yaml for d. With isTrial it omits the manual decisions, which would fail the test load.
 func (p *Project) render(d *draft, isTrial bool) string {
 	p.requireMakers(d)
 	w := &page{isTrial: isTrial}
@@ -88,12 +87,12 @@ func (p *Project) render(d *draft, isTrial bool) string {
 	return w.String()
 }
 
-// has reports whether a step has become an entry of a type.
+// has reports whether s was converted to a resource of type typ.
 func (s *step) has(typ string) bool {
 	return s.question == "" && slices.ContainsFunc(s.entries, func(e *entry) bool { return e.typ == typ })
 }
 
-// listEntries returns the entries that stand for a step in its type.
+// listEntries returns the entries to write for s: its resources, or the placeholder for a manual decision.
 func (s *step) listEntries() []*entry {
 	if s.question != "" {
 		return []*entry{s.asDecision}
@@ -101,7 +100,8 @@ func (s *step) listEntries() []*entry {
 	return slices.Concat(s.guards, s.entries)
 }
 
-// renderSteps writes the list under a key. Handlers and trials have no sections. A trial has of the decisions only the handlers, which others notify.
+// renderSteps writes the `resources` or `handlers` list. Handlers and test loads get no `section` groups. Test loads omit
+// manual decisions, except for handlers, which `notify` refers to.
 func (p *Project) renderSteps(w *page, key string, steps []*step) {
 	if w.isTrial && key != "handlers" {
 		steps = slices.DeleteFunc(slices.Clone(steps), func(s *step) bool { return s.question != "" })
@@ -129,7 +129,7 @@ func (p *Project) renderSteps(w *page, key string, steps []*step) {
 	}
 }
 
-// renderHeadings writes the comments of the blocks and includes that begin with a step.
+// renderHeadings writes the comments of the Ansible blocks and includes that start at s.
 func (p *Project) renderHeadings(w *page, s *step) {
 	if len(s.task.Headings) > 0 {
 		w.separate()
@@ -150,7 +150,7 @@ func (p *Project) renderStep(w *page, s *step, shared section) {
 		if e == s.asDecision {
 			properties = append([]playbook.Pair{{Key: "message", Value: literal(s.question)}}, properties...)
 		}
-		if w.isTrial && e.typ != schema.Fail { // a condition that waits for a fact would hide the problems of the values
+		if w.isTrial && e.typ != schema.Fail { // a condition on an unread fact would hide errors in the other properties
 			properties = dropConditions(properties, s.late)
 		}
 		e.render(w, properties, comments)
@@ -158,7 +158,7 @@ func (p *Project) renderStep(w *page, s *step, shared section) {
 	}
 }
 
-// shorten returns lines with the paths among them from the manifest's directory on.
+// shorten strips the manifest's directory from the start of each line.
 func (p *Project) shorten(lines []string) (short []string) {
 	for _, line := range lines {
 		short = append(short, strings.TrimPrefix(line, p.site.Dir+"/"))
@@ -166,7 +166,7 @@ func (p *Project) shorten(lines []string) (short []string) {
 	return short
 }
 
-// listComments returns the comments above the entries of a step.
+// listComments returns the YAML comments to write above the resources of s.
 func (p *Project) listComments(s *step) (lines []string) {
 	t := s.task
 	if t.Node != nil && s.question != "" {
@@ -210,7 +210,7 @@ func (e *entry) render(w *page, properties []playbook.Pair, comments []string) {
 	w.current, e.to = e.typ, w.lines
 }
 
-// dropConditions returns properties whose when lacks some conditions.
+// dropConditions returns properties with the given conditions removed from `when`.
 func dropConditions(properties []playbook.Pair, conditions []string) []playbook.Pair {
 	e := entry{properties: slices.Clone(properties)}
 	rest := slices.DeleteFunc(playbook.Texts(e.get("when")), func(condition string) bool { return slices.Contains(conditions, condition) })
@@ -220,7 +220,7 @@ func dropConditions(properties []playbook.Pair, conditions []string) []playbook.
 	return e.properties
 }
 
-// dropIdleHandlers returns properties whose notify lacks the handlers that need no resource, such as an update of the package index.
+// dropIdleHandlers removes from `notify` the handlers that generate no resource, such as a package index update.
 func (p *Project) dropIdleHandlers(properties []playbook.Pair) []playbook.Pair {
 	at := slices.IndexFunc(properties, func(pair playbook.Pair) bool { return pair.Key == "notify" })
 	if at < 0 {

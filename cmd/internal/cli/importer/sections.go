@@ -9,10 +9,12 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 )
 
-// section holds the conditions and the tags that some steps have from a block or an include, so that they are written once.
+// section is a group of steps that inherit the same conditions and tags from an Ansible block or include, so these are
+// written only once.
 type section struct{ when, tags []string }
 
-// findSection returns the section that the first of some steps begins, and how many steps it has: 0 if it would save no line.
+// findSection returns the section that starts at steps[0], and its number of steps. count is 0 if grouping would save no
+// lines.
 func findSection(steps []*step) (s section, count int) {
 	if s = steps[0].inherited(); len(s.when)+len(s.tags) == 0 {
 		return s, 0
@@ -32,7 +34,8 @@ func (s *step) inherited() section {
 	return section{slices.Compact(slices.Clone(t.When[:t.Inherited])), slices.Compact(slices.Sorted(slices.Values(t.Tags[:t.InheritedTags])))}
 }
 
-// has reports whether a step has inherited just this, and each of its entries has kept the conditions.
+// has reports whether other belongs in the section: it inherits the same conditions and tags, and all its entries still
+// have those conditions.
 func (s section) has(other *step) bool {
 	lacksConditions := func(e *entry) bool {
 		when := playbook.Texts(e.get("when"))
@@ -42,7 +45,6 @@ func (s section) has(other *step) bool {
 	return slices.Equal(its.when, s.when) && slices.Equal(its.tags, s.tags) && !slices.ContainsFunc(other.listEntries(), lacksConditions)
 }
 
-// renderHead writes the lines before the entries of a section.
 func (s section) renderHead(w *page) {
 	w.add("  ", "- "+schema.Section+":")
 	if len(s.when) > 0 {
@@ -54,7 +56,7 @@ func (s section) renderHead(w *page) {
 	w.add("      ", "resources:")
 }
 
-// strip returns the properties of an entry without what its section gives it.
+// strip removes the section's conditions and tags from an entry's properties.
 func (s section) strip(properties []playbook.Pair) (rest []playbook.Pair) {
 	for _, p := range properties {
 		switch texts := playbook.Texts(p.Value); {

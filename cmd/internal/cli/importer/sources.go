@@ -8,10 +8,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/importer/playbook"
 )
 
-// Ansible computes a set_fact once, at its place. The variable that it becomes is computed by each reader. This
-// file finds the readers for which one of its sources, the names in its value, means something else.
+// Ansible evaluates a `set_fact` once, but settle evaluates the resulting variable anew in each task that reads it. This
+// file finds tasks for which the variable's inputs ("sources") have different values.
 
-// checkSources makes a decision of a task that would compute another value of a variable than the set_fact in a draft did.
+// checkSources marks the task for a manual decision if it would compute a different value for name than the `set_fact` in
+// setter did.
 func (c *conversion) checkSources(name string, setter *draft) {
 	for _, source := range c.follow(listNames(findPair(setter.vars, name))) {
 		if c.isRebound(source, setter) || c.isOfOtherRole(source, setter) || c.isRegisteredAgain(source, name, setter) {
@@ -21,8 +22,8 @@ func (c *conversion) checkSources(name string, setter *draft) {
 	}
 }
 
-// listBindings returns the values that a task, which may be nil, or the uses above its draft give to a name. It
-// leaves out the uses in plays that another draft is not part of. A loop stands for its items.
+// listBindings returns the values that `vars`, role parameters or loops give to name, on t (which may be nil) or on the
+// tasks that include d. It considers only plays that also use other. For a loop, it returns the whole list.
 func listBindings(t *playbook.Task, d, other *draft, name string) (values []*yaml.Node) {
 	seen := map[*draft]bool{}
 	for open := []use{{t, d}}; len(open) > 0; open = open[1:] {
@@ -44,11 +45,11 @@ func listBindings(t *playbook.Task, d, other *draft, name string) (values []*yam
 	return values
 }
 
-// isRebound reports whether vars, parameters or loops give a name other values here than in a draft.
+// isRebound reports whether `vars`, role parameters or loops give name different values in this task than in setter.
 func (c *conversion) isRebound(name string, setter *draft) bool {
 	here, there := listBindings(c.Task, c.draft, setter, name), listBindings(nil, setter, c.draft, name)
 	usual := c.listValues(c.draft, name)
-	if name == "item" && there == nil { // then it is the variable of a for in the value
+	if name == "item" && there == nil { // `item` belongs to a Jinja for loop inside the value
 		return false
 	}
 	isNew := func(n *yaml.Node, others []*yaml.Node) bool {
@@ -61,21 +62,22 @@ func (c *conversion) isRebound(name string, setter *draft) bool {
 		slices.ContainsFunc(there, func(n *yaml.Node) bool { return isNew(n, here) })
 }
 
-// listValues returns the values of a name, without those of the roles that share no play with a draft.
+// listValues returns the definitions of name, except those in roles that share no play with d.
 func (p *Project) listValues(d *draft, name string) []playbook.Value {
 	return slices.DeleteFunc(slices.Clone(p.site.Values[name]), func(v playbook.Value) bool {
 		return v.Role != "" && !slices.ContainsFunc(p.drafts, func(other *draft) bool { return other.Dir == v.Role && other.sharesPlay(d) })
 	})
 }
 
-// listWinners returns the values that none of a higher rank replaces.
+// listWinners returns the values with the highest Ansible precedence.
 func listWinners(values []playbook.Value) []playbook.Value {
 	return slices.DeleteFunc(slices.Clone(values), func(v playbook.Value) bool {
 		return slices.ContainsFunc(values, func(other playbook.Value) bool { return other.Rank > v.Rank })
 	})
 }
 
-// isOfOtherRole reports whether the files of roles give a name another value here than in a draft. Among values of one rank, a role sees its own.
+// isOfOtherRole reports whether role variable files give name a different value in this task than in setter. At equal
+// precedence, a role uses its own value.
 func (c *conversion) isOfOtherRole(name string, setter *draft) bool {
 	if setter.Dir == c.draft.Dir {
 		return false
@@ -88,7 +90,7 @@ func (c *conversion) isOfOtherRole(name string, setter *draft) bool {
 	for _, own := range winners {
 		rivals := slices.DeleteFunc(slices.Clone(winners), func(v playbook.Value) bool { return v.Role == "" })
 		switch {
-		case c.isOwnValue(own) && own.Rank == playbook.Included: // the set_fact has come before it, and has seen any other value
+		case c.isOwnValue(own) && own.Rank == playbook.Included: // included after the set_fact, which may have read any other value
 			rivals = values
 		case !c.isOwnValue(own) && own.Role != setter.Dir:
 			continue
@@ -100,7 +102,7 @@ func (c *conversion) isOfOtherRole(name string, setter *draft) bool {
 	return false
 }
 
-// isRegisteredAgain reports whether a source is the result of another task than the one that the set_fact of a name has read.
+// isRegisteredAgain reports whether another task has registered source since the `set_fact` for name read it.
 func (c *conversion) isRegisteredAgain(source, name string, setter *draft) bool {
 	o, ok := c.findOrigin(source)
 	if !ok || o.fact == "" {

@@ -9,11 +9,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// idleModules change nothing on a host, so the table does not count them among the tasks.
+// idleModules change nothing on a host, so the summary does not count them as tasks.
 var idleModules = strings.Fields(`set_fact include_vars assert fail debug meta stat setup gather_facts ping pause role include include_tasks import_tasks
 	include_role import_role slurp find getent package_facts service_facts wait_for wait_for_connection`)
 
-// tally counts the steps of a type.
+// tally counts tasks for one row of the summary.
 type tally struct{ tasks, converted, decisions, followers int }
 
 func (t *tally) add(d *draft) {
@@ -42,7 +42,7 @@ func (t *tally) String() string {
 	return text
 }
 
-// counterparts name what settle has for the job of a public role, by a word in the name of that role.
+// counterparts maps a substring of a Galaxy role's name to settle's built-in equivalent.
 var counterparts = [][2]string{
 	{"nginx", "the role site"},
 	{"certbot", "the role letsencrypt"},
@@ -67,7 +67,7 @@ var counterparts = [][2]string{
 	{"sysctl", "the type sysctl"},
 }
 
-// findCounterpart returns the advice for a public role whose job settle does itself, or "".
+// findCounterpart suggests settle's built-in equivalent for a Galaxy role, or returns "".
 func findCounterpart(d *draft) string {
 	if !d.IsPublic || d.Name != d.Role || !strings.Contains(d.Role, ".") && !strings.HasPrefix(d.Role, "ansible-") {
 		return ""
@@ -80,12 +80,12 @@ func findCounterpart(d *draft) string {
 	return ""
 }
 
-// Summary returns the table of the types and the next steps, once the project is written.
+// Summary returns the table of generated types and the next commands to run. Call it after Write.
 func (p *Project) Summary() string {
 	var table strings.Builder
 	var total tally
 	w := tabwriter.NewWriter(&table, 0, 0, 3, ' ', 0)
-	row := func(cells ...string) { _, _ = fmt.Fprintln(w, strings.Join(cells, "\t")) } // a builder has no errors
+	row := func(cells ...string) { _, _ = fmt.Fprintln(w, strings.Join(cells, "\t")) } // a strings.Builder cannot fail
 	row("type", "changing tasks converted", "decisions", "")
 	for _, d := range p.drafts {
 		var t tally
@@ -96,7 +96,7 @@ func (p *Project) Summary() string {
 		}
 	}
 	row("in all", total.String(), "")
-	_ = w.Flush() // the same
+	_ = w.Flush() // a strings.Builder cannot fail
 	var b strings.Builder
 	for line := range strings.Lines(table.String()) {
 		b.WriteString(strings.TrimRight(line, " \n") + "\n")

@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file has the rules of the modules for packages and the settings of the system.
+// This file converts the Ansible modules for packages and system settings.
 
-// drop takes back the entries of a task that settle does not need.
+// drop discards the resources of a task that is unnecessary in settle, and records why.
 func (c *conversion) drop(reason string) {
 	c.main, c.entries = nil, nil
 	c.remark(reason)
@@ -69,7 +69,7 @@ func (c *conversion) convertNames() {
 	}
 }
 
-// joinLoop makes one transaction of a loop whose items are only the names of packages.
+// joinLoop turns a loop over package names into a single `package` resource, installed in one transaction.
 func (c *conversion) joinLoop() {
 	rest := *c.Task
 	rest.Arguments = slices.DeleteFunc(slices.Clone(c.Arguments), func(p playbook.Pair) bool { return p.Value == c.Argument("name", "pkg", "package") })
@@ -78,13 +78,13 @@ func (c *conversion) joinLoop() {
 	if c.loop == nil || code != "item" || slices.Contains(names, "item") || c.guards != nil {
 		return
 	}
-	if c.IgnoreErrors == "" && c.Keyword("failed_when") == nil && c.Keyword("loop_control") == nil { // otherwise each item may fail alone
+	if c.IgnoreErrors == "" && c.Keyword("failed_when") == nil && c.Keyword("loop_control") == nil { // otherwise items must be able to fail separately
 		c.main.set("package", c.loop)
 		c.loop = nil
 	}
 }
 
-// addRelease writes default_release, which may be "", behind each name.
+// addRelease converts `default_release` by appending "/suite" to each package name. suite may be "".
 func (c *conversion) addRelease(suite string) {
 	names := listTerms(c.main.get("package"))
 	mayBeList := func(n *yaml.Node) bool { _, isWhole := wholeExpression(n.Value); return isWhole && c.loop == nil }
@@ -237,7 +237,7 @@ func convertKernelModule(c *conversion) {
 	}
 }
 
-// convertFirewall converts ufw: a rule, the settings of the firewall, or both.
+// convertFirewall converts a ufw task to a rule, the firewall settings, or both.
 func convertFirewall(c *conversion) {
 	if c.Argument("rule") != nil {
 		c.convertFirewallRule()
@@ -297,7 +297,7 @@ func (c *conversion) convertFirewallRule() {
 	}
 }
 
-// convertCompose gives the project the name that Compose makes of its directory.
+// convertCompose names the resource as Docker Compose names the project: by default, after its directory.
 func convertCompose(c *conversion) {
 	dir := strings.TrimSuffix(c.text("project_src"), "/")
 	name := dir[strings.LastIndexByte(dir, '/')+1:]

@@ -13,7 +13,7 @@ const (
 	toMySQL    = "login_host=localhost,127.0.0.1 login_user- login_password- login_unix_socket=/run/mysqld/mysqld.sock,/var/run/mysqld/mysqld.sock,/var/lib/mysql/mysql.sock check_implicit_admin- "
 )
 
-// listModules returns the table. It is a function, because a rule leads back to it.
+// listModules returns the table of supported Ansible modules. It is built lazily to avoid an initialization cycle.
 func listModules() []module {
 	table.once.Do(func() { table.rows = append(append(listFileModules(), listSystemModules()...), listOtherModules()...) })
 	return table.rows
@@ -155,10 +155,10 @@ func listOtherModules() []module {
 	}
 }
 
-// foreignModules manage the packages of systems that settle does not support.
+// foreignModules are the package modules for operating systems that settle does not support.
 var foreignModules = strings.Fields("pacman zypper zypper_repository apk pkgng openbsd_pkg portage pkg5 homebrew homebrew_tap xbps")
 
-// moduleAdvice says what to write in place of the modules that have no row.
+// moduleAdvice maps unsupported modules to advice for the user.
 var moduleAdvice = map[string]string{
 	"apt_key rpm_key":                  "give its repository the key: write a repository with url, key and fingerprint, and remove Ansible's line of it",
 	"deb822_repository yum_repository": "write a repository with url, key and fingerprint, under the name of Ansible's file",
@@ -187,7 +187,7 @@ func adviseModule(name string) string {
 	return "settle has no type for the module " + name + ": " + advice
 }
 
-// parameterAdvice says what to write in place of a parameter, by module and parameter.
+// parameterAdvice maps an unsupported "module parameter" to advice for the user.
 var parameterAdvice = map[string]string{
 	"authorized_key exclusive":   "list all keys of the account under ssh_keys of its user; settle then turns a password of ! into *, so that sshd accepts the keys",
 	"user update_password":       "drop the password, and set it once with a command",

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// conversion is the work on one task.
+// conversion is the state for converting one task.
 type conversion struct {
 	*Project
 	*playbook.Task
@@ -22,11 +22,11 @@ type conversion struct {
 	module    module
 	isHandler bool
 
-	main      *entry // the first entry; nil where the task needs none
-	user      string // its become_user, unless that is root or has no effect
+	main      *entry // the task's main resource; nil if it needs none
+	user      string // `become_user`; "" if it is root or has no effect
 	templates []string
 
-	when []string // the conditions that the entries keep
+	when []string // conditions for the generated resources
 	loop *yaml.Node
 	with []playbook.Pair
 }
@@ -62,19 +62,19 @@ func (p *Project) convert(d *draft, t *playbook.Task, assignments map[*playbook.
 	return c.step
 }
 
-// decide makes the task a decision, unless the reason is "". The first reason counts.
+// decide marks the task for a manual decision, unless reason is "". The first reason is kept.
 func (c *conversion) decide(reason string) { c.question = cmp.Or(c.question, reason) }
 
 func (c *conversion) remark(text string) { c.step.remarks = append(c.step.remarks, text) }
 
-// add adds an entry with the name of the task.
+// add adds a resource named after the task.
 func (c *conversion) add(typ string) *entry {
 	e := &entry{typ: typ, name: c.claim(typ, c.title())}
 	c.main, c.entries = cmp.Or(c.main, e), append(c.entries, e)
 	return e
 }
 
-// addNamed adds an entry whose name says which object it is about.
+// addNamed adds a resource with an explicit name, such as the name of the managed object.
 func (c *conversion) addNamed(typ, name string) *entry {
 	e := &entry{typ: typ, name: name}
 	if c.Name != "" && typ != model.FactType {
@@ -84,7 +84,8 @@ func (c *conversion) addNamed(typ, name string) *entry {
 	return e
 }
 
-// title returns the name of the task without Jinja, or else one made of its module. A handler is called as tasks notify it.
+// title returns the task's name without Jinja, or a name derived from its module. A handler's name is kept, because
+// `notify` refers to it.
 func (c *conversion) title() string {
 	if c.isHandler && c.Name != "" {
 		return strings.TrimSpace(c.Name)
@@ -98,7 +99,7 @@ func (c *conversion) title() string {
 	return cmp.Or(strings.TrimSuffix(strings.Join(words, " "), "."), c.Module)
 }
 
-// claim returns a name that no other entry of a type has in the draft.
+// claim reserves a unique name for a resource of type typ, adding a number if needed.
 func (c *conversion) claim(typ, name string) string {
 	free := name
 	for n := 2; c.draft.names[model.Ref{Type: typ, Name: free}] || free == schema.Reserved; n++ {
@@ -123,7 +124,8 @@ func (e *entry) get(property string) *yaml.Node {
 
 func (e *entry) text(property string) string { return playbook.TextOf(e.get(property)) }
 
-// useUnit adds the instance of a role, or of a file that is included in a loop. In a play, it is called as the play is.
+// useUnit adds the resource that runs a role, or a task file included in a loop. In a play, the resource is named after the
+// play.
 func (c *conversion) useUnit() {
 	typ, name := c.byUnit[c.Uses].name, "main"
 	if c.draft.Play != nil {
@@ -139,7 +141,7 @@ func (c *conversion) useUnit() {
 	}
 }
 
-// readBecome finds the user of the task.
+// readBecome determines which user the task runs as.
 func (c *conversion) readBecome() {
 	becomes, isSet := playbook.ReadTruth(c.Become)
 	becomes = becomes || !isSet && (c.draft.becomes || c.Become != "")
@@ -158,8 +160,8 @@ func (c *conversion) readBecome() {
 	}
 }
 
-// makeDecision returns the entry that stands for the task if it is a decision. It has the conditions that a
-// load can evaluate, so that it stops only the hosts that the task is for.
+// makeDecision returns the placeholder to write if the task needs a manual decision. It keeps the conditions that can be
+// evaluated at load time, so that it stops only the affected hosts.
 func (c *conversion) makeDecision() *entry {
 	e := &entry{typ: schema.Decision}
 	if c.isForeign && !c.isHandler {

@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file converts vars_files, include_vars and the files of a role into vars_from.
+// This file converts `vars_files`, `include_vars` and role variable files to `vars_from`.
 
-// readValues gives a draft its files of values, and a play its vars.
+// readValues fills d.varsFrom, and for a play also d.vars.
 func (p *Project) readValues(d *draft) {
 	switch {
 	case d.Play != nil:
@@ -25,12 +25,11 @@ func (p *Project) readValues(d *draft) {
 			d.addValues(str(relate(d.Dir, path)), false)
 		}
 	}
-	if parent := p.byUnit[d.Parent]; parent != nil && parent.Play == nil { // it sees the files that its role has included so far
+	if parent := p.byUnit[d.Parent]; parent != nil && parent.Play == nil { // inherit the variable files that the role has included so far
 		d.varsFrom = slices.Clone(parent.varsFrom)
 	}
 }
 
-// addValues adds an item to vars_from.
 func (d *draft) addValues(file *yaml.Node, isOptional bool) {
 	pairs := []playbook.Pair{{Key: "file", Value: file}, {Key: "ansible", Value: word("true")}}
 	if isOptional {
@@ -61,8 +60,8 @@ func (p *Project) readValuesOfPlay(d *draft) {
 	}
 	for _, pair := range d.Play.Vars {
 		switch {
-		case inFiles[pair.Key]: // the file wins
-		case ofRoles[pair.Key].role != nil: // and so does the role
+		case inFiles[pair.Key]: // `vars_files` overrides the play's `vars`
+		case ofRoles[pair.Key].role != nil: // a role's vars/main overrides the play's `vars`
 		case hasForeignTag(pair.Value):
 			p.decideInPlay(d, "vars "+pair.Key, "the value of "+pair.Key+" is encrypted or tagged: move it into a file under vars_from, or into group_vars")
 		default:
@@ -71,14 +70,14 @@ func (p *Project) readValuesOfPlay(d *draft) {
 	}
 }
 
-// roleVar is a value in the vars/main of a role.
+// roleVar is a variable defined in a role's vars/main.
 type roleVar struct {
 	role *playbook.Unit
 	node *yaml.Node
 }
 
-// listRoleVars returns the values that roles give to a whole play. In Ansible they win over those of the play,
-// which in settle win everywhere but in that role. An include_role gives none.
+// listRoleVars returns the vars/main variables that roles expose to the whole play; `include_role` exposes none. In Ansible
+// they override the play's variables. In settle they do so only inside their own role.
 func listRoleVars(play *playbook.Unit) map[string]roleVar {
 	roles := slices.Clone(play.Play.Roles)
 	for _, t := range play.Tasks {
@@ -97,7 +96,8 @@ func listRoleVars(play *playbook.Unit) map[string]roleVar {
 	return vars
 }
 
-// checkBeaten makes a decision of a task that would read the value of a play's file in place of a role's.
+// checkBeaten marks the task for a manual decision if settle would read name from the play's `vars_files`, where Ansible
+// uses a role's value.
 func (c *conversion) checkBeaten(name string) {
 	isOwn := func(v playbook.Value) bool { return c.isOwnValue(v) && v.Rank >= playbook.OfRole }
 	for _, play := range c.draft.plays {
@@ -110,7 +110,8 @@ func (c *conversion) checkBeaten(name string) {
 	}
 }
 
-// checkShared makes a decision of a task that would miss the vars of another item of roles. Before ansible-core 2.15, the whole play sees them.
+// checkShared marks the task for a manual decision if it reads name from the `vars` of another item under `roles`. Before
+// ansible-core 2.15, those are visible to the whole play.
 func (c *conversion) checkShared(name string) {
 	isOwn := func(v playbook.Value) bool { return c.isOwnValue(v) && v.Rank >= playbook.OfRole }
 	if c.Ansible != "2.14" || slices.ContainsFunc(c.site.Values[name], isOwn) {
@@ -129,7 +130,7 @@ func (c *conversion) checkShared(name string) {
 	}
 }
 
-// findShared returns the last item of the roles of a play, which may be nil, that has a name under vars.
+// findShared returns the last item under the play's `roles` that sets name in `vars`, and the value. play may be nil.
 func findShared(play *draft, name string) (*playbook.Task, *yaml.Node) {
 	if play == nil {
 		return nil, nil
@@ -145,7 +146,7 @@ func findShared(play *draft, name string) (*playbook.Task, *yaml.Node) {
 	return nil, nil
 }
 
-// isBound reports whether vars, a parameter or a loop give a name its value on each way from a play to a task.
+// isBound reports whether `vars`, a role parameter or a loop sets name on every include path from play to the task.
 func isBound(at use, play *draft, name string, seen map[*draft]bool) bool {
 	if isOfLoop(at.Task, name) || findPair(at.Vars, name) != nil || seen[at.in] {
 		return true
@@ -155,21 +156,21 @@ func isBound(at use, play *draft, name string, seen map[*draft]bool) bool {
 	return at.in != play && !slices.ContainsFunc(at.in.uses, isOpen)
 }
 
-// decideInPlay adds a decision about a keyword of a play.
+// decideInPlay adds a manual decision for a play keyword.
 func (p *Project) decideInPlay(d *draft, name, question string) {
 	d.steps = append(d.steps, p.convert(d, &playbook.Task{Pos: d.Play.Pos, Name: name, Module: "meta", Context: playbook.Context{Doubt: question}}, nil, false))
 }
 
 var jinjaWords = strings.Fields("if else and or not in is defined version match search true false")
 
-// isChosenByFacts reports whether a path has no variable but Ansible's facts.
+// isChosenByFacts reports whether all variables in path are Ansible facts.
 func isChosenByFacts(path string) bool {
 	return !slices.ContainsFunc(listNamesInText(path), func(name string) bool {
 		return !strings.HasPrefix(name, "ansible_") && !slices.Contains(jinjaWords, name)
 	})
 }
 
-// includeVars converts include_vars into an item of vars_from.
+// includeVars converts `include_vars` to an item of `vars_from`.
 func includeVars(c *conversion) {
 	files := c.listVarsFiles()
 	paths, isOptional := files.paths, files.isOptional
@@ -179,7 +180,7 @@ func includeVars(c *conversion) {
 			c.decide("it changes " + name + " after a task has read it: a variable has one value for the whole run, so name the file under vars_from, or rename the variable")
 		}
 	}
-	for i := 0; condition != "" && i < len(paths); i++ { // where the condition is false, the path names no file
+	for i := 0; condition != "" && i < len(paths); i++ { // make the path name a missing file if the condition is false
 		dir, name := filepath.Split(paths[i])
 		code, ok := toExpression(str(name))
 		if paths[i], isOptional = dir+"{{ "+code+" if "+condition+" else 'none' }}", true; !ok {
@@ -195,10 +196,11 @@ func includeVars(c *conversion) {
 	}
 }
 
-// listNamesIn returns the variables of the files that some paths in a directory may stand for, without those of the role's main file.
+// listNamesIn returns the variables defined in the files under dir that the possibly templated paths may match, except
+// main.*.
 func listNamesIn(dir string, paths []string) (names []string) {
 	for _, path := range paths {
-		files, _ := filepath.Glob(filepath.Join(dir, tag().ReplaceAllString(path, "*"))) // a malformed pattern finds nothing
+		files, _ := filepath.Glob(filepath.Join(dir, tag().ReplaceAllString(path, "*"))) // a malformed glob matches nothing
 		for _, file := range slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(filepath.Base(file), "main.") }) {
 			for _, p := range playbook.Pairs(playbook.ReadValues(file)) {
 				names = append(names, p.Key)
@@ -210,14 +212,14 @@ func listNamesIn(dir string, paths []string) (names []string) {
 
 var firstFound = model.Pattern(`^(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\.)?first_found['"]\s*,\s*(\w+)\s*\)$`)
 
-// varsFiles are the files of which include_vars reads the first that exists.
+// varsFiles lists the candidate files of an `include_vars` task, which reads the first that exists.
 type varsFiles struct {
 	paths      []string
 	isOptional bool
-	hasOutside bool // one lies at the top of the role, or among the playbook's files. Its path is then its name
+	hasOutside bool // liesOutside is true for a file; paths then has its name as written
 }
 
-// listVarsFiles returns no paths for a form of the task that it does not know.
+// listVarsFiles returns the candidate files of an `include_vars` task, or none for an unsupported form.
 func (c *conversion) listVarsFiles() (files varsFiles) {
 	name := cmp.Or(playbook.TextOf(c.Argument("file")), c.Free)
 	code, _ := wholeExpression(name)
@@ -248,7 +250,8 @@ func (c *conversion) listVarsFiles() (files varsFiles) {
 	return files
 }
 
-// liesOutside reports whether a file of values is missing at its path in the role, and lies at the top of the role or among the playbook's files.
+// liesOutside reports whether a variable file is missing at path in the role, but exists in the role's root or the
+// playbook's directory.
 func (c *conversion) liesOutside(name, path string) bool {
 	exists := func(dir, path string) bool {
 		_, err := os.Stat(filepath.Join(dir, path))
@@ -260,7 +263,7 @@ func (c *conversion) liesOutside(name, path string) bool {
 	return exists(c.draft.Dir, name) || exists(c.site.Dir, name) || exists(c.site.Dir, path)
 }
 
-// placeInRole returns the path of a file of values from the role on.
+// placeInRole returns the path of a variable file relative to the role directory.
 func placeInRole(dir, name string) string {
 	path := strings.NewReplacer("{{ role_path }}/", "", "../vars", "vars").Replace(dir + "/" + name)
 	if at := strings.LastIndex(path, "/vars/"); at >= 0 && strings.HasPrefix(path, "vars/") {
@@ -278,7 +281,8 @@ func findPair(pairs []playbook.Pair, key string) *yaml.Node {
 	return nil
 }
 
-// listIncluded returns the variables that an include_vars may set, and that have no value without it.
+// listIncluded returns the variables that only `include_vars` can define: those in the role's vars directory without a
+// value in defaults/main or vars/main.
 func (c *conversion) listIncluded() (names []string) {
 	always := map[string]bool{}
 	for _, path := range slices.Concat(playbook.ListMainValues(c.draft.Dir, "defaults"), playbook.ListMainValues(c.draft.Dir, "vars")) {

@@ -12,22 +12,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file follows the variables that tasks give to later tasks.
+// This file tracks the variables that tasks register or set for later tasks.
 
-// origin is the task that has given a variable its value.
+// origin is the task that set a variable at run time.
 type origin struct {
 	*step
-	fact      string // the name of the fact that it has become; "" for none
-	isChanged bool   // changed_when decides what the test changed says of it
+	fact      string // name of the `fact` that the task became, or ""
+	isChanged bool   // `changed_when` overrides the result of `is changed`
 }
 
-// place returns the file and the line of the task.
+// place returns the Ansible task's position as "file:line".
 func (s *step) place() string { return fmt.Sprintf("%s:%d", s.task.Pos.File, s.task.Pos.Line) }
 
-// gathered lists the variables that some modules set.
+// gathered maps fact-gathering modules to the variables they set.
 var gathered = map[string][]string{"package_facts": {"ansible_facts.packages"}, "service_facts": {"ansible_facts.services", "services"}}
 
-// listDefined returns the variables that a task sets, apart from those of include_vars.
+// listDefined returns the variables that t sets, except through `include_vars`.
 func listDefined(t *playbook.Task) []string {
 	names := slices.Clone(gathered[t.Module])
 	switch t.Module {
@@ -46,7 +46,7 @@ func listDefined(t *playbook.Task) []string {
 	return names
 }
 
-// listRead returns the words in a task that may be variables, without those in its conditions and templates.
+// listRead returns the variables that t may read, ignoring its conditions and template files.
 func listRead(t *playbook.Task) []string {
 	names := slices.Concat(listNamesInText(t.Free), listNames(t.Loop().Value))
 	for _, p := range slices.Concat(t.Arguments, t.Vars) {
@@ -60,7 +60,7 @@ func listRead(t *playbook.Task) []string {
 	return names
 }
 
-// follow returns names, and all names in the values of those variables.
+// follow returns names plus all variables that their values refer to, transitively.
 func (c *conversion) follow(names []string) (all []string) {
 	seen := map[string]bool{}
 	for open := slices.Clone(names); len(open) > 0; open = open[1:] {
@@ -80,16 +80,16 @@ func (c *conversion) follow(names []string) (all []string) {
 
 func (c *conversion) isOwnValue(v playbook.Value) bool { return v.Role == c.draft.Dir }
 
-// readTemplate returns the words in a template that may be variables.
+// readTemplate returns the variables that a template file may read.
 func (p *Project) readTemplate(path string) []string {
 	if _, isKnown := p.texts[path]; !isKnown {
-		text, _ := bounded.ReadFile(path, bounded.Text) // a load reports the error
+		text, _ := bounded.ReadFile(path, bounded.Text) // the test load reports read errors
 		p.texts[path] = slices.Compact(slices.Sorted(slices.Values(listNamesInText(string(text)))))
 	}
 	return p.texts[path]
 }
 
-// findOrigin returns the task that has set a variable during the run. It returns false for an ordinary variable.
+// findOrigin returns the task that sets the variable name at run time. It returns false for a static variable.
 func (c *conversion) findOrigin(name string) (origin, bool) {
 	if slices.ContainsFunc(c.Vars, func(p playbook.Pair) bool { return p.Key == name }) || name == c.loopVariable() {
 		return origin{}, false
@@ -101,7 +101,7 @@ func (c *conversion) findOrigin(name string) (origin, bool) {
 	}
 	o, ok := c.withheld[name]
 	isOwn := slices.Contains(c.setBy[name], c.draft) || slices.ContainsFunc(c.site.Values[name], c.isOwnValue)
-	o.fact = "" // only its own type reads a fact
+	o.fact = "" // a fact is not visible outside the type that declares it
 	return o, ok && !isOwn
 }
 
@@ -110,10 +110,11 @@ func (c *conversion) isLate(name string) bool {
 	return ok
 }
 
-// changeTest matches the test whether a task has changed something.
+// changeTest matches a condition such as "result is changed".
 var changeTest = model.Pattern(`^\(?\s*(\w+)(?:\.changed(?: == [Tt]rue)?|\[.changed.\]| is changed|\s*\|\s*changed)\s*\)?$`)
 
-// readChanges makes a command wait for a refresh if a condition asks whether earlier tasks have changed something.
+// readChanges converts a command's condition "result is changed" to `subscribe` with `refreshonly`, so that the command
+// runs like a handler.
 func (c *conversion) readChanges() {
 	if c.main == nil || c.main.typ != "exec" || c.isHandler {
 		return
@@ -128,7 +129,7 @@ func (c *conversion) readChanges() {
 			c.decide("it runs after the command at " + source.place() + " also if that fails, and a failure refreshes nothing in settle: give that command returns, and this one subscribe with refreshonly")
 		}
 		c.needs = append(c.needs, source)
-		for _, e := range source.entries { // a name with Jinja stands for the task, with all its items
+		for _, e := range source.entries { // a reference to a templated name matches all loop items
 			if !e.prepares {
 				references.Content = append(references.Content, literal(e.typ+"#"+e.name))
 			}
@@ -145,14 +146,16 @@ func (c *conversion) readChanges() {
 	c.step.remarks = slices.DeleteFunc(c.step.remarks, func(text string) bool { return text == alwaysRuns })
 }
 
-// losesChange reports whether a step ignores the failure of a command, which Ansible has registered as a change.
+// losesChange reports whether s ignores a command's failure. Ansible registers that failure as a change, but settle
+// triggers no subscriber.
 func (s *step) losesChange() bool {
 	e := s.entries[0]
 	isSilent := e.get("unchanged") != nil || e.text("returns") == anyExitCode
 	return s.runsCommand() && e.get("ignore_failure") != nil && !isSilent
 }
 
-// listChanging returns the steps of which a condition asks whether any has changed, nil for another condition.
+// listChanging returns the steps tested by a condition such as "a is changed or b is changed", or nil for any other
+// condition.
 func (c *conversion) listChanging(condition string) (sources []*step) {
 	for test := range strings.SplitSeq(strings.Join(strings.Fields(condition), " "), " or ") {
 		m := changeTest().FindStringSubmatch(test)
@@ -168,7 +171,8 @@ func (c *conversion) listChanging(condition string) (sources []*step) {
 	return sources
 }
 
-// bindNames makes a decision of a task that reads a value which the project lacks.
+// bindNames resolves the variables that the task reads, and marks the task for a manual decision if settle cannot supply
+// Ansible's value.
 func (c *conversion) bindNames() {
 	code := strings.Join(c.when, " ")
 	names := slices.Concat(listRead(c.Task), listNamesInCode(code))
@@ -204,15 +208,16 @@ func (c *conversion) bindNames() {
 	}
 }
 
-// sharesCondition reports whether a condition reads a name, and also holds for the task that has registered it again.
-// An include has tested it once, with the earlier result.
+// sharesCondition reports whether a condition reads name and also applies to the task that registered name again. Ansible
+// evaluated that condition once, on the include, with the earlier result.
 func (o origin) sharesCondition(conditions []string, name string) bool {
 	return slices.ContainsFunc(conditions, func(condition string) bool {
 		return slices.Contains(o.task.When, condition) && slices.Contains(listNamesInCode(condition), name)
 	})
 }
 
-// isMisread reports whether conditions ask a fact for what Ansible has registered otherwise: a change, or a failure under failed_when: false.
+// isMisread reports whether code tests a registered result that a `fact` reports differently: "changed", or "failed" under
+// `failed_when: false`.
 func (o origin) isMisread(code, name string) bool {
 	tests := []string{".changed", " is changed", " is not changed"}
 	if isFalse(o.task.Keyword("failed_when")) {
@@ -221,14 +226,14 @@ func (o origin) isMisread(code, name string) bool {
 	return slices.ContainsFunc(tests, func(test string) bool { return strings.Contains(code, name+test) })
 }
 
-// noteRead notes who has read a name before the later tasks are converted.
+// noteRead records that this type reads name, to detect later tasks that change the variable.
 func (c *conversion) noteRead(name string) {
 	if !slices.Contains(c.readers[name], c.draft) {
 		c.readers[name] = append(c.readers[name], c.draft)
 	}
 }
 
-// explainResult says what to write for the result of a task that is no fact of the type.
+// explainResult returns the advice for a task that reads a registered result which no `fact` in its type provides.
 func explainResult(name string, o origin) string {
 	read := fmt.Sprintf("it reads %s, the result of the task at %s: ", name, o.place())
 	switch {
@@ -240,7 +245,7 @@ func explainResult(name string, o origin) string {
 	return read + "in place of its test for changed, give a command subscribe, with refreshonly or with a guard for its other reasons to run; another resource acts only if something differs anyway. Read any other value with a fact"
 }
 
-// checkOtherPlay makes a decision of a task that reads a variable which only another play sets.
+// checkOtherPlay marks the task for a manual decision if only another play sets the variable name.
 func (c *conversion) checkOtherPlay(name string) {
 	setters := c.setBy[name]
 	isOwn := slices.ContainsFunc(c.Vars, func(p playbook.Pair) bool { return p.Key == name }) || slices.ContainsFunc(c.site.Values[name], c.isOwnValue)
@@ -253,20 +258,20 @@ func (d *draft) sharesPlay(other *draft) bool {
 	return slices.ContainsFunc(other.plays, func(play *draft) bool { return slices.Contains(d.plays, play) })
 }
 
-// define notes the variables that the task sets.
+// define records the variables that the task sets.
 func (c *conversion) define() {
 	names := listDefined(c.Task)
 	if c.Module == "include_vars" && c.question != "" {
 		names = c.listIncluded()
 	}
 	for _, name := range names {
-		isUnchanged := isFalse(c.Keyword("changed_when")) && c.has("exec") && c.main.typ == "exec" // the command says so itself
+		isUnchanged := isFalse(c.Keyword("changed_when")) && c.has("exec") && c.main.typ == "exec" // converted to `unchanged: true`
 		o := origin{step: c.step, isChanged: c.Keyword("changed_when") != nil && !isUnchanged}
 		if c.main != nil && c.main.typ == model.FactType {
 			o.fact = c.main.name
 		}
 		if c.Module == "set_fact" && c.question == "" && c.Argument(name) != nil {
-			continue // an ordinary variable
+			continue // converted to a static variable
 		}
 		c.draft.local[name], c.withheld[name] = o, o
 	}

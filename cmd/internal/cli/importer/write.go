@@ -14,7 +14,8 @@ import (
 // ManifestPath returns the path of the manifest.
 func (p *Project) ManifestPath() string { return filepath.Join(p.site.Dir, p.Manifest) }
 
-// Write writes the new types and the manifest, or nothing. A role by itself needs no new manifest.
+// Write writes the new types and the manifest, and removes them again on error. An existing manifest is an error, unless a
+// single role is imported.
 func (p *Project) Write() (err error) {
 	_, err = os.Lstat(p.ManifestPath())
 	if p.hasManifest = err == nil; p.hasManifest && !p.isRole() {
@@ -24,7 +25,7 @@ func (p *Project) Write() (err error) {
 	defer func() {
 		for _, path := range slices.Backward(made) {
 			if err != nil {
-				_ = os.Remove(path) // the first error says why the disk refuses
+				_ = os.Remove(path) // best effort; the original error is returned
 			}
 		}
 	}()
