@@ -10,16 +10,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// commandModules take free text with some options in it.
+// commandModules take a free-form command, mixed with key=value commandOptions.
 var (
 	commandModules = []string{"command", "shell", "raw", "script"}
 	commandOptions = []string{"creates", "removes", "chdir", "executable", "warn", "stdin", "stdin_add_newline", "strip_empty_ends"}
 )
 
-// span is a range of offsets.
 type span struct{ from, to int }
 
-// splitWords returns the words of the arguments of a task. Quotes and Jinja keep a word together.
+// splitWords splits a task's argument string at whitespace outside quotes and Jinja tags.
 func splitWords(text string) (words []span) {
 	for at := 0; at < len(text); at++ {
 		if end := findEndOfWord(text, at); end > at {
@@ -57,7 +56,7 @@ var (
 	escape     = model.Pattern(`\\(?:U[0-9a-fA-F]{8}|u[0-9a-fA-F]{4}|x[0-9a-fA-F]{2}|[\\'"abfnrtv])`)
 )
 
-// parseArguments splits the string of a task into its KEY=VALUE pairs and the free text around them.
+// parseArguments splits a task's argument string into key=value pairs and the remaining free-form text.
 func parseArguments(module, text string) (pairs []Pair, free string) {
 	at := 0
 	for _, w := range splitWords(text) {
@@ -79,5 +78,5 @@ func unescape(sequence string) string {
 	if text, err := strconv.Unquote(`"` + sequence + `"`); err == nil {
 		return text
 	}
-	return sequence[1:] // a single quote
+	return sequence[1:] // \' is not valid in a Go string
 }

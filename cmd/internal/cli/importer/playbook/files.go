@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// parseFile reads a file of YAML as Ansible does. An encrypted file has no root.
+// parseFile parses a YAML file as Ansible does. For a vault-encrypted file, f.Root is nil.
 func parseFile(path string) (f *parse.File, isVault bool, problems model.Problems, err error) {
 	data, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil || outside.IsVault(data) {
@@ -33,7 +33,7 @@ func parseFile(path string) (f *parse.File, isVault bool, problems model.Problem
 	return f, false, sink.Problems(), nil
 }
 
-// open returns a file of some kind that is named at a place, nil after reporting why it cannot be read.
+// open parses and caches a file. On failure it reports an error and returns nil. at and kind are used in the message.
 func (r *reader) open(path string, at model.Pos, kind string) *parse.File {
 	if f, isKnown := r.files[path]; isKnown {
 		return f
@@ -53,7 +53,7 @@ func (r *reader) open(path string, at model.Pos, kind string) *parse.File {
 	return f
 }
 
-// enter is open for a file that may include others. The caller calls leave when it has read the file.
+// enter is like open, but also detects include cycles. Call leave after reading the file.
 func (r *reader) enter(path string, at model.Pos, kind string) (f *parse.File, leave func()) {
 	if first := slices.Index(r.reading, path); first >= 0 {
 		r.refuse(at, "these files include each other: "+strings.Join(r.reading[first:], ", ")+", "+path, "take one of the includes out")
@@ -66,7 +66,7 @@ func (r *reader) enter(path string, at model.Pos, kind string) (f *parse.File, l
 	return f, func() { r.reading = r.reading[:len(r.reading)-1] }
 }
 
-// listMaps returns the items of a list of plays or tasks, which may be nil or null.
+// listMaps returns the mappings in a list of plays or tasks. list may be nil or null.
 func (r *reader) listMaps(f *parse.File, list *yaml.Node, kind string) (maps []*yaml.Node) {
 	if list == nil || parse.IsNull(list) {
 		return nil
@@ -85,15 +85,15 @@ func (r *reader) listMaps(f *parse.File, list *yaml.Node, kind string) (maps []*
 	return maps
 }
 
-// findMain returns the path of a role's file such as tasks/main.yml, "" for none.
+// findMain returns the path of a role file such as tasks/main.yml, or "".
 func findMain(role, dir, name string) string {
 	base := filepath.Join(role, dir, name)
 	return findFirst(base+".yml", base+".yaml", base+".json", base)
 }
 
-// ListFiles returns the file at a path, or those below it that may hold variables.
+// ListFiles returns path if it is a file, or else the variable files below it.
 func ListFiles(path string) (files []string) {
-	_ = filepath.WalkDir(path+string(filepath.Separator), func(name string, d fs.DirEntry, _ error) error { // it need not exist
+	_ = filepath.WalkDir(path+string(filepath.Separator), func(name string, d fs.DirEntry, _ error) error { // the directory may be missing
 		if d != nil && d.Name()[0] != '.' && isFile(name) && slices.Contains([]string{"", ".yml", ".yaml", ".json"}, filepath.Ext(name)) {
 			files = append(files, name)
 		}
@@ -113,7 +113,7 @@ func ListMainValues(role, dir string) []string {
 	return ListFiles(filepath.Join(role, dir, "main"))
 }
 
-// ListValueDirs returns the directories that may hold group_vars and host_vars. Later ones win.
+// ListValueDirs returns the directories that may contain group_vars and host_vars, lowest precedence first.
 func (s *Site) ListValueDirs() (dirs []string) {
 	for _, source := range s.ListInventories() {
 		if !IsDir(source) {
@@ -124,7 +124,8 @@ func (s *Site) ListValueDirs() (dirs []string) {
 	return slices.Compact(append(dirs, s.Dir))
 }
 
-// ListInventories returns the inventories that the user has named, or those of ansible.cfg, or else the first one that has a usual name.
+// ListInventories returns the inventories from --hosts, or else from ansible.cfg, or else the first with a conventional
+// name such as "hosts".
 func (s *Site) ListInventories() []string {
 	var named []string
 	for _, path := range s.Hosts {
@@ -168,7 +169,8 @@ func (r *reader) readInventoryValues() {
 
 var becomesInInventory = model.Pattern(`(?mi)^[^#;]*\bansible_become\s*[=:]\s*["']?(true|yes|1)`)
 
-// readValues notes the variables in the files at a path, which may be "". A load reports their mistakes.
+// readValues records the variables in the files at path, which may be "". Syntax errors are reported later, when settle
+// loads the files.
 func (r *reader) readValues(path, role string) {
 	if path == "" {
 		return
@@ -185,7 +187,7 @@ var (
 	ofAllHosts  = model.Pattern(`(^|/)group_vars/all($|[./])`)
 )
 
-// rankFile returns the rank of the values in a file. role may be "".
+// rankFile returns the precedence of the variables in a file. role may be "".
 func rankFile(path, role string) Rank {
 	switch {
 	case role == "" && ofInventory().MatchString(path) && !ofAllHosts().MatchString(path):
@@ -200,14 +202,15 @@ func rankFile(path, role string) Rank {
 	return Included
 }
 
-// refuseLarge refuses a file that is too large to read, since the import would miss its variables. A run reports the other errors.
+// refuseLarge reports err if the file is too large to read, since the import would miss its variables. Other errors are
+// left to plan and apply.
 func (r *reader) refuseLarge(path string, err error) {
 	if bounded.IsTooLarge(err) {
 		r.refuse(model.Pos{File: path}, model.WithoutPath(err).Error(), "")
 	}
 }
 
-// ReadValues returns the map in a file of variables, nil if it cannot be read.
+// ReadValues returns the root node of a variable file, or nil if it cannot be read.
 func ReadValues(path string) *yaml.Node {
 	f, _, _, _ := parseFile(path)
 	return f.Root

@@ -13,10 +13,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// inserted matches an expression in a string.
+// inserted matches a Jinja {{ … }} expression.
 var inserted = model.Pattern(`(?s)\{\{\s*(.*?)\s*\}\}`)
 
-// includeTasks returns the tasks that an include stands for.
+// includeTasks expands an `include_tasks`, `import_tasks` or `include` task.
 func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
 	name := cmp.Or(TextOf(t.Argument("file", "_raw_params")), t.Free)
 	if t.Doubt != "" || t.isHandler && t.Loop().Key != "" {
@@ -32,7 +32,7 @@ func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
 	}
 	name = strings.NewReplacer("{{ role_path }}", "..", "{{role_path}}", "..").Replace(name)
 	if rest, ok := strings.CutPrefix(name, "{{ playbook_dir }}/"); ok {
-		name, _ = filepath.Abs(filepath.Join(r.Dir, rest)) // a failure leaves a name that is not found
+		name, _ = filepath.Abs(filepath.Join(r.Dir, rest)) // on error, the file is reported as missing
 	}
 	if IsTemplate(name) {
 		return r.includeChoice(u, t, name)
@@ -49,26 +49,27 @@ func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
 	return r.includeFile(u, t, path, t.Context)
 }
 
-// mayBeSkipped reports whether Ansible looks at what a task includes only when a condition holds.
+// mayBeSkipped reports whether t is a conditional dynamic include, whose target Ansible may never open.
 func (t *Task) mayBeSkipped() bool {
 	return strings.HasPrefix(t.Module, "include_") && len(t.When) > 0
 }
 
-// shorten returns an absolute path from the working directory on.
+// shorten makes an absolute path relative to the working directory.
 func shorten(path string) string {
-	here, _ := filepath.Abs(".") // without it, the path stays
+	here, _ := filepath.Abs(".") // on error, path is returned unchanged
 	if inside, err := filepath.Rel(here, path); err == nil {
 		return inside
 	}
 	return path
 }
 
-// listTaskDirs returns the directories in which an include looks for its file.
+// listTaskDirs returns the search path for included task files.
 func (r *reader) listTaskDirs(u *Unit, t *Task) []string {
 	return []string{filepath.Dir(t.Pos.File), filepath.Join(u.Dir, "tasks"), u.Dir, r.Dir}
 }
 
-// includeFile returns the tasks of a file. In a loop they become a unit, and one task uses it.
+// includeFile returns the tasks in path. If the include has a loop, it creates a Unit instead and returns one task that
+// uses it.
 func (r *reader) includeFile(u *Unit, t *Task, path string, c Context) []*Task {
 	f, leave := r.enter(path, t.Pos, "file of tasks")
 	if f == nil {
@@ -86,11 +87,12 @@ func (r *reader) includeFile(u *Unit, t *Task, path string, c Context) []*Task {
 	}
 	use := *t
 	use.Uses, use.Context = r.roles[key], c
-	use.BecomeUser, use.Environment = "", nil // its tasks have them
+	use.BecomeUser, use.Environment = "", nil // already passed to the file's tasks
 	return []*Task{&use}
 }
 
-// includeChoice returns the tasks of each file that a name with Jinja may stand for, under the condition that it does.
+// includeChoice expands an include with a templated file name. It returns the tasks of every matching file, each
+// conditional on that file being selected.
 func (r *reader) includeChoice(u *Unit, t *Task, name string) (tasks []*Task) {
 	fixed := inserted().Split(name, -1)
 	if len(fixed) != 2 || strings.Contains(name, "{%") || fixed[0]+fixed[1] == "" || t.Loop().Key != "" {
@@ -102,7 +104,7 @@ func (r *reader) includeChoice(u *Unit, t *Task, name string) (tasks []*Task) {
 	for _, dir := range r.listTaskDirs(u, t)[:2] {
 		before := filepath.Join(dir, fixed[0]+"*")
 		pattern := regexp.MustCompile("^" + regexp.QuoteMeta(strings.TrimSuffix(before, "*")) + "(.+)" + regexp.QuoteMeta(fixed[1]) + "$")
-		files, _ := filepath.Glob(before + fixed[1]) // a malformed pattern matches nothing
+		files, _ := filepath.Glob(before + fixed[1])
 		for _, path := range files {
 			m := pattern.FindStringSubmatch(path)
 			if m == nil || slices.Contains(r.reading, path) || slices.Contains(choices, "'"+m[1]+"'") || !mayBeResult(chooser, m[1]) {
@@ -125,12 +127,13 @@ var (
 		`(free|open|net)bsd|darwin|macosx|solaris|windows|linux|apt|yum|dnf5?|zypper|pacman|apk|systemd|upstart|sysvinit|openrc)$`)
 )
 
-// mayBeResult is false for a file that a fact about the system cannot choose, such as main.yml.
+// mayBeResult reports whether the expression chooser may evaluate to result. For example, ansible_os_family is never
+// "main".
 func mayBeResult(chooser, result string) bool {
 	return !systemFact().MatchString(chooser) || systemName().MatchString(result)
 }
 
-// asString returns an expression whose result is the text that another one prints.
+// asString wraps a Jinja expression so that it yields a string.
 func asString(expression string) string {
 	if systemFact().MatchString(expression) {
 		return expression

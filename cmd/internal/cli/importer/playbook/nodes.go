@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// Pairs returns the keys of a map with their values. It also takes a list of maps, as Ansible does for vars, and nil.
+// Pairs returns the entries of a YAML mapping. n may also be nil, or a list of mappings, as Ansible allows for `vars`.
 func Pairs(n *yaml.Node) (pairs []Pair) {
 	switch {
 	case n == nil:
@@ -25,7 +25,7 @@ func Pairs(n *yaml.Node) (pairs []Pair) {
 	return pairs
 }
 
-// Without returns a map without some keys.
+// Without returns a copy of the mapping n without the given keys.
 func Without(n *yaml.Node, keys ...string) *yaml.Node {
 	rest := &yaml.Node{Kind: yaml.MappingNode, Line: n.Line, Column: n.Column}
 	for key, under := range parse.Pairs(n) {
@@ -36,7 +36,7 @@ func Without(n *yaml.Node, keys ...string) *yaml.Node {
 	return rest
 }
 
-// TextOf returns the text of a scalar, and "" for null, for any other node and for nil.
+// TextOf returns the value of a non-null YAML scalar, and "" otherwise. n may be nil.
 func TextOf(n *yaml.Node) string {
 	if n == nil || n.Kind != yaml.ScalarNode || parse.IsNull(n) {
 		return ""
@@ -44,7 +44,7 @@ func TextOf(n *yaml.Node) string {
 	return n.Value
 }
 
-// Texts returns the text of a scalar, or those in a list.
+// Texts returns a scalar, or all scalars in a list, as strings.
 func Texts(n *yaml.Node) (texts []string) {
 	if text := TextOf(n); text != "" {
 		return []string{text}
@@ -57,19 +57,19 @@ func Texts(n *yaml.Node) (texts []string) {
 	return texts
 }
 
-// IsTemplate reports whether Ansible renders a string.
+// IsTemplate reports whether text contains Jinja syntax.
 func IsTemplate(text string) bool {
 	return strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#")
 }
 
-// ReadTruth returns the boolean that Ansible reads in the argument of a module.
+// ReadTruth parses a boolean as Ansible modules do.
 func ReadTruth(text string) (truth, ok bool) {
 	text = strings.ToLower(text)
 	truth = slices.Contains([]string{"true", "yes", "on", "1", "y", "t"}, text)
 	return truth, truth || slices.Contains([]string{"false", "no", "off", "0", "n", "f"}, text)
 }
 
-// ShortName returns the name of a module without its collection, unless that collection is a stranger's.
+// ShortName strips a well-known collection prefix, such as "ansible.builtin.", from a module name.
 func ShortName(module string) string {
 	for _, collection := range []string{"ansible.builtin.", "ansible.legacy.", "ansible.posix.", "community.general.", "community.postgresql.", "community.mysql."} {
 		if short, ok := strings.CutPrefix(module, collection); ok {

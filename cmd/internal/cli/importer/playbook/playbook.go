@@ -1,5 +1,7 @@
-// Package playbook reads a playbook of Ansible, with the roles and the files of tasks that it uses. It
-// follows includes and dependencies, and evaluates nothing. Its paths start at the working directory.
+// Package playbook parses an Ansible playbook for package importer. It follows includes and role dependencies, but
+// evaluates no Jinja. Paths are relative to the working directory.
+//
+// Start at Read. It returns a Site made of Units: plays, roles, and task files included in a loop.
 package playbook
 
 import (
@@ -17,16 +19,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Site is a playbook with all that it uses, or one role.
+// Site is a parsed playbook with everything it uses, or a single role.
 type Site struct {
-	LoginBecomes bool // ansible.cfg or the inventory turns become on
+	LoginBecomes bool // ansible.cfg or the inventory enables `become`
 
-	Path   string // of the playbook or the role
-	Dir    string // of the playbook; the working directory for a role
+	Path   string // playbook file or role directory
+	Dir    string // playbook directory; the working directory for a single role
 	Config *ansiblecfg.Config
-	Hosts  []string // the inventories that the user has named, or an ansible.cfg
+	Hosts  []string // inventories or ansible.cfg given with --hosts
 	Plays  []*Unit
-	Units  []*Unit // the plays, the roles and their parts, each before those that it uses
+	Units  []*Unit // plays, roles and looped task files, each before the units it uses
 
 	// Values has every definition of each variable: in roles, plays, group_vars and host_vars.
 	Values map[string][]Value
@@ -35,63 +37,62 @@ type Site struct {
 // Value is one definition of a variable.
 type Value struct {
 	Node *yaml.Node
-	Role string // the directory of the role whose file has it; "" for another file
+	Role string // directory of the defining role; "" outside roles
 	Rank Rank
 }
 
-// Rank says which definition of a variable wins in Ansible.
+// Rank is the Ansible precedence of a variable definition.
 type Rank int
 
-// The ranks, the lowest first.
+// Precedence levels, lowest first.
 const (
-	Default  Rank = iota // of a role. The value of a group or a host has this rank too, since other hosts lack it
-	Given                // by a play, or by group_vars/all
-	OfRole               // in vars/main
-	Included             // by include_vars or set_fact
+	Default  Rank = iota // role defaults; also group and host variables, which other hosts lack
+	Given                // play variables and group_vars/all
+	OfRole               // a role's vars/main
+	Included             // `include_vars` and `set_fact`
 )
 
-// Unit is a list of tasks that has values of its own: a play, a role, or a file that is included in a loop.
+// Unit is a list of tasks with its own variables: a play, a role, or a task file included in a loop.
 type Unit struct {
-	Name     string // of the play, the role or the file
-	Source   string // the file of its tasks
-	Dir      string // where its files are: the role, or the directory of the playbook
-	Role     string // the name of the role that it belongs to; "" for a part of a play
+	Name     string
+	Source   string // path of the task file
+	Dir      string // role or playbook directory
+	Role     string // role name; "" outside roles
 	Tasks    []*Task
 	Handlers []*Task
-	Needs    []string // the roles that it depends on
-	IsPublic bool     // it describes itself for Ansible Galaxy
-	Parent   *Unit    // that includes this file in a loop; nil for a role or a play
-	Play     *Play    // nil for another unit
+	Needs    []string // names of the role's dependencies
+	IsPublic bool     // the role has `galaxy_info`
+	Parent   *Unit    // the unit that includes this file in a loop; nil for a role or play
+	Play     *Play    // nil unless the unit is a play
 }
 
-// Play holds the keywords of a play that its tasks do not inherit.
+// Play contains the play keywords that tasks do not inherit.
 type Play struct {
 	Pos       model.Pos
-	Hosts     []string // patterns
+	Hosts     []string // host patterns
 	IsLocal   bool
 	Vars      []Pair
 	VarsFiles *yaml.Node // may be nil
-	Roles     []*Unit    // under roles, with their dependencies
-	Others    []Pair     // such as serial
+	Roles     []*Unit    // items of `roles`, with their dependencies
+	Others    []Pair     // keywords without a settle equivalent, such as `serial`
 }
 
-// Pair is a key of a map with its value.
+// Pair is a key and value in a YAML mapping.
 type Pair struct {
 	Key   string
 	Value *yaml.Node
 }
 
-// reader reads one site.
 type reader struct {
 	*Site
 	problems model.Problems
 	files    map[string]*parse.File
-	roles    map[string]*Unit // by the file of their tasks
-	reading  []string         // the files that include each other, the outermost first
-	count    int              // of the tasks so far
+	roles    map[string]*Unit // cache of roles and looped task files
+	reading  []string         // include stack, for cycle detection
+	count    int              // tasks read so far
 }
 
-// Read reads the playbook or the role at a path. hosts may be empty. Every error is model.Problems.
+// Read parses the playbook or role at path. hosts lists inventories and may be empty. Any error is a model.Problems.
 func Read(path string, hosts []string) (*Site, error) {
 	r := &reader{Site: &Site{Path: filepath.Clean(path), Dir: ".", Hosts: hosts, Values: map[string][]Value{}}, files: map[string]*parse.File{}, roles: map[string]*Unit{}}
 	isRole := IsDir(path)
@@ -118,8 +119,7 @@ func Read(path string, hosts []string) (*Site, error) {
 	return r.Site, nil
 }
 
-// readConfig reads the ansible.cfg among hosts. Without one it reads that of the working directory, as Ansible
-// does, or else the one beside the playbook.
+// readConfig reads the first ansible.cfg found in hosts, in the working directory (as Ansible does), or in dir.
 func readConfig(dir string, hosts []string) (*ansiblecfg.Config, error) {
 	if at := slices.IndexFunc(hosts, ansiblecfg.IsConfig); at >= 0 {
 		return ansiblecfg.Read(hosts[at])
@@ -132,7 +132,7 @@ func readConfig(dir string, hosts []string) (*ansiblecfg.Config, error) {
 	return &ansiblecfg.Config{}, nil
 }
 
-// checkNamedConfigs refuses an ansible.cfg under which a run would find no hosts.
+// checkNamedConfigs rejects --hosts values that name several ansible.cfg files, or one without an inventory.
 func (r *reader) checkNamedConfigs() {
 	for _, path := range r.Hosts {
 		switch {
@@ -163,7 +163,7 @@ func (r *reader) readLoneRole() {
 	play.Tasks = r.listRoles(play, use, Context{}, map[string]*Task{})
 }
 
-// readPlaybook reads the plays of a file that is named at a place.
+// readPlaybook reads the plays in path. at is the source position for errors.
 func (r *reader) readPlaybook(path string, at model.Pos, outer Context) {
 	f, leave := r.enter(path, at, "playbook")
 	if f == nil {
@@ -186,7 +186,7 @@ func (r *reader) readPlaybook(path string, at model.Pos, outer Context) {
 	}
 }
 
-// playKeys are the keywords of a play that a task does not have.
+// playKeys are the keywords valid on plays but not on tasks.
 var playKeys = strings.Fields(`hosts roles tasks pre_tasks post_tasks handlers vars_files vars_prompt gather_facts gather_subset gather_timeout
 	fact_path force_handlers max_fail_percentage order serial strategy user`)
 
@@ -230,7 +230,7 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	u.Handlers = r.readTasks(u, f, parse.Lookup(n, "handlers"), handlers)
 }
 
-// readConnection finds out whether a play is for the local machine.
+// readConnection determines whether the play targets the local machine.
 func (r *reader) readConnection(n *yaml.Node, play *Play) {
 	play.IsLocal = slices.Equal(play.Hosts, []string{"localhost"}) || slices.Equal(play.Hosts, []string{"127.0.0.1"})
 	runsHere := TextOf(parse.Lookup(n, "connection")) == "local"
@@ -241,7 +241,7 @@ func (r *reader) readConnection(n *yaml.Node, play *Play) {
 	}
 }
 
-// checkPlay refuses a play that Ansible refuses, and notes the keywords that only a play has.
+// checkPlay reports whether Ansible would accept the play, and fills play.Others.
 func (r *reader) checkPlay(f *parse.File, n *yaml.Node, play *Play) bool {
 	before := len(r.problems)
 	for key, under := range parse.Pairs(n) {
@@ -250,7 +250,7 @@ func (r *reader) checkPlay(f *parse.File, n *yaml.Node, play *Play) bool {
 			r.refuse(f.Pos(key), fmt.Sprintf("%q is no keyword of a play", key.Value), "correct it; for a file of tasks, name its playbook or its role")
 		case slices.Contains([]string{"serial", "vars_prompt", "remote_user", "port", "max_fail_percentage", "any_errors_fatal", "force_handlers"}, key.Value):
 			play.Others = append(play.Others, Pair{key.Value, under})
-		case key.Value == "user": // its name in old versions
+		case key.Value == "user": // old name of `remote_user`
 			play.Others = append(play.Others, Pair{"remote_user", under})
 		}
 	}
@@ -260,7 +260,8 @@ func (r *reader) checkPlay(f *parse.File, n *yaml.Node, play *Play) bool {
 	return len(r.problems) == before
 }
 
-// ListVarsFiles returns the items of the vars_files of a play. Of a list among them it takes the first file that exists or is computed.
+// ListVarsFiles returns the play's `vars_files`. From a nested list of alternatives, it picks the first that exists or is
+// templated.
 func (u *Unit) ListVarsFiles() (names []string) {
 	if u.Play.VarsFiles == nil || u.Play.VarsFiles.Kind != yaml.SequenceNode {
 		return Texts(u.Play.VarsFiles)
@@ -274,13 +275,13 @@ func (u *Unit) ListVarsFiles() (names []string) {
 	return names
 }
 
-// FindVarsFile returns the path of an item of the vars_files of a play, "" if there is no such file.
+// FindVarsFile resolves a `vars_files` item to a path, or "" if the file is missing.
 func (u *Unit) FindVarsFile(name string) string {
 	name = strings.Replace(name, "{{ playbook_dir }}", ".", 1)
 	return findFirst(filepath.Join(u.Dir, "vars", name), filepath.Join(u.Dir, name))
 }
 
-// IsDir reports whether a path leads to a directory.
+// IsDir reports whether path is a directory, following symlinks.
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
@@ -291,7 +292,7 @@ func isFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// findFirst returns the first path that leads to a file, or "".
+// findFirst returns the first path that is a regular file, or "".
 func findFirst(paths ...string) string {
 	if at := slices.IndexFunc(paths, isFile); at >= 0 {
 		return paths[at]

@@ -14,16 +14,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// roleUse is an item of roles or of dependencies, or an include_role.
+// roleUse is a reference to a role in `roles`, `dependencies`, `include_role` or `import_role`.
 type roleUse struct {
 	comments []string
 
 	name string
-	from string // the file of tasks
+	from string // `tasks_from`, or "main"
 	pos  model.Pos
-	node *yaml.Node // its keywords and parameters; nil for none
-	task *Task      // of an include_role; else nil
-	of   *Task      // the use of a role that has it as a dependency; else nil
+	node *yaml.Node // keywords and parameters; may be nil
+	task *Task      // the `include_role` or `import_role` task, or nil
+	of   *Task      // for a dependency, the task that runs the dependent role
 }
 
 func (r *reader) readRoleUses(f *parse.File, list *yaml.Node) (uses []roleUse) {
@@ -67,8 +67,8 @@ func (r *reader) includeRole(u *Unit, t *Task) []*Task {
 	return r.listRoles(u, use, t.Context, map[string]*Task{})
 }
 
-// listRoles returns the tasks that use a role and its dependencies. hasRun has the last use
-// of each role in the play, by its name and parameters.
+// listRoles returns one task for each of the role's dependencies, and one for the role. hasRun records the play's earlier
+// role uses, by role and parameters, to skip duplicates.
 func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string]*Task) (tasks []*Task) {
 	t := &Task{Pos: use.pos, Node: use.node, Name: filepath.Base(use.name), Module: "role"}
 	if use.task != nil {
@@ -105,12 +105,12 @@ func (r *reader) listRoles(u *Unit, use roleUse, c Context, hasRun map[string]*T
 	return append(tasks, t)
 }
 
-// standsFor reports whether a use of a role runs whenever a later one would.
+// standsFor reports whether the role use t runs whenever later would, making later redundant.
 func (t *Task) standsFor(later *Task) bool {
 	return (len(t.When) == 0 || slices.Equal(t.When, later.When)) && (!t.IsNever() || later.IsNever())
 }
 
-// addTags gives a use of a role, and its dependencies, the tags of a later use that it stands for.
+// addTags copies the tags of a skipped duplicate role use to t and its dependencies.
 func (t *Task) addTags(later *Task) {
 	missing := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(later.Tags))), func(tag string) bool { return slices.Contains(t.Tags, tag) })
 	if len(missing) == 0 || later.IsNever() {
@@ -122,14 +122,14 @@ func (t *Task) addTags(later *Task) {
 	}
 }
 
-// noteNeed notes a dependency. The task may be nil.
+// noteNeed records a role dependency. t may be nil.
 func (t *Task) noteNeed(need *Task) {
 	if t != nil {
 		t.needs = append(t.needs, need)
 	}
 }
 
-// listDependencies returns the tasks that use the roles on which the role in a directory depends.
+// listDependencies returns the tasks that run the dependencies of the role in dir.
 func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun map[string]*Task) (tasks []*Task) {
 	if first := slices.Index(r.reading, dir); first >= 0 {
 		r.refuse(of.Pos, "these roles depend on each other: "+strings.Join(r.reading[first:], ", ")+", "+dir, "take one of the dependencies out")
@@ -146,10 +146,10 @@ func (r *reader) listDependencies(dir string, needs []roleUse, of *Task, hasRun 
 	return tasks
 }
 
-// IsSame reports whether two values are written alike.
+// IsSame reports whether two YAML nodes have the same content.
 func IsSame(a, b *yaml.Node) bool { return show(a) == show(b) }
 
-// show returns a text that is equal for equal nodes.
+// show serializes n for comparison.
 func show(n *yaml.Node) string {
 	text := parse.Target(n).Value
 	for _, child := range parse.Target(n).Content {
@@ -158,7 +158,7 @@ func show(n *yaml.Node) string {
 	return text
 }
 
-// findRole returns the directory of a role. It returns "" after reporting a missing role, or after giving the task its doubt.
+// findRole returns the role's directory. If there is none, it reports an error or sets t.Doubt, and returns "".
 func (r *reader) findRole(u *Unit, use roleUse, t *Task) string {
 	if IsTemplate(use.name + use.from) {
 		t.Doubt = "the name of its role or file is computed: list the roles that it may stand for, each with a when"
@@ -187,9 +187,9 @@ func (r *reader) findRole(u *Unit, use roleUse, t *Task) string {
 	return ""
 }
 
-// hasEntries is false for an empty directory, such as a submodule that is not checked out.
+// hasEntries reports whether dir is non-empty. A git submodule that is not checked out is empty.
 func hasEntries(dir string) bool {
-	entries, _ := os.ReadDir(dir) // it need not exist
+	entries, _ := os.ReadDir(dir) // the directory may be missing
 	return len(entries) > 0
 }
 
@@ -200,7 +200,7 @@ func (r *reader) readMeta(dir string, at model.Pos) *parse.File {
 	return &parse.File{}
 }
 
-// readRole returns the unit for one file of a role's tasks.
+// readRole returns the Unit for the role's task file use.from.
 func (r *reader) readRole(dir string, use roleUse) *Unit {
 	path, abs := findMain(dir, "tasks", use.from), dir
 	if path == "" && use.from != "main" {
@@ -232,7 +232,7 @@ func (r *reader) readRoleFile(u *Unit, path string, at model.Pos, c Context) []*
 		return nil
 	}
 	outer := r.reading
-	if c.isHandler { // a role may include another one of its files, which has the same handlers
+	if c.isHandler { // not a cycle: a role that includes itself rereads its handlers
 		r.reading = nil
 	}
 	defer func() { r.reading = outer }()

@@ -15,25 +15,25 @@ import (
 // Task is one task or handler, with the keywords that it inherits.
 type Task struct {
 	Pos       model.Pos
-	Node      *yaml.Node // nil for a step that no file has, such as the flush after pre_tasks
+	Node      *yaml.Node // nil for a synthetic task, such as the flush after `pre_tasks`
 	Name      string
-	Module    string // without the name of a known collection
+	Module    string // see ShortName
 	Arguments []Pair
-	Free      string // the arguments that are no pairs, such as a command
-	Uses      *Unit  // the role or the file that it runs; nil for another task
+	Free      string // free-form arguments, such as a command line
+	Uses      *Unit  // the role or looped task file that the task runs, or nil
 	Headings  []string
 	Context
 
-	SharedTags []string // that a use of a role has from the later uses which it stands for
-	needs      []*Task  // the uses of the roles on which its role depends
+	SharedTags []string // tags copied from skipped duplicate uses of the role
+	needs      []*Task  // tasks that run the role's dependencies
 }
 
-// IsNever reports whether the task runs only when its tag is asked for.
+// IsNever reports whether the task is tagged `never`, and so runs only on request.
 func (t *Task) IsNever() bool {
 	return slices.Contains(t.Tags, "never") && !slices.Contains(t.Tags, "always")
 }
 
-// Keyword returns a keyword that the task itself has, nil for none.
+// Keyword returns the value of a keyword set on the task itself, or nil.
 func (t *Task) Keyword(name string) *yaml.Node {
 	if n := parse.Lookup(t.Node, name); n != nil && !parse.IsNull(n) {
 		return n
@@ -41,7 +41,7 @@ func (t *Task) Keyword(name string) *yaml.Node {
 	return nil
 }
 
-// Loop returns the keyword of the task's loop with its value, and the zero value for none.
+// Loop returns the task's `loop` or `with_*` keyword and value, or the zero Pair.
 func (t *Task) Loop() Pair {
 	for _, p := range Pairs(t.Node) {
 		if p.Key == "loop" || strings.HasPrefix(p.Key, "with_") {
@@ -51,33 +51,33 @@ func (t *Task) Loop() Pair {
 	return Pair{}
 }
 
-// Context holds the keywords that pass from plays, roles, blocks and includes to tasks.
+// Context contains the keywords that tasks inherit from plays, roles, blocks and includes.
 type Context struct {
 	When          []string
-	Inherited     int // how many of these conditions are not the task's own
+	Inherited     int // number of inherited conditions at the start of When
 	Tags          []string
-	InheritedTags int // the same for these
+	InheritedTags int // number of inherited tags at the start of Tags
 	Notify        []string
 	Listen        []string
 	Vars          []Pair
 	Environment   []*yaml.Node
 
-	Become, BecomeUser, IgnoreErrors, NoLog, CheckMode, Timeout string // as they are written
+	Become, BecomeUser, IgnoreErrors, NoLog, CheckMode, Timeout string // unparsed; may contain Jinja
 
 	HidesDiff bool
-	Elsewhere string // a keyword that runs the task in another place or way
-	Doubt     string // why the task cannot be converted whatever its module is
+	Elsewhere string // a keyword that changes where or how the task runs, such as `delegate_to`
+	Doubt     string // why the task cannot be converted, regardless of its module
 
 	isHandler bool
 }
 
-// keywords are those that tasks, blocks, roles and plays share. A key of a task that is none names its module.
+// keywords are the keys shared by tasks, blocks, roles and plays. Any other task key is the module name.
 var keywords = strings.Fields(`name when tags notify listen vars environment become become_user become_method become_flags become_exe ignore_errors
 	no_log check_mode diff register changed_when failed_when until retries delay loop loop_control args delegate_to delegate_facts run_once
 	connection remote_user port async poll throttle timeout any_errors_fatal ignore_unreachable collections module_defaults debugger
 	sudo sudo_user always_run static`)
 
-// extend returns the context with the keywords of a map.
+// extend returns c with the keywords in the mapping n applied.
 func (c Context) extend(n *yaml.Node) Context {
 	c.Inherited, c.InheritedTags = len(c.When), len(c.Tags)
 	texts := map[string]*string{
@@ -114,7 +114,7 @@ func (c Context) extend(n *yaml.Node) Context {
 	return c
 }
 
-// ListConditions returns the conditions under a keyword such as when, which may be nil.
+// ListConditions returns the conditions in the value of a keyword such as `when`. n may be nil.
 func ListConditions(n *yaml.Node) (conditions []string) {
 	for _, text := range Texts(n) {
 		if truth, isTruth := ReadTruth(text); isTruth && len(text) > 1 {
@@ -136,10 +136,10 @@ func splitTags(texts []string) (tags []string) {
 	return tags
 }
 
-// maxTasks ends a site whose files include each other very often.
+// maxTasks limits the number of tasks after expanding includes.
 const maxTasks = 100_000
 
-// readTasks returns the tasks of a list, which may be nil, with those of its blocks and includes.
+// readTasks parses a task list, which may be nil, flattening blocks and includes.
 func (r *reader) readTasks(u *Unit, f *parse.File, list *yaml.Node, outer Context) (tasks []*Task) {
 	for _, n := range r.listMaps(f, list, "task") {
 		if r.count++; r.count > maxTasks {
@@ -152,7 +152,7 @@ func (r *reader) readTasks(u *Unit, f *parse.File, list *yaml.Node, outer Contex
 			tasks = append(tasks, r.readBlock(u, f, t)...)
 		case !r.readModule(f, t):
 		case t.Module == "include_tasks":
-			t.IgnoreErrors = outer.IgnoreErrors // its own is about the include alone
+			t.IgnoreErrors = outer.IgnoreErrors // `ignore_errors` on an include does not apply to the included tasks
 			fallthrough
 		case t.Module == "include" || t.Module == "import_tasks":
 			tasks = append(tasks, r.includeTasks(u, t)...)
@@ -168,7 +168,7 @@ func (r *reader) readTasks(u *Unit, f *parse.File, list *yaml.Node, outer Contex
 func (r *reader) readBlock(u *Unit, f *parse.File, t *Task) []*Task {
 	if t.Keyword("rescue") != nil || t.Keyword("always") != nil {
 		t.Module, t.Doubt = "block", "settle has no rescue and no always: an undo takes a failed run back, and ignore_failure lets a run go on"
-		for _, inner := range r.readTasks(u, f, t.Keyword("block"), t.Context) { // as a handler, it stands for those in it
+		for _, inner := range r.readTasks(u, f, t.Keyword("block"), t.Context) { // a handler block listens for the names of its tasks
 			t.Listen = slices.Concat(t.Listen, []string{inner.Name}, inner.Listen)
 		}
 		t.Listen = slices.DeleteFunc(t.Listen, func(name string) bool { return name == "" })
@@ -177,7 +177,7 @@ func (r *reader) readBlock(u *Unit, f *parse.File, t *Task) []*Task {
 	return addHeading(r.readTasks(u, f, t.Keyword("block"), t.Context), append(ListComments(t.Node), t.Name)...)
 }
 
-// addHeading gives the first of some tasks the comments of the block or the include around them.
+// addHeading attaches the comments of an enclosing block or include to its first task.
 func addHeading(tasks []*Task, lines ...string) []*Task {
 	if lines = slices.DeleteFunc(lines, func(line string) bool { return line == "" }); len(tasks) > 0 {
 		tasks[0].Headings = append(lines, tasks[0].Headings...)
@@ -185,12 +185,12 @@ func addHeading(tasks []*Task, lines ...string) []*Task {
 	return tasks
 }
 
-// ListComments returns the lines of the comments at a map and at its keys, without their #.
+// ListComments returns the YAML comment lines on a mapping and its keys, without the #.
 func ListComments(n *yaml.Node) (lines []string) {
 	texts := []string{n.HeadComment, n.LineComment}
 	for _, part := range n.Content {
 		texts = append(texts, part.HeadComment, part.LineComment, part.FootComment)
-		for i := 0; part.Kind == yaml.MappingNode && i < len(part.Content); i++ { // the arguments
+		for i := 0; part.Kind == yaml.MappingNode && i < len(part.Content); i++ { // module arguments
 			texts = append(texts, part.Content[i].HeadComment, part.Content[i].LineComment)
 		}
 	}
@@ -202,7 +202,7 @@ func ListComments(n *yaml.Node) (lines []string) {
 	return lines
 }
 
-// readModule finds the module of a task and its arguments. It returns false after reporting a task that Ansible refuses.
+// readModule sets the task's module and arguments. If Ansible would reject the task, it reports an error and returns false.
 func (r *reader) readModule(f *parse.File, t *Task) bool {
 	modules := slices.DeleteFunc(Pairs(t.Node), func(p Pair) bool { return slices.Contains(keywords, p.Key) || strings.HasPrefix(p.Key, "with_") })
 	switch {
@@ -232,7 +232,7 @@ func (r *reader) readModule(f *parse.File, t *Task) bool {
 	return true
 }
 
-// Argument returns the last value that the task gives under one of some names, nil for none and for null.
+// Argument returns the last non-null module argument with one of the given names, or nil.
 func (t *Task) Argument(names ...string) *yaml.Node {
 	for _, p := range slices.Backward(t.Arguments) {
 		if slices.Contains(names, p.Key) && !parse.IsNull(p.Value) {
