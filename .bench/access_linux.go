@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// accessCases measure the test of the key access, on a machine with sshd and ufw.
+// accessCases benchmark the login test of the manifest's `access` key, on a machine with sshd and ufw.
 func accessCases() []benchCase {
 	var b *box
 	declare := func(l *lab, admins int) error {
@@ -34,7 +34,7 @@ func accessCases() []benchCase {
 				{name: settled, argv: []string{"/share/settle", "apply", "/share/with.yaml"}, want: "0 changed", on: b},
 			}, err
 		}},
-		// This case is last, because its accounts stay.
+		// This case must be last, because it leaves its accounts on the shared machine.
 		{"access-others", "accounts with a key and no sudo, beside two admins: settle access with others", []int{200}, func(l *lab, n int) ([]program, error) {
 			err := declare(l, 2)
 			if err == nil {
@@ -73,13 +73,13 @@ func (b *box) declareAdmins(n int) error {
 	if err := errors.Join(b.write("without.yaml", users), b.write("with.yaml", users+key)); err != nil {
 		return err
 	}
-	// The accounts exist already, so that neither manifest has more records than the other.
+	// Create the accounts with --no-state first, so that both manifests have equally large journals.
 	return b.shell(`cd /share; sed -i "s#KEY#$(cat /root/key.pub)#" with.yaml without.yaml
 		./settle apply --no-state without.yaml; ./settle apply without.yaml; ./settle apply with.yaml`)
 }
 
-// addAccounts adds accounts with a key and no sudo, and writes others.yaml. That file lists the group sudo under others,
-// because the earlier cases leave their admins behind.
+// addAccounts adds n accounts with an ssh key and no sudo, and writes others.yaml. That manifest allows all sudo members
+// under `others`, because admins from earlier cases still exist.
 func (b *box) addAccounts(n int) error {
 	return b.shell(fmt.Sprintf(`for i in $(seq %d); do useradd -m -s /bin/bash user$i; install -D -o user$i /root/key.pub /home/user$i/.ssh/authorized_keys; done
 		others=$(getent group sudo | cut -d: -f4); sed "/^access:/s/}$/, others: [$others]}/" /share/with.yaml >/share/others.yaml`, n))

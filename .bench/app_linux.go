@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// appTools set up the server of manifests/examples/app. A script serves only for its first run.
+// appTools are the tools compared on manifests/examples/app. The shell script is measured only for the first run.
 var appTools = []serverTool{
 	{name: byScript, apply: "sh /share/script.sh"},
 	{name: settled, apply: "/share/settle apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
@@ -44,17 +44,17 @@ func appCases() []benchCase {
 	}
 }
 
-// resetApp boots a fresh machine that has downloaded the packages, and has those that its tool needs.
+// resetApp boots a fresh machine, downloads the app's packages, and installs the tool's prerequisites.
 func (s *server) resetApp() error {
 	err := s.boot()
 	for _, pattern := range []string{".bench/app/*", "manifests/examples/app/*", "testdata/app/*"} {
-		paths, _ := filepath.Glob(filepath.Join(s.lab.root, pattern)) // the patterns are valid
+		paths, _ := filepath.Glob(filepath.Join(s.lab.root, pattern))
 		for i := 0; err == nil && i < len(paths); i++ {
 			text, readErr := os.ReadFile(paths[i])
 			err = errors.Join(readErr, s.write(filepath.Base(paths[i]), string(text)))
 		}
 	}
-	if err == nil { // the other tools ask no check
+	if err == nil { // remove the health checks, which the other tools do not run
 		err = s.shell("sed -i '/^checks:/,/^resources:/{/^resources:/!d}' /share/settle.yaml")
 	}
 	if err != nil {
@@ -69,11 +69,11 @@ func (s *server) resetApp() error {
 	if err := build(s.machine.Online().Command(context.Background(), "sh", "-euc", download), ""); err != nil {
 		return err
 	}
-	// The first service would start sysinit.target, which empties /tmp under a running Mitogen.
+	// Start sysinit.target now. Otherwise the first service would start it, and empty /tmp while Mitogen is running.
 	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
 }
 
-// convergeApp makes sure that the tool has set up its server, and has done all of the work.
+// convergeApp sets up the server with its tool if necessary, and verifies the result.
 func (s *server) convergeApp() error {
 	if s.machine == nil {
 		if err := s.resetApp(); err != nil {

@@ -29,14 +29,14 @@ func machineCases() []benchCase {
 	)
 }
 
-// box is a disposable machine. It has the measured settle as /share/settle, and the last release as /share/released.
+// box is a disposable machine. It has the settle under test as /share/settle, and the last release as /share/released.
 type box struct {
 	lab     *lab
-	machine *machine.Machine // nil until it is booted
-	offline bool             // it has a network of its own
+	machine *machine.Machine // nil until booted
+	offline bool             // use an isolated network
 }
 
-// newBox returns a machine that is not booted yet. It is stopped when the benchmark ends.
+// newBox returns an unbooted machine, which is stopped when the benchmark ends.
 func (l *lab) newBox() *box {
 	b := &box{lab: l}
 	l.boxes = append(l.boxes, b)
@@ -57,7 +57,7 @@ func (b *box) boot() (err error) {
 		text, readErr := os.ReadFile(from)
 		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(b.machine.Share, name), text, 0o755))
 	}
-	// Tests tune apt and the garbage collector of Python, which a server does not.
+	// Undo the test machine's tuning of apt and Python's garbage collector, which a real server lacks.
 	return errors.Join(err, b.shell("rm -f /etc/apt/apt.conf.d/50machine; find /etc -maxdepth 2 -name sitecustomize.py -exec sed -i /gc.set_threshold/d {} +"))
 }
 
@@ -68,18 +68,17 @@ func (b *box) stop() {
 	}
 }
 
-// write writes a file that the machine sees below /share.
+// write creates /share/name in the machine.
 func (b *box) write(name, text string) error {
 	path := filepath.Join(b.machine.Share, name)
 	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644))
 }
 
-// shell runs a script in the machine, which has to succeed.
 func (b *box) shell(script string) error {
 	return build(b.machine.Command(context.Background(), "sh", "-euc", script), "")
 }
 
-// install installs the packages, separated by blanks, that the machine lacks.
+// install installs the space-separated packages, if missing.
 func (b *box) install(names string) error {
 	install := "DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends --no-upgrade install " + names
 	download := install + " --download-only"
@@ -89,9 +88,9 @@ func (b *box) install(names string) error {
 	return b.shell(install)
 }
 
-// measure returns the command that measures a program in the machine, and the file of its result.
+// measure returns the command that measures argv in the machine, and the path of its result file.
 func (b *box) measure(ctx context.Context, argv []string) (cmd *exec.Cmd, result string) {
 	result = filepath.Join(b.machine.Share, "measured")
-	_ = os.Remove(result) // of the last run
+	_ = os.Remove(result) // stale result of the previous run
 	return b.machine.Command(ctx, append([]string{"/share/floor", "measure", "/share/measured"}, argv...)...), result
 }

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 )
 
-// box is a disposable machine, which only Linux has.
+// box is a stub: disposable machines need Linux.
 type box struct{}
 
 func machineCases() []benchCase { return nil }

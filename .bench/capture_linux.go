@@ -2,7 +2,7 @@ package main
 
 import "fmt"
 
-// captureCase lists the application server without its manifest.
+// captureCase benchmarks `settle capture` on the application server.
 func captureCase() benchCase {
 	var s *server
 	return benchCase{"capture", "times the files in /etc of the application server: the list of settle capture", []int{1, 10}, func(l *lab, n int) ([]program, error) {

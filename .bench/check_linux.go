@@ -6,7 +6,6 @@ import (
 	"strings"
 )
 
-// checkCase measures settle check.
 func checkCase() benchCase {
 	return benchCase{"check-services", "running services: settle check", []int{20, 200}, checkServices}
 }

@@ -10,29 +10,29 @@ import (
 	"strings"
 )
 
-// With --count, settle and its last release run under strace. Unlike a time, a count hardly depends on how busy the machine is.
+// With --count, settle and its last release run under strace. Unlike timings, syscall counts hardly depend on machine load.
 
-// counts are the costly system calls of a run and its children that have succeeded.
+// counts are the numbers of successful expensive system calls made by a process and its children.
 type counts struct{ programs, opens, syncs int }
 
-// countedMore has the cases that may exceed the last release, each with its reason. Empty it after a release.
+// countedMore maps cases that may exceed the last release's counts to the reason. Empty it after a release.
 var countedMore = map[string]string{}
 
-// trace returns a command line that also writes its counts to a file.
+// trace returns p's command line wrapped in strace, which writes its counts to file.
 func (p *program) trace(file string) []string {
 	words := []string{"/usr/bin/strace", "-f", "-qq", "-c", "-U", "name,calls,errors", "-e", "trace=execve,openat,fsync,fdatasync,syncfs", "-o", file}
-	if p.on == nil { // it is faster, but keeps sudo from working
+	if p.on == nil { // --seccomp-bpf is faster, but breaks sudo
 		words = append(words, "--seccomp-bpf")
 	}
 	return append(words, p.argv...)
 }
 
-// readCounts reads the summary of strace.
+// readCounts parses strace's summary.
 func readCounts(file string) (c counts, err error) {
 	text, err := os.ReadFile(file)
 	sums := map[string]*int{"execve": &c.programs, "openat": &c.opens, "fsync": &c.syncs, "fdatasync": &c.syncs, "syncfs": &c.syncs}
 	for line := range strings.Lines(string(text)) {
-		words := append(strings.Fields(line), "", "", "") // the column of errors is empty without one
+		words := append(strings.Fields(line), "", "", "") // strace omits an error count of zero
 		if sum := sums[words[0]]; sum != nil {
 			calls, _ := strconv.Atoi(words[1])
 			failed, _ := strconv.Atoi(words[2])
@@ -45,7 +45,8 @@ func readCounts(file string) (c counts, err error) {
 	return c, err
 }
 
-// exceeds reports whether a count has grown. The opened files vary from run to run where settle starts many programs.
+// exceeds reports whether a count grew beyond its tolerance. The tolerance for opens is wide, because they vary when settle
+// starts many processes.
 func (c counts) exceeds(last counts) bool {
 	return c.programs > last.programs+last.programs/20 || c.opens > last.opens+last.opens/2+20 || c.syncs > last.syncs+last.syncs/20+5
 }

@@ -12,8 +12,8 @@ import (
 
 const unrecorded = "settle, keep: true"
 
-// convergedFiles is n files that settle has created, and that are as declared. With keep, the
-// journal has no record of their creation.
+// convergedFiles benchmarks a no-op apply of n files that settle created. With `keep: true`, the journal does not record
+// their creation.
 func convergedFiles(l *lab, n int) (list []program, err error) {
 	for i, name := range []string{settled, unrecorded, released} {
 		dir := filepath.Join(l.dir, fmt.Sprintf("created-%d-%d", n, i))
@@ -27,7 +27,7 @@ func convergedFiles(l *lab, n int) (list []program, err error) {
 			return nil, err
 		}
 		argv := []string{l.settle, "apply", "--state-dir", dir + "-state", file}
-		if name == released { // with files and a state of its own
+		if name == released { // the last release gets separate files and state
 			if l.last == "" {
 				break
 			}
@@ -38,7 +38,7 @@ func convergedFiles(l *lab, n int) (list []program, err error) {
 	return list, nil
 }
 
-// newFiles is n files that are missing before each run, as is the state.
+// newFiles benchmarks creating n files, starting each run with an empty state.
 func newFiles(l *lab, n int) ([]program, error) {
 	dir := filepath.Join(l.dir, fmt.Sprint("new-", n))
 	var manifest strings.Builder
@@ -54,7 +54,7 @@ func newFiles(l *lab, n int) ([]program, error) {
 	forget := p.prepare
 	runs := 0
 	p.prepare = func() error {
-		runs++ // the old files are moved aside: ext4 searches long for an inode among those that were just freed
+		runs++ // rename instead of deleting: ext4 allocates inodes slowly after many were freed
 		return errors.Join(forget(), os.Rename(dir, fmt.Sprint(dir, "-", runs)), os.Mkdir(dir, 0o755))
 	}
 	if err := os.Mkdir(dir, 0o755); err != nil {

@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 )
 
-// The versions of settle, by the names of their programs in /share.
+// File names of the two settle binaries in /share.
 const (
 	ownVersion  = "settle"
 	lastVersion = "released"
 )
 
-// guides is a server with all roles of the guides, and the laptop of its admin. The server is its own certificate
-// authority and git server. It lasts from one case to the next, and both versions of settle take turns on it.
+// guides is a server running all roles from the user guides, plus its admin's laptop. The server is its own certificate
+// authority and git server. All cases and both settle versions share it.
 type guides struct {
 	server, laptop *box
 }
@@ -62,7 +62,8 @@ func (g *guides) applyOverSSH(l *lab, _ int) ([]program, error) {
 			if err := g.laptop.convergeGuides(version, argv); err != nil {
 				return err
 			}
-			// That apply has uploaded the program. An everyday run follows one that has found the program there.
+			// The apply above uploaded the settle binary. Apply again, so that the measured run follows a run without an
+			// upload, as is typical.
 			return g.laptop.run(argv)
 		}
 		return program{name: name, argv: append(argv, "--detailed-exitcode"), on: g.laptop, prepare: prepare}
@@ -70,7 +71,7 @@ func (g *guides) applyOverSSH(l *lab, _ int) ([]program, error) {
 	return []program{converged(released, lastVersion), converged(settled, ownVersion)}, g.bootLaptop()
 }
 
-// convergeServer leaves the server as the measured settle wants it. It boots the server unless an earlier case has.
+// convergeServer applies the project with the settle under test, booting the server first if necessary.
 func (g *guides) convergeServer(l *lab) error {
 	if g.server == nil {
 		g.server = l.newBox()
@@ -81,7 +82,7 @@ func (g *guides) convergeServer(l *lab) error {
 	return g.server.convergeGuides(ownVersion, localApply(ownVersion))
 }
 
-// bootLaptop boots a machine that has the project, and that logs in to the server as its admin.
+// bootLaptop boots a machine with a copy of the project and admin ssh access to the server.
 func (g *guides) bootLaptop() error {
 	g.laptop.offline = true
 	if err := g.laptop.boot(); err != nil {
@@ -105,7 +106,7 @@ func (g *guides) bootLaptop() error {
 		echo '{user: ana, sudo: true, hosts: {web1: {address: 203.0.113.1}}}' >hosts.yaml`)
 }
 
-// convergeGuides gives the project the roles of a version's catalogue, and applies it.
+// convergeGuides installs the roles shipped with a settle version into the project, and applies it.
 func (b *box) convergeGuides(version string, apply []string) error {
 	if err := b.addRoles(version); err != nil {
 		return err
@@ -121,7 +122,7 @@ func (b *box) run(argv []string) error {
 	return build(b.machine.Command(context.Background(), argv...), "")
 }
 
-// bootGuides boots a fresh server that has the project, and has downloaded the packages of its roles.
+// bootGuides boots a fresh server with the project, and downloads the packages for its roles.
 func (b *box) bootGuides() error {
 	b.offline = true
 	if err := b.boot(); err != nil {

@@ -23,8 +23,8 @@ resources:
 
 const siteConf = "server {\n  listen {{ port }};\n  server_name {{ name }};\n  root {{ root }};\n}\n"
 
-// instances is the loading of n instances of a type. The floor loads the resources that they
-// become: one package, one service, and a file from the same template for each.
+// instances benchmarks loading n uses of a role. The baseline declares the equivalent resources directly: one package, one
+// service and n templated files.
 func instances(l *lab, n int) ([]program, error) {
 	var written, typed strings.Builder
 	written.WriteString("- package: [nginx: {}]\n- service: [nginx: {refresh: reload}]\n- file:\n")

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// inventoryOf returns an inventory with n hosts in 50 groups, each with an address and a value.
+// inventoryOf returns an inventory of n hosts in 50 groups, each host with an address and a variable.
 func inventoryOf(n int) string {
 	const groups = 50
 	var text strings.Builder
@@ -20,13 +20,13 @@ func inventoryOf(n int) string {
 	return text.String() + "[all:vars]\nansible_user=\"{{ admin }}\"\nadmin=deploy\n"
 }
 
-// readInventory is the reading of an inventory, with the login of each host.
+// readInventory benchmarks reading an inventory and resolving each host's login.
 func readInventory(l *lab, n int) ([]program, error) {
 	file, err := l.write("settle", "inventory", n, "hosts.ini", inventoryOf(n))
 	return []program{{name: settled, argv: []string{l.settle, "plan", "--hosts", file, "--list-hosts"}, want: "deploy@10.0."}}, err
 }
 
-// shareOfHost is the work for one host whose template lists its group. It connects to no host: a shell stands in for ssh.
+// shareOfHost benchmarks rendering, for one of n hosts, a template that lists the host's group. A local shell replaces ssh.
 func shareOfHost(l *lab, n int) ([]program, error) {
 	var file string
 	for _, input := range [][2]string{
@@ -43,7 +43,8 @@ func shareOfHost(l *lab, n int) ([]program, error) {
 	return []program{{name: settled, argv: argv, want: "10.0.", prepare: l.prime(argv), isPrimed: true}}, nil
 }
 
-// addressesOfAll is the loading for one host that reads a gathered fact of every host. A shell stands in for ssh here too.
+// addressesOfAll benchmarks loading the manifest for one host that reads a gathered fact from n others. A local shell
+// replaces ssh.
 func addressesOfAll(l *lab, n int) ([]program, error) {
 	var hosts, facts strings.Builder
 	address := ""
@@ -70,5 +71,5 @@ resources:
 		}
 	}
 	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "reader", file}
-	return []program{{name: settled, argv: argv, want: address, prepare: l.prime(argv), isPrimed: true}}, nil // the first run copies the program
+	return []program{{name: settled, argv: argv, want: address, prepare: l.prime(argv), isPrimed: true}}, nil // the first run uploads the settle binary
 }

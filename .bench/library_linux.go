@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// libraryManifest has rules, roles, databases and jobs in the numbers that its two lists give.
+// libraryManifest declares ufw rules, PostgreSQL roles and databases, and cron jobs. The lists `many` and `few` set their
+// numbers.
 const libraryManifest = `edition: 3
 name: %s
 vars: {many: [%s], few: [%s]}
@@ -21,7 +22,8 @@ resources:
       - job${each.value}: {for_each: "${var.many}", schedule: "30 2 * * *", command: "/bin/true ${each.value}"}
 `
 
-// libraryPlay has the same objects, but a file of its own for the jobs: each tool marks them in its way.
+// libraryPlay is the Ansible equivalent of libraryManifest. It uses a separate cron file, because the tools mark jobs
+// differently.
 const libraryPlay = `- hosts: all
   gather_facts: false
   vars: {ansible_python_interpreter: /usr/bin/python3, many: [%s], few: [%s]}
@@ -38,7 +40,8 @@ func libraryCase() benchCase {
 	return benchCase{"library", "resources: 30 rules of ufw, 15 roles, 15 databases and 30 cron jobs: nothing to do", []int{90}, convergedLibrary}
 }
 
-// convergedLibrary is n resources whose types ask a program. All tools share one machine.
+// convergedLibrary benchmarks a no-op apply of n resources whose types are implemented by scripts. All tools share one
+// machine.
 func convergedLibrary(l *lab, n int) ([]program, error) {
 	b := l.newBox()
 	if err := b.bootWithLibrary(n); err != nil {
@@ -62,7 +65,7 @@ func convergedLibrary(l *lab, n int) ([]program, error) {
 	return append(list, program{name: withMitogen, argv: strings.Fields(play), want: "changed=0", on: b}), b.shell(play + " --tags cron")
 }
 
-// bootWithLibrary boots a machine that the last release has set up. This settle takes over a copy of its state.
+// bootWithLibrary boots a machine and sets it up with the last release. The settle under test uses a copy of that state.
 func (b *box) bootWithLibrary(n int) error {
 	b.offline = true
 	if err := b.boot(); err != nil {

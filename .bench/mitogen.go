@@ -7,17 +7,17 @@ import (
 	"slices"
 )
 
-// Ansible with the plugin that keeps one Python running is the fastest Ansible. --peers calls it mitogen.
+// Mitogen is a plugin that speeds up Ansible by keeping one Python process running. Select it with --peers mitogen.
 const (
 	withMitogen    = "ansible with Mitogen"
-	mitogenPlugins = "/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy" // of Debian's ansible-mitogen
+	mitogenPlugins = "/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy" // from Debian's ansible-mitogen
 	mitogenEnv     = "ANSIBLE_STRATEGY=mitogen_linear ANSIBLE_STRATEGY_PLUGINS=" + mitogenPlugins + " "
 
 	ansiblePackages = "ansible ansible-mitogen"
 )
 
-// hasPeer reports whether a peer is installed and chosen. Mitogen runs only in disposable machines,
-// which install it if --peers names it.
+// hasPeer reports whether a competing tool is installed and selected. Mitogen runs only in disposable machines, which
+// install it if --peers names it.
 func (l *lab) hasPeer(name string) bool {
 	if name == withMitogen {
 		_, err := os.Stat(mitogenPlugins)

@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// benchKey is a public key whose private half does not exist.
+// benchKey is an ssh public key without a private key.
 const benchKey = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX bench"
 
-// partCases are converged users, and converged lines of one file.
+// partCases benchmark no-op applies of many users, and of many lines in one file.
 func partCases() []benchCase {
 	return []benchCase{
 		{"users", "users with a shell, a group and an ssh key: nothing to do", []int{200}, func(l *lab, n int) ([]program, error) {
 			return convergedParts(l, n, parts{
 				kind:   "user",
 				ours:   `u#: {shell: /bin/bash, groups: [adm], ssh_keys: ["` + benchKey + `"]}`,
-				theirs: "user: {name: u#, shell: /bin/bash, groups: [adm], append: true}", // its keys would be a second task
+				theirs: "user: {name: u#, shell: /bin/bash, groups: [adm], append: true}", // no ssh keys: Ansible would need a second task
 				floor:  program{name: "getent passwd", argv: []string{"/usr/bin/getent", "passwd"}},
 			})
 		}},
@@ -32,9 +32,9 @@ func partCases() []benchCase {
 	}
 }
 
-// parts describes many resources of one type. In ours and theirs, # stands for the number of each.
+// parts is a template for many resources of one type. In ours and theirs, # is replaced by the resource's index.
 type parts struct {
-	kind, ours, theirs string // theirs is a task of Ansible
+	kind, ours, theirs string // ours is a settle resource, theirs an Ansible task
 	floor              program
 }
 

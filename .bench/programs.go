@@ -11,15 +11,15 @@ import (
 	"strings"
 )
 
-// settingProgram is the cheapest real get: a shell that reads one file.
+// settingProgram implements a minimal resource type as a script: its get action reads one file.
 const settingProgram = `case $1 in
 get) read -r value <"$SETTLE_PROP_file" && printf 'ensure=present\nvalue=%s\n' "$value" ;;
 *) exit 1 ;;
 esac
 `
 
-// convergedPrograms is n resources of a type with a program that are as declared. The floor calls
-// get as often, and does nothing with the answers.
+// convergedPrograms benchmarks a no-op apply of n resources whose type is implemented by a script. The baseline runs the
+// script n times and discards the output.
 func convergedPrograms(l *lab, n int) ([]program, error) {
 	const tool, name = "settle", "programs"
 	file, err := l.write(tool, name, n, "value", "on\n")

@@ -11,17 +11,17 @@ import (
 
 const released = "settle, last release"
 
-// unreleased lists the cases that need a command or a key which the last release lacks.
+// unreleased lists the cases that need a command or manifest key that the last release lacks.
 var unreleased []string
 
-// timedBesideRelease lists the cases in which the last release is always timed too. The others need --only for that.
+// timedBesideRelease lists the cases that always time the last release too. Other cases do so only with --only.
 var timedBesideRelease = []string{"start", "guides", "guides-ssh", "guides-validate"}
 
-// isSubject reports whether a program is the one of its case that is compared with the last release.
+// isSubject reports whether the named program is compared with the last release.
 func isSubject(name string) bool { return name == settled || name == withRecord }
 
-// andRelease adds the last release to the programs of a case that do not have it yet.
-// It gets the command line, the files and the state of settle.
+// andRelease adds the last release to a case's programs, with the same arguments, files and state as the settle under test.
+// If the case is not compared, it removes the last release instead.
 func (l *lab) andRelease(name string, list []program) []program {
 	if !l.counts && l.chosenCases == "" && !slices.Contains(timedBesideRelease, name) {
 		return slices.DeleteFunc(list, func(p program) bool { return p.name == released })
@@ -49,7 +49,7 @@ func (l *lab) andRelease(name string, list []program) []program {
 	return slices.Insert(list, at+1, p)
 }
 
-// buildRelease builds the last release, unless it is given. A quick run that is timed does without it.
+// buildRelease builds the last release, unless --released supplies it or --quick is used without --count.
 func (l *lab) buildRelease(ctx context.Context) error {
 	if l.last != "" || l.quick && !l.counts {
 		return nil

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// roleDefaults returns n defaults of a role, and a template that prints them all. Of each four
-// defaults, one is plain and three have Jinja that uses earlier ones.
+// roleDefaults returns n role defaults and a template that prints them all. Three in four use Jinja that refers to other
+// variables.
 func roleDefaults(n int) (defaults, template string) {
 	var d, t strings.Builder
 	for i := range n / 4 {
@@ -19,8 +19,8 @@ func roleDefaults(n int) (defaults, template string) {
 	return d.String(), t.String()
 }
 
-// withRoleDefaults is the loading of n files from one template that prints 200 defaults of a role.
-// The floor loads as many files whose content is written out.
+// withRoleDefaults benchmarks loading n files whose template prints 200 role defaults. The baseline loads n files with
+// literal content.
 func withRoleDefaults(l *lab, n int) ([]program, error) {
 	defaults, template := roleDefaults(200)
 	for name, text := range map[string]string{"defaults.yml": defaults, "role.j2": "# {{ site }}\n" + template} {

@@ -9,16 +9,15 @@ import (
 	"strings"
 )
 
-// serverFiles describe one server four times, as the users of each tool would.
+// serverFiles define the same server idiomatically for settle, Ansible, Puppet and a shell script.
 //
 //go:embed server
 var serverFiles embed.FS
 
-// serverTool is a way to set up the server.
 type serverTool struct {
 	name        string
 	peer        bool
-	apply, plan string // command lines; a script has no plan
+	apply, plan string // command lines; plan is "" for the shell script
 }
 
 var serverTools = []serverTool{
@@ -30,7 +29,7 @@ var serverTools = []serverTool{
 	{withMitogen, true, mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml", mitogenEnv + "ansible-playbook --check --diff -c local -i localhost, /share/play.yml"},
 }
 
-// server is the machine of one tool. It lasts from one case to the next.
+// server is the machine that one tool configures. It is reused across cases.
 type server struct {
 	*box
 	tool serverTool
@@ -62,7 +61,7 @@ func serverCases() []benchCase {
 	}
 }
 
-// reset boots a fresh machine that has downloaded the packages.
+// reset boots a fresh machine and downloads the packages.
 func (s *server) reset() error {
 	if err := s.boot(); err != nil {
 		return err
@@ -86,7 +85,7 @@ func (s *server) reset() error {
 		apt-get -qq --download-only install $packages`))
 }
 
-// converge makes sure that the tool has set up its server, and has done all of the work.
+// converge sets up the server with its tool if necessary, and verifies the result.
 func (s *server) converge() error {
 	if s.machine == nil {
 		if err := s.reset(); err != nil {
@@ -96,8 +95,8 @@ func (s *server) converge() error {
 	return s.shell("sh /share/check.sh || { " + s.tool.apply + " && sh /share/check.sh; }")
 }
 
-// drift changes the configuration of one service by hand. systemd would refuse its sixth
-// start within ten seconds.
+// drift edits one service's configuration file. It also resets systemd's start limit, which would reject a sixth start
+// within ten seconds.
 func (s *server) drift() error {
 	if err := s.converge(); err != nil {
 		return err

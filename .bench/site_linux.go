@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// siteCases measures what hosts that work together cost over ssh. The cases share one machine.
+// siteCases benchmark multi-host commands and shared facts over ssh.
 func siteCases() []benchCase {
 	s, sizes := &site{}, []int{10}
 	return []benchCase{
@@ -17,7 +17,7 @@ func siteCases() []benchCase {
 	}
 }
 
-// site is the machine of these cases. It is booted before the first run.
+// site is the machine shared by siteCases. It boots on first use.
 type site struct {
 	box   *box
 	start func() error
@@ -50,7 +50,7 @@ func (s *site) ask(l *lab, n int) ([]program, error) {
 
 const inSite = "cd /share/ssh && export SETTLE_SSH='ssh -F config' && "
 
-// program returns a command line that runs once before it is measured, so that the hosts have all that it sends.
+// program returns a command that is run once before being measured, so that all uploads to the hosts are done.
 func (s *site) program(l *lab, n int, name, line, want string) program {
 	if s.box == nil {
 		s.box = l.newBox()
@@ -65,7 +65,8 @@ func (s *site) program(l *lab, n int, name, line, want string) program {
 	return program{name: name, argv: []string{"/bin/sh", "-c", inSite + line}, on: s.box, want: want, prepare: prime}
 }
 
-// boot starts the hosts with two projects in git. One reads a fact of each host, and the other has the values written out.
+// boot starts n hosts and creates two git projects: "shared" reads a fact from each host, and "written" has the values
+// hard-coded.
 func (s *site) boot(n int) error {
 	b := s.box
 	err := startHosts(b, n)

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// sshCases measures a run over ssh on accounts of one machine, beside the logins alone.
+// sshCases compare an apply over ssh with bare ssh logins. The hosts are accounts on one machine.
 func sshCases() []benchCase {
 	return []benchCase{{"ssh", "hosts over ssh, each with 20 files, 5 lines and 2 commands: nothing to do", []int{10}, overSSH}}
 }
@@ -46,8 +46,8 @@ func overSSH(l *lab, n int) ([]program, error) {
 	flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
 	list = append(list, on(released, "", "SETTLE_SSH='ssh -F config' /share/released apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"))
 	if l.hasPeer("ansible") {
-		// Ansible keeps its connections for a minute, as by default, so it logs in before it is
-		// measured. The first run of settle has done the work.
+		// Ansible keeps connections open for a minute by default, so log in before measuring. settle's first run already
+		// converged the hosts.
 		list = append(list, on("ansible", "ansible"+flags+"all -m raw -a true", "ANSIBLE_PIPELINING=1 ansible-playbook"+flags+"play.yml", "changed=0"))
 	}
 	if l.hasPeer(withMitogen) {

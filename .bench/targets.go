@@ -9,13 +9,13 @@ import (
 	"strings"
 )
 
-// target is a figure that a user would feel, with its limit. The other cases are only counted; see count.go.
+// target is a performance goal for a user-visible figure. Cases without a target are not timed by default; see count.go.
 type target struct {
-	name    string // of the case
+	name    string // benchmark case
 	what    string
-	value   func(results) float64 // NaN where it was not measured
+	value   func(results) float64 // NaN if not measured
 	limit   float64
-	isLeast bool // the value has to be at least the limit
+	isLeast bool // limit is a minimum, not a maximum
 }
 
 const firstRun = "settle, first run"
@@ -31,7 +31,7 @@ var targets = []target{
 		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
 	}},
 	against("guides", settled, released, 1),
-	against("guides-ssh", settled, released, 0.5), // after a release that reaches it, write 1
+	against("guides-ssh", settled, released, 0.5), // set to 1 once a release meets this target
 	againstRelease("guides-validate", 1, "one host", 1),
 	againstRelease("guides-validate", 5, "five hosts", 1),
 	most("guides-check", 0, "seconds", wall, 1),
@@ -46,7 +46,7 @@ var targets = []target{
 	against("run", settled, inC, 1.3),
 	most("converged", 10_000, "10,000 commands, seconds", wall, 1),
 	most("converged", 10_000, "10,000 commands, MB", rss, 100),
-	against("start", settled, released, 0.7), // after a release that reaches it, write 1
+	against("start", settled, released, 0.7), // set to 1 once a release meets this target
 }
 
 // hasTarget reports whether a case is timed by default.
@@ -54,21 +54,21 @@ func hasTarget(name string) bool {
 	return slices.ContainsFunc(targets, func(t target) bool { return t.name == name })
 }
 
-// against is a target for a ratio of wall times at the largest size.
+// against returns a target for the wall time of program divided by base, at the largest size.
 func against(name, program, base string, limit float64) target {
 	return target{name: name, what: program + ", times " + base, limit: limit, value: func(rs results) float64 {
 		return ratio(rs.find(name, 0, program), rs.find(name, 0, base), wall)
 	}}
 }
 
-// againstRelease is a target for the wall time at one size, as a multiple of that of the last release.
+// againstRelease returns a target for settle's wall time relative to the last release, at size n.
 func againstRelease(name string, n int, what string, limit float64) target {
 	return target{name: name, what: what + ", times " + released, limit: limit, value: func(rs results) float64 {
 		return ratio(rs.find(name, n, settled), rs.find(name, n, released), wall)
 	}}
 }
 
-// most is a target for one figure of settle: at a size, or with 0 at the largest.
+// most returns an upper limit for one settle measurement at size n, or at the largest size if n is 0.
 func most(name string, n int, what string, of func(sample) float64, limit float64) target {
 	return target{name: name, what: what, limit: limit, value: func(rs results) float64 { return rs.median(name, n, settled, of) }}
 }
@@ -86,7 +86,6 @@ func (rs results) median(name string, n int, program string, of func(sample) flo
 	return r.median(of)
 }
 
-// formatTargets returns a table of the targets that were measured.
 func formatTargets(rs results) string {
 	var b strings.Builder
 	b.WriteString("### Targets\n\n| what | target | measured | |\n|---|--:|--:|---|\n")

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// siteTemplate returns a template of 50 lines, with the loops, conditions and filters of a usual one.
+// siteTemplate returns a 50-line Jinja template with typical loops, conditions and filters.
 func siteTemplate() string {
 	const location = `{% if site.tls | default(false) and workers > 1 %}
   listen {{ port + 363 }} ssl; # {{ site.name | upper }}
@@ -23,8 +23,7 @@ func siteTemplate() string {
 	return strings.Repeat(location, 5)
 }
 
-// templated is the loading of n files from one Jinja template. The floor loads as many
-// files whose content is written out.
+// templated benchmarks loading n files from one Jinja template. The baseline loads n files with literal content.
 func templated(l *lab, n int) ([]program, error) {
 	head := "vars:\n  port: 80\n  workers: 4\n  aliases: [a.example, b.example]\n" +
 		"  backends: [{host: one.lan, weight: 1}, {host: two.lan, weight: 2}, {host: old.lan, weight: 0}]\nresources:\n- file:\n"

@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// tenPackages are small packages of Debian that a server does not have by itself.
+// tenPackages are small Debian packages that are not installed by default.
 const tenPackages = "at cowsay figlet htop logrotate ncdu pv sl tree whois"
 
-// transactionCases compare ten package resources with one transaction for the ten.
+// transactionCases compare ten `package` resources with a single transaction for the same packages.
 func transactionCases() []benchCase {
 	var b *box
 	prepare := func() error {
@@ -40,8 +40,7 @@ func transactionCases() []benchCase {
 	}
 }
 
-// bootWithDownloads boots a machine that keeps the downloads of the ten packages. /share/new names
-// them and their dependencies.
+// bootWithDownloads boots a machine with tenPackages in apt's cache. /share/new lists them and their dependencies.
 func bootWithDownloads(b *box) error {
 	if err := b.boot(); err != nil {
 		return err

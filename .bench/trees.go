@@ -12,7 +12,7 @@ import (
 
 const byFind = "find -not -user"
 
-// ownedTree is a directory with recurse_owner and n files that have their owner.
+// ownedTree benchmarks `recurse_owner` on a tree of n files that already have the right owner.
 func ownedTree(l *lab, n int) ([]program, error) {
 	const perDirectory = 100
 	tree := filepath.Join(l.dir, fmt.Sprint("owned-", n))
@@ -30,7 +30,7 @@ func ownedTree(l *lab, n int) ([]program, error) {
 	}, err
 }
 
-// manyLines returns the case for n new lines of one file. step is plan, apply or prune.
+// manyLines returns a benchmark of n `line` resources in one file. step is "plan", "apply" or "prune".
 func manyLines(step string) func(l *lab, n int) ([]program, error) {
 	return func(l *lab, n int) ([]program, error) {
 		var lines strings.Builder

@@ -16,7 +16,7 @@ const (
 	undoing       = "settle undo"
 )
 
-// versioned is a manifest of files that hold its variable version, with files and a state of its own.
+// versioned is a manifest whose files contain the variable `version`. Each has separate files and state.
 type versioned struct {
 	*lab
 	manifest, state string
@@ -40,7 +40,7 @@ func (v versioned) command(words string) []string {
 // run runs settle without measuring it.
 func (v versioned) run(words string) error { return v.prime(v.command(words))() }
 
-// convergedWithUndo is n files that are as declared. With a record, the run that created them has left one.
+// convergedWithUndo benchmarks a no-op apply of n files, with and without an undo record from the run that created them.
 func convergedWithUndo(l *lab, n int) (list []program, _ error) {
 	for _, name := range []string{withoutRecord, withRecord} {
 		v, err := l.writeVersioned(fmt.Sprint("undo-converged-", len(list)), n)
@@ -53,7 +53,7 @@ func convergedWithUndo(l *lab, n int) (list []program, _ error) {
 	return list, nil
 }
 
-// replacedFiles is n files that get a new content, or their former one.
+// replacedFiles benchmarks changing the content of n files, and rolling the change back.
 func replacedFiles(l *lab, n int) (list []program, _ error) {
 	const reset, change = "apply --again --undo never", "apply --var version=new --undo "
 	for _, p := range []struct{ name, before, measured string }{

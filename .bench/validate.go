@@ -17,7 +17,8 @@ const (
 	guidesRoles    = "baseline postgres app site backup monitor wireguard pull"
 )
 
-// validateGuides is the validation of the guides' project with n hosts. Each version has the roles of its own catalogue.
+// validateGuides benchmarks `settle validate` on the user guides' project with n hosts. Each settle version uses the roles
+// it ships.
 func validateGuides(l *lab, n int) ([]program, error) {
 	files, err := l.describeGuides(n)
 	if err != nil {
@@ -42,7 +43,7 @@ func validateGuides(l *lab, n int) ([]program, error) {
 	return list, nil
 }
 
-// describeGuides returns the files of the guides' project by their names, for n hosts whose facts are gathered.
+// describeGuides returns the files of the user guides' project by name, with gathered facts for n hosts.
 func (l *lab) describeGuides(n int) (map[string]string, error) {
 	manifest, err := os.ReadFile(filepath.Join(l.root, guidesManifest))
 	var hosts, addresses, facts []string
@@ -55,7 +56,7 @@ func (l *lab) describeGuides(n int) (map[string]string, error) {
 		"settle.yaml": strings.Replace(string(manifest), addresses[0], strings.Join(addresses, ", "), 1),
 		"hosts.yaml":  "hosts: [" + strings.Join(hosts, ", ") + "]\n",
 	}
-	if n > 1 { // a single host has no peer whose facts it reads
+	if n > 1 { // a single host reads no facts from other hosts
 		files["hosts.facts.yaml"] = "server: {" + strings.Join(facts, ", ") + "}\n"
 	}
 	return files, err

@@ -24,7 +24,8 @@ const (
 	vaultPassword = "benchmark"
 )
 
-// encryptVault returns a text as ansible-vault encrypts it, in lines that begin with indent. The sizes are valid, so nothing fails.
+// encryptVault encrypts text as ansible-vault does, and indents the result. Errors are ignored because the key sizes are
+// fixed.
 func encryptVault(text, indent string) string {
 	salt, padding := []byte(rand.Text()), aes.BlockSize-len(text)%aes.BlockSize
 	keys, _ := pbkdf2.Key(sha256.New, vaultPassword, salt, 10_000, 80)
@@ -36,8 +37,8 @@ func encryptVault(text, indent string) string {
 	return fmt.Sprintf("%s$ANSIBLE_VAULT;1.1;AES256\n%[1]s%x\n", indent, fmt.Sprintf("%x\n%x\n%x", salt, mac.Sum(nil), data))
 }
 
-// vaultValues is a plan for 50 hosts with n values from a vault, of which they read some, beside the same with secrets in clear
-// text. A shell stands in for ssh.
+// vaultValues returns a benchmark that plans 50 hosts with n vault-encrypted variables, of which each host uses at most
+// read. The baseline has the same secrets unencrypted. A local shell replaces ssh.
 func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 	return func(l *lab, n int) (list []program, err error) {
 		hosts := "50"
@@ -77,7 +78,7 @@ func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 			list = append(list, program{name: side[0], want: "host" + hosts, argv: argv})
 		}
 		list = l.andRelease(kind, list)
-		for i, p := range list { // the hosts share the program, so one of them gets it beforehand
+		for i, p := range list { // upload the settle binary first; the hosts share one copy
 			list[i].prepare = sync.OnceValue(exec.CommandContext(context.Background(), p.argv[0], append(slices.Clone(p.argv[1:]), "--limit", "host1")...).Run)
 		}
 		return list, nil
