@@ -130,8 +130,8 @@ func (c *conversion) isQuery(text string) bool {
 	})
 }
 
-// isRead reports whether a task, template or variable of this type may read the registered variable name. An unread `fact`
-// would never run.
+// isRead reports whether a task, template or variable in this role or play may read the registered variable name. settle
+// never runs a `fact` that nothing reads.
 func (c *conversion) isRead(name string) bool {
 	d := c.draft
 	if d.reads == nil {

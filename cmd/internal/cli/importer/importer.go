@@ -50,16 +50,16 @@ type Project struct {
 	drafts []*draft
 	byUnit map[*playbook.Unit]*draft
 
-	becomesRoot, becomesOther, updatesIndex bool // true if any task in the site does so
+	becomesRoot, becomesOther, updatesIndex bool // whether any task becomes root, becomes another user, or updates the package index
 
 	remarks     []string
 	withheld    map[string]origin // variables set at run time, which other roles cannot read in settle
 	setBy       map[string][]*draft
 	texts       map[string][]string // variable names in each template, cached by path
 	folders     map[string]bool     // paths that tasks use as directories
-	causes      map[string]bool     // errors in templates or variable files that already caused a decision
+	causes      map[string]bool     // validation errors in shared files that already caused a manual decision
 	readers     map[string][]*draft // variable name -> types that read it so far
-	notified    map[string]bool     // handler names that any task notifies
+	notified    map[string]bool     // handler names that appear in any `notify`
 	hidden      map[string]bool     // variables set by tasks with `no_log`
 	isBusy      map[string]bool     // whether a handler generates a resource; see isIdleHandler
 	hasManifest bool                // the manifest existed before the import
@@ -111,9 +111,9 @@ type step struct {
 	needs   []*step  // steps whose results this step reads
 
 	question   string // why the task needs a manual decision; "" if it was converted
-	isFollower bool   // the decision is only a consequence of another decision
-	isForeign  bool   // the task is for an unsupported OS, so it needs no decision
-	isBlamed   bool   // reading this task's result already made a later task a decision
+	isFollower bool   // this manual decision only follows from another task's
+	isForeign  bool   // the task is for an unsupported OS, so it needs no manual decision
+	isBlamed   bool   // a later task already needs a manual decision for reading this result
 	asDecision *entry // placeholder written instead of entries if question is set
 }
 

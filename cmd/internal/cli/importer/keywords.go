@@ -29,7 +29,7 @@ var elsewhere = map[string]string{
 func (c *conversion) checkKeywords() {
 	switch {
 	case c.actsElsewhere():
-		c.question, c.isFollower = "", false // override earlier reasons: this one must be resolved first
+		c.question, c.isFollower = "", false // discard earlier reasons: the user must resolve this keyword first
 		c.decide("it has " + c.Elsewhere + ": " + cmp.Or(elsewhere[c.Elsewhere], "settle runs all resources of a host through one login, as root"))
 	case c.Node != nil && hasForeignTag(c.Node), slices.ContainsFunc(c.with, func(p playbook.Pair) bool { return hasForeignTag(p.Value) }):
 		c.decide("it has an encrypted or tagged value: move the value into group_vars, and read it as a variable")
@@ -228,14 +228,14 @@ const anyExitCode = "{{ range(256) | list }}"
 // addExitCodes converts `failed_when`.
 func (c *conversion) addExitCodes(e *entry) {
 	returns, isIgnored := c.readFailedWhen()
-	isRetried := waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))) // retries need nonzero exit codes to fail
+	isRetried := waitsForZero().MatchString(conjoin(playbook.ListConditions(c.Keyword("until")))) // settle retries only if nonzero exit codes fail
 	acceptsMore := returns != nil && !slices.Equal(playbook.Texts(returns), []string{"0"})
 	switch {
 	case isRetried && acceptsMore, isRetried && isIgnored && len(c.Notify) > 0:
 		c.decide("its until tries again after an exit code that its failed_when accepts, and settle tries again only after a failure: drop one of them, or repeat the command in a shell")
 	case isIgnored && c.runsCommand() && !isRetried:
 		e.set("returns", str(anyExitCode))
-		e.set("ignore_failure", word("true")) // covers a missing executable
+		e.set("ignore_failure", word("true")) // `returns` does not cover a missing executable
 	case isIgnored:
 		e.set("ignore_failure", word("true"))
 	case returns != nil && e.typ == "exec":

@@ -37,7 +37,7 @@ func (c *conversion) prepareFolder(path string) *entry {
 // failIf adds an `exec` that fails when the test(1) expression test is true. It covers cases where Ansible fails but settle
 // would make the change.
 func (c *conversion) failIf(reason, test string) {
-	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may continue, so skip the change too
+	if c.IgnoreErrors != "" || c.Keyword("failed_when") != nil { // the run may continue after the failure, so skip the change too
 		for _, e := range c.entries {
 			e.set("unless", str("test "+test))
 		}
@@ -56,8 +56,8 @@ func negateTest(test string) string {
 	return "! '(' " + test + " ')'"
 }
 
-// isDeclared reports whether path is sure to exist when the task runs: it is a standard directory, or an earlier task of
-// this type creates it.
+// isDeclared reports whether path is sure to exist when the task runs: it is a standard directory, or an earlier task in
+// the same role or play creates it.
 func (c *conversion) isDeclared(path string) bool {
 	if slices.Contains(systemFolders(), path) {
 		return true

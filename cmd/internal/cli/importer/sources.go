@@ -90,7 +90,7 @@ func (c *conversion) isOfOtherRole(name string, setter *draft) bool {
 	for _, own := range winners {
 		rivals := slices.DeleteFunc(slices.Clone(winners), func(v playbook.Value) bool { return v.Role == "" })
 		switch {
-		case c.isOwnValue(own) && own.Rank == playbook.Included: // included after the set_fact, which may have read any other value
+		case c.isOwnValue(own) && own.Rank == playbook.Included: // this role's value is set after the set_fact, which may have read any other
 			rivals = values
 		case !c.isOwnValue(own) && own.Role != setter.Dir:
 			continue

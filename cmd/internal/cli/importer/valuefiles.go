@@ -216,7 +216,7 @@ var firstFound = model.Pattern(`^(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\
 type varsFiles struct {
 	paths      []string
 	isOptional bool
-	hasOutside bool // liesOutside is true for a file; paths then has its name as written
+	hasOutside bool // a file is outside the role's vars directory; see liesOutside
 }
 
 // listVarsFiles returns the candidate files of an `include_vars` task, or none for an unsupported form.

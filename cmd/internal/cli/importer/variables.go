@@ -226,14 +226,15 @@ func (o origin) isMisread(code, name string) bool {
 	return slices.ContainsFunc(tests, func(test string) bool { return strings.Contains(code, name+test) })
 }
 
-// noteRead records that this type reads name, to detect later tasks that change the variable.
+// noteRead records that the current role or play reads the variable name, to detect later tasks that change it.
 func (c *conversion) noteRead(name string) {
 	if !slices.Contains(c.readers[name], c.draft) {
 		c.readers[name] = append(c.readers[name], c.draft)
 	}
 }
 
-// explainResult returns the advice for a task that reads a registered result which no `fact` in its type provides.
+// explainResult returns the advice for a task that reads a registered result which no `fact` in the same role or play
+// provides.
 func explainResult(name string, o origin) string {
 	read := fmt.Sprintf("it reads %s, the result of the task at %s: ", name, o.place())
 	switch {
