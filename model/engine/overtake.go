@@ -182,20 +182,3 @@ func (w *walk) addFirstTry(n int, o model.Result) model.Result {
 	o.Notes = append(o.Notes, "it has failed and was tried again, because "+w.explainOvertaking(n, s.overtaken))
 	return o
 }
-
-// recallLastState returns the stored state of resource n, including any update by a failed first try.
-func (w *walk) recallLastState(n int) string {
-	if s := w.nodes[n].setback; s != nil && s.result.Acted {
-		return s.result.LastState
-	}
-	return w.plan.Memory.LastStateOf(&w.m.Resources[n])
-}
-
-// recallUnfinished returns the id of the run in which the resource's command started but did not succeed, so that its
-// `creates` paths cannot be trusted. After a failed first try, that is the current run.
-func (w *walk) recallUnfinished(n int) string {
-	if s := w.nodes[n].setback; s != nil && s.result.Began && s.result.Missing {
-		return w.plan.Run
-	}
-	return w.plan.Memory.UnfinishedIn(&w.m.Resources[n])
-}

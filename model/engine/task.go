@@ -57,6 +57,23 @@ func (w *walk) task(n int) Task {
 	return t
 }
 
+// recallUnfinished returns the id of the run in which the resource's command started but did not succeed, so that its
+// `creates` paths cannot be trusted. After a failed first try, that is the current run.
+func (w *walk) recallUnfinished(n int) string {
+	if s := w.nodes[n].setback; s != nil && s.result.Began && s.result.Missing {
+		return w.plan.Run
+	}
+	return w.plan.Memory.UnfinishedIn(&w.m.Resources[n])
+}
+
+// recallLastState returns the stored state of resource n, including any update by a failed first try.
+func (w *walk) recallLastState(n int) string {
+	if s := w.nodes[n].setback; s != nil && s.result.Acted {
+		return s.result.LastState
+	}
+	return w.plan.Memory.LastStateOf(&w.m.Resources[n])
+}
+
 // restarts reports whether r is, or may be, refreshed through `restart_on`. A pending refresh from an earlier run also
 // counts if its trigger is no longer known, because a restart covers a reload.
 func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {

@@ -22,6 +22,15 @@ import (
 // guardTimeout is the limit of a guard whose resource has no timeout.
 const guardTimeout = 5 * time.Minute
 
+// Check decides from `creates` and the guards whether the command runs, and describes how to roll it back.
+func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	d, err := c.decide(ctx, ask)
+	if (d.Act || ask.Preview) && ask.NeedsReversal && len(c.argv) > 0 { // argv is empty if c only carries another resource's guards
+		d.Reversal = c.reversal()
+	}
+	return d, err
+}
+
 // decide decides by creates and guards, after the table in docs/deciding.md.
 func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	if c.hasRun(ask) {

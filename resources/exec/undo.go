@@ -65,15 +65,6 @@ func (c *command) checkPins(b *model.Body) {
 	}
 }
 
-// Check decides from `creates` and the guards whether the command runs, and describes how to roll it back.
-func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d, err := c.decide(ctx, ask)
-	if (d.Act || ask.Preview) && ask.NeedsReversal && len(c.argv) > 0 { // argv is empty if c only carries another resource's guards
-		d.Reversal = c.reversal()
-	}
-	return d, err
-}
-
 func (c *command) reversal() *model.Reversal {
 	switch {
 	case c.About().Check, c.undo != nil && c.undo.word == "skip":

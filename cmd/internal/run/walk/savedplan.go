@@ -1,7 +1,6 @@
 package walk
 
 import (
-	"context"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -22,17 +21,6 @@ func (w *Walk) chooseAct(n int) engine.Act {
 		return engine.Apply
 	}
 	return w.opts.Engine.Act
-}
-
-// checkNode runs the Check of a node and returns the function that applies it, if needed. In a second traversal, only nodes
-// that need a change are compared with the saved plan, because the planned work is already done.
-func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-	if t.Ask.IsRepeated && w.run.HasSavedPlan {
-		if o, rest := engine.Apply(ctx, t); rest == nil {
-			return o, nil
-		}
-	}
-	return w.chooseAct(t.Index)(ctx, t)
 }
 
 // goesWithShownAccount reports whether r removes a group membership of an account whose removal the saved plan showed.

@@ -50,6 +50,17 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{walk: w, task: t, checked: o, rest: rest}).work
 }
 
+// checkNode runs the Check of a node and returns the function that applies it, if needed. In a second traversal, only nodes
+// that need a change are compared with the saved plan, because the planned work is already done.
+func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	if t.Ask.IsRepeated && w.run.HasSavedPlan {
+		if o, rest := engine.Apply(ctx, t); rest == nil {
+			return o, nil
+		}
+	}
+	return w.chooseAct(t.Index)(ctx, t)
+}
+
 // admit returns a result if a node that needs a change must not start, or nil.
 func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
 	if waiting := w.putOffReboot(ctx, t); waiting != nil {
