@@ -1,4 +1,5 @@
-// Package ansiblecfg reads the settings of ansible.cfg that decide how hosts are reached and which values they get.
+// Package ansiblecfg reads the settings of ansible.cfg that affect inventories, ssh logins and variables. The other
+// packages under remote and the playbook importer use it. Start at Find.
 package ansiblecfg
 
 import (
@@ -15,46 +16,47 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Edition is the first in which the settings count for a manifest.
+// Edition is the first manifest edition in which settle honors ansible.cfg.
 const Edition = int(model.ReadsAnsibleConfig)
 
-// Setting is the value of a key. The zero value stands for a key that is not set.
+// Setting is a key of ansible.cfg with its value. The zero value means not set.
 type Setting struct {
 	Key, Text string
 	Pos       model.Pos
 }
 
-// Config is an ansible.cfg. The zero value stands for no file. Its paths start at the working directory.
+// Config is a parsed ansible.cfg. The zero value means there is no file. Relative paths start at the working directory.
 type Config struct {
 	Path      string
 	Inventory []string
 	RolesPath []string
-	Login     map[string]Setting // by the variable that overrides the setting, such as ansible_user
-	Merge     Setting            // hash_behaviour, if it is merge
-	Unread    []Setting          // that change hosts or values in Ansible, and not in settle
+	Login     map[string]Setting // keyed by the equivalent inventory variable, such as ansible_user
+	Merge     Setting            // `hash_behaviour`, if set to merge
+	Unread    []Setting          // settings that affect Ansible's inventory, but that settle ignores
 
-	IgnoredEndings  []string // of the files in a directory of inventories; nil for Ansible's own
-	IgnoredPatterns []string // regular expressions for their names
+	IgnoredEndings  []string // file suffixes to skip in an inventory directory; nil for the defaults
+	IgnoredPatterns []string // regular expressions for file names to skip
 
 	VaultPasswordFile string
 	VaultIdentities   []string // each [ID@]FILE or [ID@]prompt
 	AskVaultPass      bool
 
-	// These count only for a manifest with the key ansible.
+	// These settings apply only if the manifest has the `ansible` key.
 	Managed            outside.Managed
 	BecomePasswordFile Setting
-	VaultIdentity      Setting // the id of each password that is named without one
+	VaultIdentity      Setting // default vault id
 
 	settings map[[2]string]Setting // by section and key
 }
 
-// IsConfig reports whether a file of hosts is named like an ansible.cfg.
+// IsConfig reports whether the file name ends in ansible.cfg.
 func IsConfig(path string) bool {
 	return strings.HasSuffix(filepath.Base(path), "ansible.cfg")
 }
 
-// Find reads the ansible.cfg that is among the sources of hosts, or else the first beside the manifest, beside a source,
-// in it, or in the nearest directory that holds both. The Config is never nil. Every error is model.Problems.
+// Find locates and reads ansible.cfg. It prefers one listed in the inventory sources. Otherwise it searches the manifest's
+// directory, in and next to each source, and then their nearest common ancestor. The Config is never nil. Every error is a
+// model.Problems.
 func Find(manifest string, sources []string) (*Config, error) {
 	if at := slices.IndexFunc(sources, IsConfig); at >= 0 {
 		return Read(sources[at])
@@ -75,7 +77,7 @@ func Find(manifest string, sources []string) (*Config, error) {
 		if _, err := os.Stat(path); err != nil {
 			continue
 		}
-		if info, err := os.Stat(dir); err == nil && info.Mode()&0o002 != 0 { // it can name programs, so Ansible skips it too
+		if info, err := os.Stat(dir); err == nil && info.Mode()&0o002 != 0 { // Ansible skips it too: the file can name programs to run
 			return &Config{}, refuse(model.Pos{File: path}, "every user may write to the directory of this file", "run chmod o-w "+dir+", or name the file under hosts")
 		}
 		return Read(path)
@@ -83,16 +85,16 @@ func Find(manifest string, sources []string) (*Config, error) {
 	return &Config{}, nil
 }
 
-// findCommonDirectory returns the directory, or the nearest above it, that holds a path.
+// findCommonDirectory returns dir, or its nearest ancestor, that contains path.
 func findCommonDirectory(dir, path string) string {
-	wanted, _ := filepath.Abs(path) // without a working directory nothing is found
+	wanted, _ := filepath.Abs(path)
 	for at, _ := filepath.Abs(dir); at != filepath.Dir(at) && !strings.HasPrefix(wanted, at+string(filepath.Separator)); at = filepath.Dir(at) {
 		dir = filepath.Join(dir, "..")
 	}
 	return dir
 }
 
-// loginKeys has the section and the key of each setting of a login, and its variable. Later rows win.
+// loginKeys maps the section and key of each connection setting to its inventory variable. Later rows win.
 var loginKeys = [][3]string{
 	{"defaults", "remote_user", "ansible_user"},
 	{"defaults", "remote_port", "ansible_port"},
@@ -106,7 +108,7 @@ var loginKeys = [][3]string{
 	{"ssh_connection", "ssh_extra_args", "ansible_ssh_extra_args"},
 }
 
-// Read reads a file. The Config is never nil. Every error is model.Problems.
+// Read parses the ansible.cfg at path. The Config is never nil. Every error is a model.Problems.
 func Read(path string) (*Config, error) {
 	data, err := bounded.ReadFile(path, bounded.Text)
 	if err != nil {
@@ -117,7 +119,7 @@ func Read(path string) (*Config, error) {
 		return &Config{}, err
 	}
 	for _, row := range loginKeys {
-		if s := c.get(row[0], row[1]); s.Text != "" && (s.Key != "become" || IsTrue(s.Text)) { // only a host says no to --ask-sudo
+		if s := c.get(row[0], row[1]); s.Text != "" && (s.Key != "become" || IsTrue(s.Text)) { // ignore become=false: only the inventory can opt out of --ask-sudo
 			if s.Key == "private_key_file" {
 				s.Text = c.resolve(s.Text)
 			}
@@ -201,7 +203,7 @@ func unquote(text string) string {
 
 var variable = model.Pattern(`\$(\w+|\{[^}]*\})`)
 
-// resolve expands a path as Ansible does. A relative one starts at the directory of the file.
+// resolve expands ~ and variables in path as Ansible does. A relative path starts at the directory of ansible.cfg.
 func (c *Config) resolve(path string) string {
 	if wd, err := os.Getwd(); err == nil {
 		path = strings.ReplaceAll(path, "{{CWD}}", wd)

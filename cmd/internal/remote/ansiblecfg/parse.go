@@ -9,7 +9,7 @@ import (
 
 var (
 	header  = model.Pattern(`^\[(.+)\]`)
-	comment = model.Pattern(`^\s*#.*|(^|\s);.*`) // a # after a value belongs to it
+	comment = model.Pattern(`^\s*#.*|(^|\s);.*`) // a # after a value is part of the value
 )
 
 // parse returns the settings by section and key, with the syntax of Python's configparser.
