@@ -59,7 +59,8 @@ func (s SSHD) findSocket(u units.Unit) string {
 	return socket
 }
 
-// isBehindSocket reports whether u is a socket-activated sshd or its socket, and neither is declared as stopped.
+// isBehindSocket reports whether u is a socket-activated sshd or its socket, and neither s nor the socket has `ensure:
+// stopped`.
 func (s *service) isBehindSocket(u units.Unit) bool {
 	socket := s.machine.SSHD.findSocket(u)
 	declared, isDeclared := s.machine.declared.Load(socket)

@@ -32,7 +32,8 @@ type detail struct {
 	// WasOn is the state that Check observed, such as started or enabled. It is stored because a daemon that is being
 	// removed may be stopped before the snapshot is taken.
 	WasOn *bool `json:"was_on,omitempty"`
-	// IsWatched means that the state may not change at all. The snapshot then has a Sum, to detect whether it did.
+	// IsWatched is set if the run might leave the state unchanged. The snapshot then has a Sum, to detect whether the state
+	// changed.
 	IsWatched bool `json:"watched,omitempty"`
 }
 
