@@ -44,7 +44,7 @@ func (o *Options) decodeGenerated(b *model.Body, path string) model.Spec {
 	b.NeedsAccount("owner", "group")
 	b.ClaimContent("file", path)
 	b.Needs(model.PathObject(path))
-	b.Needs(model.PathObject(filepath.Dir(path))) // explicit, since a file resource that sets the mode runs after the fact
+	b.Needs(model.PathObject(filepath.Dir(path))) // a `file` resource that sets the mode runs later, and would mask this dependency
 	return g
 }
 
