@@ -9,34 +9,35 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Difference says that a template has another result under the rules of 2.19.
+// Difference describes where a template renders differently under ansible-core 2.14 and 2.19.
 type Difference struct {
-	model.Pos       // the first place
-	Lines     []int // of the other places in that file
-	IsCertain bool  // the second rendering has ended with a result
+	model.Pos       // position of the first difference
+	Lines     []int // lines of further differences in the same file
+	IsCertain bool  // the 2.19 rendering finished without an error
 
-	Name           string // a variable at the first place that has another type; "" for none
+	Name           string // a variable used at Pos whose value differs between the versions, or ""
 	Former, Native py.Value
 }
 
-// comparison records what a rendering gets from outside, and replays that for a rendering under the other rules.
-// So the comparison reads no file, fact or secret of its own, and leaves no trace in the manifest.
+// comparison records the inputs of a rendering and replays them under the other Ansible version. The replay therefore reads
+// no file, fact or secret itself, and has no side effects on the manifest.
 type comparison struct {
-	Context           // of the first rendering
+	Context           // context of the first rendering
 	replay  *py.Rules // nil during the first rendering
 	names   answers
 	queries answers
-	files   map[string]*File // nil for a missing one
+	files   map[string]*File // the entry is nil if the file is missing
 
-	isLost bool // the replay has asked for something that was not recorded
+	isLost bool // the replay needed an input that was not recorded
 }
 
-// answer is a value from outside. native is nil where both versions have the same.
+// answer is a recorded input under ansible-core 2.14 (former) and 2.19 (native). native is nil if both are the same.
 type answer struct{ former, native py.Value }
 
 type answers map[string]answer
 
-// record runs the first rendering, and returns nil if the second would do the same.
+// record runs the first rendering and records its inputs. It returns nil if no replay is needed, or no budget is left for
+// one.
 func (f *File) record(c Context, render func(Context)) *comparison {
 	if c.Rules == nil || !c.Rules.Compares {
 		render(c)
@@ -57,7 +58,7 @@ func (f *File) record(c Context, render func(Context)) *comparison {
 	return m
 }
 
-// again returns the context of a replay.
+// again returns a Context that replays the recorded inputs.
 func (m *comparison) again(isNative bool) Context {
 	m.replay = &py.Rules{IsNative: isNative}
 	return Context{Lookup: m.lookup, Query: m.query, byLookup: m.byLookup, Open: m.open, Rules: m.replay, Budget: &m.Rules.Spare}
@@ -81,7 +82,7 @@ func (m *comparison) ask(known *answers, key string, get func(string) py.Value) 
 		}
 		return py.Copy(a.former)
 	}
-	m.Rules.TakeOffer(nil) // of a value that no template has asked for
+	m.Rules.TakeOffer(nil) // discard any stale 2.19 value left by an earlier lookup
 	v := get(key)
 	a := answer{m.watch(v), m.Rules.TakeOffer(v)}
 	if a.native != nil {
@@ -99,7 +100,7 @@ func (m *comparison) lose() {
 	py.Known(py.NotCompared())
 }
 
-// watch has the answers of an object recorded too.
+// watch wraps objects so that reads of their attributes are recorded too.
 func (m *comparison) watch(v py.Value) py.Value {
 	switch v := v.(type) {
 	case *py.Object:
@@ -107,7 +108,7 @@ func (m *comparison) watch(v py.Value) py.Value {
 		watched.Get = func(name string) py.Value { return m.ask(known, name, v.Get) }
 		return &watched
 	case *py.Dict:
-		if slices.ContainsFunc(v.Values, py.Is[*py.Object]) { // hostvars
+		if slices.ContainsFunc(v.Values, py.Is[*py.Object]) { // such as hostvars
 			watched := *v
 			watched.Values = make([]py.Value, len(v.Values))
 			for i, item := range v.Values {
@@ -138,7 +139,8 @@ func (m *comparison) open(name string) (*File, error) {
 	return f, nil
 }
 
-// RenderBoth is Render with the comparison that the rules may ask for. The difference is nil for none.
+// RenderBoth is like Render, but if Rules.Compares is set, it also reports how the output differs under ansible-core 2.19.
+// d is nil if it does not.
 func (f *File) RenderBoth(c Context) (text string, d *Difference, failure *Error) {
 	m := f.record(c, func(c Context) { text, failure = f.Render(c) })
 	if m == nil {
@@ -154,7 +156,8 @@ func (f *File) RenderBoth(c Context) (text string, d *Difference, failure *Error
 	return text, d, failure
 }
 
-// EvaluateBoth is Evaluate with the comparison that the rules may ask for. native is the value of 2.19, nil for the same.
+// EvaluateBoth is like Evaluate, but if Rules.Compares is set, it also returns the value under ansible-core 2.19. native is
+// nil if the value is the same.
 func (f *File) EvaluateBoth(c Context) (v, native py.Value, failure *Error) {
 	m := f.record(c, func(c Context) { v, failure = f.Evaluate(c) })
 	if m == nil {
@@ -176,7 +179,8 @@ func (f *File) EvaluateBoth(c Context) (v, native py.Value, failure *Error) {
 	return v, native, failure
 }
 
-// suggestNative adds the key of the manifest to the advice for a mistake that 2.19 gets past. native may be nil.
+// suggestNative extends the error former with the suggestion `ansible: "2.19"` if that version gets past the error. native
+// is the 2.19 error, or nil.
 func (m *comparison) suggestNative(former, native *Error) {
 	if former.IsMissing || former.isOfValue {
 		return
@@ -186,7 +190,7 @@ func (m *comparison) suggestNative(former, native *Error) {
 	}
 }
 
-// step is a piece of output, or the decision of an if tag.
+// step is a piece of output or the outcome of an if condition, with its source position.
 type step struct {
 	place
 	text string
@@ -198,7 +202,7 @@ func (r *run) trace(text string) {
 	}
 }
 
-// listSteps replays a template, and returns its steps and all that each place has done.
+// listSteps replays a template and returns its steps, both in order and concatenated by source position.
 func (m *comparison) listSteps(f *File, isNative bool) (steps []step, done map[place][]byte, failure *Error) {
 	c := m.again(isNative)
 	c.steps, done = &steps, map[place][]byte{}
@@ -209,7 +213,7 @@ func (m *comparison) listSteps(f *File, isNative bool) (steps []step, done map[p
 	return steps, done, failure
 }
 
-// locate finds the places that both versions reach, and at which they print or decide differently.
+// locate finds the source positions that both Ansible versions reach, but where they print or branch differently.
 func (m *comparison) locate(f *File) *Difference {
 	_, former, _ := m.listSteps(f, false)
 	steps, native, failure := m.listSteps(f, true)
@@ -217,7 +221,7 @@ func (m *comparison) locate(f *File) *Difference {
 	for _, s := range steps {
 		before, isReached := former[s.place]
 		delete(former, s.place)
-		if failure != nil { // the replay has ended early
+		if failure != nil { // the 2.19 replay stopped early, so compare only that far
 			before = before[:min(len(before), len(native[s.place]))]
 		}
 		if isReached && !slices.Equal(before, native[s.place]) {

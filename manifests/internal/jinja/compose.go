@@ -14,9 +14,9 @@ import (
 type macro struct {
 	name     string
 	params   []string
-	defaults []expression // nil for a parameter without one
+	defaults []expression // an entry is nil if the parameter has no default
 	body     statement
-	reads    map[string]bool // only a macro that reads varargs or kwargs takes more arguments
+	reads    map[string]bool // names used in the body; varargs and kwargs enable extra arguments
 }
 
 func (p *parser) signature(m *macro) {
@@ -59,7 +59,7 @@ func (p *parser) callTag(opened int) statement {
 	return output(call(function, list))
 }
 
-// in returns the macro as a function that sees the variables of a scope.
+// in returns the macro as a closure over scope s.
 func (m *macro) in(s *scope) py.Value {
 	return &py.Func{Name: m.name, IsMacro: true, Call: func(a py.Args) py.Value {
 		inner := s.inner()
@@ -76,7 +76,7 @@ func (m *macro) in(s *scope) py.Value {
 	}}
 }
 
-// takeExtra sets caller, varargs and kwargs, and returns the other arguments.
+// takeExtra sets caller, varargs and kwargs, and returns the remaining arguments.
 func (m *macro) takeExtra(s *scope, a py.Args) py.Args {
 	if m.reads["caller"] {
 		s.set("caller", cmp.Or[py.Value](a.Named.Delete(py.Str("caller")), &py.Undefined{Name: py.Str("caller")}))
@@ -98,15 +98,13 @@ func (m *macro) takeExtra(s *scope, a py.Args) py.Args {
 	return a
 }
 
-// withContext parses "with context" or "without context", and the end of the tag.
 func (p *parser) withContext(usual bool) bool {
 	with := p.skip("with", "context") || !p.skip("without", "context") && usual
 	p.endTag()
 	return with
 }
 
-// open returns the first of the named templates that exists. It returns nil when none
-// does and that is allowed.
+// open parses the first of the named templates that exists. If none exists and mayBeMissing is set, it returns nil.
 func (s *scope) open(names py.Value, mayBeMissing bool) *unit {
 	list := []py.Value{names}
 	if l, ok := names.(*py.List); ok {
@@ -127,7 +125,6 @@ func (s *scope) open(names py.Value, mayBeMissing bool) *unit {
 	panic(py.Errorf("read %s: %v", py.Repr(names), err).Suggest("name a file below the directory of the template or of the manifest"))
 }
 
-// runFile runs another template, and returns its variables and its output.
 func (s *scope) runFile(u *unit, withContext bool) (*scope, *stream) {
 	top := &scope{run: s.run}
 	if withContext {
@@ -147,7 +144,7 @@ func (p *parser) includeTag(int) statement {
 	}
 }
 
-// module runs a template, and returns its macros and variables.
+// module runs an imported template and returns an object with its macros and variables.
 func (s *scope) module(name py.Value, withContext bool) py.Value {
 	u := s.open(name, false)
 	if known := s.modules[u]; known != nil && !withContext {
@@ -176,7 +173,7 @@ func (p *parser) importTag(int) statement {
 func (p *parser) fromTag(int) statement {
 	file := p.expression()
 	p.expect("import")
-	var names [][2]string // there and here
+	var names [][2]string // pairs of exported name and local alias
 	for names == nil || p.skip(",") && !p.sees("with", "without") {
 		name := p.name()
 		if names = append(names, [2]string{name, name}); p.skip("as") {
@@ -192,20 +189,20 @@ func (p *parser) fromTag(int) statement {
 	}
 }
 
-// unit is a parsed file.
+// unit is a parsed template file.
 type unit struct {
 	body   statement
 	blocks map[string]statement
 
-	changesValues bool // it may call a method that changes a list or a map
+	changesValues bool // the template may call a method that mutates a list or map
 }
 
-// family is a template together with those that it extends.
+// family is an inheritance chain: a template and the templates that it extends.
 type family struct {
 	top    *scope
-	blocks map[string][]statement // from the child to the last parent
-	parent *unit                  // that runs next
-	out    *stream                // for the parent; what the child writes after extends is dropped
+	blocks map[string][]statement // each block's definitions, child first
+	parent *unit                  // the template to run next
+	out    *stream                // the real output; a child's output after extends is discarded
 }
 
 func (u *unit) run(top *scope) {
@@ -260,7 +257,7 @@ func (p *parser) blockTag(opened int) statement {
 	}
 }
 
-// runBlock returns the output of the first version of a block. The next one is its super().
+// runBlock returns the output of versions[0], a block's most derived definition. super() runs the next definition.
 func (s *scope) runBlock(versions []statement) *stream {
 	inner := s.inner()
 	inner.isRoot = true

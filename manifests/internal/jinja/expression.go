@@ -7,31 +7,31 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// expression computes a value.
+// expression is a compiled Jinja expression.
 type expression func(*scope) py.Value
 
-// parser turns tokens into functions that do what the tokens say.
+// parser compiles tokens into closures.
 type parser struct {
-	*place // of the token that was looked at last
+	*place // position of the last token peeked at
 	tokens []token
 	depth  int
-	names  map[string]bool // that the current macro reads
+	names  map[string]bool // variables that the current macro reads
 	unit   *unit
 
 	frame    frame
-	inBranch bool // of an if tag within the frame
+	inBranch bool // inside an if branch of the current frame
 
-	inLoopItems bool // after the "in" of a for tag
+	inLoopItems bool // parsing the expression after "in" in a for tag
 }
 
-// mention notes that the current frame reads or sets a name.
+// mention records the first read or assignment of a variable in the current frame.
 func (p *parser) mention(name string, sets bool) {
 	if _, known := p.frame[name]; !known {
 		p.frame[name] = sets && !p.inBranch
 	}
 }
 
-// enter starts a branch or a new frame, and returns the function that leaves it.
+// enter begins an if branch or a new frame, and returns a function that ends it.
 func (p *parser) enter(isBranch bool) func() {
 	outer, inBranch, leave := p.frame, p.inBranch, p.descend()
 	if p.inBranch = isBranch; !isBranch {
@@ -92,7 +92,7 @@ func (p *parser) name() string {
 	return p.next().text
 }
 
-// descend counts one level of nesting, and returns the function that leaves it.
+// descend increments the nesting depth, and returns a function that decrements it.
 func (p *parser) descend() func() {
 	if p.depth++; p.depth > maxDepth {
 		panic(py.Errorf("the template is nested more than %d deep", maxDepth))
@@ -100,7 +100,7 @@ func (p *parser) descend() func() {
 	return func() { p.depth-- }
 }
 
-// tuple parses expressions with commas between them, or a single one.
+// tuple parses a single expression, or several comma-separated expressions as a tuple.
 func (p *parser) tuple(item func() expression) expression {
 	first := item()
 	if !p.sees(",") {
@@ -195,7 +195,7 @@ func (p *parser) comparison() expression {
 	}
 }
 
-// precedence lists the arithmetic operators, the weakest first. All group from the left.
+// precedence lists the arithmetic operators, lowest precedence first. All are left-associative.
 var precedence = [][]string{{"+", "-"}, {"~"}, {"*", "/", "//", "%"}, {"**"}}
 
 func (p *parser) arithmetic(level int) expression {

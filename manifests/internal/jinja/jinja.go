@@ -1,13 +1,15 @@
-// Package jinja renders Jinja templates as Ansible's template module does. The result is
-// either Ansible's, byte for byte, or an error: an unsupported feature is refused. The
-// package is pure. Values and other files come from the caller.
+// Package jinja renders Jinja templates as Ansible's template module does: the result matches Ansible's byte for byte, or
+// is an error. The package does no I/O. Its main callers, packages templates and inventory, supply variables and files
+// through a Context. Start at File.Render.
 //
-// The Go library gonja 2.9 cannot take its place, because it silently gives other results in ordinary templates: items()
+// Two versions of ansible-core are emulated: 2.14 ("former" in identifiers), and 2.19 or later ("native"), in which results
+// keep their type. To report differences, compare.go records the inputs of a 2.14 rendering and replays them under 2.19.
+//
+// The Go library gonja 2.9 is no substitute, because it silently gives different results for ordinary templates: items()
 // sorts, append in a loop is lost, and 2 ** 3 is 8.0.
 //
-// A new filter is a row in package filters, and a line in testdata/cases.txt. answer.py beside that file records the
-// answer of ansible-core. Where versions of Ansible differ in a result, ask Rules.ChooseNative, and add a line to
-// testdata/cases-2.19.txt. compare.go then gives the note.
+// To add a filter, add it to package filters and add a case to testdata/cases.txt; testdata/answer.py records Ansible's
+// result. If the versions differ, branch on Rules.ChooseNative and add a case to testdata/cases-2.19.txt.
 package jinja
 
 import (
@@ -29,19 +31,19 @@ type File struct {
 	path, text string
 	lastBreaks int // newlines at the end of the file
 	units      map[unitKey]*unit
-	names      int // see CountNames
+	names      int
 }
 
-// CountNames returns how many names the last rendering has asked for. The next one reserves room for as many.
+// CountNames returns how many variables the last rendering looked up, as a capacity hint for the next rendering.
 func (f *File) CountNames() int { return f.names }
 
-// unitKey says how a file is parsed: an included one has the settings of the first.
+// unitKey is the cache key of a parsed file. An included file inherits the settings of the top-level template.
 type unitKey struct {
 	settings
 	isFirst bool
 }
 
-// NewFile returns the template with this text. The path is for messages.
+// NewFile returns a template with the given source text. path is used only in messages.
 func NewFile(path, text string) *File {
 	f := &File{path: path, lastBreaks: countLastBreaks(text), units: map[unitKey]*unit{}}
 	f.text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
@@ -50,37 +52,37 @@ func NewFile(path, text string) *File {
 
 func countLastBreaks(text string) int { return len(text) - len(strings.TrimRight(text, "\n")) }
 
-// Context gives a template its values and files.
+// Context supplies the variables and files for a rendering.
 type Context struct {
-	Lookup  func(name string) py.Value       // returns the value of a name, nil for none
+	Lookup  func(name string) py.Value       // returns a variable's value, or nil if undefined
 	Open    func(name string) (*File, error) // returns a template to include or import
 	Secrets *secrets.Tracker
-	Budget  *budget.Budget // of the manifest; may be nil
-	Rules   *py.Rules      // may be nil
+	Budget  *budget.Budget // the manifest's work limit; may be nil
+	Rules   *py.Rules      // selects the Ansible version; may be nil
 
-	Query    func(function string, a py.Args) py.Value // answers lookup, query and q; may be nil
-	byLookup bool                                      // see File.LookUp
+	Query    func(function string, a py.Args) py.Value // implements lookup(), query() and q(); may be nil
+	byLookup bool                                      // set by File.LookUp
 
-	// IsUnknown reports that Lookup has lacked a value which is known later. The output means nothing then, and
-	// rendering goes on after a failed {{ … }}, so that Lookup is asked for the other values too. It may be nil.
+	// IsUnknown reports whether Lookup was called for a value that is not available yet. If so, the output is meaningless,
+	// and rendering continues past a failed {{ … }} so that the remaining variables are looked up too. It may be nil.
 	IsUnknown func() bool
 
-	steps *[]step // collects the steps of a replay; nil otherwise
+	steps *[]step // if not nil, collects the steps for comparison.locate
 }
 
-// Error is a mistake in a template. Context.Lookup may panic with one, which ends the rendering.
+// Error is an error in a template. Context.Lookup may panic with an *Error to abort the rendering.
 type Error struct {
 	model.Pos
 	model.Advice
-	IsSyntax  bool   // it does not depend on the values
-	Undefined string // the variable that is missing, if that is the mistake
-	IsMissing bool   // a variable, a key or an item is undefined, also in Ansible
-	Variable  string // as in model.Problem
+	IsSyntax  bool   // parsing failed, so the error does not depend on variables
+	Undefined string // name of the undefined variable, if that is the cause
+	IsMissing bool   // a variable, key or item is undefined, and would be in Ansible too
+	Variable  string // the variable whose own Jinja contains the error, if any
 
-	isOfValue bool // it has arisen in a value that the template reads
+	isOfValue bool // the error arose while evaluating a variable that the template reads
 }
 
-// Render renders the template.
+// Render renders the template to text.
 func (f *File) Render(c Context) (text string, failure *Error) {
 	failure = f.run(c, false, func(r *run) {
 		text = r.join(r.out)
@@ -91,12 +93,12 @@ func (f *File) Render(c Context) (text string, failure *Error) {
 	return text, failure
 }
 
-// missingBreaks returns the newlines at the end of the template that its output lacks.
+// missingBreaks returns the template's trailing newlines that are missing from the output text.
 func (f *File) missingBreaks(r *run, text string) string {
 	return strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(text)))
 }
 
-// run runs the template, and then finish unless the template has failed.
+// run executes the template and, on success, calls finish.
 func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) {
 	if c.Rules == nil {
 		c.Rules = &py.Rules{}
@@ -127,7 +129,7 @@ func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) 
 	return nil
 }
 
-// parse returns the parsed file. After a mistake, at is its place.
+// parse parses the file and caches the result. If it panics with a syntax error, *at is the error's position.
 func (f *File) parse(s settings, isFirst bool, at *place) *unit {
 	if u := f.units[unitKey{s, isFirst}]; u != nil {
 		return u
@@ -163,7 +165,7 @@ func (f *File) position(offset int) model.Pos {
 
 const header = "#jinja2:"
 
-// readHeader returns the settings that the first line of a template asks for.
+// readHeader returns the default settings, overridden by the template's "#jinja2:" line if it has one.
 func readHeader(text string) settings {
 	s := defaultSettings()
 	text, ok := strings.CutPrefix(text, header)
@@ -191,7 +193,7 @@ func readHeader(text string) settings {
 	return s
 }
 
-// readSetting returns a boolean or a string in quotes, nil for anything else.
+// readSetting parses a boolean or a quoted string. It returns nil for anything else.
 func readSetting(text string) py.Value {
 	switch last := len(text) - 1; {
 	case text == "True" || text == "true" || text == "1":
@@ -237,12 +239,12 @@ func showKey(key py.Value) string {
 	return "for " + key.Describe()
 }
 
-// IsTemplate reports whether Ansible renders a string when it is the value of a variable.
+// IsTemplate reports whether text contains Jinja delimiters, so that Ansible would render it as a variable's value.
 func IsTemplate(text string) bool {
 	return strings.Contains(text, "{") && (strings.Contains(text, "{{") || strings.Contains(text, "{%") || strings.Contains(text, "{#"))
 }
 
-// Evaluate renders the template as the value of a variable.
+// Evaluate renders the template as a variable's value. Unlike with Render, the result need not be a string.
 func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 	failure = f.run(c, true, func(r *run) {
 		native := r.native(r.out)
@@ -261,8 +263,8 @@ func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 	return v, failure
 }
 
-// readText returns the value of a variable in 2.14. That version makes a string of it, and then reads
-// a string that looks like a list, a map or a boolean of Python as one. So {{ 1 + 1 }} is the string 2.
+// readText converts the output to a variable's value as ansible-core 2.14 does: output that looks like a Python list, dict
+// or boolean is parsed, and the rest stays a string. So {{ 1 + 1 }} is the string "2".
 func (f *File) readText(r *run) (v py.Value) {
 	text := r.out.String()
 	if r.writes == 1 && py.HasTag(r.last, py.Kept) && py.String(r.last) == text {
@@ -276,7 +278,7 @@ func (f *File) readText(r *run) (v py.Value) {
 	return v
 }
 
-// Catch calls a function that renders values, and returns the *Error with which it panics.
+// Catch calls render and returns the *Error that it panics with, or nil.
 func Catch(render func()) (failure *Error) {
 	defer func() {
 		switch p := recover().(type) {
@@ -291,10 +293,10 @@ func Catch(render func()) (failure *Error) {
 	return nil
 }
 
-// keepsString lists the filters whose result stays a string in the value of a variable.
+// keepsString lists the filters whose result remains a string in a variable, even if it looks like a list or map.
 var keepsString = []string{"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml"}
 
-// tagResult returns the result of a filter, with the tag that it needs in the value of a variable.
+// tagResult tags the result of a keepsString filter as py.Kept when a variable is being evaluated.
 func (r *run) tagResult(filter string, v py.Value) py.Value {
 	if s, ok := v.(py.Str); ok && r.isValue && slices.Contains(keepsString, filter) {
 		return &py.Tagged{Str: s, Tag: py.Kept}

@@ -28,30 +28,30 @@ const (
 type token struct {
 	kind  tokenKind
 	text  string
-	value py.Value // of a literal
+	value py.Value // set only for a literal
 	at    int      // offset in the file
 }
 
 // settings are what a #jinja2: header can change.
 type settings struct {
-	block, output, comment                  [2]string // the marks of start and end
+	block, output, comment                  [2]string // opening and closing delimiters
 	newline                                 string
 	trimBlocks, lstripBlocks, keepLastBreak bool
 	isValue                                 bool // the template is the value of a variable, and not a file
-	isLookedUp                              bool // it is a file, but a lookup reads its result as a value
+	isLookedUp                              bool // the template is a file rendered by lookup('template')
 }
 
 func defaultSettings() settings {
 	return settings{block: [2]string{"{%", "%}"}, output: [2]string{"{{", "}}"}, comment: [2]string{"{#", "#}"}, newline: "\n", trimBlocks: true}
 }
 
-// lexer cuts a template into tokens, and removes the white space that its tags ask to.
+// lexer splits a template into tokens and applies Jinja's whitespace control.
 type lexer struct {
 	settings
-	*place           // of the next byte
+	*place           // position of the next byte
 	text             string
 	tokens           []token
-	keepsBackslashes bool // in the strings of the present tag
+	keepsBackslashes bool // do not unescape string literals in the current tag
 }
 
 // place is an offset in a file.
@@ -90,7 +90,7 @@ func (l *lexer) run() []token {
 	return l.tokens
 }
 
-// findTag returns the start and the marks of the next tag, or the end of the text and no marks.
+// findTag returns the offset and delimiters of the next tag. If there is none, it returns the end of the text.
 func (l *lexer) findTag() (start int, marks [2]string) {
 	for start = l.at; start < len(l.text); start++ {
 		for _, m := range [...]*[2]string{&l.output, &l.block, &l.comment} {
@@ -105,7 +105,7 @@ func (l *lexer) findTag() (start int, marks [2]string) {
 	return start, marks
 }
 
-// signAt returns the sign of white space control at an offset, "" for none.
+// signAt returns the whitespace control character ("-" or "+") at an offset, or "".
 func (l *lexer) signAt(at int) string {
 	if at < len(l.text) && (l.text[at] == '-' || l.text[at] == '+') {
 		return l.text[at : at+1]
@@ -113,7 +113,7 @@ func (l *lexer) signAt(at int) string {
 	return ""
 }
 
-// emitText emits the text up to a tag that starts with a sign.
+// emitText emits the literal text before the tag at offset end. sign is that tag's whitespace control character.
 func (l *lexer) emitText(end int, sign string, isBlock bool) {
 	text := l.text[l.at:end]
 	if sign == "-" {
@@ -133,8 +133,8 @@ func (l *lexer) skipSpace(at int) int {
 	return len(l.text) - len(strings.TrimLeftFunc(l.text[at:], py.IsSpace))
 }
 
-// endAt returns the offset after the end of a tag and the white space that it takes
-// along, or -1 when no tag ends at the offset.
+// endAt returns the offset just past the closing delimiter at offset at and any whitespace that it trims. It returns -1 if
+// there is no closing delimiter there.
 func (l *lexer) endAt(at int, marks [2]string) int {
 	sign := l.signAt(at)
 	if sign == "" || !strings.HasPrefix(l.text[at+1:], marks[1]) || sign == "+" && marks == l.output {
@@ -162,7 +162,7 @@ func (l *lexer) skipComment(inner int) {
 	panic(py.Errorf("the comment is not closed").Suggest("end it with " + l.comment[1] + ", or put text such as ${#list[@]} between {% raw %} and {% endraw %}"))
 }
 
-// endOfWord returns the end of a block tag that has only this word, or -1.
+// endOfWord returns the end offset of a block tag that contains only name, such as {% raw %}, or -1.
 func (l *lexer) endOfWord(inner int, name string) int {
 	if at := l.skipSpace(inner); strings.HasPrefix(l.text[at:], name) {
 		return l.endAt(l.skipSpace(at+len(name)), l.block)
@@ -173,7 +173,7 @@ func (l *lexer) endOfWord(inner int, name string) int {
 // readRaw emits the text of a raw block. It returns false at any other tag.
 func (l *lexer) readRaw(inner int) bool {
 	untrimmed := *l
-	untrimmed.trimBlocks = false // Jinja keeps the newline after this one tag
+	untrimmed.trimBlocks = false // Jinja keeps the newline after {% raw %}
 	start := untrimmed.endOfWord(inner, "raw")
 	if start < 0 {
 		return false
@@ -193,7 +193,6 @@ func (l *lexer) readRaw(inner int) bool {
 	panic(py.Errorf("raw is not closed").Suggest("add {% endraw %}"))
 }
 
-// readTag emits the tokens of a tag up to its end.
 func (l *lexer) readTag(marks [2]string) {
 	l.keepsBackslashes = l.isValue && !l.isLookedUp && marks == l.output
 	start, depth := l.tokens[len(l.tokens)-1].at, 0
@@ -248,7 +247,7 @@ var (
 )
 
 func (l *lexer) readNumber() {
-	if text := floatLiteral().FindString(l.rest()); text != "" && l.text[l.at-1] != '.' { // a.0.1 has two indexes
+	if text := floatLiteral().FindString(l.rest()); text != "" && l.text[l.at-1] != '.' { // a.0.1 is two indexes, not a float
 		f, err := strconv.ParseFloat(strings.ReplaceAll(text, "_", ""), 64)
 		if err != nil {
 			panic(py.Errorf("the number %s is too large", text))

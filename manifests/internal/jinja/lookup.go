@@ -4,10 +4,10 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// IsLookup reports whether a name is that of Ansible's function lookup, or of its forms that return a list.
+// IsLookup reports whether name is one of Ansible's lookup functions.
 func IsLookup(name string) bool { return name == "lookup" || name == "query" || name == "q" }
 
-// defineLookup returns such a function, nil for another name.
+// defineLookup returns the function lookup, query or q, or nil for any other name.
 func (r *run) defineLookup(name string) py.Value {
 	if !IsLookup(name) {
 		return nil
@@ -20,8 +20,8 @@ func (r *run) defineLookup(name string) py.Value {
 	}}
 }
 
-// LookUp renders the template for lookup('template'), with the results of EvaluateBoth. asData is the
-// option convert_data, which only 2.14 reads: without it, the result stays a string.
+// LookUp renders the template for lookup('template'), and returns the same results as EvaluateBoth. asData is the
+// `convert_data` option, which only ansible-core 2.14 honors: if it is false, the result stays a string.
 func (f *File) LookUp(c Context, asData bool) (v, native py.Value, failure *Error) {
 	c.byLookup = true
 	if asData || c.Rules.IsNative {

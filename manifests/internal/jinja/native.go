@@ -6,7 +6,8 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// adopt is py.Adopt where a template can notice the copy.
+// adopt copies a list or map as ansible-core 2.19 does at a call (see py.Adopt). The copy is skipped unless the template
+// may mutate values.
 func (r *run) adopt(v py.Value) py.Value {
 	if !r.copies || !r.Rules.ChooseNative() {
 		return v
@@ -26,7 +27,7 @@ func (r *run) adoptArgs(a py.Args) py.Args {
 	return a
 }
 
-// adoptLike adopts the result of an operator if an operand is adopted.
+// adoptLike applies py.Adopt to an operator's result if an operand came from py.Adopt.
 func adoptLike(v py.Value, operands ...py.Value) py.Value {
 	if slices.ContainsFunc(operands, py.IsAdopted) {
 		return py.Adopt(v)
@@ -34,8 +35,8 @@ func adoptLike(v py.Value, operands ...py.Value) py.Value {
 	return v
 }
 
-// enclose records the lists and maps at some depth and below in a value that is printed or stored.
-// 2.19 copies them only when they are first read, so the effect of a later change is not known.
+// enclose marks the lists and maps nested at least depth levels inside a printed or stored value, so that mutating them
+// later is an error. ansible-core 2.19 copies them lazily, which makes the result unpredictable.
 func (r *run) enclose(v py.Value, depth int) {
 	if !r.copies || !r.Rules.IsNative || py.IsAdopted(v) {
 		return
@@ -51,14 +52,14 @@ func (r *run) enclose(v py.Value, depth int) {
 	}
 }
 
-// checkChange refuses a method that changes an enclosed value, and encloses the arguments.
+// checkChange rejects a mutating method call on a value marked by enclose, and marks the call's arguments.
 func (r *run) checkChange(method *py.Func, a py.Args) {
 	if r.enclosed[method.Self] {
 		panic(py.Errorf("%s changes after it has become a part of another value, which ansible-core 2.19 may have copied", method.Self.Describe()).
 			Suggest("complete it first"))
 	}
 	depth := 1
-	if method.Name == "update" || method.Name == "extend" { // they read the parts of their argument at once
+	if method.Name == "update" || method.Name == "extend" { // these read their argument's items immediately
 		depth = 2
 	}
 	for _, v := range a.List {
@@ -69,7 +70,7 @@ func (r *run) checkChange(method *py.Func, a py.Args) {
 	}
 }
 
-// adoptAll returns the scope as an included or imported template sees it.
+// adoptAll returns the scope for an included or imported template. Under ansible-core 2.19, its lists and maps are copies.
 func (s *scope) adoptAll() *scope {
 	if !s.copies || !s.Rules.ChooseNative() {
 		return s
@@ -85,8 +86,8 @@ func (s *scope) adoptAll() *scope {
 	return seen
 }
 
-// callFunction calls a function, a method or a macro. In 2.19, only a macro and a lookup take an undefined
-// argument; any other call is undefined itself then.
+// callFunction calls a function, method or macro. In ansible-core 2.19, an undefined argument makes the result undefined,
+// except for macros and lookups.
 func (r *run) callFunction(f py.Value, a py.Args) py.Value {
 	if u := a.FindUndefined(f); u != nil && !takesUndefined(f) && r.Rules.ChooseNative() {
 		return u
@@ -102,7 +103,8 @@ func takesUndefined(v py.Value) bool {
 	return ok && (f.IsMacro || IsLookup(f.Name))
 }
 
-// listView turns the keys, values or items of a map into a list, as 2.19 does. A loop cannot tell the two apart.
+// listView converts the result of keys(), values() or items() to a list, as ansible-core 2.19 does. If the result is only
+// looped over, the versions do not differ.
 func listView(call expression, isLooped bool) expression {
 	return func(s *scope) py.Value {
 		v := call(s)
@@ -117,7 +119,7 @@ func listView(call expression, isLooped bool) expression {
 	}
 }
 
-// store returns the result of a value's template in 2.19, and refuses one that is no data.
+// store returns v as a variable's value under ansible-core 2.19. It panics if v contains a function or an object.
 func store(v py.Value) py.Value {
 	isCode := func(part py.Value) bool { return py.Is[*py.Func](py.Known(part)) || py.Is[*py.Object](part) }
 	if part := py.Find(v, isCode); part != nil {

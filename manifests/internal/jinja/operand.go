@@ -47,7 +47,7 @@ func (p *parser) variable(name string) expression {
 	return func(s *scope) py.Value { return s.lookup(name) }
 }
 
-// list parses items with commas between them, and the closing bracket.
+// list parses comma-separated items and the closing bracket.
 func (p *parser) list(end string, item func()) {
 	for !p.skip(end) {
 		if item(); !p.sees(end) && !p.skip(",") {
@@ -126,8 +126,7 @@ func (p *parser) subscript(of expression) expression {
 	}
 }
 
-// argument is one argument of a call. Its name is "" for a positional one, and "*" or "**"
-// for a list or a map of arguments.
+// argument is one argument of a call. name is "" for a positional argument, "*" for *args and "**" for **kwargs.
 type argument struct {
 	name  string
 	value expression
@@ -135,7 +134,6 @@ type argument struct {
 
 type arguments []argument
 
-// arguments parses the arguments in parentheses, if there are any.
 func (p *parser) arguments() (list arguments) {
 	if !p.skip("(") {
 		return nil
@@ -181,7 +179,6 @@ func call(function expression, list arguments) expression {
 	}
 }
 
-// filters parses the filters and tests after a value.
 func (p *parser) filters(x expression) expression {
 	for {
 		switch {
@@ -206,8 +203,8 @@ func (p *parser) dottedName() string {
 	return strings.Join(parts, ".")
 }
 
-// filter parses one filter. An unknown one is an error only when it is reached: Ansible
-// may know it, and the template works without it here.
+// filter parses one filter call. An unknown filter fails only when evaluated, because it may be valid in Ansible and in a
+// branch that never runs.
 func (p *parser) filter(input expression) expression {
 	name, list := p.dottedName(), p.arguments()
 	return func(s *scope) py.Value {

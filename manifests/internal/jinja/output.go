@@ -6,19 +6,19 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// stream is the output of a template, a macro or a block. To 2.14 it is text. To 2.19 it is a row of values,
-// which become text at the end, and only if there are several.
+// stream is the output of a template, macro or block. ansible-core 2.14 treats it as text. 2.19 treats it as a sequence of
+// values, which are joined into text at the end only if there are several.
 type stream struct {
 	strings.Builder
-	pieces int      // without nulls
-	single py.Value // the first piece, if an expression has made it
+	pieces int      // number of values written, not counting nulls
+	single py.Value // the first value written, if it came from an expression
 	late   []latePiece
 }
 
-// latePiece is a list or a map that 2.19 prints at the end, with the changes made since.
+// latePiece is a list or map in the output. ansible-core 2.19 formats it only at the end, so later mutations show.
 type latePiece struct {
 	place
-	offset int // in the text
+	offset int // where to insert it in the stream's text
 	value  py.Value
 }
 
@@ -93,13 +93,13 @@ func (r *run) writeCollection(v py.Value) {
 	}
 }
 
-// isUnusual reports whether a part of a list or a map may print differently in the two versions.
+// isUnusual reports whether an element of a list or map may print differently in ansible-core 2.14 and 2.19.
 func isUnusual(v py.Value) bool {
 	l, isList := v.(*py.List)
 	return isList && l.Kind != py.Plain || py.Is[*py.Undefined](v)
 }
 
-// join returns the text of a stream.
+// join returns a stream's text, with the late pieces inserted.
 func (r *run) join(s *stream) string {
 	if s.late == nil {
 		return s.String()
@@ -108,7 +108,7 @@ func (r *run) join(s *stream) string {
 	done, at := 0, r.place
 	for _, piece := range s.late {
 		r.place = piece.place
-		if s.pieces == 1 { // a file that is one value has no tuple of any kind
+		if s.pieces == 1 { // if the output is a single value, groupby tuples print as lists too
 			piece.value = py.Replace(piece.value, ungroup)
 		}
 		text := r.show(py.Finalize(piece.value))
@@ -129,7 +129,7 @@ func ungroup(v py.Value) py.Value {
 	return v
 }
 
-// isText reports whether 2.19 makes a string of a stream.
+// isText reports whether the stream evaluates to a string under ansible-core 2.19.
 func (s *stream) isText() bool {
 	if s.pieces == 1 && s.single != nil {
 		return py.Is[py.Str](py.Unmark(s.single)) && !py.HasTag(s.single, py.Date)
@@ -137,10 +137,10 @@ func (s *stream) isText() bool {
 	return s.pieces > 0
 }
 
-// isPlainText is isText without an escaped string.
+// isPlainText is like isText, but false for a single HTML-escaped string.
 func (s *stream) isPlainText() bool { return s.pieces > 1 || s.isText() && !py.Is[py.Markup](s.single) }
 
-// native returns the value that 2.19 makes of a stream.
+// native returns the stream's value under ansible-core 2.19.
 func (r *run) native(s *stream) py.Value {
 	switch {
 	case s.isPlainText():

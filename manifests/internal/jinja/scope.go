@@ -10,25 +10,24 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// maxDepth bounds nesting and recursion, as Python does. An overflow of the stack would
-// end the program without a message about the template.
+// maxDepth limits nesting and recursion, as Python does. A stack overflow would crash settle without naming the template.
 const maxDepth = 500
 
 // run is one rendering of a template.
 type run struct {
 	Context
 	settings
-	place   // of the statement that runs
+	place   // position of the current statement
 	out     *stream
 	depth   int
-	values  map[string]py.Value // that Lookup has returned
-	copies  bool                // a template may change lists and maps, so scopes need their own
+	values  map[string]py.Value // cached results of Lookup
+	copies  bool                // the template may mutate lists or maps, so scopes must copy them
 	modules map[*unit]py.Value
-	printed []printed // within buffer; nil outside
-	writes  int       // pieces of the output
-	last    py.Value  // that was printed
+	printed []printed // lists and maps printed inside scope.buffer; nil elsewhere
+	writes  int       // number of writes to the top-level output
+	last    py.Value  // the last value printed
 
-	enclosed map[py.Value]bool // see enclose
+	enclosed map[py.Value]bool // values that must not be mutated any more; see enclose
 }
 
 // printed is a list or a map in the output.
@@ -38,23 +37,22 @@ type printed struct {
 	text  string
 }
 
-// scope holds the variables of a file, a macro, or one round of a loop.
+// scope holds the variables of a file, a macro, or one loop iteration.
 type scope struct {
 	*run
 	outer      *scope
 	family     *family
 	vars       []variable
 	seesValues bool // false in a template that is imported without context
-	isRoot     bool // of a file or a block
+	isRoot     bool // top-level scope of a file or block
 	frame      frame
 	fetched    map[string]py.Value
 }
 
-// frame holds the names that the code of a scope mentions, without that of inner scopes.
-// The outermost scope that mentions a name owns it, and gets a new copy of its value each
-// time it is entered. So a change to a variable inside a loop can be gone in the next
-// round, as in 2.14. A name maps to true when it is set before it is read: it is then
-// undefined until that statement, whatever its value outside.
+// frame records the variables that a scope's own code uses, excluding inner scopes. The outermost scope that uses a
+// variable owns it, and gets a fresh copy of its value on each entry. So a mutation inside a loop can be lost in the next
+// iteration, as in ansible-core 2.14. A name maps to true if it is assigned before it is read; it is then undefined until
+// that assignment, whatever its value outside.
 type frame map[string]bool
 
 type variable struct {
@@ -62,8 +60,8 @@ type variable struct {
 	value py.Value
 }
 
-// inner returns a new scope in this one. Every round of a loop and every call makes one, so
-// an endless template ends here.
+// inner returns a new child scope and charges the work budget. Every loop iteration and call creates a scope, so this stops
+// endless templates.
 func (s *scope) inner() *scope {
 	const steps = 10
 	if !s.Budget.Spend(budget.Steps, steps) {
@@ -115,7 +113,7 @@ func (s *scope) lookup(name string) py.Value {
 	return &py.Undefined{Name: py.Str(name)}
 }
 
-// fetch returns this scope's copy of a value from outside, nil for none.
+// fetch returns this scope's copy of a variable from Context.Lookup, or nil if there is no such variable.
 func (s *scope) fetch(name string) py.Value {
 	if !s.seesValues {
 		return nil
@@ -128,7 +126,7 @@ func (s *scope) fetch(name string) py.Value {
 	if v == nil || !s.copies {
 		return v
 	}
-	if s.Rules.ChooseNative() { // all scopes share one copy
+	if s.Rules.ChooseNative() { // in 2.19, all scopes share one copy
 		s.values[name] = py.Adopt(v)
 		return s.values[name]
 	}
@@ -149,7 +147,6 @@ func (s *scope) evaluate(list []expression) []py.Value {
 	return values
 }
 
-// capture returns the output of a statement.
 func (s *scope) capture(body statement) *stream {
 	if s.depth++; s.depth > maxDepth {
 		panic(py.Errorf("macros or templates call each other more than %d deep", maxDepth))
@@ -163,8 +160,8 @@ func (s *scope) capture(body statement) *stream {
 	return &b
 }
 
-// buffer is capture for the body of a macro, or of a tag that makes a value. 2.14 prints a list
-// or a map there only at the end, with the changes made since. That is never meant, so it is refused.
+// buffer returns the output of a macro or tag body as a value. It rejects a list or map that is mutated after being
+// printed: ansible-core 2.14 would print the mutated state, which is never intended.
 func (s *scope) buffer(body statement) py.Value {
 	if s.Rules.IsNative {
 		return s.native(s.capture(body))
@@ -189,13 +186,13 @@ func (s *scope) buffer(body statement) py.Value {
 	return text
 }
 
-// derive returns the result of an operation, after the tracker of secrets has seen it.
+// derive passes an operation's result to the secret tracker, and returns the result.
 func (r *run) derive(result, input py.Value, a py.Args) py.Value {
 	r.Secrets.Follow(result, input, a)
 	return result
 }
 
-// iterable returns a value that is about to be taken apart into its items.
+// iterable prepares v for iteration. A string is split into characters here, so that secrets in it are tracked.
 func (r *run) iterable(v py.Value) py.Value {
 	if py.Is[py.Str](py.Unmark(v)) {
 		return r.derive(py.NewList(py.Items(v)...), v, py.Args{})

@@ -8,11 +8,11 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// statement writes output or sets variables.
+// statement is a compiled Jinja statement.
 type statement func(*scope)
 
-// body parses statements up to one of the tags that end the block, and returns that
-// tag's name. The rest of that tag is left to the caller. Without ends it parses the whole file.
+// body parses statements up to one of the tags in ends, and returns that tag's name. The caller parses the rest of that
+// tag. If ends is empty, body parses to the end of the file.
 func (p *parser) body(opened int, ends ...string) (statement, string) {
 	defer p.enter(slices.Contains(ends, "endif"))()
 	var list []statement
@@ -47,7 +47,7 @@ func (p *parser) body(opened int, ends ...string) (statement, string) {
 	}
 }
 
-// enclosed parses the end of a tag, a body, and the tag that ends it.
+// enclosed parses the opening tag's closing delimiter, the body, and the end tag.
 func (p *parser) enclosed(opened int, end string) statement {
 	p.endTag()
 	body, _ := p.body(opened, end)
@@ -56,7 +56,7 @@ func (p *parser) enclosed(opened int, end string) statement {
 }
 
 func (p *parser) endTag() {
-	if p.sees(":") && p.tokens[1].kind == tagEnd { // Jinja allows Python's colon
+	if p.sees(":") && p.tokens[1].kind == tagEnd { // Jinja allows a trailing colon, as in Python
 		p.next()
 	}
 	if p.peek().kind != tagEnd {
@@ -74,7 +74,8 @@ func output(x expression) statement {
 	}
 }
 
-// excuseUnknown is deferred. It ends the panic of a mistake that may follow from a value which is not known yet.
+// excuseUnknown recovers from a template error if a variable is not available yet, since that may be the cause. It must be
+// deferred.
 func (s *scope) excuseUnknown() {
 	if !s.IsUnknown() {
 		return
@@ -138,7 +139,7 @@ func (p *parser) doTag(int) statement {
 	return func(s *scope) { x(s) }
 }
 
-// target assigns a value to a name, or its items to several.
+// target is the left side of an assignment: one variable, or several to unpack into.
 type target func(*scope, py.Value)
 
 func (p *parser) target() target {
@@ -181,7 +182,7 @@ func (p *parser) singleTarget() target {
 func (p *parser) setTag(opened int) statement {
 	first := p.peek()
 	assign := p.target()
-	defer p.mention(first.text, !strings.Contains(p.file.text[first.at:p.tokens[0].at], ".")) // after the value
+	defer p.mention(first.text, !strings.Contains(p.file.text[first.at:p.tokens[0].at], ".")) // deferred, because the right side is read first
 	var x expression
 	if p.skip("=") {
 		x = p.tuple(p.expression)
@@ -225,7 +226,6 @@ func (p *parser) withTag(opened int) statement {
 	}
 }
 
-// forLoop is a parsed for tag.
 type forLoop struct {
 	place
 	assign          target
@@ -255,7 +255,7 @@ func (p *parser) forTag(opened int) statement {
 }
 
 func (f *forLoop) run(s *scope, over py.Value, depth int) {
-	source, ok := over.(*py.List) // the body may append to it
+	source, ok := over.(*py.List) // not copied, because the loop body may append to it
 	if !ok {
 		source = py.NewList(slices.Clone(py.Items(s.iterable(over)))...)
 	}
@@ -278,19 +278,18 @@ func (f *forLoop) run(s *scope, over py.Value, depth int) {
 	}
 }
 
-// loop is one run of a for tag. It tests the condition of an item as late as possible,
-// because the body may change what the condition reads.
+// loop is one execution of a for tag. It evaluates each item's `if` condition as late as possible, because the body may
+// change what the condition reads.
 type loop struct {
 	*forLoop
 	outer        *scope
 	source       *py.List
-	tested       int        // items of source
-	items        []py.Value // that passed
+	tested       int        // number of source items tested so far
+	items        []py.Value // items that passed the condition
 	index, depth int
-	last         py.Value // the arguments of changed()
+	last         py.Value // arguments of the previous loop.changed() call
 }
 
-// has reports whether the loop has an item with this index.
 func (l *loop) has(i int) bool {
 	for ; len(l.items) <= i && l.tested < len(l.source.Items); l.tested++ {
 		if item := l.source.Items[l.tested]; l.condition == nil || l.passes(item) {
