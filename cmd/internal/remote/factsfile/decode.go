@@ -14,14 +14,14 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// MaxValue is the size in bytes that a string may have, and any other value as JSON.
+// MaxValue is the maximum size of a fact in bytes. Lists and maps are measured as JSON.
 const MaxValue = 64 << 10
 
 const suggestRepair = "restore the file from git, or delete it, and run settle gather"
 
 var conflictMark = model.Pattern(`(?m)^\x{FEFF}?(<{7}|={7}|>{7})(\s|$)`)
 
-// decode returns the sections of a file, or its problems.
+// decode parses a facts file into one section per manifest.
 func decode(path string, text []byte) (map[string]Values, model.Problems) {
 	if at := conflictMark().FindIndex(text); at != nil {
 		pos := model.Pos{File: path, Line: 1 + bytes.Count(text[:at[0]], []byte("\n")), Column: 1}
@@ -68,7 +68,7 @@ func (d decoder) readSection(section, hosts *yaml.Node) Values {
 	return values
 }
 
-// expectMap accepts null, which remains when a person deletes the last value of a host.
+// expectMap reports whether n is a map. Null, which remains after deleting a host's last fact by hand, is not an error.
 func (d decoder) expectMap(key, n *yaml.Node, of string) bool {
 	if n.Kind != yaml.MappingNode && !parse.IsNull(n) {
 		d.file.Refuse(d.sink, n, "want a map of "+of+parse.Quote(key.Value)+", got "+parse.Describe(n), suggestRepair)
@@ -76,7 +76,7 @@ func (d decoder) expectMap(key, n *yaml.Node, of string) bool {
 	return n.Kind == yaml.MappingNode
 }
 
-// encodeValue returns a value as Values holds it.
+// encodeValue returns v as JSON. It rejects null and oversized values.
 func encodeValue(v any) (string, error) {
 	encoded := value.JSON(v)
 	text, isScalar := value.Text(v)

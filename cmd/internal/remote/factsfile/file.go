@@ -1,5 +1,7 @@
-// Package factsfile is the file of facts: the values that the hosts of one inventory read of each
-// other. Only settle gather writes it. Several manifests may have one inventory, so each has a section.
+// Package factsfile reads and encodes the facts file, such as hosts.facts.yaml, which caches the facts that hosts read from
+// each other. Only `settle gather` writes it. The file has one section for each manifest that uses the inventory.
+//
+// The packages operator and payload use it. Start at Open for reading, and at Survey for gathering.
 package factsfile
 
 import (
@@ -26,10 +28,10 @@ import (
 
 const header = "# Facts that the hosts read of each other, by manifest and host. settle gather writes this file: review it, and commit it."
 
-// Values are facts as JSON, by host and name.
+// Values maps a host and a fact name to the JSON-encoded value.
 type Values map[string]map[string]string
 
-// Get returns "" for a missing value.
+// Get returns the value of fact, or "" if it is missing.
 func (v Values) Get(fact manifests.PeerFact) string { return v[fact.Host][fact.Name] }
 
 // Set adds or replaces a value.
@@ -50,19 +52,19 @@ func (v Values) List() (list []manifests.PeerFact) {
 	return list
 }
 
-// File is the file of facts, as one manifest sees it. A file that does not exist has no values.
+// File is a facts file, opened for one manifest. A missing file has no values.
 type File struct {
-	Path     string // "" when no file lists the hosts
-	Values   Values // of the manifest
+	Path     string // "" if there is no inventory file
+	Values   Values // this manifest's section
 	Problems model.Problems
-	Former   string // the name under which the file has Values, if that is not the present one
-	IsOurs   bool   // settle has written it; a project may have another use for the name
+	Former   string // the manifest's previous name, if Values came from that section
+	IsOurs   bool   // written by settle, not an unrelated file of the same name
 
 	section  string
 	sections map[string]Values
 }
 
-// Open reads the file of the inventory that some sources make. name is that of the manifest, "" for none.
+// Open reads the facts file for the given inventory sources. name is the manifest's `name`, or "".
 func Open(sources []string, manifest, name string) *File {
 	f := &File{Path: Locate(sources), Values: Values{}, section: name, sections: map[string]Values{}}
 	if f.Path == "" {
@@ -84,7 +86,8 @@ func Open(sources []string, manifest, name string) *File {
 	return f
 }
 
-// Inherit takes the values of the manifest's former name, unless it has its own. Encode then leaves that name out.
+// Inherit loads the values stored under the manifest's previous name, if the current name has none. Encode then drops the
+// old section.
 func (f *File) Inherit(former string) *File {
 	if values := f.sections[former]; len(values) > 0 && len(f.Values) == 0 {
 		maps.Copy(f.Values, values)
@@ -96,8 +99,8 @@ func (f *File) Inherit(former string) *File {
 // IsForeign reports whether the file has content that settle has not written.
 func (f *File) IsForeign() bool { return !f.IsOurs && len(f.sections) > 0 }
 
-// Locate returns the path of the file, which lies beside the first source and has all sources in
-// its name. It returns "" without sources, and for a pipe.
+// Locate returns the path of the facts file, which is next to the first inventory source and named after all sources. It
+// returns "" if there are no sources, or one is missing or a pipe.
 func Locate(sources []string) string {
 	var dir string
 	var names []string
@@ -118,28 +121,28 @@ func Locate(sources []string) string {
 	return filepath.Join(dir, strings.Join(names, "+")+hosts.FactsEnding)
 }
 
-// followConfig replaces an ansible.cfg by its inventories.
+// followConfig replaces each ansible.cfg in sources with the inventories it lists.
 func followConfig(sources []string) (list []string) {
 	for _, source := range sources {
 		if !ansiblecfg.IsConfig(source) {
 			list = append(list, source)
 			continue
 		}
-		config, _ := ansiblecfg.Read(source) // reading the hosts reports a mistake
+		config, _ := ansiblecfg.Read(source) // the error is reported when the inventory is read
 		list = append(list, config.Inventory...)
 	}
 	return list
 }
 
-// relate returns the path of a file from a directory, which is the same from every working directory.
+// relate returns the path of file relative to dir.
 func relate(dir, file string) string {
-	dir, _ = filepath.Abs(dir) // both were found from the working directory
+	dir, _ = filepath.Abs(dir)
 	file, _ = filepath.Abs(file)
 	name, _ := filepath.Rel(dir, file)
 	return filepath.ToSlash(name)
 }
 
-// Encode returns the text of the file with other values for the manifest.
+// Encode returns the file's content with this manifest's section replaced by values.
 func (f *File) Encode(values Values) ([]byte, error) {
 	sections := maps.Clone(f.sections)
 	delete(sections, f.Former)
@@ -160,7 +163,7 @@ func (f *File) Encode(values Values) ([]byte, error) {
 	if err := errors.Join(encoder.Encode(toNode(all)), encoder.Close()); err != nil {
 		return nil, err
 	}
-	if _, problems := decode(f.Path, text.Bytes()); len(problems) > 0 { // it exceeds a limit, and would stop every run
+	if _, problems := decode(f.Path, text.Bytes()); len(problems) > 0 { // a file over a size limit would break every run
 		return nil, errors.New(problems[0].Message)
 	}
 	return text.Bytes(), nil
@@ -183,7 +186,7 @@ func (v Values) toMap() (byHost value.Map, err error) {
 
 func parseJSON(text string) (any, error) { return outside.ParseFact(text, "json", &budget.Budget{}) }
 
-// toNode quotes every string, so that it keeps its type and shows its control characters in a review.
+// toNode converts v to YAML. String values are quoted, to keep their type and make control characters visible.
 func toNode(v any) *yaml.Node {
 	n := &yaml.Node{Kind: yaml.ScalarNode}
 	switch v := v.(type) {

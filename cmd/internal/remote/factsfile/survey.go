@@ -9,17 +9,18 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// Survey is what one settle gather has learned. It decides what the file gets, and does no IO.
+// Survey collects the hosts' responses during `settle gather` and computes the new values for the facts file. It does no
+// I/O.
 type Survey struct {
-	Known Values // the former values, with those over them that the hosts have sent
+	Known Values // previous values, overlaid with the values received so far
 
 	former   Values
-	hosts    map[string]bool // of the inventory
+	hosts    map[string]bool // all hosts in the inventory
 	reads    map[string]declaredfacts.Gathering
-	answered map[manifests.PeerFact]error // nil for a value that was taken
+	answered map[manifests.PeerFact]error // nil if the value was accepted
 }
 
-// NewSurvey begins with the values of a file, for the hosts of an inventory.
+// NewSurvey returns a Survey of the given hosts, starting from the previous values.
 func NewSurvey(former Values, hosts []string) *Survey {
 	s := &Survey{Known: Values{}, former: former, hosts: map[string]bool{}, reads: map[string]declaredfacts.Gathering{}, answered: map[manifests.PeerFact]error{}}
 	for _, host := range hosts {
@@ -28,10 +29,10 @@ func NewSurvey(former Values, hosts []string) *Survey {
 	return s
 }
 
-// SetReads replaces what is known about the facts that a host reads.
+// SetReads records which facts host reads from other hosts.
 func (s *Survey) SetReads(host string, g declaredfacts.Gathering) { s.reads[host] = g }
 
-// ListRead returns the facts that some host reads of another, each with the value "".
+// ListRead returns the set of facts that hosts read from each other. Each value is "".
 func (s *Survey) ListRead() Values {
 	read := Values{}
 	for _, g := range s.reads {
@@ -44,8 +45,8 @@ func (s *Survey) ListRead() Values {
 	return read
 }
 
-// ListNames returns the names of the facts to ask the hosts for. Every host is asked for all
-// of them, because a template that stops at one missing value has not named the other hosts yet.
+// ListNames returns the fact names to request. Every host is queried for all names, because a template stops at the first
+// missing value, before revealing which other hosts it reads.
 func (s *Survey) ListNames() (names []string) {
 	for _, fact := range slices.Concat(s.ListRead().List(), s.Known.List()) {
 		names = append(names, fact.Name)
@@ -54,8 +55,8 @@ func (s *Survey) ListNames() (names []string) {
 	return slices.Compact(names)
 }
 
-// Take notes the answer of a host for one of its facts, and reports whether Known has changed. The
-// first value counts, so that a fact which changes all the time does not keep the survey going.
+// Take records the value a host sent for fact, and reports whether Known changed. The first valid value wins, so that
+// gathering terminates even if a fact keeps changing.
 func (s *Survey) Take(fact manifests.PeerFact, offer declaredfacts.Offer) (isNew bool) {
 	if err, isAnswered := s.answered[fact]; isAnswered && err == nil {
 		return false
@@ -69,7 +70,7 @@ func (s *Survey) Take(fact manifests.PeerFact, offer declaredfacts.Offer) (isNew
 	return true
 }
 
-// admit returns the value of an offer, or why the former value stays.
+// admit returns the offered value as JSON, or an error that explains why the previous value is kept.
 func admit(offer declaredfacts.Offer, former string) (string, error) {
 	if offer.Problem != "" {
 		return "", errors.New(offer.Problem)
@@ -90,8 +91,8 @@ func admit(offer declaredfacts.Offer, former string) (string, error) {
 	return text, nil
 }
 
-// Conclude returns the values for the file. isWhole says that every host has told what it reads:
-// only then is a value dropped because nothing reads it.
+// Conclude returns the values to write. Facts that no host reads any more are dropped only if isWhole is set, meaning that
+// every host reported what it reads.
 func (s *Survey) Conclude(isWhole bool) Values {
 	values, read := Values{}, s.ListRead()
 	for _, fact := range s.Known.List() {
@@ -102,14 +103,14 @@ func (s *Survey) Conclude(isWhole bool) Values {
 	return values
 }
 
-// Failure is a fact for which its host has sent no usable value.
+// Failure is a fact whose host sent no usable value.
 type Failure struct {
 	manifests.PeerFact
 	Cause  string `json:"cause"`
-	IsKept bool   `json:"kept"` // the file has a former value
+	IsKept bool   `json:"kept"` // the previous value is kept
 }
 
-// ListFailures returns the failures among the facts that are concluded, or that a resource needs.
+// ListFailures returns the failed facts that are in concluded or that a resource needs.
 func (s *Survey) ListFailures(concluded Values) []Failure {
 	needed := Values{}
 	for _, g := range s.reads {
@@ -126,13 +127,13 @@ func (s *Survey) ListFailures(concluded Values) []Failure {
 	return failures
 }
 
-// Change is a value that differs between two states of the file. JSON that is "" stands for no value.
+// Change is a fact whose value changed. From and To are JSON, or "" if absent.
 type Change struct {
 	manifests.PeerFact
 	From, To string
 }
 
-// Compare returns the changes from the former values to others, sorted by host and name.
+// Compare returns how values differ from the previous values, sorted by host and name.
 func (s *Survey) Compare(values Values) (changes []Change) {
 	for _, fact := range unite(s.former, values) {
 		if from, to := s.former.Get(fact), values.Get(fact); from != to {
