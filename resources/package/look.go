@@ -30,7 +30,7 @@ func (v *view) isFinal() bool { return v.isClear() && v.index.stale == current }
 
 // moment is the point in the run at which a resource reads the package state.
 type moment struct {
-	inRun         model.Moment // may be the variable unknown
+	inRun         model.Moment // equals the variable `unknown` if cached state must be revalidated
 	sourcesChange bool         // an upstream resource will change the repositories
 }
 
