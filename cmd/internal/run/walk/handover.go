@@ -160,8 +160,8 @@ func (h *handover) precedesService(index int) bool {
 	return false
 }
 
-// repeatsFailure reports whether r failed in the last apply, and neither the manifest nor any object has changed since.
-// Stopping the orphaned daemons did not help then, so it will not help now.
+// repeatsFailure reports whether r failed in the last apply, the manifest is unchanged since, and this run has changed no
+// object. Stopping the orphaned daemons did not help then, so it will not help now.
 func (h *handover) repeatsFailure(r *model.Resource) bool {
 	w := h.walk
 	_, fails := w.records.FailsSince(r)
