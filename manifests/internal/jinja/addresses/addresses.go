@@ -1,5 +1,5 @@
-// Package addresses holds the filters for IP addresses. They give the results of the collection
-// ansible.utils with netaddr 0.8.
+// Package addresses implements the Jinja filters for IP addresses, matching the ansible.utils collection with netaddr 0.8.
+// Package filters registers them through Filters.
 package addresses
 
 import (
@@ -14,7 +14,7 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// Filters returns the filters under all their names.
+// Filters returns the filters by their short and fully qualified names.
 func Filters() map[string]py.Method {
 	ofVersion := func(version int) py.Method {
 		return py.Define("query", func(v py.Value, p py.Params) py.Value {
@@ -32,20 +32,20 @@ func Filters() map[string]py.Method {
 	return all
 }
 
-// address is an IP address with the length of its network's prefix.
+// address is an IP address with its prefix length.
 type address struct {
 	netip.Prefix
 	written   string
-	hasPrefix bool // it is written with one
+	hasPrefix bool // the input included a prefix length or mask
 }
 
-// shortAddress matches the forms that netaddr completes to an address, such as 10.1 and 167772161,
-// and numbers with a leading zero. They are refused, because few are meant as addresses.
+// shortAddress matches abbreviations that netaddr expands to an address, such as 10.1 and 167772161, and numbers with a
+// leading zero. They are rejected, because they are rarely meant as addresses.
 var shortAddress = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^\s*\d+(\.\d+){0,2}\s*(/.*)?$|^(\d+\.)*0\d[\d.]*(/.*)?$|^\s[\d.\s/]+$|^[\d./]+\s+$`)
 })
 
-// readAddress returns false for a value that is no address.
+// readAddress parses v. ok is false if v is not an IP address.
 func readAddress(v py.Value) (a address, ok bool) {
 	if !py.Truth(v) || py.Is[py.Bool](v) || py.IsMap(v) {
 		return a, false
@@ -59,7 +59,7 @@ func readAddress(v py.Value) (a address, ok bool) {
 	if err != nil || ip.Zone() != "" {
 		return a, false
 	}
-	if strings.HasPrefix(ip.StringExpanded(), strings.Repeat("0000:", 6)) && ip.AsSlice()[12]|ip.AsSlice()[13] != 0 { // netaddr prints it with dots
+	if strings.HasPrefix(ip.StringExpanded(), strings.Repeat("0000:", 6)) && ip.AsSlice()[12]|ip.AsSlice()[13] != 0 { // netaddr would print it in dotted form
 		panic(py.Errorf("the IPv4-compatible address %s is not supported", host).Suggest("write it as IPv4, or after ::ffff:"))
 	}
 	bits := ip.BitLen()
@@ -86,12 +86,11 @@ func readPrefixLength(ip netip.Addr, text string) int {
 	return -1
 }
 
-// hostBits returns the number of bits after the prefix.
 func (a address) hostBits() int { return a.Addr().BitLen() - a.Bits() }
 
 func (a address) size() *big.Int { return new(big.Int).Lsh(big.NewInt(1), uint(a.hostBits())) }
 
-// fromNumber returns a number as an address of the same version.
+// fromNumber converts n to an address of the same IP version as a.
 func (a address) fromNumber(n *big.Int) netip.Addr {
 	ip, _ := netip.AddrFromSlice(n.FillBytes(make([]byte, a.Addr().BitLen()/8)))
 	return ip
@@ -108,8 +107,8 @@ func (a address) netmask() netip.Addr {
 
 func (a address) network() netip.Addr { return a.Masked().Addr() }
 
-// at returns the address with an index in the network, counted from the end if it is negative.
-// The result is invalid outside of the network.
+// at returns the network's address at index; a negative index counts from the end. It returns the zero Addr if index is out
+// of range.
 func (a address) at(index int64) netip.Addr {
 	n := big.NewInt(index)
 	if index < 0 {
@@ -121,12 +120,12 @@ func (a address) at(index int64) netip.Addr {
 	return a.fromNumber(n.Add(n, new(big.Int).SetBytes(a.network().AsSlice())))
 }
 
-// isHost reports whether the address is that of a host, and not of its network.
+// isHost reports whether a is a host address rather than a network address.
 func (a address) isHost() bool {
 	return a.hostBits() == 0 || a.Addr() != a.network() || a.Addr().Is4() && a.hostBits() == 1
 }
 
-// isIn reports whether the whole network lies in one of several.
+// isIn reports whether a's whole network is contained in one of networks.
 func (a address) isIn(networks ...netip.Prefix) bool {
 	return slices.ContainsFunc(networks, func(n netip.Prefix) bool { return n.Bits() <= a.Bits() && n.Contains(a.Addr()) })
 }
@@ -136,7 +135,7 @@ func (a address) alone() address {
 	return a
 }
 
-// queryAddress answers a query about an address. Of a list it returns the answers that are true.
+// queryAddress evaluates an ipaddr query. For a list, it returns the truthy results of the items.
 func queryAddress(v py.Value, query string, version int) py.Value {
 	if list, ok := v.(*py.List); ok {
 		answers := py.NewList()
@@ -163,7 +162,7 @@ func queryAddress(v py.Value, query string, version int) py.Value {
 	panic(py.Errorf("the query %q is not supported", query).Suggest("use address, network, netmask, prefix, host, net, subnet, broadcast, an index or a network"))
 }
 
-// wrapAddresses puts the addresses of IPv6 into brackets, and leaves other values as they are.
+// wrapAddresses puts IPv6 addresses in brackets, and leaves other values unchanged.
 func wrapAddresses(v py.Value) py.Value {
 	wrap := func(v py.Value) py.Value {
 		if a, ok := readAddress(v); ok {

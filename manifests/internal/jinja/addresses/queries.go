@@ -9,7 +9,7 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// addressQueries holds the queries of ipaddr that are words.
+// addressQueries holds the named queries of the ipaddr filter.
 var addressQueries = sync.OnceValue(func() map[string]func(address) py.Value {
 	linkLocal, multicast := prefixes("169.254.0.0/16 fe80::/10"), prefixes("224.0.0.0/4 ff00::/8")
 	loopback := prefixes("127.0.0.0/8 ::1/128")
@@ -55,7 +55,7 @@ func prefixes(texts string) (list []netip.Prefix) {
 	return list
 }
 
-// textIf returns a text if a condition holds, and else null.
+// textIf returns text if the condition is true, and None otherwise.
 func textIf(holds bool, text fmt.Stringer) py.Value {
 	if !holds {
 		return py.None{}
@@ -77,7 +77,7 @@ func (a address) version() int {
 	return 6
 }
 
-// normal returns the address in its usual form, with the prefix if it is written with one.
+// normal returns the address in canonical form, with the prefix length if the input had one.
 func (a address) normal() py.Value {
 	if a.hasPrefix {
 		return py.Str(a.String())
@@ -92,7 +92,7 @@ func (a address) hostWithPrefix() py.Value {
 	return py.Str(a.String())
 }
 
-// usable returns the address at one index in a network of two addresses, and at another in a larger one.
+// usable returns the address at index ofTwo in a two-address network, or at index ofMore in a larger network.
 func (a address) usable(ofTwo, ofMore int64) py.Value {
 	switch {
 	case !a.hasPrefix:
@@ -113,7 +113,7 @@ func (a address) index(index int64) py.Value {
 	return py.Bool(false)
 }
 
-// wrap puts an address of IPv6 into brackets.
+// wrap puts an IPv6 address in brackets.
 func (a address) wrap() py.Value {
 	switch {
 	case a.Addr().Is4():
