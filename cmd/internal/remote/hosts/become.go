@@ -8,11 +8,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// foreign matches the connections to Windows and to network devices, on which settle does not run.
+// foreign matches Ansible's connection types for Windows and network devices, which settle does not support.
 var foreign = model.Pattern(`(^|\.)(winrm|psrp|network_cli|netconf|httpapi)$`)
 
-// LeaveOut returns the hosts without those that have a local or, in edition 3, a foreign connection, which it notes.
-// If no other host is left, they stay, and FindLogins stops them.
+// LeaveOut removes the hosts whose `ansible_connection` is local or, from edition 3, for Windows or a network device, and
+// adds a note. If no host would remain, it removes none, and FindLogins rejects them.
 func (inv *Inventory) LeaveOut(selected []Host) []Host {
 	if !inv.IsAnsible || !model.ReadsInventoryValues.In(inv.options.Edition) {
 		return selected
@@ -48,10 +48,10 @@ func (inv *Inventory) LeaveOut(selected []Host) []Host {
 	return others
 }
 
-// passwordNames are the variables for the password of sudo. The first wins.
+// passwordNames lists the variables for the sudo password, highest precedence first.
 var passwordNames = []string{"ansible_sudo_pass", "ansible_become_pass", "ansible_become_password"}
 
-// FindSudo decides on which hosts settle runs behind sudo, given --sudo and --ask-sudo, and reads their passwords.
+// FindSudo sets each host's Sudo and Password. isSudo is --sudo, and isAsked is --ask-sudo.
 func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
 	r := inv.NewReader()
 	r.env = os.LookupEnv
@@ -71,7 +71,7 @@ func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
 	}
 }
 
-// findPassword reads the password for sudo in edition 3. Before, it says that there is one.
+// findPassword reads the sudo password from the inventory. Editions 1 and 2 only add a note that it is ignored.
 func (inv *Inventory) findPassword(l loginReader, isAsked bool) {
 	h := l.host
 	at := slices.IndexFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
@@ -91,13 +91,13 @@ func (h *Host) findPos(name string) (pos model.Pos) {
 	return pos
 }
 
-// readPassword does not stop a host whose password cannot be read, because its sudo may need none.
+// readPassword sets the host's sudo password. An unreadable variable is not an error, because sudo may need no password.
 func (inv *Inventory) readPassword(l loginReader, isAsked bool) {
 	text, pos := l.text(passwordNames...)
 	switch text = strings.TrimSuffix(text, "\n"); {
 	case l.err != nil && !isAsked:
 		inv.note(l.host.Pos, "sudo gets no password on "+l.host.Name+": "+l.err.Error(), "")
-	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as an order
+	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as a protocol message
 		l.host.Stopped = refuse(pos, "the password for sudo has several lines", "write it on one line")
 	case text != "":
 		l.host.Password = &text

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// setting returns what ansible.cfg gives a host that has none of some variables.
+// setting returns the default from ansible.cfg for the first of the named variables that has one.
 func (inv *Inventory) setting(names ...string) (s ansiblecfg.Setting) {
 	for _, name := range names {
 		if inv.IsAnsible && model.ReadsAnsibleConfig.In(inv.options.Edition) {
@@ -23,7 +23,7 @@ func (inv *Inventory) setting(names ...string) (s ansiblecfg.Setting) {
 	return s
 }
 
-// readSetting returns the user or the port of ansible.cfg as the variable that Ansible makes of it.
+// readSetting returns ansible_user or ansible_port from ansible.cfg, unless the host sets the older ansible_ssh_* variable.
 func (r *Reader) readSetting(h *Host, name string) manifests.InventoryValue {
 	value := valueOf(r.inv.setting(name).Text)
 	if name == "ansible_port" {
@@ -41,10 +41,10 @@ func (inv *Inventory) note(pos model.Pos, message, suggestion string) {
 	}
 }
 
-// redirects matches the options of ssh that lead to another machine or account.
+// redirects matches ssh options that can select a different machine or account.
 var redirects = model.Pattern(`(?i)(^|\s)-[FJilp]|Proxy|User[ =]|Port[ =]|HostName|IdentityFile`)
 
-// NoteConfig notes the settings of ansible.cfg that would change a result for some hosts, and that settle does not read.
+// NoteConfig adds a note for each ansible.cfg setting that settle ignores but that would affect the selected hosts.
 func (inv *Inventory) NoteConfig(selected []Host) {
 	if !inv.IsAnsible {
 		return
@@ -78,17 +78,17 @@ func (inv *Inventory) noteKey(s ansiblecfg.Setting) {
 	inv.note(s.Pos, "settle reads "+s.Key+" only with the key ansible", outside.ChooseAnsible)
 }
 
-// noteVersions notes a variable of a login that depends on the version of Ansible.
+// noteVersions adds a note if the value of a connection variable depends on the Ansible version.
 func (inv *Inventory) noteVersions(v *Variable, value manifests.InventoryValue) {
 	if value.HasOtherText {
 		inv.note(v.Pos, "ansible-core 2.19 and later give "+v.Name+" another value", outside.ChooseAnsible)
 	}
 }
 
-// Managed returns ansible_managed from the ansible.cfg of the hosts.
+// Managed returns `ansible_managed` from ansible.cfg.
 func (inv *Inventory) Managed() outside.Managed { return inv.options.Config.Managed }
 
-// lacksPassword reports whether a host may use sudo, and has no variable for its password.
+// lacksPassword reports whether the host may use sudo but has no password variable.
 func (h *Host) lacksPassword() bool {
 	if h.Stopped != nil || h.Sudo != "true" && h.Next == "" {
 		return false
@@ -96,7 +96,8 @@ func (h *Host) lacksPassword() bool {
 	return !slices.ContainsFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
 }
 
-// readPasswordFile gives a host the password of become_password_file. A missing password does not stop the host, because its sudo may need none.
+// readPasswordFile sets the host's sudo password from `become_password_file`. An unreadable file is not an error, because
+// sudo may need no password.
 func (inv *Inventory) readPasswordFile(h *Host) {
 	s := inv.options.Config.BecomePasswordFile
 	if s.Text == "" || inv.options.Vault == nil || !h.lacksPassword() {
@@ -109,7 +110,7 @@ func (inv *Inventory) readPasswordFile(h *Host) {
 	switch text, err := inv.options.Vault.ReadSudo(); {
 	case err != nil:
 		inv.note(s.Pos, "sudo gets no password: read "+s.Text+": "+err.Error(), "correct become_password_file, or give --ask-sudo")
-	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as an order
+	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as a protocol message
 		h.Stopped = refuse(s.Pos, "the password for sudo in "+s.Text+" has several lines", "write it on one line")
 	case strings.HasPrefix(text, "\ufeff") || strings.Contains(text, "\x00"):
 		h.Stopped = refuse(s.Pos, s.Text+" has a byte order mark, or is not UTF-8", "save it as UTF-8 without BOM")
@@ -118,7 +119,7 @@ func (inv *Inventory) readPasswordFile(h *Host) {
 	}
 }
 
-// misses reports whether a setting would change the login of a host.
+// misses reports whether ignoring an ansible.cfg setting changes how settle connects to the host.
 func (h *Host) misses(name, text string) bool {
 	if slices.ContainsFunc(h.Layers, func(l *Layer) bool { return l.Has(name) || l.Has(olderName(name)) }) {
 		return false

@@ -12,15 +12,15 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// cutOut returns a map as a YAML file of its own. A host gets nothing else of the file of hosts.
-// Each value keeps its line and column, so that a problem names its true place.
+// cutOut encodes the map n as a standalone YAML file, so that a host need not receive the whole inventory. Values keep
+// their line and column, for error messages.
 func cutOut(n *yaml.Node) []byte {
 	c := cutter{line: 1, column: 1}
 	c.write(n)
 	return []byte(c.text.String() + "\n")
 }
 
-// inline returns a value as YAML on one line.
+// inline encodes n as single-line YAML.
 func inline(n *yaml.Node) string {
 	c := cutter{line: math.MaxInt}
 	c.write(n)
@@ -29,18 +29,18 @@ func inline(n *yaml.Node) string {
 
 type cutter struct {
 	text         strings.Builder
-	line, column int // of the next character
+	line, column int // position of the next character
 }
 
 func (c *cutter) write(n *yaml.Node) {
-	if n = parse.Target(n); n.Style&yaml.TaggedStyle != 0 && n.Tag != "!!str" { // Ansible has !unsafe and !vault
+	if n = parse.Target(n); n.Style&yaml.TaggedStyle != 0 && n.Tag != "!!str" { // keep tags such as !unsafe and !vault
 		c.moveTo(n)
 		c.put(n.Tag + " ")
 	}
 	switch n.Kind {
 	case yaml.MappingNode:
 		c.put("{")
-		for pair := range slices.Chunk(n.Content, 2) { // with <<, because the order of merged keys is the reader's business
+		for pair := range slices.Chunk(n.Content, 2) { // << keys are kept, since the reader decides the merge order
 			c.write(pair[0])
 			c.put(": ")
 			c.write(pair[1])
@@ -60,7 +60,7 @@ func (c *cutter) write(n *yaml.Node) {
 	}
 }
 
-// moveTo goes on to the place of a node, unless that is passed.
+// moveTo pads the output up to the line and column of n, unless it is already past them.
 func (c *cutter) moveTo(n *yaml.Node) {
 	if n.Line > c.line {
 		c.text.WriteString(strings.Repeat("\n", n.Line-c.line))
@@ -76,15 +76,14 @@ func (c *cutter) put(text string) {
 	c.column += utf8.RuneCountInString(text)
 }
 
-// quote returns a scalar as it can stand between braces. Numbers and other plain words stay
-// plain, because quotes would make them strings.
+// quote formats a scalar for flow-style YAML. Numbers and other plain scalars stay unquoted, to keep their type.
 func quote(n *yaml.Node) string {
 	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.+-:"
 	isWord := strings.Trim(n.Value, plain) == "" && strings.Trim(n.Value, "-.") != "" && strings.Trim(n.Value, ":") == n.Value
 	switch {
 	case parse.IsNull(n):
 		return "null"
-	case n.Tag == "!!merge", n.Style == 0 && isWord && !strings.EqualFold(n.Value, "null"): // a .env file has no null
+	case n.Tag == "!!merge", n.Style == 0 && isWord && !strings.EqualFold(n.Value, "null"): // in a .env file, null is a string
 		return n.Value
 	}
 	return strconv.QuoteToASCII(n.Value)

@@ -1,6 +1,9 @@
-// Package hosts reads the hosts of a run over ssh: a list of names, a file with one on each
-// line, settle's own YAML file, or an inventory of Ansible, which may be a program.
-// It selects among them, and connects to none.
+// Package hosts parses inventories for runs over ssh: host lists, settle's own YAML format, and Ansible inventories,
+// including scripts. It selects hosts and evaluates their variables, but connects to none. The other packages under remote
+// and the importer use it. Start at Read and Inventory.
+//
+// A login is a host's ssh connection settings. A layer is one source of variables, such as a group_vars file. A vault is a
+// file or value encrypted with ansible-vault.
 package hosts
 
 import (
@@ -13,41 +16,41 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Host is one machine, with what its groups give it.
+// Host is an inventory host, including what it inherits from its groups.
 type Host struct {
-	Name string // as it was written; reports show it
-	ID   string // its name in the inventory: without user and port, unless only these tell it from another host
+	Name string // as written in the inventory; shown in reports
+	ID   string // Name without user and port, unless they are needed to make it unique
 	Pos  model.Pos
 	Login
-	Groups   []string // the first is all
-	Layers   []*Layer // later ones win
-	MergedBy string   // the ansible.cfg by which its maps are merged; "" if a map replaces another
-	Stopped  error    // why it is not to be reached
-	IsSpared bool     // it is stopped only because the command goes without the password of a vault
+	Groups   []string // starting with "all"
+	Layers   []*Layer // variable sources; later layers win
+	MergedBy string   // path of the ansible.cfg that sets hash_behaviour=merge, or ""
+	Stopped  error    // if set, why settle must not connect to the host
+	IsSpared bool     // Stopped is set only because this command skipped a vault password
 
 	bare    string   // Name without user and port
-	secrets []string // the parts of its login that come from a vault
+	secrets []string // connection settings that came from a vault
 }
 
-// Login is what ssh is told about a host. What is empty is left to ssh's configuration.
+// Login contains a host's ssh connection settings. Empty fields fall back to the ssh configuration.
 type Login struct {
 	Address  string
 	User     string
 	Port     string
 	KeyFile  string
-	Sudo     string   // true, false or ""
-	Password *string  `json:"-"` // for sudo; nil for none
-	Options  []string // for ssh
-	Timeout  int      // for the connection, in seconds; 0 for the default
-	Next     string   // the login after the run, as CheckNext accepts it
+	Sudo     string   // "true", "false" or ""
+	Password *string  `json:"-"` // sudo password, or nil
+	Options  []string // extra ssh arguments
+	Timeout  int      // connect timeout in seconds; 0 for the default
+	Next     string   // login to use after the run (--next-login)
 }
 
-// over returns l, with the fields that it lacks taken from another login.
+// over returns l's address, user, port, Sudo and Next, using below for those that are empty.
 func (l Login) over(below Login) Login {
 	return Login{Address: cmp.Or(l.Address, below.Address), User: cmp.Or(l.User, below.User), Port: cmp.Or(l.Port, below.Port), Sudo: cmp.Or(l.Sudo, below.Sudo), Next: cmp.Or(l.Next, below.Next)}
 }
 
-// NameError is a host's name, address, user or port that must not reach ssh.
+// NameError reports a host name, address, user or port that is unsafe to pass to ssh.
 type NameError struct{ model.Problem }
 
 func (e *NameError) Error() string { return e.String() }
@@ -60,7 +63,7 @@ func refuse(pos model.Pos, message, suggestion string) error {
 	return model.Problems{{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
 }
 
-// parseName splits [USER@]HOST[:PORT]. An IPv6 address with a port stands in brackets.
+// parseName splits [USER@]HOST[:PORT]. An IPv6 address with a port needs brackets.
 func parseName(pos model.Pos, name string) (Login, error) {
 	var l Login
 	rest := strings.TrimPrefix(name, "ssh://")
@@ -82,8 +85,8 @@ func parseName(pos model.Pos, name string) (Login, error) {
 	return l, l.set(pos, "address", rest)
 }
 
-// set checks and sets a field. ssh puts the host and the user into the shell text of a
-// ProxyCommand, so they hold nothing that a shell reads.
+// set validates and sets a field. The host and user must not contain shell metacharacters, because ssh substitutes them
+// into ProxyCommand.
 func (l *Login) set(pos model.Pos, field, text string) error {
 	switch field {
 	case "port":

@@ -17,17 +17,17 @@ import (
 var (
 	loginName      = model.Pattern(`^ansible_(ssh_)?(host|user|port|private_key_file)$`)
 	sectionPattern = model.Pattern(`^\[\s*([^:\]\s]+)(?::(\w+))?\s*\]\s*([#;].*)?$`)
-	// The first group ends before a comment. Outside of quotes a # begins one, and so does a ; after a space.
+	// commentPattern captures the text before a comment, which starts at an unquoted # or at a ; after whitespace.
 	commentPattern = model.Pattern(`^((?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^"'\\])*?)(?:\s*#|\s+;).*$`)
 )
 
-// section is the part of an INI file that a line is in.
+// section is an INI section, such as [web:vars].
 type section struct {
 	group *node  // nil before the first header
-	kind  string // "" for hosts, children or vars
+	kind  string // "children", "vars", or "" for a host list
 }
 
-// readINI reads an inventory in Ansible's INI format. A file with one host on each line is one.
+// readINI reads an inventory in Ansible's INI format, which includes plain host lists.
 func (b *builder) readINI(path, text string) error {
 	b.isAnsible = true
 	var in section
@@ -55,8 +55,8 @@ func (b *builder) readINI(path, text string) error {
 	return b.checkDefined("has no section", "add [%s]")
 }
 
-// checkDefined refuses a group that is only a child, or only has variables. As an empty group, a
-// mistyped name would let --limit '!NAME' reach the hosts that it was to spare.
+// checkDefined rejects a group that appears only as a child or only has variables. If a typo created an empty group,
+// --limit '!NAME' would silently exclude nothing.
 func (b *builder) checkDefined(message, suggestion string) error {
 	at := slices.IndexFunc(b.groups, func(g *node) bool { return !g.isDefined })
 	if at < 0 {
@@ -93,7 +93,7 @@ func (b *builder) readLine(pos model.Pos, line string, in section) error {
 		if !ok {
 			return refuse(pos, "a line under ["+in.group.name+":vars] has no =", "write NAME=VALUE")
 		}
-		if name = strings.TrimSpace(name); loginName().MatchString(name) { // Ansible keeps the comment, and cannot log in
+		if name = strings.TrimSpace(name); loginName().MatchString(name) { // Ansible keeps the comment in the value, which breaks the login
 			text = cutComment(text)
 		}
 		return in.group.set(newVariable(pos, name, readLiteral(strings.TrimSpace(text))))
@@ -115,7 +115,7 @@ func (b *builder) readHostLine(pos model.Pos, line string, group *node) error {
 	}
 	for _, word := range words {
 		name, text, ok := strings.Cut(word, "=")
-		if !ok { // the word is not shown: it may be a part of a password
+		if !ok { // do not print the word: it may be part of a password
 			return refuse(pos, "a word after "+first+" is not NAME=VALUE", "write one host on each line")
 		}
 		for _, host := range added {
@@ -127,7 +127,7 @@ func (b *builder) readHostLine(pos model.Pos, line string, group *node) error {
 	return nil
 }
 
-// set takes a variable of an Ansible inventory.
+// set adds an Ansible variable to the host or group.
 func (n *node) set(v Variable) error {
 	if n.isGroup && v.Name == "ansible_group_priority" {
 		var err error

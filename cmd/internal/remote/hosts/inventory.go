@@ -10,21 +10,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Inventory is the hosts of a list or of files, in the order in which they are first named.
+// Inventory contains the parsed hosts and groups. Hosts are in order of first appearance.
 type Inventory struct {
 	Hosts  []Host
-	Groups []manifests.InventoryGroup // also those without a host; the first is all
-	Files  []string                   // the files of values of all hosts and groups
+	Groups []manifests.InventoryGroup // starts with "all"; includes empty groups
+	Files  []string                   // `vars_from` files of all hosts and groups
 	Notes  model.Problems
 
-	IsAnsible bool // Ansible could read it, and with it group_vars and host_vars
+	IsAnsible bool // some source is in Ansible's format, so group_vars and host_vars apply
 
 	options Options
 	byID    map[string]*Host
-	isShort map[string]bool // has the first label of each id
+	isShort map[string]bool // set of host ids without their domain
 }
 
-// IsForeign reports whether a name is that of another host, also without its domain, or of a group without this one.
+// IsForeign reports whether name refers to a host other than h, with or without its domain, or to a group that h is not in.
 func (inv *Inventory) IsForeign(h *Host, name string) bool {
 	if name == h.ID || strings.HasPrefix(h.ID, name+".") || slices.Contains(h.Groups, name) {
 		return false
@@ -32,38 +32,38 @@ func (inv *Inventory) IsForeign(h *Host, name string) bool {
 	return inv.byID[name] != nil || inv.isShort[name] || slices.ContainsFunc(inv.Groups, func(g manifests.InventoryGroup) bool { return g.Name == name })
 }
 
-// The groups that need no definition.
+// Implicit groups.
 const (
 	groupAll       = "all"
 	groupUngrouped = "ungrouped"
 )
 
-// node is a host or a group while files are read.
+// node is a host or group while the inventory is being parsed.
 type node struct {
 	name     string
-	id       string // of a host: see Host.ID
+	id       string // see Host.ID
 	pos      model.Pos
-	named    Login    // what the name of a host says
-	login    Login    // from settle's own file
-	values   []*Layer // from settle's own file
-	vars     *Layer   // from an inventory of Ansible; nil for none
+	named    Login    // parsed from USER@HOST:PORT in the name
+	login    Login    // set in a settle-format inventory
+	values   []*Layer // `vars` and `vars_from` in a settle-format inventory
+	vars     *Layer   // variables in an Ansible inventory, or nil
 	parents  []*node
-	members  []*node // of a group: its own hosts
-	children []*node // and its groups
+	members  []*node // a group's direct hosts
+	children []*node // a group's child groups
 	isGroup  bool
-	depth    int // of a group, below all; 0 before it is known, -1 while it is counted
+	depth    int // nesting level of a group; 0 if not computed, -1 while computing
 	priority int // ansible_group_priority
-	rank     int // of a group: a later one wins
+	rank     int // a group's precedence; higher wins
 
-	isDefined bool    // a file has a section or an entry for the group
-	waiting   []*node // the groups that have named it as a child before that
+	isDefined bool    // the group has its own section or entry
+	waiting   []*node // parents that listed the group before it was defined
 }
 
-// builder collects what the readers of all formats find.
+// builder accumulates hosts and groups from inventories of any format.
 type builder struct {
 	hosts, groups []*node
 	byName        map[[2]string]*node // by kind and name
-	isAnsible     bool                // of the file that is being read
+	isAnsible     bool                // the current file is in Ansible's format
 	found         *Inventory
 }
 
@@ -74,7 +74,7 @@ func newBuilder(o Options) *builder {
 	return b
 }
 
-// group returns the group of a name, and adds it when it is new.
+// group returns the named group, creating it if needed.
 func (b *builder) group(pos model.Pos, name string) *node {
 	key := [2]string{"group", name}
 	if b.byName[key] == nil {
@@ -84,8 +84,8 @@ func (b *builder) group(pos model.Pos, name string) *node {
 	return b.byName[key]
 }
 
-// define returns a group that a file defines. Its definition gives it its place in the order of
-// the groups, although another group may have named it as a child before.
+// define marks the named group as defined and returns it. Groups are ordered by their definition, not by an earlier mention
+// as a child.
 func (b *builder) define(pos model.Pos, name string) *node {
 	g := b.group(pos, name)
 	if !g.isDefined && b.groups[len(b.groups)-1] != g {
@@ -98,8 +98,8 @@ func (b *builder) define(pos model.Pos, name string) *node {
 	return g
 }
 
-// addHosts returns the hosts that a name with ranges stands for, and adds those that are new.
-// group may be nil.
+// addHosts expands the ranges in pattern and returns the hosts, creating any new ones. It adds them to group, which may be
+// nil.
 func (b *builder) addHosts(pos model.Pos, pattern string, group *node) ([]*node, error) {
 	names, err := expand(pos, pattern)
 	if err != nil {
@@ -142,8 +142,8 @@ func (n *node) isGrouped() bool {
 	return slices.ContainsFunc(n.parents, func(g *node) bool { return g.name != groupAll && g.name != groupUngrouped })
 }
 
-// finish gives each host what its groups have. A group wins over those that contain it, and
-// among others the later one wins: in the file, and for Ansible by priority and in the alphabet.
+// finish applies group settings to the hosts and returns the inventory. Child groups override their parents. At equal depth
+// the later group wins: in file order or, for Ansible, by priority and then name.
 func (b *builder) finish() (*Inventory, error) {
 	b.mergeSpellings()
 	b.joinAll()
@@ -175,7 +175,7 @@ func (b *builder) finish() (*Inventory, error) {
 	return b.found, nil
 }
 
-// joinAll puts every group and host below all, and names the hosts.
+// joinAll links every group and host to the group "all", and assigns host ids.
 func (b *builder) joinAll() {
 	all, ungrouped := b.groups[0], b.groups[1]
 	all.children = slices.Insert(slices.DeleteFunc(all.children, func(g *node) bool { return g == ungrouped }), 0, ungrouped)
@@ -201,8 +201,8 @@ func (b *builder) joinAll() {
 	}
 }
 
-// mergeSpellings makes one host of web1 and ana@web1:2222 in a file with groups, which needs the login
-// only once. A name with several logins stays several hosts. Edition 1 merges only Ansible's ports.
+// mergeSpellings merges web1 and ana@web1:2222 into one host if either is in a group, so that the login need be written
+// only once. A name with several different logins is not merged. Edition 1 merges only Ansible's HOST:PORT form.
 func (b *builder) mergeSpellings() {
 	spelled := map[string][]*node{}
 	for _, n := range b.hosts {
@@ -241,7 +241,7 @@ func (n *node) absorb(other *node) {
 	}
 }
 
-// listHosts returns the hosts of a group in Ansible's order: its own, and then those of each generation of children.
+// listHosts returns the ids of a group's hosts in Ansible's order, which is breadth first.
 func (n *node) listHosts() []string {
 	hosts := []string{}
 	seen := map[*node]bool{n: true}
@@ -260,7 +260,7 @@ func (n *node) listHosts() []string {
 	return hosts
 }
 
-// resolve returns a host with its layers of values, in the order of Ansible's precedence.
+// resolve builds the Host for n, with its variable layers in Ansible's precedence order.
 func (b *builder) resolve(n *node, dirs []varsDir) Host {
 	h := Host{Name: n.name, ID: n.id, Pos: n.pos, bare: n.named.Address}
 	if o := &b.found.options; b.found.IsAnsible && model.ReadsAnsibleConfig.In(o.Edition) {
@@ -271,7 +271,7 @@ func (b *builder) resolve(n *node, dirs []varsDir) Host {
 	for _, g := range groups {
 		h.Groups, h.Login, h.Layers = append(h.Groups, g.name), g.login.over(h.Login), g.appendLayers(h.Layers)
 	}
-	for _, some := range [][]*node{groups[:1], groups[1:]} { // every file for all comes before those for other groups
+	for _, some := range [][]*node{groups[:1], groups[1:]} { // every group_vars/all comes before the other groups' files
 		for _, dir := range dirs {
 			for _, g := range some {
 				h.Layers = append(h.Layers, dir.groups.find(g.name)...)
@@ -294,7 +294,7 @@ func (n *node) appendLayers(layers []*Layer) []*Layer {
 	return append(layers, n.values...)
 }
 
-// listAbove adds the groups that contain a node to a list.
+// listAbove appends all ancestor groups of n to groups.
 func (n *node) listAbove(groups []*node) []*node {
 	for _, parent := range n.parents {
 		if !slices.Contains(groups, parent) {
@@ -323,8 +323,7 @@ func (n *node) countDepth() error {
 	return nil
 }
 
-// namedLayer returns the user and the port in the name of a host as variables of that host, which
-// they are for Ansible.
+// namedLayer exposes the user and port in a host's name as ansible_user and ansible_port, as Ansible does.
 func (n *node) namedLayer(isAnsible bool) []*Layer {
 	if !isAnsible || n.named.User+n.named.Port == "" {
 		return nil

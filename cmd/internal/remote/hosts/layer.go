@@ -15,37 +15,38 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Variable is a variable in a file of hosts, or in a file of values that belongs to one.
+// Variable is a variable defined in an inventory or in one of its variable files.
 type Variable struct {
 	Name string
 	Pos  model.Pos
 	key  *yaml.Node
 	node *yaml.Node
 
-	isSecret bool // it stands in a vault
+	isSecret bool // defined in a vault file
 }
 
-// Layer is the variables that one place gives to a host or a group. Hosts share their layers.
+// Layer is one source of variables for a host or group, such as a group_vars file. Hosts may share a Layer.
 type Layer struct {
 	Path      string
-	IsAnsible bool // its values may hold {{ … }}
-	IsFile    bool // it is all of the file Path
+	IsAnsible bool // values may contain Jinja templates
+	IsFile    bool // the layer is the whole file at Path
 
 	once      sync.Once
 	variables []Variable
 	byName    map[string]*Variable
-	text      []byte // of a file
-	err       error  // why a file cannot be read
+	text      []byte // file content, if IsFile
+	err       error  // error from reading or parsing the file
 
 	vault   *vault.Passwords // may be nil
 	isVault bool
-	locked  error // why the vault stays closed
+	locked  error // why the vault could not be decrypted
 }
 
-// IsEncrypted reports whether the layer is a file that settle decrypts.
+// IsEncrypted reports whether the layer is an age-encrypted file.
 func (l *Layer) IsEncrypted() bool { return l.IsFile && strings.HasSuffix(l.Path, ".age") }
 
-// Variables returns the variables of a layer. A damaged file, an .age file and a vault that stays closed have none.
+// Variables returns the layer's variables. It returns none for an invalid file, an .age file, or a vault that could not be
+// decrypted.
 func (l *Layer) Variables() []Variable { return l.load().variables }
 
 // Has reports whether a layer sets a variable.
@@ -53,7 +54,7 @@ func (l *Layer) Has(name string) bool { return l.find(name) != nil }
 
 func (l *Layer) find(name string) *Variable { return l.load().byName[name] }
 
-// load reads a file when a host first needs it.
+// load reads the layer's file on first use.
 func (l *Layer) load() *Layer {
 	l.once.Do(func() {
 		if l.IsFile && l.err == nil {
@@ -69,7 +70,7 @@ func (l *Layer) load() *Layer {
 
 func (l *Layer) read() {
 	info, err := os.Stat(l.Path)
-	if err == nil && info.Mode().IsRegular() { // a pipe can be read once, and that is for the host itself
+	if err == nil && info.Mode().IsRegular() { // a pipe can be read only once, so leave it for the host
 		l.text, err = bounded.ReadFile(l.Path, bounded.Text)
 	}
 	switch {
@@ -81,19 +82,20 @@ func (l *Layer) read() {
 		l.openVault()
 	default:
 		l.variables, l.err = ListVariables(l.Path, l.text)
-		for i := 0; l.IsAnsible && i < len(l.variables); i++ { // JSON has no tags
+		for i := 0; l.IsAnsible && i < len(l.variables); i++ { // JSON files encode !vault and !unsafe as maps
 			restoreTags(l.variables[i].node)
 		}
 	}
 }
 
-// isReplaced reports whether the file has an .age file beside it.
+// isReplaced reports whether FILE.age exists next to the layer's file.
 func (l *Layer) isReplaced() bool {
 	_, err := os.Stat(l.Path + outside.EncryptedExtension)
 	return err == nil
 }
 
-// PreferAge returns FILE.age if it lies beside a file of values that another tool has encrypted, and otherwise that file.
+// PreferAge returns path+".age" if that file exists and path is encrypted with ansible-vault or sops. Otherwise it returns
+// path.
 func PreferAge(path string) string {
 	l := &Layer{Path: path, IsFile: true}
 	if l.isReplaced() && outside.IsOfOtherTool(l.load().text) {
@@ -102,7 +104,7 @@ func PreferAge(path string) string {
 	return path
 }
 
-// ListVariables returns the variables in a file of values. As in Ansible, it may have tags and repeat a key.
+// ListVariables parses a variable file. As in Ansible, YAML tags and duplicate keys are allowed.
 func ListVariables(path string, data []byte) (found []Variable, err error) {
 	sink := entry.NewSink(path)
 	f := parse.Values(path, parse.FromJSON(data), sink)

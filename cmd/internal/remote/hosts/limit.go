@@ -16,8 +16,8 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// Limit returns the hosts that some patterns select. A pattern names hosts and groups, and may
-// have * and ranges. One with ! in front leaves hosts out, and one with & keeps only its own.
+// Limit returns the hosts that the --limit patterns select. A pattern names hosts or groups, and may contain * and ranges.
+// The prefix ! excludes hosts, and & intersects.
 func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
 	patterns, err := readPatternFiles(patterns)
 	if err != nil {
@@ -53,7 +53,7 @@ func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
 	return selected, nil
 }
 
-// FindIDs is Limit for the ids of the hosts.
+// FindIDs is like Limit but returns a set of host ids.
 func (inv *Inventory) FindIDs(patterns []string) (map[string]bool, error) {
 	selected, err := inv.Limit(patterns)
 	ids := map[string]bool{}
@@ -63,8 +63,8 @@ func (inv *Inventory) FindIDs(patterns []string) (map[string]bool, error) {
 	return ids, err
 }
 
-// FindStages numbers the hosts, by id, in the order of the first pattern that selects them. The numbers
-// are negative, so the hosts of no pattern come last. A group may be empty.
+// FindStages maps host ids to rollout stages, given the --order patterns. A host's stage follows from the first pattern
+// that selects it. Stages are negative, so unmatched hosts (0) come last. A pattern may name an empty group.
 func (inv *Inventory) FindStages(patterns []string) (map[string]int, error) {
 	stages := map[string]int{}
 	for i, pattern := range slices.Backward(patterns) {
@@ -101,10 +101,10 @@ func readPatternFiles(patterns []string) (all []string, err error) {
 	return all, nil
 }
 
-// limitPart matches the text between two colons or spaces that are not those of a range.
+// limitPart matches one part of a pattern such as web:!db. Colons inside brackets do not separate parts.
 var limitPart = model.Pattern(`(\[[^\]]*\]|[^:\s])+`)
 
-// splitAtColons reads web:!db as Ansible does, unless that names a host, as db:2222 may.
+// splitAtColons splits patterns such as web:!db as Ansible does, unless the whole pattern names a host, such as db:2222.
 func (inv *Inventory) splitAtColons(patterns []string) []string {
 	var split []string
 	for _, pattern := range patterns {
@@ -121,10 +121,10 @@ func (inv *Inventory) splitAtColons(patterns []string) []string {
 
 var subscript = model.Pattern(`^([^~].*)\[(?:(-?\d{1,9})|(\d{1,9})[:-](\d{0,9}))\]$`)
 
-// match returns the ids of the hosts that a pattern names. It refuses one that names nothing: a
-// mistyped exclusion would let the run reach the host that it was to spare.
+// match returns the ids of the hosts that pattern selects. An unknown name is an error, because a mistyped exclusion would
+// otherwise exclude nothing.
 func (inv *Inventory) match(pattern string) ([]string, error) {
-	if inv.IsAnsible && inv.byID[pattern] != nil { // also if a group has that name
+	if inv.IsAnsible && inv.byID[pattern] != nil { // a host wins over a group of the same name
 		return []string{pattern}, nil
 	}
 	if pattern != "" && strings.Contains("!&", pattern[:1]) {
@@ -151,12 +151,13 @@ func (inv *Inventory) match(pattern string) ([]string, error) {
 	return nil, fmt.Errorf("no host or group is called %q; %s", pattern, suggestion)
 }
 
-// checkOneReading refuses, in edition 1, positions that settle 0.2 read as the names of other hosts.
+// checkOneReading rejects an ambiguous subscript such as web[0:1] in edition 1, where it can mean positions in a group or,
+// as in settle 0.2, a range of host names.
 func (inv *Inventory) checkOneReading(ids, m []string) error {
 	if model.LimitsByPosition.In(inv.options.Edition) || strings.HasPrefix(m[2], "-") || m[2]+m[4] == "" {
 		return nil
 	}
-	named, _, _ := inv.enumerate(m[0]) // a malformed range has named nothing
+	named, _, _ := inv.enumerate(m[0]) // a malformed range matches no host
 	if len(named) == 0 || slices.Equal(slices.Sorted(slices.Values(named)), slices.Sorted(slices.Values(ids))) {
 		return nil
 	}
@@ -164,15 +165,15 @@ func (inv *Inventory) checkOneReading(ids, m []string) error {
 		m[0], strings.Join(named, ","), cmp.Or(strings.Join(ids, ","), "no host"))
 }
 
-// cutAtPositions keeps the hosts at the positions of a subscript, which count from 0 and include the last.
+// cutAtPositions slices ids by the subscript in m. Positions start at 0, and the end is inclusive.
 func cutAtPositions(ids *[]string, m []string) error {
 	count := len(*ids)
-	first, _ := strconv.Atoi(m[2] + m[3]) // the pattern has checked the numbers
+	first, _ := strconv.Atoi(m[2] + m[3]) // validated by the regexp
 	last, _ := strconv.Atoi(m[4])
 	switch {
 	case m[3] != "" && m[4] == "":
 		last = count
-	case last == 0: // also for [2:0], as in Ansible
+	case last == 0: // single index; Ansible also reads [2:0] this way
 		if first < 0 {
 			first += count
 		}
@@ -184,7 +185,7 @@ func cutAtPositions(ids *[]string, m []string) error {
 	return nil
 }
 
-// enumerate returns the hosts of the groups that a pattern names, and then the hosts that it names.
+// enumerate returns the hosts in the groups that match pattern, followed by the hosts whose names match.
 func (inv *Inventory) enumerate(pattern string) (ids []string, isKnown bool, err error) {
 	matches, err := compile(pattern)
 	if err != nil {
@@ -206,7 +207,7 @@ func (inv *Inventory) enumerate(pattern string) (ids []string, isKnown bool, err
 	return ids, isKnown, nil
 }
 
-// compile returns the test for a regular expression after ~, or for a glob with ranges.
+// compile returns a matcher for pattern: a regular expression if it starts with ~, otherwise a glob with ranges.
 func compile(pattern string) (func(name string) bool, error) {
 	if text, ok := strings.CutPrefix(pattern, "~"); ok {
 		expression, err := regexp.Compile(`^(?:` + text + `)`)

@@ -23,8 +23,8 @@ func quoted(text string) *yaml.Node {
 
 func word(text string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: text} }
 
-// readLiteral returns a value of an INI file. Ansible reads a literal of Python as one, and takes
-// everything else as a string: so 80 is a number, and yes and true are strings.
+// readLiteral parses an INI value as Ansible does: as a Python literal if possible, otherwise as a string. So 80 is a
+// number, but yes and true are strings.
 func readLiteral(text string) *yaml.Node {
 	if text == "" || !strings.ContainsAny(text[:1], "0123456789+-.'\"[({TFN") {
 		return quoted(text)
@@ -40,7 +40,7 @@ func readLiteral(text string) *yaml.Node {
 	return items[0]
 }
 
-// literalReader reads the literals of Python that inventories use.
+// literalReader parses the subset of Python literals that inventories use.
 type literalReader struct {
 	rest   string
 	failed bool
@@ -55,7 +55,7 @@ func (r *literalReader) take(mark string) bool {
 	return ok
 }
 
-// readItems reads values with commas between them, and a closing mark. Those of a map are its keys and values in turn.
+// readItems reads comma-separated values up to the delimiter end. For a dict, keys and values alternate in items.
 func (r *literalReader) readItems(end string) (items []*yaml.Node, hasComma bool) {
 	for r.skipSpace(); !r.failed && r.rest != "" && r.rest[0] != '#' && r.rest[:1] != end; r.skipSpace() {
 		items = append(items, r.read())
@@ -125,7 +125,7 @@ func (r *literalReader) readWord(text string) *yaml.Node {
 			text = strconv.FormatInt(n, 10)
 		}
 	case pythonFloat().MatchString(text):
-		f, _ := strconv.ParseFloat(text, 64) // the pattern has checked it
+		f, _ := strconv.ParseFloat(text, 64) // validated by the regexp
 		if text = strconv.FormatFloat(f, 'f', -1, 64); !strings.Contains(text, ".") {
 			text += ".0"
 		}
@@ -135,7 +135,7 @@ func (r *literalReader) readWord(text string) *yaml.Node {
 	return word(text)
 }
 
-// hasNode reports whether a node or one below it passes a test.
+// hasNode reports whether test is true for n or any descendant.
 func hasNode(n *yaml.Node, test func(*yaml.Node) bool) bool {
 	n = parse.Target(n)
 	return test(n) || slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return hasNode(child, test) })

@@ -16,12 +16,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// FindLogins completes the logins of some hosts from the variables of Ansible. It sets Stopped for a
-// host whose login cannot be worked out.
+// FindLogins fills in each host's Login from its Ansible connection variables. On an error it sets the host's Stopped
+// field.
 func (inv *Inventory) FindLogins(selected []Host) {
 	r := inv.NewReader()
 	for i := 0; inv.IsAnsible && i < len(selected); i++ {
-		if r.hasSpared { // that says nothing about the next host
+		if r.hasSpared { // the flag must not carry over to the next host
 			r = inv.NewReader()
 		}
 		l := loginReader{Reader: r, host: &selected[i]}
@@ -34,12 +34,12 @@ func (inv *Inventory) FindLogins(selected []Host) {
 	}
 }
 
-// loginReader reads the login of one host. It keeps the first mistake.
+// loginReader reads one host's connection variables. It keeps the first error.
 type loginReader struct {
 	*Reader
 	host  *Host
 	err   error
-	unset string // the last environment variable that a value has missed
+	unset string // last environment variable that was looked up and found empty
 }
 
 func (l *loginReader) readEnv(name string) (string, bool) {
@@ -50,10 +50,10 @@ func (l *loginReader) readEnv(name string) (string, bool) {
 	return text, isSet
 }
 
-// isSwitch matches the variables whose few values are in every message.
+// isSwitch matches variables that are never redacted, because their values, such as root, are common in messages.
 var isSwitch = model.Pattern(`^ansible_(connection|become|become_method|become_user)$`)
 
-// text returns the first of some variables that the host has, "" for none.
+// text returns the first of the named variables that the host sets, else the default from ansible.cfg, else "".
 func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 	for _, name := range names {
 		v, _ := l.host.find(name)
@@ -82,7 +82,7 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 	return "", pos
 }
 
-// readAll reads the variables as Ansible's ssh does: the older names with ssh_ win.
+// readAll reads all connection variables. As in Ansible, the older ansible_ssh_* names take precedence.
 func (l *loginReader) readAll() {
 	for _, field := range [][2]string{{"address", "host"}, {"user", "user"}, {"port", "port"}} {
 		l.unset = ""
@@ -91,7 +91,7 @@ func (l *loginReader) readAll() {
 		case pos.File == "":
 		case text != "" || l.unset == "":
 			l.err = cmp.Or(l.err, l.host.set(pos, field[0], text))
-		case field[0] != "user" || l.unset != "USER" && l.unset != "LOGNAME": // without these, as under cron, Ansible too leaves the user to ssh
+		case field[0] != "user" || l.unset != "USER" && l.unset != "LOGNAME": // without $USER, as under cron, Ansible also lets ssh choose the user
 			l.fail(pos, fmt.Sprintf("the %s is empty, because the environment has no %s", field[0], l.unset), "set "+l.unset+", or add | default('VALUE', true)")
 		}
 	}
@@ -114,7 +114,8 @@ func (l *loginReader) fail(pos model.Pos, message, suggestion string) {
 	l.err = cmp.Or(l.err, refuse(pos, message, suggestion))
 }
 
-// checkConnection stops a host that ssh may not be the way to, because another machine could have its name.
+// checkConnection rejects an `ansible_connection` other than ssh, because ssh could reach a different machine with the same
+// name.
 func (l *loginReader) checkConnection() {
 	switch kind, pos := l.text("ansible_connection"); strings.TrimPrefix(kind, "ansible.builtin.") {
 	case "", "ssh", "smart", "paramiko", "paramiko_ssh":
@@ -147,5 +148,5 @@ func (l *loginReader) readBecome() {
 
 func isTrue(text string) bool { return ansiblecfg.IsTrue(text) }
 
-// IsTrue reports whether a variable is written as true.
+// IsTrue reports whether the variable is a literal that Ansible reads as true.
 func (v Variable) IsTrue() bool { return isTrue(parse.Target(v.node).Value) }

@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// findParts returns the variables that make up the value of a name: the one that wins, and then the maps that it is merged with.
+// findParts returns the definitions of a variable that form its value: the winning one, followed by any that
+// hash_behaviour=merge merges into it.
 func (h *Host) findParts(name string) (parts []*Variable) {
 	if h.MergedBy == "" {
 		if v, _ := h.find(name); v != nil {
@@ -21,7 +22,7 @@ func (h *Host) findParts(name string) (parts []*Variable) {
 		for i := range slices.Backward(variables) {
 			if v := &variables[i]; v.Name == name {
 				parts = append(parts, v)
-				if v.node.Kind != yaml.MappingNode || !l.IsAnsible { // it also keeps a role's default out
+				if v.node.Kind != yaml.MappingNode || !l.IsAnsible { // merging stops here, which also hides a role's default
 					return parts
 				}
 			}
@@ -30,7 +31,7 @@ func (h *Host) findParts(name string) (parts []*Variable) {
 	return parts
 }
 
-// findMerged is find with the parts of the value merged.
+// findMerged is like find but applies hash_behaviour=merge.
 func (h *Host) findMerged(name string) (*Variable, *Layer) {
 	v, layer := h.find(name)
 	if v == nil {

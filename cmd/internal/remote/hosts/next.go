@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CheckNext refuses a string that is not [USER@][HOST][:PORT].
+// CheckNext validates a --next-login value, which has the form [USER@][HOST][:PORT].
 func CheckNext(pos model.Pos, text string) error {
 	_, err := parseNext(pos, text)
 	return err
@@ -25,9 +25,9 @@ func parseNext(pos model.Pos, text string) (Login, error) {
 	return l, err
 }
 
-// Moved returns the login after a run: l with the parts that Next names.
+// Moved returns the login to use after the run: l with the user, address and port overridden by l.Next.
 func (l Login) Moved() Login {
-	next, _ := parseNext(model.Pos{}, l.Next) // it has been checked, or is empty
+	next, _ := parseNext(model.Pos{}, l.Next) // already validated, or empty
 	next = next.over(l)
 	l.User, l.Address, l.Port, l.Next = next.User, next.Address, next.Port, ""
 	return l

@@ -21,13 +21,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IsProgram reports whether a file of hosts is one to run. Some file systems make every file executable, so it needs a #! too.
+// IsProgram reports whether f is an inventory script. It must be executable and start with #!, because some file systems
+// mark every file executable.
 func (f File) IsProgram() bool {
 	info, err := os.Stat(f.Path)
 	return err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0 && bytes.HasPrefix(f.Data, []byte("#!"))
 }
 
-// Run runs a program as Ansible runs an inventory script, and returns a file with its output.
+// Run runs the inventory script with --list and returns a File with its output.
 func (f File) Run(ctx context.Context) (File, error) {
 	call := func(args ...string) ([]byte, error) { return callProgram(ctx, f.Path, args) }
 	data, err := call("--list")
@@ -35,7 +36,7 @@ func (f File) Run(ctx context.Context) (File, error) {
 }
 
 func callProgram(ctx context.Context, path string, args []string) ([]byte, error) {
-	abs, err := filepath.Abs(path) // a bare name would be searched in PATH
+	abs, err := filepath.Abs(path) // exec would look up a bare name in PATH
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +61,8 @@ func callProgram(ctx context.Context, path string, args []string) ([]byte, error
 	return nil, fmt.Errorf("run it with %s: %w", strings.Join(args, " "), err)
 }
 
-// readListing reads the JSON of an inventory script, or of ansible-inventory --list. call is nil for a file.
+// readListing reads the JSON output of an inventory script or of ansible-inventory --list. call is nil if the JSON came
+// from a file.
 func (r yamlReader) readListing(call func(args ...string) ([]byte, error)) error {
 	r.isAnsible = true
 	var listed []*node
@@ -120,7 +122,7 @@ func (r yamlReader) readListedGroup(n *yaml.Node, group *node) error {
 	return nil
 }
 
-// askHosts asks a program without _meta for the variables of each of its hosts.
+// askHosts runs the inventory script with --host for each host. This is needed if the --list output has no _meta.hostvars.
 func (r yamlReader) askHosts(listed []*node, call func(args ...string) ([]byte, error)) error {
 	isAsked := map[*node]bool{}
 	for _, host := range listed {
@@ -138,13 +140,14 @@ func (r yamlReader) askHosts(listed []*node, call func(args ...string) ([]byte, 
 		}
 		for _, v := range variables {
 			restoreTags(v.node)
-			_ = host.set(v) // it fails only for a group
+			_ = host.set(v) // set can fail only for groups
 		}
 	}
 	return nil
 }
 
-// restoreTags gives the values of !vault and !unsafe their tags again, which Ansible prints as maps with one key.
+// restoreTags converts Ansible's JSON forms {"__ansible_vault": …} and {"__ansible_unsafe": …} back to the tags !vault
+// and !unsafe.
 func restoreTags(n *yaml.Node) {
 	if n.Kind == yaml.MappingNode && len(n.Content) == 2 {
 		if tag, ok := strings.CutPrefix(n.Content[0].Value, "__ansible_"); ok && (tag == "vault" || tag == "unsafe") {

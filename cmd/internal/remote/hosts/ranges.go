@@ -7,12 +7,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maxHosts bounds a list, so that a mistyped range ends in a message.
+// maxHosts limits the inventory size, so that a mistyped range causes an error.
 const maxHosts = 10_000
 
 var rangePattern = model.Pattern(`\[([0-9]{0,9}|[a-zA-Z]):([0-9]{1,9}|[a-zA-Z])(?::([1-9][0-9]{0,8}))?\]`)
 
-// expand returns the names that a name with ranges stands for: web[01:03], db-[a:c], n[0:8:2].
+// expand expands the ranges in a host name, such as web[01:03], db-[a:c] or n[0:8:2].
 func expand(pos model.Pos, name string) ([]string, error) {
 	m := rangePattern().FindStringSubmatchIndex(name)
 	if m == nil {
@@ -20,7 +20,7 @@ func expand(pos model.Pos, name string) ([]string, error) {
 	}
 	step := 1
 	if m[6] >= 0 {
-		step, _ = strconv.Atoi(name[m[6]:m[7]]) // the pattern has checked it
+		step, _ = strconv.Atoi(name[m[6]:m[7]]) // validated by the regexp
 	}
 	items := listRange(name[m[2]:m[3]], name[m[4]:m[5]], step)
 	tails, err := expand(pos, name[m[1]:])

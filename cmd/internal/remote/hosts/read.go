@@ -15,24 +15,24 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Options say how files of hosts are read.
+// Options configure how inventories are read.
 type Options struct {
-	Edition  int             // of the manifest
-	Ansible  outside.Ansible // its key of that name
-	VarsDirs []string        // in which Ansible would find group_vars and host_vars; later ones win
+	Edition  int             // the manifest's `edition`
+	Ansible  outside.Ansible // the manifest's `ansible` key
+	VarsDirs []string        // directories to search for group_vars and host_vars; later ones win
 	Config   ansiblecfg.Config
 	Vault    *vault.Passwords // may be nil
 }
 
-// File is a file of hosts.
+// File is an inventory file, or the output of an inventory script.
 type File struct {
 	Path string
 	Data []byte
 
-	call func(args ...string) ([]byte, error) // runs the program whose output this is; nil for none
+	call func(args ...string) ([]byte, error) // runs the inventory script; nil for a plain file
 }
 
-// FromNames returns the hosts that a flag lists. Every error is a *NameError or model.Problems.
+// FromNames builds an inventory from the host names given to a flag. Every error is a *NameError or model.Problems.
 func FromNames(flag string, names []string) (*Inventory, error) {
 	b := newBuilder(Options{})
 	for _, name := range names {
@@ -43,7 +43,7 @@ func FromNames(flag string, names []string) (*Inventory, error) {
 	return b.finish()
 }
 
-// Read returns the hosts in files of any format. Every error is a *NameError or model.Problems.
+// Read builds an inventory from files of any supported format. Every error is a *NameError or model.Problems.
 func Read(o Options, files ...File) (*Inventory, error) {
 	b := newBuilder(o)
 	for _, file := range files {
@@ -60,7 +60,7 @@ func Read(o Options, files ...File) (*Inventory, error) {
 
 func (b *builder) read(file File) error {
 	sink := entry.NewSink(file.Path)
-	f := parse.Parse(file.Path, parse.FromJSON(file.Data), sink) // it decodes the text of the other formats too
+	f := parse.Parse(file.Path, parse.FromJSON(file.Data), sink) // also fills f.Text for files that are not YAML
 	switch {
 	case strings.HasPrefix(f.Text.All, "$ANSIBLE_VAULT;"):
 		return refuse(model.Pos{File: file.Path}, "the inventory is encrypted with ansible-vault", "give it as --hosts <(ansible-vault view "+file.Path+")")
@@ -76,10 +76,10 @@ func (b *builder) read(file File) error {
 
 var yamlStart = model.Pattern(`^(---|\{|- |[\w.-]+:(\s|$))`)
 
-// isYAML goes by the name of a file, and else by its first line.
+// isYAML detects YAML by the file extension, or else by the first line that is not a comment.
 func isYAML(f *parse.File) bool {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(f.Path)) {
-		return f.Root == nil || f.Root.Kind != yaml.ScalarNode // names on lines of their own are one scalar
+		return f.Root == nil || f.Root.Kind != yaml.ScalarNode // a plain host list parses as one scalar
 	}
 	for line := range strings.Lines(f.Text.All) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
@@ -99,7 +99,7 @@ func (b *builder) readYAML(f *parse.File, sink *entry.Sink, call func(args ...st
 	case isSafe && plugin != nil && plugin.Kind == yaml.ScalarNode && !parse.IsNull(plugin):
 		return refuse(f.Pos(plugin), "this is a dynamic inventory for a plugin of Ansible, which settle cannot load",
 			"name an executable file in the same directory, with the lines #!/bin/sh and ANSIBLE_VARS_ENABLED=, exec ansible-inventory -i "+f.Path+" --list --export; that variable keeps vaults out of the output")
-	case b.isAnsible: // its variables may have tags, such as !vault
+	case b.isAnsible: // ignore the parser's errors about tags such as !vault
 		return r.readAnsibleGroups(f.Root, nil)
 	case sink.Count() > 0:
 		return sink.Problems()
@@ -109,7 +109,7 @@ func (b *builder) readYAML(f *parse.File, sink *entry.Sink, call func(args ...st
 	return r.readOwn(f.Root)
 }
 
-// isAnsible reports whether the keys at the top are groups. Those of settle's file are fixed.
+// isAnsible reports whether root is an Ansible YAML inventory, whose top-level keys are group names.
 func isAnsible(root *yaml.Node) bool {
 	if parse.Lookup(root, "hosts") != nil || parse.Lookup(root, "groups") != nil {
 		return false

@@ -14,10 +14,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 )
 
-// ignoredEndings end the names of files that Ansible skips in a directory of inventories.
+// ignoredEndings lists the file suffixes that are skipped by default in an inventory directory.
 var ignoredEndings = []string{".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst", ".orig", ".cfg", ".retry", ".age"}
 
-// ListDirectory returns the inventories in a directory and below it, in the order in which Ansible reads them.
+// ListDirectory returns the inventory files under dir, in the order in which Ansible reads them.
 func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 	endings := ignoredEndings
 	if c.IgnoredEndings != nil {
@@ -64,17 +64,17 @@ func listInventories(dir string, ignored *regexp.Regexp) (files []string, err er
 	return files, err
 }
 
-// FactsEnding ends the name of the file that settle gather writes beside an inventory.
+// FactsEnding is the suffix of the facts file that `settle gather` writes next to an inventory.
 const FactsEnding = ".facts.yaml"
 
-// IsGathered reports whether a text has the comment that settle gather writes.
+// IsGathered reports whether text contains the header comment that `settle gather` writes.
 func IsGathered(text []byte) bool { return bytes.Contains(text, []byte("settle gather writes")) }
 
-// IsFactsFile reports whether settle gather has written a file.
+// IsFactsFile reports whether path is a facts file written by `settle gather`.
 func IsFactsFile(path string) bool {
 	if !strings.HasSuffix(path, FactsEnding) {
 		return false
 	}
-	text, _ := bounded.ReadStart(path, bounded.Text) // reading it as an inventory reports the error
+	text, _ := bounded.ReadStart(path, bounded.Text) // an error resurfaces when the file is read as an inventory
 	return IsGathered(text)
 }

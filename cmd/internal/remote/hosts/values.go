@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// find returns the variable of a name that wins for a host, with its layer.
+// find returns the host's highest-precedence definition of a variable, and its layer.
 func (h *Host) find(name string) (*Variable, *Layer) {
 	for _, l := range slices.Backward(h.Layers) {
 		if v := l.find(name); v != nil {
@@ -26,7 +26,7 @@ func (h *Host) find(name string) (*Variable, *Layer) {
 	return nil, nil
 }
 
-// Names returns the names of the variables of a host, sorted.
+// Names returns the sorted names of the host's variables.
 func (h *Host) Names() (names []string) {
 	for _, l := range h.Layers {
 		for _, v := range l.Variables() {
@@ -37,17 +37,17 @@ func (h *Host) Names() (names []string) {
 	return slices.Compact(names)
 }
 
-// Values are values of variables for a host.
+// Values is a set of variables to send to a host.
 type Values struct {
 	Path      string
-	Text      []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
+	Text      []byte // YAML map with the line numbers of Path; nil means the whole file
 	IsAnsible bool
 }
 
 var identifier = model.Pattern(`[A-Za-z_]\w*`)
 
-// ListValues returns the values that a host gets; later ones win. Of Ansible's variables these are
-// the ones that the manifest uses, and those that their {{ … }} name. A nil isUsed leaves all of them out.
+// ListValues returns the variables to send to the host, lowest precedence first. An Ansible variable is included only if
+// isUsed accepts it or an included variable's template mentions it. A nil isUsed excludes all Ansible variables.
 func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 	used := h.findUsed(isUsed)
 	for _, l := range h.Layers {
@@ -57,7 +57,7 @@ func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 			list = append(list, Values{Path: l.Path, IsAnsible: l.IsAnsible})
 		default:
 			variables := l.Variables()
-			for i := 0; i < len(variables); { // a host may stand in several inventories
+			for i := 0; i < len(variables); { // one Values per file: a host may appear in several inventories
 				path, m := variables[i].Pos.File, &yaml.Node{Kind: yaml.MappingNode}
 				for ; i < len(variables) && variables[i].Pos.File == path; i++ {
 					if v := &variables[i]; !l.IsAnsible || used[v] {
@@ -99,33 +99,34 @@ func isTemplate(n *yaml.Node) bool {
 	return strings.Contains(n.Value, "{{") || strings.Contains(n.Value, "{%") || strings.Contains(n.Value, "{#")
 }
 
-// Reader finds the values of hosts. It is for one goroutine at a time.
+// Reader evaluates and caches host variables. It is not safe for concurrent use.
 type Reader struct {
-	// Withhold returns why a variable of a host is not to be read, or "". It may be nil.
-	// isClosed is as in manifests.InventoryValue.
+	// Withhold, if not nil, returns the reason why a host's variable must not be read, or "" to allow it. For isClosed, see
+	// manifests.InventoryValue.
 	Withhold func(h *Host, name string) (reason string, isClosed bool)
 	// Dir and ReadShared are as in manifests.Inventory.
 	Dir        string
 	ReadShared func(path string) ([]byte, error)
 
 	inv   *Inventory
-	known map[[2]string]manifests.InventoryValue // by host and name
+	known map[[2]string]manifests.InventoryValue // cache, by host id and variable name
 
-	secretReads int                // counts the reads of values that come from a vault
-	isSecret    map[[2]string]bool // as known
-	hasSpared   bool               // a value lacks a vault that has stayed closed, because the command goes without its password
+	secretReads int                // number of vault values read so far
+	isSecret    map[[2]string]bool // marks the entries of known that came from a vault
+	hasSpared   bool               // a value is unknown because this command skipped a vault password
 
-	// Only a login may depend on the environment, because the hosts can ask for other values. So it has a reader of its own.
+	// env looks up the controller's environment. It is set only in readers of connection variables, such as logins, because
+	// hosts can request any other variable.
 	env    func(name string) (text string, isSet bool)
 	logins *Reader
 }
 
-// NewReader returns a reader of the values of all hosts.
+// NewReader returns a Reader for all hosts in the inventory.
 func (inv *Inventory) NewReader() *Reader {
 	return &Reader{inv: inv, known: map[[2]string]manifests.InventoryValue{}, isSecret: map[[2]string]bool{}}
 }
 
-// Values returns a variable of each of some hosts, by their ids.
+// Values returns the value of the named variable for each host id.
 func (r *Reader) Values(name string, hosts []string) []manifests.InventoryValue {
 	values := make([]manifests.InventoryValue, len(hosts))
 	for i, id := range hosts {
@@ -136,7 +137,7 @@ func (r *Reader) Values(name string, hosts []string) []manifests.InventoryValue 
 	return values
 }
 
-// loginPart matches the variables of a login that a manifest can read.
+// loginPart matches the connection variables that a manifest can read.
 var loginPart = model.Pattern(`^ansible_(ssh_)?(host|user|port)$`)
 
 func (r *Reader) read(h *Host, name string) manifests.InventoryValue {
@@ -161,7 +162,7 @@ func (r *Reader) read(h *Host, name string) manifests.InventoryValue {
 }
 
 func valueOf[T string | []string](v T) manifests.InventoryValue {
-	text, _ := json.Marshal(v) // every string has a JSON form
+	text, _ := json.Marshal(v) // cannot fail for strings
 	return manifests.InventoryValue{YAML: string(text)}
 }
 
@@ -175,12 +176,12 @@ func (r *Reader) compute(h *Host, name string) manifests.InventoryValue {
 		return valueOf(slices.Sorted(slices.Values(h.Groups[1:])))
 	case "inventory_dir":
 		if len(r.inv.options.VarsDirs) > 0 {
-			dir, _ := filepath.Abs(filepath.Dir(h.Pos.File)) // without a working directory no file was read
+			dir, _ := filepath.Abs(filepath.Dir(h.Pos.File))
 			return valueOf(dir)
 		}
 	case "playbook_dir":
 		if dirs := r.inv.options.VarsDirs; len(dirs) > 0 {
-			dir, _ := filepath.Abs(dirs[len(dirs)-1]) // as above
+			dir, _ := filepath.Abs(dirs[len(dirs)-1])
 			return valueOf(dir)
 		}
 	case manifests.InventoryAddress:
@@ -220,7 +221,8 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	return rendered
 }
 
-// readLogin returns a part of the login in settle's own file, by Ansible's name for it.
+// readLogin derives ansible_host, ansible_user or ansible_port from the host's Login or ansible.cfg, if no variable sets
+// it.
 func (r *Reader) readLogin(h *Host, name string) manifests.InventoryValue {
 	switch {
 	case name == "ansible_host" && (!r.inv.IsAnsible || h.Address != h.ID):
@@ -235,7 +237,7 @@ func (r *Reader) readLogin(h *Host, name string) manifests.InventoryValue {
 	return manifests.InventoryValue{}
 }
 
-// findDamage returns why a file of a host cannot be read, if it may set a variable.
+// findDamage returns the error of an unreadable or invalid Ansible variable file that might set name for the host.
 func (inv *Inventory) findDamage(h *Host, name string) error {
 	for _, l := range h.Layers {
 		if l.load().err != nil && l.IsAnsible && (model.ReadsInventoryValues.In(inv.options.Edition) || strings.Contains(string(l.text), name)) {
@@ -245,7 +247,8 @@ func (inv *Inventory) findDamage(h *Host, name string) error {
 	return nil
 }
 
-// CheckValues returns why one of Ansible's files of values for a host cannot be opened, or nil. A load reports the other files.
+// CheckValues returns an error if one of the host's Ansible variable files cannot be read or decrypted. Other variable
+// files are checked when the manifest is loaded.
 func (h *Host) CheckValues(edition int) error {
 	for _, l := range h.Layers {
 		switch {

@@ -10,19 +10,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// varsDir is the group_vars and the host_vars of one directory.
+// varsDir is a pair of group_vars and host_vars directories.
 type varsDir struct{ groups, hosts *varsFiles }
 
-// varsFiles is one of these directories.
+// varsFiles is one group_vars or host_vars directory.
 type varsFiles struct {
 	dir    string
 	vault  *vault.Passwords
-	names  map[string]bool     // of its entries
-	layers map[string][]*Layer // by the name of a host or a group
+	names  map[string]bool     // directory entries
+	layers map[string][]*Layer // cache, by host or group name
 }
 
-// openVarsDirs returns the directories of values in the order of their precedence: those of the
-// inventories, and then that of the manifest, as of a playbook.
+// openVarsDirs opens group_vars and host_vars in each parent, lowest precedence first. The manifest's directory comes last,
+// like Ansible's playbook directory.
 func openVarsDirs(parents []string, passwords *vault.Passwords) (dirs []varsDir) {
 	for i, dir := range parents {
 		if slices.ContainsFunc(parents[i+1:], func(later string) bool { return isSameDir(dir, later) }) {
@@ -57,8 +57,8 @@ func unreadable(dir string, err error) *Layer {
 
 var varsExtensions = []string{"", ".yml", ".yaml", ".json"}
 
-// find returns the files of a host or a group: the first that Ansible finds, one that the plugin for sops finds, and for each
-// of them one that settle decrypts.
+// find returns the variable files of a host or group: the first match in Ansible's order, a NAME.sops.* file, and the .age
+// variant of each.
 func (v *varsFiles) find(name string) []*Layer {
 	if len(v.names) == 0 {
 		return v.layers[""]
@@ -80,7 +80,7 @@ func (v *varsFiles) find(name string) []*Layer {
 	return found
 }
 
-// listLayers returns a file, or the files below a directory that Ansible reads.
+// listLayers returns a layer for the file at path or, for a directory, for each file in it that Ansible would read.
 func listLayers(path string) (found []*Layer) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return []*Layer{{Path: path, IsAnsible: true, IsFile: true}}

@@ -17,15 +17,16 @@ import (
 // IsVault reports whether the layer is a file that ansible-vault has encrypted, and that no .age file replaces.
 func (l *Layer) IsVault() bool { return l.load().isVault }
 
-// HasSops reports whether sops has encrypted the value of the variable, or a part of it.
+// HasSops reports whether any part of the value is encrypted with sops.
 func (v *Variable) HasSops() bool {
 	return slices.ContainsFunc(outside.ListCiphertexts(v.node), outside.IsSopsValue)
 }
 
-// Locked returns why the variables of a vault are not known, or nil.
+// Locked returns why the layer's vault file could not be decrypted, or nil.
 func (l *Layer) Locked() error { return l.load().locked }
 
-// IsSpared reports whether a vault stays closed only because the command goes without its password. A load then notes it.
+// IsSpared reports whether the vault is still encrypted only because this command, such as `settle validate`, skips its
+// password. Loading the manifest then adds a note.
 func (l *Layer) IsSpared() bool { return isSpared(l.Locked()) }
 
 func isSpared(err error) bool {
@@ -33,7 +34,7 @@ func isSpared(err error) bool {
 	return ok && locked.IsSpared
 }
 
-// openVault reads the variables of a vault. No error quotes its text.
+// openVault decrypts and parses the vault file. Errors never quote the plaintext.
 func (l *Layer) openVault() {
 	l.isVault, l.locked = true, errors.New("it is encrypted with ansible-vault")
 	if l.vault == nil {
@@ -52,8 +53,9 @@ func (l *Layer) openVault() {
 	}
 }
 
-// checkVaults stops a host whose vault does not open although there is a password: its defaults would replace its secrets.
-// Before edition 3, the environment may have a password for another project.
+// checkVaults rejects a host if a password is available but does not decrypt one of its vaults, since defaults would
+// silently replace its secrets. Before edition 3 only an explicitly given password counts, because one from the environment
+// may belong to another project.
 func (l *loginReader) checkVaults() {
 	o := l.inv.options
 	for _, layer := range l.host.Layers {
@@ -66,8 +68,8 @@ func (l *loginReader) checkVaults() {
 	}
 }
 
-// ListReplaceable returns the last vault of a host that stays closed, and the variables whose values it might replace: those
-// that are declared or used, and that no later file sets. listEncrypted returns the names in an .age file.
+// ListReplaceable returns the host's last undecrypted vault, and the variables that it might override: those that are
+// declared or used, and that no later file sets. listEncrypted returns the variable names in an .age file.
 func (h *Host) ListReplaceable(declared []string, isUsed func(name string) bool, listEncrypted func(path string) []string) (closed *Layer, names []string) {
 	isSettled := map[string]bool{}
 	for _, l := range h.Layers {
@@ -96,8 +98,9 @@ func (h *Host) ListReplaceable(declared []string, isUsed func(name string) bool,
 	return closed, slices.DeleteFunc(slices.Compact(names), func(name string) bool { return isSettled[name] })
 }
 
-// findClosedAbove returns a closed vault that might replace the value which a manifest of edition 3 reads from a layer of a
-// host, or nil. Of Ansible's own variables only the address counts, because their rare spellings are asked for first.
+// findClosedAbove returns an undecrypted vault that takes precedence over winner and so might override the variable, or
+// nil. It applies from edition 3. It skips ansible_* variables except ansible_host, because their rarely set aliases are
+// looked up first.
 func (r *Reader) findClosedAbove(h *Host, name string, winner *Layer) *Layer {
 	if r.Withhold == nil || !model.StopsForClosedVaults.In(r.inv.options.Edition) {
 		return nil
@@ -115,17 +118,18 @@ func (r *Reader) findClosedAbove(h *Host, name string, winner *Layer) *Layer {
 
 var fallbackWord = model.Pattern(`\|\s*(default|d)\b|\b(un)?defined\b`)
 
-// hasFallback reports whether a node is Jinja that goes on without a variable.
+// hasFallback reports whether n is a Jinja template that tolerates an undefined variable.
 func hasFallback(n *yaml.Node) bool { return isTemplate(n) && fallbackWord().MatchString(n.Value) }
 
-// NoteLocked returns the note on a vault that stays closed.
+// NoteLocked returns a note for the user that the vault could not be decrypted.
 func (l *Layer) NoteLocked() model.Problem {
 	p := model.Problem{Pos: model.Pos{File: l.Path}, Note: true, Advice: model.AdviceOf(l.Locked())}
 	p.Message = "settle reads no value and no login from this file, because " + p.Message
 	return p
 }
 
-// NoteVaults returns a note for each vault of some hosts that stays closed, and that has stopped none of them.
+// NoteVaults returns one note for each vault that could not be decrypted. It skips hosts that already have an error in
+// Stopped.
 func NoteVaults(selected []Host) (notes model.Problems) {
 	seen := map[*Layer]bool{}
 	for i := range selected {
@@ -138,7 +142,8 @@ func NoteVaults(selected []Host) (notes model.Problems) {
 	return notes
 }
 
-// reveal returns the value of a variable in clear text. Only a reader of logins may see what a vault holds.
+// reveal returns the variable's plaintext value. If Withhold is set, the value may be sent to other hosts, so a vault value
+// is an error.
 func (r *Reader) reveal(h *Host, v *Variable) (*yaml.Node, error) {
 	ciphertexts := outside.ListCiphertexts(v.node)
 	isInVault := slices.ContainsFunc(h.findParts(v.Name), func(part *Variable) bool { return part.isSecret })
@@ -155,7 +160,8 @@ func (r *Reader) reveal(h *Host, v *Variable) (*yaml.Node, error) {
 	return r.openValues(v.node)
 }
 
-// openValues returns a copy of a node with the clear text in place of each !vault value. That text is never a template.
+// openValues returns a copy of n with each !vault value decrypted. The plaintext is tagged !unsafe, so it is never rendered
+// as a template.
 func (r *Reader) openValues(n *yaml.Node) (*yaml.Node, error) {
 	opened := *parse.Target(n)
 	if outside.IsVaultValue(&opened) && r.inv.options.Vault != nil {
@@ -187,12 +193,12 @@ func (h *Host) ListVaultValues() (texts []string) {
 	return texts
 }
 
-// Redact hides the parts of the login of a host that come from a vault.
+// Redact masks, in text, the host's connection settings that came from a vault.
 func (h *Host) Redact(text string) string {
 	if len(h.secrets) == 0 {
 		return text
 	}
-	if slices.Contains(h.secrets, text) { // also one that is too short to be found in a text
+	if slices.Contains(h.secrets, text) { // covers secrets that are too short for the redactor
 		return "***"
 	}
 	redactor, _ := secret.New(h.secrets)

@@ -10,15 +10,17 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// Filter reports whether a host gets a text in the value of a variable.
+// Filter reports whether a string in a variable's value may be sent to a host.
 type Filter func(text string) bool
 
-// Withhold returns a decrypted file of values without its comments, and with the values of only some variables.
-// The others keep their names, so that the host reports the same mistakes, and reading one of them is an error.
-// The entries of maps whose keys are foreign, and the texts that a filter refuses, get the text outside.Withheld.
+// Withhold strips comments and unneeded secrets from a decrypted variable file before it is sent to a host.
+//
+// Variables that are not in kept keep only their names, so that the host reports the same validation errors; reading one is
+// an error. In kept variables, outside.Withheld replaces strings that the Filter rejects, and map values whose key matches
+// isForeign.
 func Withhold(text []byte, kept map[string]Filter, isForeign func(key string) bool) ([]byte, error) {
 	variables, err := ListVariables("", text)
-	if err != nil { // it may quote a secret
+	if err != nil { // err may quote a secret
 		return nil, errors.New("the decrypted text is not a valid map of values")
 	}
 	m := &yaml.Node{Kind: yaml.MappingNode}
@@ -34,7 +36,8 @@ func Withhold(text []byte, kept map[string]Filter, isForeign func(key string) bo
 	return cutOut(m), nil
 }
 
-// withholdEntries returns a copy, because aliases share their node.
+// withholdEntries returns a copy of n with rejected values replaced by a placeholder. It copies because YAML aliases share
+// nodes.
 func withholdEntries(n *yaml.Node, gets Filter, isForeign func(key string) bool) *yaml.Node {
 	withheld := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Style: yaml.DoubleQuotedStyle, Value: outside.Withheld}
 	own := *parse.Target(n)

@@ -13,20 +13,20 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// The keys of settle's file.
+// Valid keys in settle's own inventory format.
 var (
 	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port", "sudo", "next_login"}
 	groupKeys = []string{"hosts", "children", "vars", "vars_from", "user", "port", "sudo", "next_login"}
 	hostKeys  = []string{"address", "vars", "vars_from", "user", "port", "sudo", "next_login"}
 )
 
-// yamlReader reads the two formats in YAML.
+// yamlReader reads YAML inventories in settle's or Ansible's format.
 type yamlReader struct {
 	*builder
 	file *parse.File
 }
 
-// readOwn reads settle's file. Its top is the group of all hosts.
+// readOwn reads an inventory in settle's format. The top level describes the group "all".
 func (r yamlReader) readOwn(root *yaml.Node) error {
 	if err := r.readEntry(root, r.group(r.file.Pos(root), groupAll), topKeys); err != nil {
 		return err
@@ -34,7 +34,7 @@ func (r yamlReader) readOwn(root *yaml.Node) error {
 	return r.checkDefined("is not defined", "add it under groups")
 }
 
-// readEntry reads the map of a host or a group.
+// readEntry reads the settings of a host or group.
 func (r yamlReader) readEntry(n *yaml.Node, into *node, keys []string) error {
 	if err := r.checkKeys(n, keys); err != nil {
 		return err
@@ -64,12 +64,12 @@ func (r yamlReader) readEntry(n *yaml.Node, into *node, keys []string) error {
 	return nil
 }
 
-// wantMap refuses a node that is neither a map nor empty.
+// wantMap returns an error unless n is a map or null.
 func (r yamlReader) wantMap(n *yaml.Node, suggestion string) error {
 	if n.Kind == yaml.MappingNode || parse.IsNull(n) {
 		return nil
 	}
-	got := "a string" // it may be NAME=SECRET
+	got := "a string" // do not print the value: it may be NAME=SECRET
 	if n.Kind != yaml.ScalarNode {
 		got = parse.Describe(n)
 	}
@@ -107,7 +107,7 @@ func (r yamlReader) readGroups(n *yaml.Node) error {
 	return r.wantMap(n, "write GROUP: [HOST, HOST]")
 }
 
-// readChildren reads the name of a group, or a list of such names.
+// readChildren reads `children`: a group name or a list of names.
 func (r yamlReader) readChildren(n *yaml.Node, parent *node) error {
 	items := []*yaml.Node{n}
 	if n.Kind == yaml.SequenceNode {
@@ -122,7 +122,7 @@ func (r yamlReader) readChildren(n *yaml.Node, parent *node) error {
 	return nil
 }
 
-// readHosts reads one name, a map of names to their entries, or a list of either.
+// readHosts reads `hosts`: a name, a map from names to settings, or a list of either.
 func (r yamlReader) readHosts(n *yaml.Node, group *node) error {
 	switch n = parse.Target(n); {
 	case parse.IsNull(n):
@@ -152,7 +152,7 @@ func (r yamlReader) readHosts(n *yaml.Node, group *node) error {
 	return nil
 }
 
-// readFiles reads vars_from: a path or a list of paths, relative to the file of hosts.
+// readFiles reads `vars_from`: a path or a list of paths, relative to the inventory file.
 func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
 	items := []*yaml.Node{n}
 	if n.Kind == yaml.SequenceNode {
