@@ -78,7 +78,8 @@ func (l Listing) AsksForPassword() (asks, asksForRoot bool) {
 	return isListed && asks && Listing(rulesBegin+rules).Grant() == GrantWithPassword, asksForRoot
 }
 
-// parseDefaults is AsksForPassword for the Defaults part of a listing. The last setting wins.
+// parseDefaults reports whether the Defaults in a listing make sudo require a password for a root shell, and whether that
+// is root's password. The last setting wins.
 func parseDefaults(listing string) (asks, asksForRoot bool) {
 	text, specific, _ := strings.Cut(listing, "Runas and Command-specific defaults")
 	for entry := range strings.SplitSeq(specific, " Defaults") { // sudo may print several entries on one line
