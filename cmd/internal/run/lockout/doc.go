@@ -5,7 +5,7 @@
 //   - The access test checks that the admins in the manifest's `access` section can log in and become root (package
 //     tested).
 //   - A run over ssh tries a real new login.
-//   - Heuristics are the fallback until an admin has passed the access test (package guessed).
+//   - Heuristics are the fallback if there is no such login and no admin has passed the access test yet (package guessed).
 //
 // For example, an unattended run mistypes the admin ana in AllowUsers:
 //  1. [Policy.Begin] runs the access test before the first change. It passes.
