@@ -1,4 +1,5 @@
-// Package ansiblefacts gives the facts of a machine the names and forms that they have in Ansible.
+// Package ansiblefacts converts settle's host facts to Ansible's ansible_* variables, mainly for packages templates and
+// inventory. Start at Machine.Lookup.
 package ansiblefacts
 
 import (
@@ -10,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// table is a map that leaves out unknown facts.
+// table builds a map of facts, skipping nil values and empty strings.
 type table struct{ value.Map }
 
 func (t *table) add(name string, v any) {
@@ -31,7 +32,7 @@ func at[T any](m value.Map, name string) T {
 	return t
 }
 
-// derive returns those of Ansible's facts that follow from ours.
+// derive returns the Ansible facts that can be computed from settle's host facts.
 func derive(host value.Map) value.Map {
 	var facts table
 	addSystem(&facts, host)
@@ -39,7 +40,7 @@ func derive(host value.Map) value.Map {
 	return facts.Map
 }
 
-// capitalized returns Ansible's name of a system, a distribution or a family.
+// capitalized returns Ansible's spelling of an OS, distribution or OS family.
 func capitalized(name string) string {
 	special := map[string]string{
 		"rhel": "RedHat", "centos": "CentOS", "almalinux": "AlmaLinux", "ol": "OracleLinux", "amzn": "Amazon", "arch": "Archlinux", "raspbian": "Debian",
@@ -74,7 +75,7 @@ func addSystem(t *table, host value.Map) {
 		v, _ := host.At(names[1])
 		t.add(names[0], v)
 	}
-	// The kind follows host.virtualization, so oVirt and KubeVirt are kvm.
+	// The type comes from host.virtualization, so oVirt and KubeVirt are reported as kvm.
 	kind, role := text(host, "virtualization"), "guest"
 	if kind == "" {
 		role = "NA"
@@ -114,7 +115,8 @@ func describeInterface(name string, one value.Map) value.Map {
 	return t.Map
 }
 
-// describeAddress returns an address with its network, and whether the interface has it.
+// describeAddress returns the facts for an IP address. If the interface has the address, found is true and the facts
+// include the network.
 func describeAddress(address string, one value.Map) (t table, found bool) {
 	t.add("address", address)
 	for _, item := range at[[]any](one, "addresses") {

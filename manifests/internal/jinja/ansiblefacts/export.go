@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Export returns a fact, named with its prefix ansible_, as data for another host. It returns nil for a
-// fact that the machine lacks, and for ansible_local, ansible_python, ansible_mounts and ansible_selinux, which stay on their host.
+// Export returns an ansible_* fact as plain data for use on another host. It returns nil if the fact is missing, and for
+// ansible_local, ansible_python, ansible_mounts and ansible_selinux, which are never shared.
 func (m *Machine) Export(name string) any {
 	name = strings.TrimPrefix(name, "ansible_")
 	if name == "mounts" {
@@ -30,7 +30,7 @@ func (m *Machine) Export(name string) any {
 	return v
 }
 
-// Import returns the result of Export as the value that a template has on the host itself.
+// Import converts a result of Export back to a template value.
 func Import(name string, v any) py.Value {
 	items, isList := v.([]any)
 	if !isList {

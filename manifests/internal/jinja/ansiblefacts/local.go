@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// convertLocal returns ansible_local. answer is an error, or a map from the name of each fact to its text or an error.
+// convertLocal returns ansible_local. answer is an error, or a map from each fact file's name to its content or an error.
 func convertLocal(answer any) py.Value {
 	if err, ok := answer.(error); ok {
 		return unknown("ansible_local", err.Error())
@@ -36,7 +36,7 @@ func convertLocal(answer any) py.Value {
 	return all
 }
 
-// readLocal reads JSON, else INI. It returns nil for any other text.
+// readLocal parses text as JSON or, failing that, as INI. It returns nil if both fail.
 func readLocal(text string) (v py.Value) {
 	defer func() {
 		switch p := recover().(type) {
@@ -55,8 +55,8 @@ var (
 	iniOption  = model.Pattern(`^([\w.-][\w. -]*?)\s*[=:]\s*([^%]*)$`)
 )
 
-// readINI reads sections of options as Python's ConfigParser does. It returns nil for a text with
-// anything else, such as the section DEFAULT, a continued line or a reference with %.
+// readINI parses sections and options as Python's ConfigParser does. It returns nil for unsupported syntax, such as a
+// DEFAULT section, a continuation line or % interpolation.
 func readINI(text string) py.Value {
 	all := &py.Dict{}
 	var section *py.Dict
@@ -79,7 +79,8 @@ func readINI(text string) py.Value {
 	return all
 }
 
-// convertPython returns ansible_python. answer holds the path of the interpreter and its version, which may lack the third number.
+// convertPython returns ansible_python. answer contains the interpreter's path and version, which may lack the micro
+// number.
 func convertPython(answer any) py.Value {
 	found, ok := answer.(map[string]string)
 	if !ok {
@@ -87,7 +88,7 @@ func convertPython(answer any) py.Value {
 	}
 	var info []py.Value
 	for part := range strings.SplitSeq(found["version"], ".") {
-		n, _ := strconv.Atoi(part) // it has only digits
+		n, _ := strconv.Atoi(part) // part contains only digits
 		info = append(info, py.Int(n))
 	}
 	if len(info) == 3 {

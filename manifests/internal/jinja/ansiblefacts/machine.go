@@ -9,20 +9,20 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Machine holds the facts of a machine. It finds each of Ansible's once.
+// Machine computes and caches the Ansible facts of one machine.
 type Machine struct {
 	Host  value.Map
-	Given value.Map             // those of Host that come from outside
-	Ask   func(name string) any // returns a fact of Ansible that does not follow from Host, or nil; may be nil
+	Given value.Map             // the facts in Host that the user supplied, such as with --fact
+	Ask   func(name string) any // reads a fact not derivable from Host, or returns nil; may be nil
 
-	Interpreter func() string // returns the Python that the values choose for Ansible, "" for none; may be nil
+	Interpreter func() string // returns ansible_python_interpreter, or ""; may be nil
 
 	derived value.Map
 	found   map[string]py.Value
 }
 
-// The names that Ansible defines on every machine. A template that tests for one which settle
-// lacks would take another branch here, so it is refused.
+// Names that Ansible defines on every machine. If settle lacks one, using it is an error, because a test such as `is
+// defined` would otherwise take a different branch than in Ansible.
 const (
 	factNames = " all_ipv4_addresses all_ipv6_addresses apparmor architecture bios_date bios_vendor bios_version board_asset_tag board_name board_serial" +
 		" board_vendor board_version chassis_asset_tag chassis_serial chassis_vendor chassis_version cmdline date_time device_links devices distribution" +
@@ -46,15 +46,16 @@ func has(names, name string) bool {
 	return !strings.Contains(name, " ") && strings.Contains(names, " "+name+" ")
 }
 
-// MayHave reports whether a name may be that of a fact.
+// MayHave reports whether name could be an Ansible fact.
 func MayHave(name string) bool {
 	return strings.HasPrefix(name, "ansible_") && !has(runNames, name) || name == "inventory_hostname" || name == "inventory_hostname_short"
 }
 
-// OfThisRun is OfRun for the host that a template is rendered for. isNative selects 2.19.
+// OfThisRun is like OfRun, but also defines variables such as ansible_check_mode for the current host. isNative selects
+// ansible-core 2.19.
 func OfThisRun(name string, isNative bool) py.Value {
 	switch name {
-	case "ansible_check_mode", "ansible_diff_mode": // a plan shows what the apply does
+	case "ansible_check_mode", "ansible_diff_mode": // false even in a plan, which must render what apply would
 		return py.Bool(false)
 	case "ansible_verbosity":
 		return py.Int(0)
@@ -66,7 +67,8 @@ func OfThisRun(name string, isNative bool) py.Value {
 	return OfRun(name)
 }
 
-// OfRun returns the value of a name that describes a run of Ansible, nil for another name.
+// OfRun returns a value that fails on use if name is a special variable that only Ansible defines, such as
+// ansible_play_hosts. Otherwise it returns nil.
 func OfRun(name string) py.Value {
 	if name == "vars" {
 		return &py.Undefined{Name: py.Str(name), Hint: "only Ansible defines vars: write lookup('vars', NAME)", Lacking: true}
@@ -77,7 +79,7 @@ func OfRun(name string) py.Value {
 	return nil
 }
 
-// describeVersion returns the release of ansible-core whose results Jinja gives.
+// describeVersion returns ansible_version for the emulated ansible-core release.
 func describeVersion(isNative bool) py.Value {
 	minor, revision := 14, 18
 	if isNative {
@@ -92,7 +94,7 @@ func describeVersion(isNative bool) py.Value {
 	return version
 }
 
-// convertEnvironment returns ansible_env. A variable that the run does not take over from its login is not known.
+// convertEnvironment returns ansible_env. Only a few variables such as HOME are available; reading any other is an error.
 func convertEnvironment(v any) py.Value {
 	variables, isKnown := v.(map[string]string)
 	if !isKnown {
@@ -114,12 +116,12 @@ func unknown(name, reason string) py.Value {
 	return &py.Undefined{Name: py.Str(name), Hint: name + " is not known: " + reason, Lacking: true}
 }
 
-// Lookup returns the value of a name for which MayHave is true, nil for none.
+// Lookup returns the fact with the given name, or nil. MayHave(name) must be true.
 func (m *Machine) Lookup(name string) py.Value {
 	switch name {
 	case "ansible_facts":
 		return &py.Object{What: "the set of facts", IsMap: true, Get: m.fact}
-	case "ansible_local": // it has this name under ansible_facts too
+	case "ansible_local": // keeps its prefix under ansible_facts too
 		return m.fact(name)
 	case "inventory_hostname":
 		return m.fact("nodename")
@@ -141,7 +143,7 @@ func (m *Machine) fact(name string) py.Value {
 			return unknown("ansible_"+name, "ansible_python_interpreter names another Python than the system's")
 		}
 	}
-	return py.Copy(m.found[name]) // a template may change a list
+	return py.Copy(m.found[name]) // copy, because a template may mutate a list
 }
 
 func (m *Machine) find(name string) py.Value {
@@ -181,7 +183,8 @@ func (m *Machine) find(name string) py.Value {
 	return nil
 }
 
-// ask asks the machine itself, unless facts from outside describe another one.
+// ask reads a fact from the machine. It returns nil if the user overrode a related fact, and so describes a different
+// machine.
 func (m *Machine) ask(name string) any {
 	topic, _, _ := strings.Cut(name, "_")
 	replacedBy := map[string][]string{
@@ -194,8 +197,8 @@ func (m *Machine) ask(name string) any {
 	return m.Ask(name)
 }
 
-// convert returns a fact as a value of a template. A map has fewer keys than Ansible's, so a
-// template can only ask it for one key at a time.
+// convert converts a fact to a template value. Maps have fewer keys than in Ansible, so templates may read single keys but
+// not iterate.
 func convert(name string, v any) py.Value {
 	switch v := v.(type) {
 	case int:

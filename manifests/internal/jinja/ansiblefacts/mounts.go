@@ -6,13 +6,13 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// The keys of a mount in Ansible that settle may lack. A file with one of changingKeys would differ in each run.
+// Keys of an ansible_mounts entry that settle may lack. A file that used one of changingKeys would change on every run.
 const (
 	mountKeys    = " uuid size_total block_size block_total inode_total dump passno "
 	changingKeys = " size_available block_available block_used inode_available inode_used "
 )
 
-// convertMounts returns ansible_mounts. answer has a map of texts for each mount.
+// convertMounts returns ansible_mounts. answer has one map of strings per mount.
 func convertMounts(answer any) py.Value {
 	mounts, ok := answer.([]map[string]string)
 	if !ok {
@@ -36,7 +36,6 @@ func convertMounts(answer any) py.Value {
 	return list
 }
 
-// convertSELinux returns ansible_selinux. answer is a map of texts.
 func convertSELinux(answer any) py.Value {
 	parts, ok := answer.(map[string]string)
 	if !ok {
