@@ -12,16 +12,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Batches say in which order the hosts run, how many at a time, and what stops the run.
+// Batches configures the order of hosts, how many run at a time, and when the rollout stops.
 type Batches struct {
-	Stages             map[string]int       // by the id of a host; Run.Hosts is sorted by them
-	Sizes              []project.BatchSize  // within a stage; without any, a stage is one batch
-	MaxFailures        project.FailureLimit // in a batch
+	Stages             map[string]int       // stage number by host id; Run.Hosts is sorted by it
+	Sizes              []project.BatchSize  // batch sizes within a stage; if empty, a stage is one batch
+	MaxFailures        project.FailureLimit // per batch
 	StopsAtUnreachable bool
 }
 
-// each takes some hosts through a step, stage by stage. The other hosts have their outcomes
-// already, from a plan. They take no place in a batch, but count for their stage.
+// each calls do for the host indexes in some, stage by stage. The other hosts already have an outcome from planning. They
+// are in no batch, but count toward their stage's size and failures.
 func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
 	r.Show.Begin(len(some))
 	defer r.Show.End()
@@ -42,7 +42,8 @@ func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
 	}
 }
 
-// runStage runs the batches of one stage. A batch that has changed no host was no canary, so its size is used again.
+// runStage runs the batches of one stage. If a batch changes no host, it did not work as a canary, so the next batch has
+// the same size.
 func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do step) {
 	for sizes := b.Sizes; len(due) > 0; {
 		size, most := len(due), atOnce
@@ -60,7 +61,7 @@ func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do 
 	}
 }
 
-// wasTried reports whether a host has tested the run: it has changed, or has nothing that could change.
+// wasTried reports whether host n served as a canary: it was changed, or it completed a command other than apply.
 func (r *Run) wasTried(n int) bool {
 	o := &r.Outcomes[n]
 	isChange := func(c model.ResourceReport) bool { return c.Status == model.Changed && c.Type != runinfo.HookType }
@@ -69,7 +70,7 @@ func (r *Run) wasTried(n int) bool {
 
 func (r *Run) countFailures(batch []int, allowed int) {
 	failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool {
-		staysDrained := r.drains[n].stays && r.drains[n].earlier == nil // else a rollout might drain all hosts
+		staysDrained := r.drains[n].stays && r.drains[n].earlier == nil // counts as failed, or the rollout could drain every host
 		return !hasFailed(&r.Outcomes[n]) && !staysDrained
 	})
 	if len(failed) > allowed {
@@ -77,7 +78,7 @@ func (r *Run) countFailures(batch []int, allowed int) {
 	}
 }
 
-// stopAfter keeps all further hosts from starting, if the outcome of a host calls for that.
+// stopAfter stops the rollout if host n was rolled back, or is unreachable and StopsAtUnreachable is set.
 func (r *Run) stopAfter(n int) {
 	switch o := &r.Outcomes[n]; {
 	case o.IsUndone():

@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 )
 
-// Execute runs shell text on the hosts in place of settle. It returns the results by host, and nil for a host that has not begun.
+// Execute runs a shell command on the hosts, for `settle run`. The results are indexed like Hosts, and are nil for hosts
+// that did not start.
 func (r *Run) Execute(ctx context.Context, b Batches, text string) []*client.Executed {
 	results := make([]*client.Executed, len(r.Hosts))
 	r.startAll(ctx, b, func(ctx context.Context, n int) (client.Result, error) {
@@ -19,7 +20,7 @@ func (r *Run) Execute(ctx context.Context, b Batches, text string) []*client.Exe
 		r.mu.Lock()
 		r.sessions[n] = &session{Session: shell.Session}
 		r.mu.Unlock()
-		if ctx.Err() != nil { // the signal came before the session was known
+		if ctx.Err() != nil { // a signal arrived before the session was registered
 			return client.Result{}, errNotBegun
 		}
 		e, err := shell.Execute()

@@ -16,30 +16,30 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Hook is shell text that runs on the operator's machine for one host. It may be empty.
+// Hook is a shell command that runs on the controller once per host. Command may be empty.
 type Hook struct {
 	Name, Command string
 	Pos           model.Pos
-	IsOmitted     bool // the manifest has one, and an empty flag leaves it out
+	IsOmitted     bool // the manifest sets the hook, but an empty flag value disables it
 }
 
-// Hooks run before the first change of a host, and when that host has ended well.
+// Hooks contains the commands that run before a host's first change and after its run succeeds.
 type Hooks struct {
 	Before, After Hook
-	Dir           string // absolute
+	Dir           string // absolute working directory
 	Redact        model.Redactor
 	IsDetailed    bool // --detailed-exitcode
 }
 
-// drain is what the hooks know of one host. It outlasts a reboot.
+// drain is the state of the `before` and `after` hooks for one host. It survives the host's reboot.
 type drain struct {
-	earlier *wire.Drained          // an earlier run has left the host drained
-	isBegun bool                   // the host has announced its first change
-	stays   bool                   // after was held back
-	ran     []model.ResourceReport // before, unless it is empty
+	earlier *wire.Drained          // set if an earlier run left the host drained
+	isBegun bool                   // the host announced its first change
+	stays   bool                   // `after` was skipped, so the host stays drained
+	ran     []model.ResourceReport // result of `before`, if there is such a hook
 }
 
-// attachHooks has a host ask before its first change.
+// attachHooks makes the host wait for the `before` hook before its first change.
 func (r *Run) attachHooks(ctx context.Context, n int, request *wire.Request, partner *client.Partner) {
 	d := &r.drains[n]
 	request.HasHooks = r.Hooks.Before.Command+r.Hooks.After.Command != ""
@@ -72,8 +72,8 @@ func (h Hook) describe(status model.Status, reason string) []model.ResourceRepor
 
 const hookPlace = "on the admin's machine"
 
-// runHook returns the entry of a hook for the report, or none for an empty hook. The name of
-// the host is only in the environment, so it is never read as shell text.
+// runHook runs h and returns its report entry, or nil if h is empty. The host name is passed in SETTLE_HOST, so the shell
+// never parses it as code.
 func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport {
 	ran := h.describe(model.Changed, hookPlace)
 	if ran == nil {
@@ -101,7 +101,7 @@ func (r *Run) runHook(ctx context.Context, n int, h Hook) []model.ResourceReport
 	return ran
 }
 
-// concludeHooks runs after for a host that has ended well, and adds the hooks to its outcome.
+// concludeHooks runs the `after` hook if the host succeeded, and adds the hook results to its outcome.
 func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 	d := &r.drains[n]
 	if mode.Parse(o.Mode) == mode.Plan && !d.isBegun {
@@ -118,9 +118,9 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *runinfo.HostRun) {
 		r.skipAfter(d, o, "the reboot is still to come")
 	case d.earlier != nil && !d.earlier.IsWhole:
 		r.skipAfter(d, o, "an earlier run has not ended well, and this one does not check all resources")
-	case r.Hooks.After.IsOmitted: // it stays owed
+	case r.Hooks.After.IsOmitted: // `after` stays pending for a later run
 	default:
-		after = r.runHook(context.WithoutCancel(ctx), n, r.Hooks.After) // Ctrl-C must not leave a sound host drained
+		after = r.runHook(context.WithoutCancel(ctx), n, r.Hooks.After) // Ctrl-C must not leave a healthy host drained
 		if !haveSucceeded(after) {
 			o.ExitCode = exit.Failed
 		} else {
@@ -139,7 +139,7 @@ func (r *Run) skipAfter(d *drain, o *runinfo.HostRun, why string) {
 	}
 }
 
-// planHooks adds the hooks that an apply would run to a plan.
+// planHooks adds the hooks that an apply would run to the host's plan.
 func (r *Run) planHooks(n int, o *runinfo.HostRun) {
 	var before, after []model.ResourceReport
 	for i := range o.Resources {
@@ -152,7 +152,7 @@ func (r *Run) planHooks(n int, o *runinfo.HostRun) {
 		}
 	}
 	switch earlier := r.drains[n].earlier; {
-	case !exit.IsSuccess(o.ExitCode) || o.Held != nil: // the apply cannot end well
+	case !exit.IsSuccess(o.ExitCode) || o.Held != nil: // the apply would fail, so `after` would not run
 		after = nil
 	case earlier == nil:
 	case earlier.IsWhole:

@@ -13,23 +13,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// watch is what the operator knows about a run that asks for new logins.
+// watch is the controller's state for testing that ssh login to a host still works after a run.
 type watch struct {
 	wire.Watched
 	config    client.Config
-	logins    []hosts.Login // the first of the run, and the next if that differs
-	confirmed hosts.Login   // the last that has worked
+	logins    []hosts.Login // the original login, then the --next-login if there is one
+	confirmed hosts.Login   // the last login that worked
 }
 
 func (w *watch) next() hosts.Login { return w.logins[len(w.logins)-1] }
 
-// moves reports whether the next login is another one than the first.
+// moves reports whether the next login has a different address, user or port than the original.
 func (w *watch) moves() bool {
 	first, next := w.logins[0], w.next()
 	return first.Address != next.Address || first.User != next.User || first.Port != next.Port
 }
 
-// asOwner returns a login that reaches the files of the run.
+// asOwner enables sudo in login if the run is as root, so that the login can access the run's files.
 func (w *watch) asOwner(login hosts.Login) hosts.Login {
 	if w.IsRoot {
 		login.Sudo = "true"
@@ -37,12 +37,13 @@ func (w *watch) asOwner(login hosts.Login) hosts.Login {
 	return login
 }
 
-// move sets the next login. That of a run of root has to reach root too, or nobody might.
+// move sets the next login from first.Next. If the run is as root, that login must reach root too, or root access could be
+// lost.
 func (w *watch) move(first hosts.Login) {
 	w.logins = append(w.logins[:1], w.asOwner(w.config.Move(first)))
 }
 
-// judge answers the question of a host whether a new login is possible. After a signal it gives no answer.
+// judge handles a host's request to test a fresh ssh login. It returns nil if ctx is canceled.
 func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.LoginAnswer {
 	s, first := r.session(n), r.Hosts[n].Login
 	if s.watch == nil {
@@ -70,7 +71,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 	if failure != nil {
 		v.Error = failure.Message
 	}
-	if failure != nil && q.IsBefore { // the host drops the check
+	if failure != nil && q.IsBefore { // login failed before any change, so the host skips the login test
 		s.watch = nil
 	}
 	if ctx.Err() != nil {
@@ -79,11 +80,11 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Logi
 	return &v
 }
 
-// confirm tries the next login after the changes of a run.
+// confirm tests the next login after the run's changes. If that fails in an interactive run, it prompts the user.
 func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.LoginAnswer {
 	w, beat := r.session(n).watch, r.Dialer.Beat
 	if q.MayClose {
-		pause(ctx, beat.Pause()/2) // sshd may not have left its old port yet
+		pause(ctx, beat.Pause()/2) // sshd may still be listening on its old port
 	}
 	failure := r.probe(ctx, n, beat.Silence(), w.next())
 	if failure != nil && len(w.logins) > 1 && r.probe(ctx, n, 0, w.logins[0]) == nil {
@@ -110,7 +111,8 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Log
 	return wire.LoginAnswer{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
 }
 
-// describeMove returns the answer for a next login that works. The configuration of ssh may choose its user.
+// describeMove builds the answer for a successful login test. It reads the user from the ssh configuration, which may
+// supply it.
 func (r *Run) describeMove(ctx context.Context, w *watch) wire.LoginAnswer {
 	if !w.moves() {
 		return wire.LoginAnswer{}
@@ -118,7 +120,7 @@ func (r *Run) describeMove(ctx context.Context, w *watch) wire.LoginAnswer {
 	return wire.LoginAnswer{HasMoved: true, User: r.Dialer.ReadConfig(ctx, w.next())["user"]}
 }
 
-// advise returns the next step after a failed login, as the end of its message.
+// advise returns a hint to append to the error message of a failed login.
 func (r *Run) advise(w *watch, failure *client.Error) string {
 	switch {
 	case len(w.logins) == 1:
@@ -129,7 +131,8 @@ func (r *Run) advise(w *watch, failure *client.Error) string {
 	return ""
 }
 
-// probe tries some logins until one works. It has patience with a host that is not reached, and none with a refusal.
+// probe tries the logins until one works. It retries an unreachable host for the duration patience, but never retries a
+// refused login.
 func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins ...hosts.Login) (failure *client.Error) {
 	w, end := r.session(n).watch, time.Now().Add(patience)
 	for wait := r.Dialer.Beat.Pause(); ; wait = r.Dialer.Beat.Pace() {
@@ -144,7 +147,7 @@ func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins .
 			if !failure.IsRefusal() {
 				unreached = append(unreached, login)
 			}
-			failure.Message = r.Hosts[n].Redact(failure.Message) // it goes into the report
+			failure.Message = r.Hosts[n].Redact(failure.Message) // the message ends up in the report
 		}
 		logins = unreached
 		if len(logins) == 0 || !began.Before(end) {
@@ -159,7 +162,7 @@ func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins .
 	}
 }
 
-// pause reports whether a time has passed without a signal.
+// pause sleeps for d. It returns false if ctx is canceled.
 func pause(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -168,7 +171,8 @@ func pause(ctx context.Context, d time.Duration) bool {
 	return ctx.Err() == nil
 }
 
-// rejoin follows a watched run through new logins, if its connection has ended without a report.
+// rejoin reconnects and resumes following the run if the connection broke before the report. It does so only if the host
+// requested login tests.
 func (r *Run) rejoin(ctx context.Context, n int, result client.Result, err error) (client.Result, error) {
 	const mostLosses = 20
 	s := r.session(n)
@@ -187,8 +191,8 @@ func (r *Run) rejoin(ctx context.Context, n int, result client.Result, err error
 	return result, err
 }
 
-// reconnect tries the logins of a run until its host has had time to undo it several times over. A
-// login that is refused is tried once more, when the host has undone the run.
+// reconnect tries the run's logins, long enough for the host to roll back the run several times over. A refused login is
+// retried only once, after the host has had time to roll back.
 func (r *Run) reconnect(ctx context.Context, n int, w *watch) (opened *client.Session, failure *client.Error) {
 	beat := r.Dialer.Beat
 	undone, end := 2*beat.Silence()+beat.Wait(), time.Now().Add(5*beat.Wait())

@@ -6,7 +6,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
-// answerMarks extends the answers for a host by those about other machines. answer may be nil.
+// answerMarks wraps answer, which may be nil, to also handle a host's query whether another inventory name is a different
+// machine. It compares their marks (see wire.Machine).
 func (r *Run) answerMarks(ctx context.Context, answer func(wire.Question) wire.Answer) func(wire.Question) wire.Answer {
 	return func(q wire.Question) wire.Answer {
 		switch {
@@ -20,7 +21,8 @@ func (r *Run) answerMarks(ctx context.Context, answer func(wire.Question) wire.A
 	}
 }
 
-// identify logs in to a host of the inventory, selected or not, and returns its machine. That has no mark if the host does not answer.
+// identify connects to an inventory host, even an unselected one, and returns its identity. Mark is empty if the host does
+// not respond.
 func (r *Run) identify(ctx context.Context, id string, state wire.State) wire.Machine {
 	if r.FindLogin == nil {
 		return wire.Machine{}
@@ -34,6 +36,6 @@ func (r *Run) identify(ctx context.Context, id string, state wire.State) wire.Ma
 		return wire.Machine{}
 	}
 	defer s.Close()
-	machine, _ := s.Identify(state) // it then has no mark
+	machine, _ := s.Identify(state) // on error, Mark stays empty
 	return machine
 }

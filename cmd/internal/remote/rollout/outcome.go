@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// outcome returns the entry of a host: its report, or the reason why it sent no report.
+// outcome returns the result for host n: its report, or the reason why it sent none.
 func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err error) runinfo.HostRun {
 	if err == nil {
 		r.adopt(ctx, report)
@@ -47,8 +47,8 @@ func (r *Run) notStarted(n int, cause error) runinfo.HostRun {
 	return o
 }
 
-// adopt makes the report of a host one of this command: it names the operator's files, and
-// holds no number that a format cannot show.
+// adopt normalizes a host's report. It maps file paths to the controller's paths, and clamps values that the output formats
+// cannot represent.
 func (r *Run) adopt(ctx context.Context, report *model.Report) {
 	const longest = int64(365 * 24 * time.Hour / time.Millisecond)
 	bound := func(ms int64) int64 { return min(max(ms, 0), longest) }
@@ -103,7 +103,7 @@ func (r *Run) locateAll(problems []model.Problem) {
 	}
 }
 
-// Ending returns how the command has ended, by the outcomes of all hosts.
+// Ending combines the outcomes of all hosts into the command's exit status.
 func Ending(outcomes []runinfo.HostRun) exit.Ending {
 	codes, unreached, topic := make([]int, len(outcomes)), false, ""
 	for i := range outcomes {
@@ -115,7 +115,7 @@ func Ending(outcomes []runinfo.HostRun) exit.Ending {
 	return e
 }
 
-// findTopic returns the topic of settle help for the failure of a host, or "".
+// findTopic returns the `settle help` topic for a host's failure, or "".
 func findTopic(o *runinfo.HostRun) string {
 	switch {
 	case exit.IsSuccess(o.ExitCode):

@@ -14,17 +14,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// rebootPace is the pause between two tries to reach a host that reboots.
+// rebootPace is the delay between attempts to reach a rebooting host.
 const rebootPace = time.Second
 
-// downTime is how long a host of edition 1 may take to go down after its run has ended. Its
-// command may only have scheduled the reboot, and such a run has always been a success.
+// downTime is how long to wait for a host to go down after an edition 1 run. The command may only have scheduled the
+// reboot, so staying up is not a failure.
 const downTime = 90 * time.Second
 
-// errNoReboot says that the host is up, and has not booted again.
+// errNoReboot means that the host is reachable but its boot id is unchanged.
 var errNoReboot = errors.New("the host has not rebooted")
 
-// outlast finishes the run of a host after each of its reboots. The result has what all parts have changed.
+// outlast waits for each reboot of the host and then resumes its run. The result includes the changes from before the
+// reboots.
 func (r *Run) outlast(ctx context.Context, n int, result client.Result, err error) (client.Result, error) {
 	var earlier *runinfo.Earlier
 	var began time.Time
@@ -34,7 +35,7 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 		}
 		earlier = describePart(s, result.Report, earlier)
 		r.close(n)
-		if s.watch != nil { // the run may have moved the login
+		if s.watch != nil { // the run may have changed the ssh user, address or port
 			r.Hosts[n].Login = s.watch.asOwner(s.watch.confirmed)
 		}
 		r.Show.Log(n, "waiting for the reboot of "+s.reboot.ID)
@@ -49,7 +50,7 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 		default:
 			earlier.Took = time.Since(began)
 			result, err = r.resume(ctx, n, next, s.planned, earlier)
-			if err == nil && result.Report.Continues == "" { // the host has refused the rest
+			if err == nil && result.Report.Continues == "" { // the host refused to resume the run
 				earlier.AddTo(&result.Report)
 			}
 		}
@@ -60,7 +61,8 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 	return result, err
 }
 
-// describePart returns what an apply has changed up to the end of a session, with the resource that reboots. earlier may be nil.
+// describePart returns the changes that an apply made before a reboot, including the resource that caused the reboot.
+// earlier may be nil.
 func describePart(s *session, part model.Report, earlier *runinfo.Earlier) *runinfo.Earlier {
 	if len(part.Resources) == 0 { // the connection broke before the report
 		part.Resources = s.finished
@@ -76,14 +78,14 @@ func describePart(s *session, part model.Report, earlier *runinfo.Earlier) *runi
 		changed = append(changed, own)
 	}
 	for i := range changed {
-		if changed[i].Quiet { // the wire does not carry that
+		if changed[i].Quiet { // Quiet is not sent over the wire, so drop the output here
 			changed[i].Output = ""
 		}
 	}
 	return &runinfo.Earlier{Run: cmp.Or(part.Run, s.runID, "unknown"), Changed: changed}
 }
 
-// awaitBoot connects to a host as soon as it has another boot id.
+// awaitBoot polls the host until its boot id differs from boot, and returns the new session.
 func (r *Run) awaitBoot(ctx context.Context, n int, boot string, mayStayUp bool) (*client.Session, error) {
 	limited, cancel := context.WithTimeout(ctx, r.RebootTimeout)
 	defer cancel()
@@ -112,7 +114,8 @@ func (r *Run) awaitBoot(ctx context.Context, n int, boot string, mayStayUp bool)
 	}
 }
 
-// resume runs the rest of an apply. With --confirm it applies only resources of the plan that was confirmed.
+// resume runs the rest of an apply after a reboot. With --confirm, it fails if a resource outside the confirmed plan would
+// change.
 func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, earlier *runinfo.Earlier) (client.Result, error) {
 	result, err := r.run(ctx, n, opened, earlier)
 	if err != nil || !result.Asks {
@@ -127,7 +130,7 @@ func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned
 	return r.rejoin(ctx, n, result, err)
 }
 
-// checkPlanned refuses the plan after a reboot if it has a change that the confirmed plan did not show.
+// checkPlanned returns an error if the plan after a reboot has a change that was not in the confirmed plan.
 func checkPlanned(plan *model.Report, planned []string) error {
 	for _, id := range listPending(plan) {
 		if !slices.Contains(planned, id) {

@@ -1,5 +1,9 @@
-// Package rollout takes the hosts of a run through their sessions: several at once, in batches
-// that a failure stops, and with the signals of the operator.
+// Package rollout runs a command on many hosts over ssh, in parallel and in batches, and stops when too many hosts fail. It
+// also runs the `before` and `after` hooks, tests that login still works after an apply, and waits for reboots. Package
+// operator calls it. Start at Run.Start.
+//
+// The controller is the machine where settle was started. A host is drained (out of service) from its `before` hook until
+// its `after` hook succeeds.
 package rollout
 
 import (
@@ -23,58 +27,59 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// atOnce is how many hosts run at the same time without batches.
+// atOnce is the number of hosts that run in parallel if no batch size is set.
 const atOnce = 20
 
-// Run is one command on many hosts.
+// Run is one execution of a command on many hosts.
 type Run struct {
 	Hosts  []hosts.Host
 	Dialer *client.Dialer
 	Show   *publish.Hosts
 
-	// Prepare returns the request for a host, and the functions that answer its questions.
+	// Prepare returns the request for a host, and the callbacks that handle the host's messages.
 	Prepare func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error)
-	// Blank returns a report of which nothing is known yet.
+	// Blank returns an empty report for this command.
 	Blank func() model.Report
-	// Locate returns the path that the operator has for a file that a host names.
+	// Locate maps a file path reported by a host to the path on the controller.
 	Locate func(file string) string
 
-	Project wire.Project // for the requests that have none
-	// FindLogin returns the login of any host of the inventory, or nil. It may be nil.
+	Project wire.Project // default for Request.Project
+	// FindLogin returns the ssh settings of any inventory host, or nil if it has none. The field may be nil.
 	FindLogin func(id string) *hosts.Login
 
 	Hooks         Hooks
-	RebootTimeout time.Duration // 0: no host is waited for
+	RebootTimeout time.Duration // 0 disables waiting for reboots
 	JobLog        runinfo.LogOptions
 
-	// Ask asks a person, and returns the answer. It is nil when there is no person.
+	// Ask prompts the user and returns the answer. It is nil in non-interactive runs.
 	Ask func(ctx context.Context, question string) (string, error)
 
-	Outcomes []runinfo.HostRun // by host
-	Outputs  []wire.Output     // by host, of a command that is no plan and no apply
+	Outcomes []runinfo.HostRun // indexed like Hosts
+	Outputs  []wire.Output     // indexed like Hosts; for commands other than plan and apply
 
 	mu       sync.Mutex
-	sessions map[int]*session      // those that are open
-	stopped  atomic.Pointer[error] // why no further host starts
+	sessions map[int]*session      // open sessions, by host index
+	stopped  atomic.Pointer[error] // once set, no more hosts are started
 
 	stopsAtUnreachable bool
-	drains             []drain // by host
+	drains             []drain // indexed like Hosts
 }
 
 type session struct {
 	*client.Session
 	partner client.Partner
-	waits   atomic.Bool // for Confirm
+	waits   atomic.Bool // the host is waiting for Confirm
 
-	watch    *watch                 // nil unless the host has asked for a new login
-	reboot   wire.Reboot            // that the host has announced
-	finished []model.ResourceReport // the changes that it has sent as events
-	runID    string                 // as its events name it
-	began    time.Time              // of the apply
-	planned  []string               // the resources of the plan that it has shown
+	watch    *watch                 // nil unless the host requested a login test
+	reboot   wire.Reboot            // set when the host announces a reboot
+	finished []model.ResourceReport // changed resources, collected from events
+	runID    string
+	began    time.Time // start of the apply
+	planned  []string  // ids of the pending changes in the plan shown to the user
 }
 
-// remember keeps what the report would say of a run, because a reboot may end the connection before the report.
+// remember records the run id and changed resources from an event, in case a reboot drops the connection before the report
+// arrives.
 func (s *session) remember(e runinfo.Event) {
 	if e.Type == runinfo.EventRunStarted {
 		s.runID = e.Run
@@ -84,13 +89,13 @@ func (s *session) remember(e runinfo.Event) {
 	}
 }
 
-// Start connects to the hosts and runs the command there. A host that shows its plan stays
-// connected for Confirm.
+// Start connects to the hosts and runs the command on them. A host whose plan needs confirmation stays connected until
+// Confirm.
 func (r *Run) Start(ctx context.Context, b Batches) { r.startAll(ctx, b, r.start) }
 
-// startAll takes each host that has a login through a step.
+// startAll calls do for every host, except those whose Stopped field is set.
 func (r *Run) startAll(ctx context.Context, b Batches, do step) {
-	r.mu.Lock() // a signal may come
+	r.mu.Lock() // Signal may run concurrently
 	r.Outcomes, r.sessions = make([]runinfo.HostRun, len(r.Hosts)), map[int]*session{}
 	r.Outputs, r.drains = make([]wire.Output, len(r.Hosts)), make([]drain, len(r.Hosts))
 	r.mu.Unlock()
@@ -109,7 +114,7 @@ func (r *Run) startAll(ctx context.Context, b Batches, do step) {
 	})
 }
 
-// Waiting returns the hosts that wait for Confirm.
+// Waiting returns the indexes of the hosts that are waiting for Confirm.
 func (r *Run) Waiting() []int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -121,7 +126,7 @@ func (r *Run) Waiting() []int {
 	return waiting
 }
 
-// Confirm has the waiting hosts apply their plans.
+// Confirm makes the waiting hosts apply their plans.
 func (r *Run) Confirm(ctx context.Context, b Batches) {
 	r.each(ctx, r.Waiting(), b, func(ctx context.Context, n int) (client.Result, error) {
 		s := r.session(n)
@@ -135,11 +140,11 @@ func (r *Run) Confirm(ctx context.Context, b Batches) {
 	})
 }
 
-// step runs one host, and returns its report.
+// step runs the command on host n and returns its report.
 type step func(ctx context.Context, n int) (client.Result, error)
 
-// hasFailed reports whether a host counts against a batch. One that was away, locked or paused
-// says nothing about the manifest. One whose connection broke may have been cut off by it.
+// hasFailed reports whether a host counts toward the failure limit. Unreachable, locked and paused hosts do not, since the
+// manifest is not at fault. A broken connection does, since the run may have caused it.
 func hasFailed(o *runinfo.HostRun) bool {
 	return o.Connection == runinfo.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
 }
@@ -193,13 +198,13 @@ func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
 	return r.outlast(ctx, n, result, err)
 }
 
-// run sends the request. earlier is nil before a reboot.
+// run sends the request to host n and waits for the result. earlier is nil unless the run resumes after a reboot.
 func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *runinfo.Earlier) (client.Result, error) {
 	s := &session{Session: opened, began: time.Now()}
 	r.mu.Lock()
 	r.sessions[n] = s
 	r.mu.Unlock()
-	if ctx.Err() != nil { // the signal came before the session was known
+	if ctx.Err() != nil { // a signal arrived before the session was registered
 		return client.Result{}, errNotBegun
 	}
 	request, partner, err := r.Prepare(ctx, &r.Hosts[n], opened)
@@ -227,7 +232,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	return r.rejoin(ctx, n, result, err)
 }
 
-// attachLog connects the log of a host to the publisher, and shares masked values between the hosts.
+// attachLog forwards the host's log to r.Show. A secret reported by one host is masked in the output of all hosts.
 func (r *Run) attachLog(n int, partner *client.Partner) {
 	partner.Log = func(line string) { r.Show.Log(n, line) }
 	partner.JobLog = func(e runinfo.LogEntry) { r.Show.PrintJobLog(n, e) }
@@ -241,7 +246,7 @@ func (r *Run) attachLog(n int, partner *client.Partner) {
 	}
 }
 
-// completeRequest adds what only the rollout knows. earlier is nil before a reboot.
+// completeRequest fills in the rollout's fields of request. earlier is nil unless the run resumes after a reboot.
 func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Earlier) {
 	request.Host = r.Hosts[n].ID
 	request.Project = cmp.Or(request.Project, r.Project)
@@ -250,7 +255,7 @@ func (r *Run) completeRequest(n int, request *wire.Request, earlier *runinfo.Ear
 	request.RebootTimeout = r.RebootTimeout
 	request.JobLog = r.JobLog
 	request.Earlier = earlier
-	if earlier != nil { // the journal has these refreshes now
+	if earlier != nil { // the host recorded the --refresh flags before the reboot
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
 	}
 }
@@ -272,7 +277,7 @@ func (r *Run) close(n int) {
 	delete(r.sessions, n)
 }
 
-// Close ends the connections of the hosts that wait. They apply nothing.
+// Close disconnects the hosts that are waiting for Confirm, without applying their plans.
 func (r *Run) Close() {
 	var all sync.WaitGroup
 	for _, n := range r.Waiting() {
@@ -281,7 +286,7 @@ func (r *Run) Close() {
 	all.Wait()
 }
 
-// Signal sends a signal to the runs on all hosts, and returns how many of them are at work.
+// Signal forwards a signal to all connected hosts, and returns how many are running rather than waiting for Confirm.
 func (r *Run) Signal(by syscall.Signal) (working int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -293,7 +298,7 @@ func (r *Run) Signal(by syscall.Signal) (working int) {
 	return working
 }
 
-// Abandon ends all connections. The runs on the hosts go on.
+// Abandon closes all connections. The runs continue on the hosts.
 func (r *Run) Abandon() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
