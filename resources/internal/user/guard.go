@@ -271,7 +271,7 @@ func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) sudo.Gr
 }
 
 // canLogIn reports whether an account has a shell, and a key or password that sshd accepts. getsLogin means that an earlier
-// resource in the plan adds a key or password.
+// resource in the plan declares a key or password for the account.
 func (c *comparison) canLogIn(getsLogin bool) bool {
 	sshd, u := c.readSSHD(), c.have
 	switch {
