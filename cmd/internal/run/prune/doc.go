@@ -1,6 +1,6 @@
 // Package prune tracks the objects that settle created, finds those that the manifest no longer declares, and decides which
-// of these orphans must be kept. It changes nothing on the host: package run calls [Review], package schedule orders the
-// removals, and package walk runs them. Start in records.go.
+// of these orphans must be kept. It changes nothing on the host: package schedule calls [Review] and orders the removals,
+// and package walk runs them. Start in records.go.
 //
 // # Terms
 //
