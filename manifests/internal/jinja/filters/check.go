@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Check returns the mistake in naming a filter, nil for a filter that exists.
+// Check returns an error message with a suggestion if the named filter does not exist, and nil otherwise.
 func Check(name string) *model.Advice {
 	all := library().filters
 	if all[name] != nil {

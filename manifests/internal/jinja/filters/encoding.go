@@ -89,11 +89,11 @@ func digest(name, s string) string {
 		panic(py.Errorf("the hash %q is not supported", name).Suggest("use md5, sha1, sha224, sha256, sha384 or sha512"))
 	}
 	h := newHash()
-	_, _ = h.Write([]byte(s)) // a hash accepts every write
+	_, _ = h.Write([]byte(s)) // hash writes never fail
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// toUUID returns the UUID of version 5 for a name in Ansible's namespace.
+// toUUID returns the version 5 UUID of s in Ansible's namespace.
 func toUUID(s string, _ py.Params) string {
 	const namespace = "\x36\x1e\x6d\x51\xfa\xec\x44\x4a\x90\x79\x34\x13\x86\xda\x8e\x2e"
 	b := sha1.Sum([]byte(namespace + s))
@@ -119,7 +119,7 @@ func encodeURL(v py.Value) py.Value {
 	return py.Str(strings.Join(fields, "&"))
 }
 
-// toJSON takes indent, sort_keys, ensure_ascii and separators.
+// toJSON implements to_json. p is indent, sort_keys, ensure_ascii, separators.
 func toJSON(v py.Value, p py.Params) py.Value {
 	j := formats.JSON{Comma: ", ", Colon: ": ", SortKeys: p.Bool(1), ASCII: py.Truth(p.Or(2, py.Bool(true)))}
 	if p.Has(0) {
@@ -132,7 +132,7 @@ func toJSON(v py.Value, p py.Params) py.Value {
 	return py.Str(j.Write(v))
 }
 
-// toYAML takes indent, width, sort_keys, explicit_start and default_flow_style.
+// toYAML implements to_yaml. p is indent, width, sort_keys, explicit_start, default_flow_style.
 func toYAML(v py.Value, p py.Params) py.Value {
 	y := formats.YAML{Indent: p.Int(0, 2), Width: p.Int(1, 80), SortKeys: py.Truth(p.Or(2, py.Bool(true))), ExplicitStart: p.Bool(3)}
 	if p.Bool(4) {

@@ -1,5 +1,5 @@
-// Package filters holds the filters, tests and functions of Jinja and Ansible. None of
-// them reads the clock, chance, a file or the network.
+// Package filters implements the filters, tests and global functions of Jinja and Ansible for packages jinja and templates.
+// None of them uses the clock, unseeded randomness, files or the network. Start at Apply.
 package filters
 
 import (
@@ -13,7 +13,6 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// table holds filters or tests by name.
 type table map[string]py.Method
 
 // library is built on first use, so that it costs no start-up time.
@@ -26,12 +25,12 @@ var library = sync.OnceValue(func() (all struct{ filters, tests table }) {
 	return all
 })
 
-// Apply applies a filter.
+// Apply applies the named filter to v.
 func Apply(name string, v py.Value, a py.Args) py.Value {
 	return library().filters.call("filter", name, v, a)
 }
 
-// Test applies a test. The result is a boolean, or undefined.
+// Test applies the named Jinja test to v. The result is a boolean or undefined.
 func Test(name string, v py.Value, a py.Args) py.Value {
 	return library().tests.call("test", name, v, a)
 }
@@ -67,7 +66,7 @@ func (t table) call(noun, name string, v py.Value, a py.Args) (result py.Value) 
 	return result
 }
 
-// readsTags lists the filters and tests that pass a tagged string on, or ask for its tag.
+// readsTags lists the filters and tests that receive a py.Tagged string with its tag intact.
 var readsTags = []string{"default", "d", "mandatory", "ternary", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "truthy", "falsy", "eq", "equalto", "==", "ne", "!="}
 
 const giveValue = "compute the value beforehand, and give it as a variable or under with"
@@ -85,7 +84,7 @@ func (t table) suggest(name string) string {
 	return giveValue
 }
 
-// Function returns the global function of a name, nil for none.
+// Function returns the named global function, or nil.
 func Function(name string) py.Value {
 	var call func(py.Args) py.Value
 	switch name {

@@ -39,8 +39,7 @@ func listFilters() table {
 	}
 }
 
-// follow returns the value at a path such as "a.0.b", or the fallback for a missing one.
-// Path and fallback may be nil.
+// follow returns the value at a path such as "a.0.b", or fallback if it is missing. path and fallback may be nil.
 func follow(v, path, fallback py.Value) py.Value {
 	if path == nil || py.Is[py.None](path) {
 		return v
@@ -57,7 +56,7 @@ func follow(v, path, fallback py.Value) py.Value {
 	return v
 }
 
-// fold returns a string in lower case unless its case counts, and any other value as it is.
+// fold lowercases a string unless caseSensitive is set. Other values are returned unchanged.
 func fold(v py.Value, caseSensitive bool) py.Value {
 	if s, ok := py.Unmark(v).(py.Str); ok && !caseSensitive {
 		return py.Str(py.Lower(string(s)))
@@ -128,15 +127,15 @@ func isHashable(v py.Value) bool {
 }
 
 func uniqueFilter(v py.Value, p py.Params) py.Value {
-	// With a list or a map among the items Ansible compares in its own way, where case counts.
+	// If an item is a list or map, Ansible falls back to a case-sensitive comparison.
 	caseSensitive := p.Bool(0) || !p.Has(1) && !isHashable(py.NewTuple(py.Items(v)...))
 	return distinct(py.Items(v), func(item py.Value) py.Value { return fold(follow(item, p[1], nil), caseSensitive) })
 }
 
-// onSets returns a filter of two lists that keeps the order of their items.
+// onSets returns a set filter, such as union, that preserves the order of the two lists.
 func onSets(keep func(inFirst, inSecond bool) bool) py.Method {
 	return py.Define("b", func(v py.Value, p py.Params) py.Value {
-		if !isCollection(v) || isHashable(v) && isHashable(py.Defined(p.At(0))) { // Ansible returns a set then, in any order
+		if !isCollection(v) || isHashable(v) && isHashable(py.Defined(p.At(0))) { // Ansible would return an unordered set
 			panic(py.Want("a list", v))
 		}
 		items := slices.DeleteFunc(slices.Concat(py.Items(v), py.Items(p.At(0))), func(item py.Value) bool {
@@ -252,7 +251,7 @@ func selectingFilters(filters, tests table) table {
 	}
 }
 
-// itemsIfAny returns no items for a value that is false, such as null.
+// itemsIfAny is like py.Items, but returns nil for a falsy value such as None.
 func itemsIfAny(v py.Value) []py.Value {
 	if !py.Truth(v) {
 		return nil

@@ -57,7 +57,7 @@ func sortDict(v py.Value, p py.Params) py.Value {
 	return py.NewList(py.Sorted(py.As[*py.Dict](v).Pairs(), key, p.Bool(2))...)
 }
 
-// merger holds the options of combine.
+// merger holds the options of the combine filter.
 type merger struct {
 	recursive bool
 	lists     string
@@ -66,7 +66,7 @@ type merger struct {
 func combine(v py.Value, a py.Args) py.Value {
 	p := py.Args{Named: a.Named}.Bind("recursive", "list_merge")
 	m := merger{p.Bool(0), p.Str(1, "replace")}
-	m.mergeLists(nil, nil) // refuses an unknown list_merge
+	m.mergeLists(nil, nil) // called only to validate list_merge
 	merged := &py.Dict{}
 	for _, below := range slices.Backward(flatten(append([]py.Value{v}, a.List...), 1, true)) {
 		merged = m.merge(py.As[*py.Dict](below), merged)
@@ -114,7 +114,7 @@ func (m merger) mergeLists(below, above []py.Value) []py.Value {
 	panic(py.Errorf("want the list_merge replace, keep, append, prepend, append_rp or prepend_rp"))
 }
 
-// listSubelements pairs each map of a list with each item of the list at a path in that map.
+// listSubelements implements the subelements filter: it pairs each map in v with each item of a list nested in that map.
 func listSubelements(v py.Value, p py.Params) py.Value {
 	elements := py.Items(v)
 	if d, isMap := v.(*py.Dict); isMap {

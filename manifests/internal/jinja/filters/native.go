@@ -8,18 +8,19 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// takesUndefined lists the filters and tests that 2.19 calls with an undefined value.
+// takesUndefined lists the filters and tests that accept an undefined value in ansible-core 2.19.
 var takesUndefined = []string{"default", "d", "ternary", "defined", "undefined", "mandatory", "type_debug"}
 
 var failsAtUndefined = []string{"mandatory", "type_debug"}
 
-// These filters pass the items of a list, or the values of a map, on without a look at them. In 2.19 they stop at an undefined one.
+// Filters that pass list items or map values through without inspecting them. In ansible-core 2.19, an undefined item still
+// makes the result undefined.
 var (
 	passesItems  = []string{"list", "reverse", "zip", "product", "batch", "shuffle", "bool"}
 	passesValues = []string{"combine", "dict2items", "items", "dictsort", "bool"}
 )
 
-// findUndefined returns the undefined value that keeps 2.19 from applying a filter or a test, nil for none.
+// findUndefined returns the undefined input that makes ansible-core 2.19 skip a filter or test, or nil.
 func findUndefined(name string, v py.Value, a py.Args) py.Value {
 	if u := a.FindUndefined(v); u != nil && !slices.Contains(takesUndefined, name) {
 		return u
@@ -40,8 +41,8 @@ func findUndefined(name string, v py.Value, a py.Args) py.Value {
 	return nil
 }
 
-// excuse returns the result of a filter or a test that has panicked, or panics on. In 2.19, one
-// that meets an undefined value is undefined itself.
+// excuse handles a panic in a filter or test. In ansible-core 2.19, an undefined value that caused the panic becomes the
+// result. Otherwise excuse panics again.
 func excuse(name string, p any, rules *py.Rules) py.Value {
 	err, ok := p.(*py.Error)
 	if !ok {
@@ -55,7 +56,8 @@ func excuse(name string, p any, rules *py.Rules) py.Value {
 	panic(err)
 }
 
-// defaultFilter keeps the result of an if without else in 2.19, unless it replaces every false value.
+// defaultFilter implements the default filter. In ansible-core 2.19, it replaces the result of `x if false` (no else) only
+// with boolean=true.
 func defaultFilter(v py.Value, a py.Args) py.Value {
 	p := a.Bind("default_value", "boolean")
 	if py.IsLenient(v) && !p.Bool(1) && a.Rules.ChooseNative() {
@@ -67,7 +69,7 @@ func defaultFilter(v py.Value, a py.Args) py.Value {
 	return v
 }
 
-// withTextKeys returns a filter that writes JSON. 2.19 turns the keys into strings first, and sorts these.
+// withTextKeys wraps a JSON filter to convert map keys to strings before sorting, as ansible-core 2.19 does.
 func withTextKeys(write py.Method) py.Method {
 	isNoText := func(key py.Value) bool { return !py.Is[py.Str](py.Unmark(key)) }
 	hasOtherKey := func(v py.Value) bool {
@@ -95,7 +97,7 @@ func withTextKeys(write py.Method) py.Method {
 	}
 }
 
-// boolFilter leaves null as it is in 2.14.
+// boolFilter implements the bool filter. None stays None in ansible-core 2.14, and becomes false in 2.19.
 func boolFilter(v py.Value, a py.Args) py.Value {
 	a.Bind()
 	if py.Is[py.None](v) && a.Rules.ChooseNative() {

@@ -17,13 +17,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// hashing holds the arguments of password_hash.
 type hashing struct {
 	password, scheme, salt, ident string
 	rounds                        int // 0 for the default
 }
 
-// hashes keeps each result by its hashing. A hash is slow on purpose, and a run loads its manifest several times.
+// hashes caches results by their arguments. Password hashing is deliberately slow, and a run loads its manifest several
+// times.
 var hashes sync.Map
 
 var saltForm = model.Pattern(`^[./0-9A-Za-z]+$`)
@@ -40,7 +40,7 @@ func readHashing(v py.Value, a py.Args) hashing {
 	if p.Has(4) {
 		h.ident = py.String(p[4])
 	}
-	const longest = 511 // that libxcrypt accepts at a login
+	const longest = 511 // longest password that libxcrypt accepts at login
 	if len(h.password) > longest || strings.Contains(h.password, "\x00") {
 		panic(py.Errorf("want a password of at most %d bytes, without a NUL", longest))
 	}
@@ -50,7 +50,6 @@ func readHashing(v py.Value, a py.Args) hashing {
 	return h
 }
 
-// hashPassword is the filter password_hash.
 func hashPassword(v py.Value, a py.Args) py.Value {
 	h := readHashing(v, a)
 	known, _ := hashes.Load(h)
@@ -81,7 +80,7 @@ func checkRange(what string, n, least, most int) {
 }
 
 func (h hashing) computeSHA(id string, digest func() hash.Hash, usualRounds int) string {
-	const unwritten = 5000 // the rounds of a hash that names none
+	const unwritten = 5000 // the default rounds, which are omitted from the hash string
 	rounds, setting := cmp.Or(h.rounds, usualRounds), ""
 	checkRange("characters of salt", len(h.salt), 1, 16)
 	checkRange("rounds", rounds, 1000, 5_000_000)

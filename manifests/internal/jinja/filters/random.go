@@ -51,7 +51,7 @@ func random(v py.Value, p py.Params) py.Value {
 }
 
 func shuffle(v py.Value, p py.Params) py.Value {
-	if !p.Bool(0) { // Ansible takes 0 and "" for no seed here, unlike in random
+	if !p.Bool(0) { // Ansible's shuffle, unlike its random, treats 0 and "" as no seed
 		panic(refuseChance())
 	}
 	t, items := newTwister(p[0]), slices.Clone(py.Items(v))
@@ -64,13 +64,13 @@ func shuffle(v py.Value, p py.Params) py.Value {
 
 const twisterSize = 624
 
-// twister is the generator MT19937, seeded and read as by Python's random.Random.
+// twister is the Mersenne Twister MT19937, seeded and used as in Python's random.Random.
 type twister struct {
 	state [twisterSize]uint32
 	at    int
 }
 
-// seedWords returns a seed as a number in words of 32 bits, the lowest first.
+// seedWords converts a seed to 32-bit words, least significant first.
 func seedWords(seed py.Value) (words []uint32) {
 	var number []byte
 	switch seed := py.Numeric(py.Unmark(py.Defined(seed))).(type) {
@@ -133,7 +133,6 @@ func (t *twister) next(n int) int {
 	return int(y >> (32 - n))
 }
 
-// below returns a number from 0 to limit-1.
 func (t *twister) below(limit int) int {
 	for size := bits.Len(uint(limit)); ; {
 		n := t.next(min(size, 32))

@@ -6,11 +6,11 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// intSet is a set of integers that keeps them in the order in which Python lists them. The set filters of 2.19
-// return that order. For strings it changes with each start of Python, so any order is Ansible's.
+// intSet is a set of integers with Python's iteration order, which the set filters of ansible-core 2.19 expose. Strings
+// need no equivalent: Python randomizes their order, so any order is valid.
 type intSet struct {
-	slots        []py.Value // nil is free, and None was removed
-	used, filled int        // without and with the removed slots
+	slots        []py.Value // nil is an empty slot, None a tombstone
+	used, filled int        // occupied slots, excluding and including tombstones
 }
 
 const smallestSet = 8
@@ -27,7 +27,7 @@ func (s *intSet) list() []py.Value {
 	return slices.DeleteFunc(slices.Clone(s.slots), func(v py.Value) bool { return !py.Is[py.Int](v) })
 }
 
-// find returns the slot that has an item, or that would get it.
+// find returns the slot that contains item, or where item would be inserted.
 func (s *intSet) find(item py.Value) *py.Value {
 	const neighbors, modulus = 9, 1<<61 - 1
 	hash := py.As[py.Int](item) % modulus
@@ -102,7 +102,7 @@ func (s *intSet) resize(above int) {
 	}
 }
 
-// merge adds the items of a set from which nothing was removed, and returns s.
+// merge adds the items of other, which must have no tombstones, and returns s.
 func (s *intSet) merge(other *intSet) *intSet {
 	if s.isCrowded(other.used) {
 		s.resize((s.used + other.used) * 2)
@@ -146,7 +146,7 @@ func (s *intSet) symmetricDifference(other *intSet) *intSet {
 	return rest
 }
 
-// inSetOrder gives a filter of two lists the order that 2.19 has for integers.
+// inSetOrder wraps the set filter former so that, under ansible-core 2.19, integers come out in Python's set order.
 func inSetOrder(combine func(a, b *intSet) *intSet, former py.Method) py.Method {
 	return func(v py.Value, a py.Args) py.Value {
 		other := a.Bind("b").At(0)
@@ -157,7 +157,8 @@ func inSetOrder(combine func(a, b *intSet) *intSet, former py.Method) py.Method 
 	}
 }
 
-// holdsNumbers also accepts decimal numbers and booleans. Their order is fixed too, and intSet refuses them.
+// holdsNumbers reports whether v contains only numbers. Floats and booleans count: their order in Python is fixed too, so
+// they must reach intSet, which rejects them.
 func holdsNumbers(v py.Value) bool {
 	return isCollection(v) && !slices.ContainsFunc(py.Items(v), func(item py.Value) bool {
 		_, isNumber := py.Number(item)

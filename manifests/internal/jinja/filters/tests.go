@@ -19,7 +19,7 @@ func relates(holds func(v, other py.Value) bool) py.Method {
 	return py.Define("other", func(v py.Value, p py.Params) py.Value { return py.Bool(holds(v, p.At(0))) })
 }
 
-// operators gives the operator for each word that compares.
+// operators maps the names of comparison tests to their operators.
 func operators() map[string]string {
 	return map[string]string{
 		"==": "==", "eq": "==", "equalto": "==", "!=": "!=", "ne": "!=", "<": "<", "lt": "<", "lessthan": "<", "<=": "<=", "le": "<=",
@@ -74,7 +74,7 @@ func tests() table {
 	return t
 }
 
-// hasOutcome returns a test of a result that a task has registered.
+// hasOutcome returns a test, such as `is failed`, on a registered task result.
 func hasOutcome(key string) func(py.Value) bool {
 	return func(v py.Value) bool {
 		outcome := py.As[*py.Dict](v).Get(py.Str(key))
@@ -92,7 +92,7 @@ func isSequence(v py.Value) bool {
 	return py.IsMap(v)
 }
 
-// isSame is Python's "is", whose answer for equal strings and numbers depends on the interpreter.
+// isSame implements Python's "is". It rejects equal strings and numbers, for which the result depends on the interpreter.
 func isSame(a, b py.Value) bool {
 	if a == b && !py.Is[py.Bool](a) && !py.Is[py.None](a) {
 		panic(py.Errorf("want true, false or none to compare with").Suggest("use =="))
@@ -134,8 +134,8 @@ func compareVersions(v py.Value, p py.Params) py.Value {
 	return py.Bool(compare(py.Int(order), py.Int(0)))
 }
 
-// versionParts returns the numbers and words of a version. The stricter kinds are supported
-// where they are only numbers: they order pre-releases each in its own way.
+// versionParts splits a version into numbers and words. Version types other than "loose" support only numeric versions,
+// because each orders pre-releases differently.
 func versionParts(v py.Value, kind string) py.Value {
 	if !py.Truth(v) {
 		panic(py.Errorf("the version is empty"))

@@ -14,7 +14,7 @@ func onText(params string, do func(s string, p py.Params) string) py.Method {
 	return py.Define(params, func(v py.Value, p py.Params) py.Value { return py.Str(do(py.Text(v), p)) })
 }
 
-// asMethod returns a filter that calls a method of its input's text.
+// asMethod returns a filter that converts its input to a string and calls the named string method.
 func asMethod(name py.Str, params string, defaults ...py.Value) py.Method {
 	return py.Define(params, func(v py.Value, p py.Params) py.Value {
 		for i := range p {
@@ -57,7 +57,8 @@ func textFilters() table {
 	}
 }
 
-// title starts a word after white space, a hyphen or an opening bracket. The method of strings has another rule.
+// title implements the title filter. Unlike in str.title, a word starts only after whitespace, a hyphen or an opening
+// bracket.
 func title(s string, _ py.Params) string {
 	var b strings.Builder
 	change := py.Upper
@@ -80,7 +81,7 @@ func format(v py.Value, a py.Args) py.Value {
 	return py.Str(py.Percent(py.Text(v), py.NewTuple(a.List...)))
 }
 
-// indentation returns a string as it is, and that many spaces for a number.
+// indentation returns v if it is a string, or v spaces if it is a number.
 func indentation(v py.Value) string {
 	if !py.Is[py.Str](v) {
 		v = py.Arithmetic("*", py.Str(" "), v)
@@ -115,8 +116,8 @@ func truncate(v py.Value, p py.Params) py.Value {
 	return py.Str(text + end)
 }
 
-// wordwrap fills lines as Python's textwrap does. It refuses to break inside a word,
-// for which textwrap has many rules.
+// wordwrap wraps lines as Python's textwrap does. It fails if a break might fall inside a word, because textwrap's rules
+// for that are complex.
 func wordwrap(v py.Value, p py.Params) py.Value {
 	width, breaksLong, atHyphens := p.Int(0, 79), py.Truth(p.Or(1, py.Bool(true))), py.Truth(p.Or(3, py.Bool(true)))
 	var lines []string
