@@ -19,7 +19,8 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// isSource reports whether a file that a host names may be replaced: it is in a directory files, or a resource copies it.
+// isSource reports whether capture may overwrite the project file name. If a remote host supplied the name, it must be
+// under a files directory or be the `source` of a file resource.
 func (w *writer) isSource(name string) bool {
 	switch {
 	case !filepath.IsLocal(name) || name != filepath.Clean(name):
@@ -32,9 +33,9 @@ func (w *writer) isSource(name string) bool {
 	})
 }
 
-// takeBack replaces the source of a declared file by the content on the machine.
+// takeBack copies a file that was edited by hand on the machine back to its `source` in the project.
 func (w *writer) takeBack(ctx context.Context, edit model.HandEdit) error {
-	if edit.Source == "" { // the survey has refused it
+	if edit.Source == "" { // already listed in Capture.Refused
 		return nil
 	}
 	if !w.isSource(edit.Source) {
@@ -56,7 +57,8 @@ func (w *writer) takeBack(ctx context.Context, edit model.HandEdit) error {
 	return w.replaceSource(ctx, edit, former, data)
 }
 
-// replaceSource refuses a source that is newer than the edit: the difference may be a change of the project, such as a revoked grant.
+// replaceSource overwrites the source with data. It refuses if the source is newer than the edit on the machine, because it
+// may contain an intended change, such as revoked access.
 func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former, data []byte) error {
 	name := w.path(edit.Source)
 	info, err := os.Stat(name)
@@ -64,7 +66,7 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 		return err
 	}
 	committed, reason := checkout.FindCommitTime(ctx, name), "git has the former text"
-	if info.ModTime().After(edit.Written) && (committed.IsZero() || committed.Add(time.Second).After(edit.Written)) { // a clone has new files
+	if info.ModTime().After(edit.Written) && (committed.IsZero() || committed.Add(time.Second).After(edit.Written)) { // a git clone resets mtimes, so check the commit time too
 		return fmt.Errorf("%s is newer than the file on the machine, so it may have a change of its own: compare them, then touch %s and capture again. An apply would drop the hand edit", name, edit.Path)
 	}
 	if committed.IsZero() {
@@ -89,7 +91,8 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 	return nil
 }
 
-// encodeEdit returns the new bytes of a source, and the former ones if its text is the same.
+// encodeEdit returns the new content of the source file, encrypted if necessary. If the plaintext is unchanged, it returns
+// former.
 func (w *writer) encodeEdit(edit model.HandEdit, former []byte) ([]byte, error) {
 	name := w.path(edit.Source)
 	switch {
@@ -111,7 +114,8 @@ func (w *writer) encodeEdit(edit model.HandEdit, former []byte) ([]byte, error) 
 	return encrypted.Encrypt(edit.Bytes, to)
 }
 
-// keepFormer copies a source that git does not have, and says where its text is. It may hold an edit that was never applied.
+// keepFormer backs up a source file that is not committed to git, since it may contain unapplied changes. It returns a
+// message with the backup's path.
 func (w *writer) keepFormer(source string, former []byte) (string, error) {
 	kept := findFree("captured/replaced/"+source+".former", "-", w.has)
 	err := w.create(kept, nil)

@@ -16,7 +16,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// include starts the manifest, or adds one item to its includes. A manifest that no longer loads gets its text back.
+// include creates the manifest, or adds an item to its `include` list. If the edit breaks a valid manifest, include reverts
+// it.
 func (w *writer) include(names []string) error {
 	when := ""
 	if w.IsOfSite {
@@ -54,9 +55,9 @@ func (w *writer) include(names []string) error {
 	return nil
 }
 
-// outline is a manifest as far as an added include may change it.
+// outline splits a manifest into its `include` items and everything else, to verify an edit.
 type outline struct {
-	key, under *yaml.Node // of include; nil without
+	key, under *yaml.Node // key and value nodes of `include`, or nil
 	items      []string
 	rest       string
 }
@@ -91,8 +92,8 @@ func flatten(n *yaml.Node) string {
 	return strconv.Quote(n.Value) + "(" + b.String() + ")"
 }
 
-// addInclude returns a manifest with one more item under include. It only inserts text, and takes the first
-// place where the parser then finds that item and no other change.
+// addInclude adds item to the manifest's `include` list by inserting text. It returns the first candidate edit that parses
+// with that item added and nothing else changed.
 func addInclude(text, item string) (string, bool) {
 	before, ok := readOutline(text)
 	if !ok {
@@ -144,7 +145,7 @@ func proposeIncludes(text, item string, o outline) iter.Seq[string] {
 	}
 }
 
-// proposeChecks returns the key checks, with a check for each site. when ends each of them.
+// proposeChecks returns a `checks` block with one health check per website. when is appended to each entry.
 func proposeChecks(sites []model.Site, when string) string {
 	if len(sites) == 0 {
 		return ""
@@ -168,7 +169,8 @@ func proposeChecks(sites []model.Site, when string) string {
 	return text
 }
 
-// proposeAccess returns the key access as a comment. Only a person knows who has to stay an admin, and from where.
+// proposeAccess returns a commented-out `access` block. Only the user can decide who must remain an admin, and from which
+// addresses.
 func proposeAccess(admins []string) string {
 	if len(admins) == 0 {
 		return ""

@@ -16,7 +16,7 @@ import (
 
 const pruneKey = "prune: {max: 10} # deleting a resource removes its object, if it has own: true or settle has created it"
 
-// finishOwning does the work of --own in a project that exists, and says what the project now owns.
+// finishOwning applies --own to an existing project, and adds notes about the resources marked `own: true`.
 func (w *writer) finishOwning(isNew bool, ownable map[string][]string) {
 	if !w.Own {
 		return
@@ -34,7 +34,8 @@ func (w *writer) finishOwning(isNew bool, ownable map[string][]string) {
 	}
 }
 
-// handOver gives a project that exists the key prune, and own to the resources that it has captured earlier: all or nothing.
+// handOver adds `prune` to an existing manifest and `own: true` to previously captured resources. On error it changes
+// nothing.
 func (w *writer) handOver(ownable map[string][]string) error {
 	texts, owned := map[string]string{}, []string{}
 	for _, base := range slices.Sorted(maps.Keys(ownable)) {
@@ -72,7 +73,7 @@ func (w *writer) handOver(ownable map[string][]string) error {
 	return nil
 }
 
-// rewrite replaces files. They get their texts back if the manifest no longer loads.
+// rewrite overwrites the given files. It restores them if a write fails or the manifest no longer loads.
 func (w *writer) rewrite(texts map[string]string) (err error) {
 	wasValid, formers := w.Validate() == nil, map[string][]byte{}
 	for name, text := range texts {
@@ -97,7 +98,7 @@ func (w *writer) rewrite(texts map[string]string) (err error) {
 	return err
 }
 
-// parseTop returns an empty node for a text that is no YAML.
+// parseTop returns the root node of text, or an empty node if text is not valid YAML.
 func parseTop(text string) *yaml.Node {
 	var doc yaml.Node
 	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc.Content) != 1 {
@@ -117,7 +118,7 @@ func listPairs(n *yaml.Node) (pairs [][]*yaml.Node) {
 	return pairs
 }
 
-// lookUp returns an empty node for a missing key.
+// lookUp returns the value of key in n, or an empty node.
 func lookUp(n *yaml.Node, key string) *yaml.Node {
 	for _, pair := range listPairs(n) {
 		if pair[0].Value == key {
@@ -127,11 +128,12 @@ func lookUp(n *yaml.Node, key string) *yaml.Node {
 	return &yaml.Node{}
 }
 
-// insertPair returns a text with "KEY: VALUE" before a key of a map, or at the start of a map in braces.
+// insertPair inserts pair ("KEY: VALUE") into text at the position of at, or just inside the brace if at is a flow-style
+// map.
 func insertPair(text string, at *yaml.Node, pair string) string {
 	body := strings.TrimPrefix(text, "\ufeff")
 	lines := strings.SplitAfter(body, "\n")
-	if at.Line > len(lines) || at.Column > len([]rune(lines[at.Line-1])) { // YAML knows other line breaks too
+	if at.Line > len(lines) || at.Column > len([]rune(lines[at.Line-1])) { // YAML counts line breaks other than \n too
 		return text
 	}
 	line, column := []rune(lines[at.Line-1]), at.Column-1
@@ -149,7 +151,7 @@ func insertPair(text string, at *yaml.Node, pair string) string {
 	return strings.TrimSuffix(text, body) + strings.Join(lines, "")
 }
 
-// addPrune returns a manifest with the key prune, and what is to be said of it after its name.
+// addPrune adds `prune` to the manifest text. note, if not empty, is a message to print after the manifest's path.
 func addPrune(text string) (changed, note string) {
 	top := parseTop(text)
 	switch prune := lookUp(top, "prune"); {
@@ -171,8 +173,8 @@ func addPrune(text string) (changed, note string) {
 	return changed, " now has prune: {max: 10}, which also removes what has left the manifest earlier: read settle plan"
 }
 
-// addOwn inserts own: true into the entries with some ids, where the parser then finds no other change.
-// It leaves an entry alone that already says what becomes of its object.
+// addOwn inserts `own: true` into the given resources, and verifies by parsing that nothing else changed. It skips
+// resources that already have `own`, `keep: true` or `ensure: absent`.
 func addOwn(text string, ids []string) (changed string, marked, missed []string) {
 	top := parseTop(text)
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {

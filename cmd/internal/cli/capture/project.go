@@ -1,7 +1,8 @@
-// Package capture is the operator's half of settle capture: it prints a survey, and writes its drafts into a project.
+// Package capture is the controller side of `settle capture`, which turns the undeclared configuration of a machine into
+// resources. Package survey scans the machine and returns findings and drafts (proposed resources). This package prints the
+// findings, and writes the drafts into the project, encrypting secrets.
 //
-// A capture is a survey without the manifest's claims. Package survey runs on the machine, and returns findings and
-// drafts of resources. This package encrypts and writes them where the project is.
+// cmd/settle calls it. Start at Project.Write.
 package capture
 
 import (
@@ -22,21 +23,21 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// Project is the directory of a manifest, which need not exist yet.
+// Project is the directory that a capture writes to. The manifest need not exist yet.
 type Project struct {
 	Manifest string
 	Keys     *encrypted.Keys
-	Plain    []string // the paths that hold no secret
-	Own      bool     // write prune and own
+	Plain    []string // --plain: paths known to contain no secrets
+	Own      bool     // --own: write `prune` and `own: true`
 
-	Host     string // the name of the captured machine
+	Host     string // name of the captured machine
 	IsRemote bool
-	IsOfSite bool // the manifest also serves other hosts
+	IsOfSite bool // the manifest is shared with other hosts
 
-	Variables []string        // that the manifest declares
-	Loaded    *model.Manifest // nil if it does not load on this machine
+	Variables []string        // variable names that the manifest declares
+	Loaded    *model.Manifest // nil if the manifest does not load on this machine
 
-	// Validate returns why the manifest does not load.
+	// Validate loads the manifest and returns any error.
 	Validate func() error
 }
 
@@ -52,13 +53,13 @@ func exists(name string) bool {
 // IsNew reports whether there is no manifest yet.
 func (p *Project) IsNew() bool { return !exists(p.Manifest) }
 
-// FindDir returns the real path of the project.
+// FindDir returns the project's absolute path, with symlinks resolved.
 func (p *Project) FindDir() string {
 	dir, _, _ := look(p.path(".")) // Write reports the error
 	return dir
 }
 
-// ParseRef reads a reference or an absolute path.
+// ParseRef parses TYPE#NAME, or an absolute path as a reference to a file.
 func ParseRef(word string) (model.Ref, error) {
 	ref, ok := model.ParseRef(word)
 	switch {
@@ -102,7 +103,7 @@ var (
 	ignorable       = model.Pattern(`^(/[^/\n].*|\*.+|[a-z0-9_*]+(#.+)?)$`)
 )
 
-// IsPattern reports whether a text can match a path, a reference, or the type that a gap names.
+// IsPattern reports whether text is a valid ignore pattern: a path, TYPE#NAME or a type name, with optional wildcards.
 func IsPattern(text string) bool {
 	return ignorable().MatchString(text) && !trailingComment().MatchString(text)
 }
@@ -122,7 +123,7 @@ func (p *Project) Ignore(patterns []string) (string, error) {
 	return p.path(ignoreFile), p.appendTo(ignoreFile, "# settle capture does not list these. * stands for any text.\n", text)
 }
 
-// appendTo adds a text to a file, which begins with head if it is new.
+// appendTo appends text to a project file. A new file starts with head.
 func (p *Project) appendTo(name, head, text string) error {
 	name = p.path(name)
 	data, err := bounded.ReadFile(name, bounded.Text)
@@ -136,7 +137,7 @@ func (p *Project) appendTo(name, head, text string) error {
 	return overwrite(name, []byte(strings.TrimSuffix(string(data), "\n")+"\n"+text))
 }
 
-// look returns the entry that a path leads to.
+// look resolves the symlinks in name, and returns the absolute target and its metadata.
 func look(name string) (target string, state disk.State, err error) {
 	target, err = filepath.Abs(name)
 	if err == nil {
@@ -148,7 +149,7 @@ func look(name string) (target string, state disk.State, err error) {
 	return target, state, err
 }
 
-// giveToOwner lets the owner of the project edit an entry that was made under sudo.
+// giveToOwner chowns name to the owner of the project directory when running as root, so that it stays editable after sudo.
 func (p *Project) giveToOwner(name string) error {
 	_, dir, err := look(p.path("."))
 	if err != nil || os.Geteuid() != 0 {
@@ -157,7 +158,7 @@ func (p *Project) giveToOwner(name string) error {
 	return os.Lchown(name, int(dir.UID), int(dir.GID))
 }
 
-// overwrite replaces a file. It keeps its mode and owner, and the links that lead to it.
+// overwrite replaces a file's content, following symlinks and keeping its mode and owner.
 func overwrite(name string, data []byte) error {
 	target, was, err := look(name)
 	if err == nil {

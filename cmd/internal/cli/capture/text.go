@@ -29,7 +29,7 @@ var rules = []struct {
 	{model.AsideIgnored, "in " + ignoreFile},
 }
 
-// text collects lines, in which the names of a machine stay text.
+// text builds terminal output. It escapes control characters, since names come from the captured machine.
 type text struct{ strings.Builder }
 
 func (t *text) add(line string) { t.WriteString(strings.TrimRight(escape.Text(line), " ") + "\n") }
@@ -73,7 +73,7 @@ func (t *text) addSurvey(s *model.Survey, isVerbose bool) {
 	t.addRemarks("not judged", s.Gaps)
 }
 
-// DescribeSurvey returns the list as text.
+// DescribeSurvey formats the findings for the terminal.
 func DescribeSurvey(s *model.Survey, isVerbose bool) string {
 	var t text
 	t.addSurvey(s, isVerbose)
@@ -86,7 +86,7 @@ func DescribeSurvey(s *model.Survey, isVerbose bool) string {
 	return t.String()
 }
 
-// DescribeWritten returns what was found and written as text.
+// DescribeWritten formats the findings and the written files for the terminal.
 func DescribeWritten(s *model.Survey, w *Written, isVerbose bool) string {
 	var t text
 	t.addSurvey(s, isVerbose)

@@ -18,33 +18,34 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// Written is what a capture has done to a project. Its paths start at the working directory.
+// Written reports what a capture changed in the project. Paths are relative to the working directory.
 type Written struct {
 	Resources []string       `json:"resources"`
 	Manifests []string       `json:"manifests"`
-	Clear     []string       `json:"clear"` // a person has to read them before a commit
+	Clear     []string       `json:"clear"` // unencrypted files, to review for secrets before committing
 	Encrypted []model.Remark `json:"encrypted"`
 	Replaced  []model.Remark `json:"replaced"`
 	LeftOut   []model.Remark `json:"left_out"`
 	Notes     []string       `json:"notes"`
-	Owned     []string       `json:"owned"` // the resources that have got own: true
+	Owned     []string       `json:"owned"` // resources that were given `own: true`
 
-	unowned      int  // the new resources that --own would have marked
-	hasRewritten bool // --own has changed a file that was there
+	unowned      int  // number of new resources that --own would have marked
+	hasRewritten bool // --own modified an existing file
 }
 
-// writer is one capture into a project.
+// writer is the state of one Project.Write call.
 type writer struct {
 	*Project
 	Written
-	root    *os.Root // a path that a host has sent cannot leave it
-	batch   string   // names the file of a later capture
-	created []string // files and directories, in their order
-	admins  []string // as in model.Capture
+	root    *os.Root // confines paths sent by a host to the project
+	batch   string   // base name of the new YAML file in an existing project
+	created []string // new files and directories, in creation order
+	admins  []string
 	sites   []model.Site
 }
 
-// Write adds the drafts to the project, all or none, and then takes the hand edits back.
+// Write adds the drafted resources to the project, all or none. It then copies files that were edited on the machine back
+// to their sources.
 func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) {
 	root, err := os.OpenRoot(filepath.Dir(p.Manifest))
 	if err != nil {
@@ -66,7 +67,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	}
 	if err != nil {
 		for _, name := range slices.Backward(w.created) {
-			_ = root.Remove(name) // the first error is the one to tell
+			_ = root.Remove(name) // best-effort cleanup
 		}
 		return Written{}, fmt.Errorf("nothing was written: %w", err)
 	}
@@ -89,7 +90,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 
 func hasOnlyData(c *model.Capture) bool { return len(c.Drafts) == 0 && len(c.Data) > 0 }
 
-// startEmpty starts a project without resources, so that its notes say which data a new machine needs.
+// startEmpty creates a project without resources, so that captured/NOTES.md can list the data that a new machine needs.
 func (w *writer) startEmpty() error {
 	if err := w.addSubject("system", nil); err != nil {
 		return err
@@ -114,7 +115,7 @@ func findFree(name, separator string, isTaken func(string) bool) string {
 
 func (w *writer) has(name string) bool { return exists(w.path(name)) }
 
-// create writes a new file. Under sudo it gets the owner of the project.
+// create writes a new file. Under sudo, it chowns the file to the project's owner.
 func (w *writer) create(name string, data []byte) error {
 	err := w.makeDirectory(path.Dir(name))
 	if err != nil {
@@ -160,7 +161,8 @@ func (w *writer) createEncrypted(name string, text []byte, reason string) error 
 	return w.create(name, data)
 }
 
-// readRecipients also finds the list of a new project that is not the working directory.
+// readRecipients returns the public keys to encrypt name for. It falls back to the project's .recipients, which the normal
+// search misses for a new project outside the working directory.
 func (w *writer) readRecipients(name string) (encrypted.Recipients, error) {
 	to, err := encrypted.ReadRecipients(w.path(name))
 	if errors.Is(err, encrypted.ErrNoRecipients) {
@@ -177,7 +179,7 @@ func hasSecret(d model.Draft) bool {
 	return d.Content != nil && d.Content.Secret != "" || slices.ContainsFunc(d.Settings, func(s model.Setting) bool { return s.IsSecret })
 }
 
-// overrule takes back the false alarms of --plain.
+// overrule clears the secret flags of the drafts under a --plain path.
 func (w *writer) overrule(drafts []model.Draft) {
 	for _, d := range drafts {
 		if !w.isPlain(strings.TrimPrefix(d.For, "file#")) {
@@ -192,7 +194,8 @@ func (w *writer) overrule(drafts []model.Draft) {
 	}
 }
 
-// secure returns the drafts that can be written without a secret in clear text. It makes a missing list of recipients.
+// secure creates .recipients if secrets must be encrypted and that file is missing. If no public key is available, it drops
+// the drafts that contain secrets.
 func (w *writer) secure(drafts []model.Draft) ([]model.Draft, error) {
 	w.overrule(drafts)
 	_, err := w.readRecipients("secrets/new" + encrypted.Extension)
@@ -250,7 +253,8 @@ func (w *writer) addDrafts(drafts []model.Draft) error {
 	return w.include(includes)
 }
 
-// nameSource returns a free name for the copy of a file. Neither git nor settle must take it for a file of their own.
+// nameSource returns an unused project path for the copy of file. It alters names that git or settle would treat specially,
+// such as dotfiles.
 func (w *writer) nameSource(file, extension string) string {
 	file = strings.ReplaceAll(file, "/.", "/dot.")
 	if path.Ext(file) == encrypted.Extension || path.Ext(file) == ".recipients" {
@@ -263,7 +267,7 @@ func (w *writer) nameSource(file, extension string) string {
 	return findFree(dir+file, "-", func(name string) bool { return w.has(name) || w.has(name+encrypted.Extension) }) + extension
 }
 
-// addSource writes the content of a file, and returns its name in the project.
+// addSource writes a captured file into the project and returns its relative path.
 func (w *writer) addSource(d model.Draft) (string, error) {
 	if !path.IsAbs(d.Name) || !fs.ValidPath(d.Name[1:]) {
 		return "", fmt.Errorf("the host names the file %q, which is no clean absolute path", d.Name)

@@ -16,14 +16,14 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// resource is a draft with the edges as a person writes them.
+// resource is a draft with its dependencies as they will be written.
 type resource struct {
 	model.Draft
 	subscribe []string
 }
 
-// turnEdges writes each edge where a deletion takes it along. A file notifies its service, but a service with a
-// paragraph subscribes to the files outside of it, which outlive it.
+// turnEdges chooses between `notify` and `subscribe`, so that deleting a paragraph (a group of related resources) leaves no
+// dangling reference. A file normally notifies its service, but a service in a paragraph subscribes to files outside it.
 func turnEdges(drafts []model.Draft) []resource {
 	all, index := make([]resource, len(drafts)), map[string]int{}
 	for i, d := range drafts {
@@ -45,7 +45,7 @@ func turnEdges(drafts []model.Draft) []resource {
 	return slices.DeleteFunc(all, func(r resource) bool { return r.For == "" && !isNotified[r.String()] })
 }
 
-// width is the number of characters up to which a map or a list stands on one line.
+// width is the maximum length of a map or list written on one line.
 const width = 100
 
 func newScalar(text string) *yaml.Node {
@@ -56,7 +56,7 @@ func newScalar(text string) *yaml.Node {
 	return n
 }
 
-// newText returns a text of the machine, in which nothing is an expression.
+// newText returns a scalar for a captured string, escaped so that it is not evaluated as an expression.
 func newText(text string) *yaml.Node { return newScalar(value.Rendered(3).Escape(text)) }
 
 func newMap(content ...*yaml.Node) *yaml.Node {
@@ -75,7 +75,8 @@ func measure(n *yaml.Node) int {
 	return size
 }
 
-// fold puts a short map or list on one line. Each ssh key gets a line of its own, because deleting the whole property revokes nothing.
+// fold puts a short map or list on one line. `ssh_keys` always gets one line per key, because deleting the whole property
+// revokes no key.
 func fold(n *yaml.Node, used int) *yaml.Node {
 	n.Style = 0
 	if keys := parse.Lookup(n, "ssh_keys"); keys != nil {
@@ -88,11 +89,11 @@ func fold(n *yaml.Node, used int) *yaml.Node {
 	return n
 }
 
-// fromJSON returns a value as YAML, with each string made by text.
+// fromJSON converts JSON to a YAML node, calling text for each string.
 func fromJSON(data json.RawMessage, text func(string) *yaml.Node) (*yaml.Node, error) {
 	var doc yaml.Node
 	if yaml.Unmarshal(data, &doc) != nil || len(doc.Content) != 1 {
-		return nil, errors.New("its value cannot be written as YAML") // the parser may quote a secret
+		return nil, errors.New("its value cannot be written as YAML") // the parser's error may quote a secret
 	}
 	var restyle func(n *yaml.Node) *yaml.Node
 	restyle = func(n *yaml.Node) *yaml.Node {
@@ -111,7 +112,7 @@ func encode(n *yaml.Node) []byte {
 	var b bytes.Buffer
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
-	_ = e.Encode(n) // the nodes are valid, and a buffer takes every write
+	_ = e.Encode(n) // cannot fail for valid nodes and a buffer
 	return b.Bytes()
 }
 
@@ -119,10 +120,11 @@ func encodeComment(text string) string {
 	if text == "" {
 		return ""
 	}
-	return "  # " + strings.Trim(strconv.Quote(text), `"`) + "\n" // a name must not end the comment
+	return "  # " + strings.Trim(strconv.Quote(text), `"`) + "\n" // quoted, so that a newline cannot end the comment
 }
 
-// encodeParagraph returns resources as items of the key resources. They share no line with other paragraphs.
+// encodeParagraph formats a group of related resources as items of `resources`. Groups share no lines, so each can be
+// deleted on its own.
 func (w *writer) encodeParagraph(resources []resource, secrets *yaml.Node) (string, error) {
 	sections, heading := &yaml.Node{Kind: yaml.SequenceNode}, encodeComment(resources[0].Paragraph)
 	var section *yaml.Node
@@ -143,7 +145,8 @@ func (w *writer) encodeParagraph(resources []resource, secrets *yaml.Node) (stri
 	return heading + strings.TrimPrefix(string(encode(newMap(newScalar("resources"), sections))), "resources:\n"), nil
 }
 
-// addSubject writes one file of resources. Its secret values have a file of their own, so no later capture has to decrypt one.
+// addSubject writes resources to captured/NAME.yaml. Their secrets go into a new encrypted file, so that later captures
+// never need to decrypt one.
 func (w *writer) addSubject(name string, resources []resource) error {
 	secrets := newMap()
 	var paragraphs []string
@@ -176,7 +179,7 @@ func (w *writer) addSubject(name string, resources []resource) error {
 	return w.create("captured/"+name+".yaml", append(encode(top), strings.Join(paragraphs, "\n")...))
 }
 
-// describe returns the properties of a resource. It writes its source, and adds its secret values to a map.
+// describe returns the YAML properties of r. It also writes r's source file, and adds r's secret values to secrets.
 func (w *writer) describe(r resource, secrets *yaml.Node) (*yaml.Node, error) {
 	properties := newMap()
 	if r.IsOwnable && w.Own {
@@ -202,7 +205,7 @@ func (w *writer) describe(r resource, secrets *yaml.Node) (*yaml.Node, error) {
 		}
 		if s.IsSecret {
 			name := findFree(toName(r.String()+" "+s.Key, "_"), "_", func(name string) bool { return slices.Contains(w.Variables, name) })
-			v, _ = fromJSON(s.Value, newScalar) // a file of values has no expressions
+			v, _ = fromJSON(s.Value, newScalar) // variable files are not evaluated, so skip escaping
 			put(secrets, name, v)
 			w.Variables, v = append(w.Variables, name), newScalar("${var."+name+"}")
 		}
