@@ -1,5 +1,6 @@
-// Package formats reads and writes JSON and YAML as Python's json module and PyYAML do.
-// The Go libraries write other bytes for the same values.
+// Package formats reads and writes JSON and YAML as Python's json module and PyYAML do, and parses Python literals. Go's
+// libraries format the same values differently. The Jinja packages, templates and inventory call it. Start at JSON.Write or
+// YAML.Write.
 package formats
 
 import (
@@ -15,12 +16,12 @@ import (
 // JSON holds the options of json.dumps.
 type JSON struct {
 	Indent          string
-	HasLines        bool // each item has a line of its own
+	HasLines        bool // write each item on its own line
 	Comma, Colon    string
 	SortKeys, ASCII bool
 }
 
-// Write returns a value as JSON.
+// Write encodes v as JSON.
 func (j JSON) Write(v py.Value) string { return j.write(v, 0) }
 
 func (j JSON) write(v py.Value, depth int) string {
@@ -59,7 +60,7 @@ func keysOf(d *py.Dict, sorted bool) []py.Value {
 	return py.Sorted(d.Keys, func(key py.Value) py.Value { return key }, false)
 }
 
-// scalarText returns a number, a boolean or null as both formats write it.
+// scalarText formats a number, boolean or null for JSON or YAML.
 func scalarText(v py.Value) string {
 	switch v := v.(type) {
 	case py.None:
@@ -99,7 +100,7 @@ func (j JSON) quote(s string) string {
 	return `"` + b.String() + `"`
 }
 
-// ReadJSON returns the value of a JSON document.
+// ReadJSON parses a JSON document.
 func ReadJSON(text string) py.Value {
 	if err := json.Unmarshal([]byte(text), new(json.RawMessage)); err != nil {
 		panic(py.Errorf("read JSON: %v", err))
@@ -110,7 +111,7 @@ func ReadJSON(text string) py.Value {
 }
 
 func readJSON(d *json.Decoder) py.Value {
-	token, _ := d.Token() // the document is valid
+	token, _ := d.Token() // ReadJSON has validated the document
 	switch token := token.(type) {
 	case string:
 		return py.Str(token)

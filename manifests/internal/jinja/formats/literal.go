@@ -10,8 +10,8 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// ReadLiteral returns the list, the map or the boolean that a text is as a literal of Python, in
-// which true, false and null count too. It returns nil for any other text.
+// ReadLiteral parses text as a Python list, dict or boolean literal; true, false and null are also accepted inside it. It
+// returns nil for any other text.
 func ReadLiteral(text string) py.Value {
 	if text == "True" || text == "False" {
 		return py.Bool(text == "True")
@@ -39,7 +39,7 @@ func unsupportedLiteral(what string) *py.Error {
 	return py.Errorf("Ansible reads the result as %s of Python, which is not supported", what).Suggest("write it as one expression that ends in | string")
 }
 
-// literalReader reads a literal. Its methods return nil at a text that is no literal.
+// literalReader parses a Python literal. Its methods return nil on invalid syntax.
 type literalReader struct {
 	rest   string
 	depth  int
@@ -91,7 +91,7 @@ func (r *literalReader) value() py.Value {
 	return r.number()
 }
 
-// items reads values up to a closing bracket, or for "" those after a comma up to the end of the text.
+// items parses values up to the closing bracket end. If end is "", it skips a comma and parses the rest of the text.
 func (r *literalReader) items(end string) (items []py.Value, ok bool) {
 	isEnd := func() bool { return r.skip(end) && (end != "" || r.rest == "") }
 	if end == "" {
@@ -147,7 +147,7 @@ func (r *literalReader) dict() py.Value {
 	return d
 }
 
-// text reads strings in a row, which Python joins.
+// text parses and concatenates adjacent string literals, as Python does.
 func (r *literalReader) text() (v py.Value) {
 	var b strings.Builder
 	for m := literalString().FindStringSubmatch(r.rest); m != nil; m = literalString().FindStringSubmatch(r.rest) {
@@ -175,7 +175,6 @@ func (r *literalReader) number() py.Value {
 	return py.Float(f)
 }
 
-// pattern compiles a regular expression on first use.
 func pattern(text string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
 }
@@ -184,7 +183,7 @@ var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
 })
 
-// Unescape replaces the escape sequences of a Python string. Unknown ones stay, as \d does.
+// Unescape replaces the escape sequences of a Python string. Unknown sequences such as \d are kept.
 func Unescape(s string) string {
 	if !strings.Contains(s, `\`) {
 		return s

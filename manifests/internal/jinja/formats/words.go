@@ -9,8 +9,8 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// notString matches the words that are no strings to PyYAML, which reads YAML 1.1. The
-// groups are null, true, false, a usual number, and every other type.
+// notString matches the unquoted scalars that PyYAML (YAML 1.1) does not read as strings. The groups match null, true,
+// false, a plain decimal number, and all other types.
 var notString = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(?:(~|null|Null|NULL|)|(yes|Yes|YES|true|True|TRUE|on|On|ON)|(no|No|NO|false|False|FALSE|off|Off|OFF)` +
 		`|([-+]?(?:0|[1-9]\d*|\d+\.\d*(?:[eE][-+]\d+)?))` +
@@ -19,8 +19,8 @@ var notString = sync.OnceValue(func() *regexp.Regexp {
 		`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?|<<|=))$`)
 })
 
-// ReadWord returns the value that Ansible reads for a YAML scalar without quotes. It
-// returns nil for a date, and for a number in an unusual form or beyond 64 bits.
+// ReadWord parses an unquoted YAML scalar as Ansible does. It returns nil for a date, and for a number that is not plain
+// decimal or exceeds 64 bits.
 func ReadWord(word string) py.Value {
 	switch m := notString().FindStringSubmatch(word); {
 	case m == nil:
@@ -35,7 +35,7 @@ func ReadWord(word string) py.Value {
 	return py.None{}
 }
 
-// parseNumber returns a decimal number, nil for one that is too large.
+// parseNumber parses a decimal number. It returns nil if the number is too large.
 func parseNumber(text string) py.Value {
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return py.Int(n)
@@ -46,7 +46,7 @@ func parseNumber(text string) py.Value {
 	return nil
 }
 
-// supported returns a value that was read from a word, and fails for nil.
+// supported returns v, or panics if v is nil because word could not be parsed.
 func supported(v py.Value, word string) py.Value {
 	if v == nil {
 		panic(py.Errorf("the value %s is not supported", word).Suggest("quote it"))

@@ -10,12 +10,12 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// timestamp matches a date of YAML 1.1. The groups are the date, the time, its fraction, and the zone with its parts.
+// timestamp matches a YAML 1.1 timestamp. The groups capture the date, time, fractional seconds and time zone.
 var timestamp = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt]|[ \t]+)(\d\d?)(:\d\d:\d\d)(?:\.(\d*))?(?:[ \t]*(Z|([-+])(\d\d?)(?::(\d\d))?))?)?$`)
 })
 
-// ReadDate returns a word for which ReadWord returns nil as a date, or nil for a number.
+// ReadDate parses a YAML 1.1 date or timestamp. It returns nil for any other scalar.
 func ReadDate(word string) py.Value {
 	m := timestamp().FindStringSubmatch(word)
 	if m == nil {
@@ -38,8 +38,8 @@ func ReadDate(word string) py.Value {
 	return &py.Tagged{Str: py.Str(text), Tag: py.Date}
 }
 
-// ReadNumber returns the number that a word stands for in YAML 1.1, also in a form such as 0644,
-// 1_000 or 1:30. It returns nil for infinity, and beyond 64 bits.
+// ReadNumber parses a YAML 1.1 number, including forms such as 0644, 1_000 and 1:30. It returns nil for infinity and for
+// numbers that exceed 64 bits.
 func ReadNumber(word string) py.Value {
 	word = strings.ReplaceAll(word, "_", "")
 	if first, rest, isSexagesimal := strings.Cut(word, ":"); isSexagesimal {

@@ -10,7 +10,7 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// ReadYAML returns the value of a YAML document.
+// ReadYAML parses a YAML document.
 func ReadYAML(text string) py.Value {
 	var document yaml.Node
 	d := yaml.NewDecoder(strings.NewReader(text))

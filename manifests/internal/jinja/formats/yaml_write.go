@@ -9,12 +9,12 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// Flow says which lists and maps are written in brackets.
+// Flow selects which lists and maps are written in YAML flow style (in brackets).
 type Flow uint8
 
 // The values of default_flow_style: None, False and True.
 const (
-	FlowLeaves Flow = iota // those that hold only scalars
+	FlowLeaves Flow = iota // only lists and maps that contain only scalars
 	FlowNever
 	FlowAlways
 )
@@ -32,18 +32,18 @@ type emitter struct {
 	strings.Builder
 	column    int
 	hasSpace  bool // the output ends with white space or an opening bracket
-	onlyMarks bool // the line holds only indentation and the dashes of items
+	onlyMarks bool // the current line has only indentation and list dashes
 	seen      map[py.Value]bool
 }
 
-// context is where a value stands.
+// context describes a value's position in the YAML document.
 type context struct {
-	indent        int // of the enclosing collection, -1 at the top
+	indent        int // indentation of the enclosing collection; -1 at the top level
 	inFlow, isKey bool
-	isValue       bool // of a map
+	isValue       bool // the node is a map value
 }
 
-// Write returns a value as a YAML document.
+// Write encodes v as a YAML document.
 func (y YAML) Write(v py.Value) string {
 	if y.Indent < 2 || y.Indent > 9 {
 		y.Indent = 2
@@ -68,7 +68,7 @@ func (e *emitter) put(text string) {
 	e.hasSpace, e.onlyMarks = false, false
 }
 
-// word writes a text after white space.
+// word writes text, preceded by a space if needed.
 func (e *emitter) word(text string) {
 	if !e.hasSpace {
 		e.put(" ")
@@ -81,7 +81,8 @@ func (e *emitter) newline() {
 	e.column, e.onlyMarks = 0, true
 }
 
-// startLine goes to a column, on a new line unless this one has only marks before it.
+// startLine pads to column indent. It begins a new line first, unless the current line has only indentation and dashes
+// before that column.
 func (e *emitter) startLine(indent int) {
 	if !e.onlyMarks || e.column > indent || e.column == indent && !e.hasSpace {
 		e.newline()
@@ -121,7 +122,7 @@ func (e *emitter) node(v py.Value, c context) {
 	}
 }
 
-// isSortable reports whether keys can be compared. PyYAML leaves others in their order.
+// isSortable reports whether Python can compare the keys. If not, PyYAML leaves them unsorted.
 func isSortable(keys []py.Value) bool {
 	return !slices.ContainsFunc(keys, func(key py.Value) bool {
 		return py.Is[py.None](key) || py.Is[py.Str](py.Untag(key)) != py.Is[py.Str](py.Untag(keys[0]))
@@ -157,7 +158,7 @@ func (e *emitter) flow(isMap bool, keys, values []py.Value, c context) {
 
 func (e *emitter) block(keys, values []py.Value, c context) {
 	inner := context{indent: e.deeper(c), isValue: keys != nil}
-	if c.indent < 0 || keys == nil && c.isValue { // the items of a list stand below their key
+	if c.indent < 0 || keys == nil && c.isValue { // list items are not indented relative to their key
 		inner.indent = max(c.indent, 0)
 	}
 	for i, v := range values {
@@ -182,7 +183,7 @@ func (e *emitter) key(key py.Value, c context) {
 	e.put(":")
 }
 
-// date writes a date without quotes. Between brackets, the colons of a time need a tag and quotes.
+// date writes a date unquoted. In flow style, a time needs a tag and quotes because of its colons.
 func (e *emitter) date(text string, c context) {
 	if c.inFlow && strings.Contains(text, ":") {
 		text = "! '" + text + "'"
@@ -235,7 +236,7 @@ func isPlain(s string, inFlow bool) bool {
 	return false
 }
 
-// mayFold reports whether the line is broken at the space with this index.
+// mayFold reports whether the line may be wrapped at the space s[i].
 func (e *emitter) mayFold(s []rune, i int, c context) bool {
 	return !c.isKey && e.column > e.Width && i > 0 && i < len(s)-1 && s[i-1] != ' '
 }
