@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
-// Add copies types into the project, with the types of the same source that they use. The operands
-// are names of the catalogue, or a repository followed by any number of names.
+// Add copies types into the project, along with their dependencies from the same source. operands are catalogue role names,
+// or a repository followed by optional type names.
 func (p *Project) Add(ctx context.Context, operands []string, ref string) ([]Change, error) {
 	return p.change(ctx, func() (changes []Change, err error) {
 		from, names, err := p.openOperands(ctx, operands, ref)
@@ -38,7 +38,7 @@ func hasChange(changes []Change, name string) bool {
 	return slices.ContainsFunc(changes, func(c Change) bool { return c.name == name })
 }
 
-// bringAlong appends a change for each further type that the changed types use.
+// bringAlong appends a change for each dependency of the changed types.
 func bringAlong(changes []Change, decide func(user Change, name string) (Change, error)) ([]Change, error) {
 	for _, user := range slices.Clone(changes) {
 		for _, name := range user.offer.uses {
@@ -62,7 +62,7 @@ func (o Origin) hasSourceOf(other Origin) bool {
 	return trimSource(o.Source) == trimSource(other.Source)
 }
 
-// openOperands returns the source that the operands name, and the types to take from it.
+// openOperands returns the source that the operands name, and the types to copy from it.
 func (p *Project) openOperands(ctx context.Context, operands []string, ref string) (*source, []string, error) {
 	if slices.ContainsFunc(operands[1:], isRepository) {
 		return nil, nil, exit.Refuse(exit.Usage, "only the first operand may be a URL or a path: write settle type add URL NAME")
@@ -85,21 +85,21 @@ func refuseRef() error {
 	return exit.Refuse(exit.Usage, "--ref is for a git repository: the catalogue has only the version of this settle")
 }
 
-// relate makes the relative path of a repository start at the project.
+// relate rewrites a relative repository path to be relative to the project.
 func (p *Project) relate(source string) string {
 	if !isPath(source) || filepath.IsAbs(source) {
 		return source
 	}
-	dir, _ := filepath.Abs(p.dir) // without a working directory, git fails too
+	dir, _ := filepath.Abs(p.dir)
 	target, _ := filepath.Abs(source)
 	relative, _ := filepath.Rel(dir, target)
-	if filepath.IsLocal(relative) { // so that it is neither an option nor the catalogue
+	if filepath.IsLocal(relative) { // "./" keeps the path from being read as a flag or as "catalogue"
 		return "./" + filepath.ToSlash(relative)
 	}
 	return filepath.ToSlash(relative)
 }
 
-// chooseNames returns the types to take from a repository: the given ones, or else all.
+// chooseNames returns the types to copy from a repository: the given names, or all if none are given.
 func (s *source) chooseNames(given []string) ([]string, error) {
 	switch {
 	case s.isOneType && len(given) > 1:
@@ -119,7 +119,7 @@ func (s *source) chooseNames(given []string) ([]string, error) {
 	return given, nil
 }
 
-// compare reads a type in the source and in the project. It leaves the outcome to its caller.
+// compare loads a type from both the source and the project. The caller sets the outcome.
 func (p *Project) compare(ctx context.Context, from *source, name string) (c Change, err error) {
 	c = Change{name: name, dir: p.locate(name), former: p.origins[name]}
 	if c.offer, err = from.load(name); err != nil {
@@ -133,7 +133,7 @@ func (c *Change) isInPlace() bool { return c.now.files.sum() == c.offer.origin.C
 
 func (c *Change) isSourceUnchanged() bool { return c.former.Checksum == c.offer.origin.Checksum }
 
-// decideAdd never replaces a folder.
+// decideAdd decides how to add a type. It never replaces an existing folder.
 func (p *Project) decideAdd(ctx context.Context, from *source, name, usedBy string) (Change, error) {
 	c, err := p.compare(ctx, from, name)
 	c.usedBy = usedBy
@@ -147,7 +147,7 @@ func (p *Project) decideAdd(ctx context.Context, from *source, name, usedBy stri
 		err = c.refuseTaken(c.dir + " exists already, and is the project's own: rename or delete that folder")
 	case !c.former.hasSourceOf(from.origin):
 		advice := "rename or delete that folder"
-		if c.former.Source != Catalogue && from.origin.Source != Catalogue { // one admin may use ssh, and another https
+		if c.former.Source != Catalogue && from.origin.Source != Catalogue { // the URLs may differ only in ssh versus https
 			advice = "if that is the same repository, write its URL in the same way; otherwise " + advice
 		}
 		err = c.refuseTaken(c.dir + " exists already, and is from " + c.former.String() + ": " + advice)
@@ -159,7 +159,7 @@ func (p *Project) decideAdd(ctx context.Context, from *source, name, usedBy stri
 	return c, err
 }
 
-// checkShared refuses a folder that would hide a type of types_from.
+// checkShared returns an error if the copy would shadow a type in a `types_from` directory.
 func (p *Project) checkShared(c *Change) error {
 	for _, dir := range p.shared {
 		if other := filepath.Join(dir, c.name); isType(other) {

@@ -15,12 +15,12 @@ import (
 
 const attributesName = ".gitattributes"
 
-// With merge=union, two branches can each add a type.
+// attributesHead starts a new .gitattributes. merge=union avoids a conflict when two branches each add a type.
 const attributesHead = `# settle adds a line for each copied type. Without it, git on Windows would give the type's scripts CRLF.
 /.gitattributes merge=union
 `
 
-// writeAttributes appends a line for each copied type that has none. Other lines are the project's own.
+// writeAttributes adds a .gitattributes line for each copied type that has none. Existing lines are kept.
 func (p *Project) writeAttributes(changes []Change) error {
 	text, err := bounded.ReadFile(p.locate(attributesName), bounded.Text)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -34,7 +34,7 @@ func (p *Project) writeAttributes(changes []Change) error {
 		if c.outcome == kept || c.outcome == skipped || slices.Contains(strings.Fields(string(text)), pattern) {
 			continue
 		}
-		if c.offer.files.hasCRLF() { // its author means these bytes
+		if c.offer.files.hasCRLF() { // preserve the source's CRLF line endings
 			lines += pattern + " -text\n"
 		} else {
 			lines += pattern + " text=auto eol=lf\n"

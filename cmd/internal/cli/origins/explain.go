@@ -13,13 +13,13 @@ func hasType(types []model.Type, name string) bool {
 	return slices.ContainsFunc(types, func(t model.Type) bool { return t.Name == name })
 }
 
-// AppendCatalogue appends the roles of the catalogue that begin with a prefix, and that the types lack.
+// AppendCatalogue appends the catalogue roles that start with prefix and are not already in types.
 func AppendCatalogue(types []model.Type, prefix string) []model.Type {
 	names := slices.DeleteFunc(catalogue.ListNames(), func(name string) bool { return !strings.HasPrefix(name, prefix) || hasType(types, name) })
 	return append(types, describeCatalogue(names...)...)
 }
 
-// Explain is manifests.Explain, and also knows the roles of the catalogue that the project lacks.
+// Explain is like manifests.Explain but also covers catalogue roles that are not in the project.
 func Explain(types []model.Type, what string) (string, error) {
 	text, err := manifests.Explain(types, what)
 	if what == "" {

@@ -1,8 +1,9 @@
-// Package origins copies types into a project, from the catalogue or from a git repository, and
-// records where each copy has come from. Loading a manifest never reads that record.
+// Package origins implements `settle type add`, `update` and `list` for cmd/settle. It vendors type folders into a project
+// from a source: a git repository, or the catalogue of roles embedded in settle. It records each copy's origin in
+// types/origins.lock, which loading a manifest never reads.
 //
-// add.go and update.go decide, merge.go keeps edits, and write.go writes. Projects store the checksum of folder.go, so
-// it must not change.
+// Start at Project.Add and Project.Update. merge.go preserves local edits, and write.go writes the result. Projects store
+// the checksum from folder.go, so its algorithm must not change.
 package origins
 
 import (
@@ -21,23 +22,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// fileName is the file of origins in types/. With the ending .yaml it would be taken for a manifest.
+// fileName is the lock file in types/. A .yaml extension would make it look like a manifest.
 const fileName = "origins.lock"
 
-// Catalogue is the source of the roles that settle embeds.
+// Catalogue is the Origin.Source of the roles embedded in settle.
 const Catalogue = "catalogue"
 
-// Origin says where the folder of a type has come from.
+// Origin records where a type's folder was copied from.
 type Origin struct {
-	Source   string `json:"source"`   // Catalogue, a URL without credentials, or a path from the project
-	Version  string `json:"version"`  // of the settle whose catalogue it is
-	Path     string `json:"path"`     // of the folder in the repository
-	Ref      string `json:"ref"`      // that an update follows
-	Commit   string `json:"commit"`   // that the ref has named
-	Checksum string `json:"checksum"` // of the folder as it was copied
+	Source   string `json:"source"`   // Catalogue, a URL without credentials, or a path relative to the project
+	Version  string `json:"version"`  // settle version, for a catalogue role
+	Path     string `json:"path"`     // the folder's path in the repository
+	Ref      string `json:"ref"`      // git ref that updates follow
+	Commit   string `json:"commit"`   // commit that Ref resolved to
+	Checksum string `json:"checksum"` // checksum of the folder as copied
 }
 
-// field is a key of an origin in the file.
+// field binds a key in the lock file to a field of Origin.
 type field struct {
 	key   string
 	value *string
@@ -69,7 +70,7 @@ func (o *Origin) check() error {
 	return cmp.Or(err, checkRef(o.Ref))
 }
 
-// readOrigins returns the origins by the names of their types. A missing file has none.
+// readOrigins parses the lock file into origins by type name. A missing file counts as empty.
 func readOrigins(path string) (map[string]Origin, error) {
 	data, err := bounded.ReadFile(path, bounded.Text)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -130,8 +131,8 @@ func checkName(name string) error {
 	return nil
 }
 
-// formatOrigins gives each type one line, so that a merge cannot mix two origins. With the empty
-// lines between them, git merges the updates of two neighbours without a conflict.
+// formatOrigins encodes the lock file. One line per type keeps a git merge from mixing two origins, and blank lines avoid
+// conflicts between adjacent entries.
 func formatOrigins(all map[string]Origin) []byte {
 	text := []byte("# settle type add and settle type update write this file. Commit it with the folders.\n")
 	for _, name := range slices.Sorted(maps.Keys(all)) {

@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 )
 
-// definition is the file that makes a folder a type.
+// definition is the file that marks a folder as a type.
 const definition = "type.yaml"
 
 // The modes of new files, before the umask.
@@ -25,7 +25,7 @@ const (
 	executableMode fs.FileMode = 0o755
 )
 
-// file is a regular file, or a link whose data is its target.
+// file is a regular file or a symlink. For a symlink, data is the target.
 type file struct {
 	data []byte
 	mode fs.FileMode
@@ -37,7 +37,7 @@ func (f file) isText() bool { return !f.isLink() && bytes.IndexByte(f.data, 0) <
 
 func (f file) hasCRLF() bool { return f.isText() && bytes.Contains(f.data, []byte("\r\n")) }
 
-// folder has the files of one type, by their paths with slashes.
+// folder contains the files of one type, keyed by slash-separated path.
 type folder map[string]file
 
 func (f folder) listPaths() []string { return slices.Sorted(maps.Keys(f)) }
@@ -81,8 +81,8 @@ func readFile(dir fs.FS, name string) ([]byte, error) {
 	return data, err
 }
 
-// sum leaves out what differs between checkouts of one commit: the line endings of text, and
-// all permissions but the owner's right to execute. Projects store the sum, so it must never change.
+// sum returns the folder's checksum. It ignores what varies between checkouts: line endings in text files, and all
+// permissions except the owner's execute bit. Projects store the checksum, so the algorithm must never change.
 func (f folder) sum() string {
 	hash := sha256.New()
 	for _, name := range f.listPaths() {
@@ -111,7 +111,7 @@ func (f folder) listDifferences(other folder) []string {
 	})
 }
 
-// resolve follows the links in a path, as the kernel would.
+// resolve follows the symlinks in a path within the folder, as the kernel would.
 func (f folder) resolve(name string) (string, error) {
 	const mostLinks = 40
 	at, rest := ".", strings.Split(name, "/")
@@ -133,10 +133,10 @@ func (f folder) resolve(name string) (string, error) {
 	return at, nil
 }
 
-// lfsPointer begins the text that git has in place of a file of Git LFS.
+// lfsPointer is the first line of a Git LFS pointer file.
 const lfsPointer = "version https://git-lfs.github.com/spec/v1\n"
 
-// check refuses a folder that would reach beyond its place in the project, or whose copy would be incomplete.
+// check rejects a folder with unsafe paths, symlinks that escape it, or Git LFS pointers.
 func (f folder) check() error {
 	for _, name := range f.listPaths() {
 		if !fs.ValidPath(name) || slices.Contains(strings.Split(strings.ToLower(name), "/"), ".git") {
@@ -152,7 +152,7 @@ func (f folder) check() error {
 	return nil
 }
 
-// write creates a directory with the files.
+// write writes the folder's files into dir.
 func (f folder) write(dir string) error {
 	if err := os.MkdirAll(dir, executableMode); err != nil {
 		return err

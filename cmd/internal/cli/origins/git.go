@@ -15,13 +15,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// repository reads files from git's objects and never checks them out, so no
-// hook or filter runs, and everyone gets the same bytes.
+// repository reads files directly from git objects. Without a checkout, no hook or filter runs, and the bytes are the same
+// on every machine.
 type repository struct{ git.Repository }
 
 var commitForm = model.Pattern(`^[0-9a-fA-F]{4,40}$`)
 
-// fetch fills a new repository, and returns the commit of a ref. Unlike a clone, it stores no URL.
+// fetch fetches ref into a new bare repository and returns its commit. Unlike git clone, it does not store the URL.
 func (r repository) fetch(ctx context.Context, url, ref string) (string, error) {
 	if _, err := r.Run(ctx, "init", "--quiet", "--bare", "--template="); err != nil {
 		return "", err
@@ -34,9 +34,9 @@ func (r repository) fetch(ctx context.Context, url, ref string) (string, error) 
 	err := fetch("--depth=1", "--", url, ref)
 	switch {
 	case err == nil:
-	case commitForm().MatchString(ref): // no server looks up an abbreviated commit
+	case commitForm().MatchString(ref): // servers do not resolve abbreviated commit ids
 		fetched, err = ref, fetch("--", url, "refs/heads/*:refs/remotes/source/*", "refs/tags/*:refs/tags/*")
-	case strings.Contains(err.Error(), "shallow"): // a plain web server cannot cut the history
+	case strings.Contains(err.Error(), "shallow"): // dumb HTTP servers do not support shallow fetches
 		err = fetch("--", url, ref)
 	}
 	if err != nil {
@@ -49,7 +49,7 @@ func (r repository) fetch(ctx context.Context, url, ref string) (string, error) 
 	return strings.TrimSpace(string(commit)), nil
 }
 
-// blob is a file of a commit.
+// blob is a file in a git commit.
 type blob struct {
 	path, mode, id string
 	size           int
@@ -61,14 +61,14 @@ func (r repository) listBlobs(ctx context.Context, commit string) (blobs []blob,
 	for line := range strings.SplitSeq(string(out), "\x00") {
 		head, name, _ := strings.Cut(line, "\t")
 		if words := strings.Fields(head); len(words) == 4 {
-			size, _ := strconv.Atoi(words[3]) // a submodule has none
+			size, _ := strconv.Atoi(words[3]) // submodules have no size
 			blobs = append(blobs, blob{path: name, mode: words[0], id: words[2], size: size})
 		}
 	}
 	return blobs, err
 }
 
-// largestFolder limits the memory that the files of a type take.
+// largestFolder is the maximum total size of a type's files, which are kept in memory.
 const largestFolder = bounded.Data
 
 func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error) {
@@ -100,7 +100,7 @@ func (r repository) readBlobs(ctx context.Context, blobs []blob) (folder, error)
 	return files, nil
 }
 
-// readCommitted returns a directory of the project as the last commit has it, and no files outside of git.
+// readCommitted returns the files in dir as of HEAD, or none if dir is not in a git repository.
 func readCommitted(ctx context.Context, dir string) folder {
 	r := repository{git.OfProject(ctx, dir)}
 	blobs, _ := r.listBlobs(ctx, "HEAD")
@@ -108,7 +108,7 @@ func readCommitted(ctx context.Context, dir string) folder {
 	return files
 }
 
-// listIgnored returns the files below a directory of the project that git would not add, and none outside of git.
+// listIgnored returns the untracked files under dir that git ignores, or none if dir is not in a git repository.
 func listIgnored(ctx context.Context, dir string) []string {
 	out, _ := git.OfProject(ctx, dir).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
 	return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })

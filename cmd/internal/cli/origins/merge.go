@@ -17,13 +17,13 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/git"
 )
 
-// merge is an edited folder with the changes of its source.
+// merge is the result of merging upstream changes into a locally edited folder.
 type merge struct {
 	files     folder
 	conflicts []conflict
 }
 
-// conflict is a file that the project and the source have changed in ways that do not go together.
+// conflict is a file with incompatible local and upstream changes.
 type conflict struct {
 	path string
 	kind conflictKind
@@ -32,19 +32,19 @@ type conflict struct {
 type conflictKind int
 
 const (
-	marked       conflictKind = iota // the file has git's markers
-	deletedHere                      // the folder has the source's file
-	deletedThere                     // the folder has the project's file
-	notText                          // the same
+	marked       conflictKind = iota // the file contains git conflict markers
+	deletedHere                      // deleted locally, changed upstream; the upstream file is used
+	deletedThere                     // edited locally, deleted upstream; the local file is kept
+	notText                          // binary file or symlink changed on both sides; the local one is kept
 )
 
-// merge merges three ways. The base is the folder as it was copied.
+// merge does a three-way merge. The base is the folder as it was last copied.
 func (u *update) merge(ctx context.Context, c *Change) error {
 	from, err := u.openBase(ctx, c)
 	if err != nil {
 		return exit.Refuse(exit.Unwritten, "merge %s: %w; commit the edits, update with --force, and bring them back by hand", c.dir, err)
 	}
-	if base, err := from.load(c.name); err == nil { // the properties of an invalid type are not compared
+	if base, err := from.load(c.name); err == nil { // if the base is invalid, skip the property diff
 		c.before = &base.described
 	}
 	temp, err := os.MkdirTemp("", "settle-merge-")
@@ -60,7 +60,7 @@ func (u *update) merge(ctx context.Context, c *Change) error {
 	return nil
 }
 
-// openBase returns the source that has a type with the recorded checksum.
+// openBase returns the source of the merge base: the version of the type with the recorded checksum.
 func (u *update) openBase(ctx context.Context, c *Change) (*source, error) {
 	var sources []*source
 	if c.former.Source == Catalogue {
@@ -86,7 +86,7 @@ func (u *update) openBase(ctx context.Context, c *Change) (*source, error) {
 // merger merges the files of one type.
 type merger struct {
 	temp               string
-	labels             []string // flags of git merge-file
+	labels             []string // -L flags for git merge-file
 	base, ours, theirs folder
 }
 
@@ -118,7 +118,8 @@ func (m *merger) mergeAll(ctx context.Context) (merge, error) {
 	return result, nil
 }
 
-// takeLineEnds returns the project's file without the CRLF that a checkout has given it.
+// takeLineEnds returns the local file, converting CRLF to LF if the base has no CRLF. This reverses git's conversion on
+// checkout.
 func (m *merger) takeLineEnds(path string) file {
 	f := m.ours[path]
 	if base, hasBase := m.base[path]; hasBase && f.hasCRLF() && !base.hasCRLF() {
@@ -149,7 +150,8 @@ func (m *merger) mergeText(ctx context.Context, path string, result *merge) erro
 
 const blocker = "<<<<<<< resolve "
 
-// blockLoading begins the definition with a marker. Otherwise an apply would install a template or a script with its conflict.
+// blockLoading prepends a conflict marker to type.yaml if any file has a conflict, so that the type fails to load.
+// Otherwise an apply could deploy an unresolved template or script.
 func (m *merge) blockLoading() {
 	if len(m.conflicts) == 0 {
 		return
@@ -163,7 +165,7 @@ func (m *merge) blockLoading() {
 	m.files[definition] = f
 }
 
-// RefuseConflicts returns an error if this merge or an earlier one has left a conflict.
+// RefuseConflicts returns an error if this merge or an earlier one left unresolved conflicts.
 func RefuseConflicts(changes []Change) error {
 	var definitions []string
 	for _, c := range changes {

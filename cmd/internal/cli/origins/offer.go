@@ -14,21 +14,21 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// offer is a type as its source has it.
+// offer is the upstream version of a type.
 type offer struct {
 	described model.Type
 	files     folder
 	origin    Origin
-	uses      []string // the other types of the source that it needs, also indirectly
+	uses      []string // direct and indirect dependencies from the same source
 }
 
-// reading serves the folders of a source to the loader, as the directory /types. So the loader
-// itself says which types a role uses, and reads no file of this machine.
+// reading presents a source's folders to the manifest loader as a virtual /types directory. The loader's reads reveal a
+// role's dependencies, and never touch local files.
 type reading struct {
 	from    *source
-	asked   []string // the types whose files were read
-	outside string   // a file that was asked for, and belongs to no type
-	err     error    // of a folder that cannot be copied
+	asked   []string // types whose files the loader read
+	outside string   // a requested file that is outside every type folder
+	err     error    // first error from opening a folder
 }
 
 func (r *reading) open(path string) (files folder, inside string) {
@@ -41,7 +41,7 @@ func (r *reading) open(path string) (files folder, inside string) {
 	}
 	files, err := r.from.open(name)
 	r.err = cmp.Or(r.err, err)
-	inside, _ = files.resolve(inside) // the links were checked
+	inside, _ = files.resolve(inside) // source.open already validated the symlinks
 	return files, inside
 }
 
@@ -69,7 +69,7 @@ func (r *reading) listFiles(dir string) (below []string, err error) {
 	return below, nil
 }
 
-// load reads a type of the source, and refuses it if this settle could not use the copy. It runs nothing.
+// load reads and validates a type from the source, without running any of its code.
 func (s *source) load(name string) (offer, error) {
 	files, err := s.open(name)
 	if err != nil {
@@ -78,7 +78,7 @@ func (s *source) load(name string) (offer, error) {
 	r := &reading{from: s, asked: []string{name}}
 	src, builtIn := typetable.ShareBudget(manifests.Source{Path: "-", Dir: "/"}, resources.World{})
 	src.Include, src.List = r.readFile, r.listFiles
-	src.Folders.AdviseUnknown = nil // the project may have the types that the source lacks
+	src.Folders.AdviseUnknown = nil // no suggestions: the project may define types that the source lacks
 	types, problems := manifests.ReadTypes(src, builtIn, name)
 	switch {
 	case r.err != nil:
@@ -98,7 +98,7 @@ func (s *source) load(name string) (offer, error) {
 	return o, nil
 }
 
-// describeCatalogue returns the roles of the catalogue that have one of the names.
+// describeCatalogue returns the named catalogue roles.
 func describeCatalogue(names ...string) (types []model.Type) {
 	s := openCatalogue("")
 	for _, name := range names {

@@ -17,17 +17,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Project is the directory of a manifest, with the origins of its types.
+// Project is a manifest's directory and the origins of its copied types.
 type Project struct {
-	manifest  string   // "" for the default, which need not exist
-	version   string   // of settle
-	dir       string   // from the working directory
-	shared    []string // the directories of types_from, the same
+	manifest  string   // path; "" for the default manifest, which need not exist
+	version   string   // settle's version
+	dir       string   // relative to the working directory
+	shared    []string // `types_from` directories
 	origins   map[string]Origin
-	temporary []string // directories with fetched repositories
+	temporary []string // temporary directories to remove afterwards
 }
 
-// Open reads the project of a manifest, and for "" that of the working directory.
+// Open reads the project that contains manifest, or the working directory if manifest is "".
 func Open(ctx context.Context, manifest, version string) (*Project, error) {
 	p := &Project{manifest: manifest, version: version, dir: filepath.Dir(manifest)}
 	src, _, err := argfiles.ReadManifest(ctx, cmp.Or(manifest, argfiles.DefaultManifest), strings.NewReader(""))
@@ -59,7 +59,7 @@ func exists(path string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// State says how a folder compares with its origin.
+// State describes how a type's folder compares with its recorded origin.
 type State string
 
 // The states of a folder.
@@ -67,14 +67,14 @@ const (
 	Unedited State = "unedited"
 	Edited   State = "edited"
 	Missing  State = "missing"
-	Own      State = "own" // it has no origin
+	Own      State = "own" // not copied from any source
 )
 
-// present is a folder as the project has it now.
+// present is the local version of a type's folder.
 type present struct {
 	state   State
 	files   folder
-	ignored folder // files beside those of the type that git ignores, such as an editor's
+	ignored folder // files that git ignores, such as editor backups
 }
 
 func (p *Project) inspect(ctx context.Context, name string) (present, error) {
@@ -108,17 +108,17 @@ func (p *Project) inspect(ctx context.Context, name string) (present, error) {
 	return now, nil
 }
 
-// Row is one type of the project.
+// Row is one line of `settle type list`.
 type Row struct {
 	Name   string  `json:"name"`
 	Folder string  `json:"folder"`
 	State  State   `json:"state"`
-	Origin *Origin `json:"origin"` // nil for the state Own
+	Origin *Origin `json:"origin"` // nil if State is Own
 
-	IsOutdated bool `json:"outdated"` // the catalogue of this settle has a newer version of the role
+	IsOutdated bool `json:"outdated"` // the embedded catalogue has a newer version
 }
 
-// List returns the types in types/ and in the directories of types_from, and those whose folder is missing.
+// List returns the types in types/ and in the `types_from` directories, including copied types whose folder is missing.
 func (p *Project) List(ctx context.Context) ([]Row, error) {
 	rows := []Row{}
 	for _, name := range p.ListCopied() {
@@ -129,7 +129,7 @@ func (p *Project) List(ctx context.Context) ([]Row, error) {
 		rows = append(rows, Row{Name: name, Folder: p.locate(name), State: now.state, Origin: new(p.origins[name]), IsOutdated: p.isOutdated(name)})
 	}
 	for _, dir := range append([]string{p.locate()}, p.shared...) {
-		entries, _ := os.ReadDir(dir) // validate tells of a directory that cannot be read
+		entries, _ := os.ReadDir(dir) // `settle validate` reports unreadable directories
 		for _, e := range entries {
 			row := Row{Name: e.Name(), Folder: filepath.Join(dir, e.Name()), State: Own}
 			isHidden := slices.ContainsFunc(rows, func(r Row) bool { return r.Name == row.Name && r.State != Missing })

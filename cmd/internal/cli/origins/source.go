@@ -21,13 +21,13 @@ import (
 // wholeRepository is the path of a type that is at the top of its repository.
 const wholeRepository = "."
 
-// source offers types: it is the catalogue, or one commit of a repository.
+// source is a place to copy types from: the catalogue, or one commit of a repository.
 type source struct {
-	origin    Origin            // without path and checksum
-	paths     map[string]string // of the folders, by the names of their types
-	isOneType bool              // the project chooses the name of the type, and adds it to paths
+	origin    Origin            // Path and Checksum are unset
+	paths     map[string]string // folder path by type name
+	isOneType bool              // the repository root is a type; the caller names it and adds it to paths
 	read      func(dir string) (folder, error)
-	folders   map[string]folder // that were read, by name
+	folders   map[string]folder // cache, by type name
 }
 
 func openCatalogue(version string) *source { return openRoles(catalogue.Files(), version) }
@@ -35,14 +35,14 @@ func openCatalogue(version string) *source { return openRoles(catalogue.Files(),
 // openRoles opens the catalogue of this or an earlier release.
 func openRoles(roles fs.FS, version string) *source {
 	s := &source{origin: Origin{Source: Catalogue, Version: version}, paths: map[string]string{}, folders: map[string]folder{}}
-	entries, _ := fs.ReadDir(roles, ".") // it is embedded
+	entries, _ := fs.ReadDir(roles, ".") // cannot fail for embedded files
 	for _, entry := range entries {
 		s.paths[entry.Name()] = entry.Name()
 	}
 	s.read = func(name string) (folder, error) {
-		dir, _ := fs.Sub(roles, name) // the name is valid
+		dir, _ := fs.Sub(roles, name)
 		files, err := readFolder(dir)
-		for at, f := range files { // embedding loses the modes
+		for at, f := range files { // go:embed drops file modes
 			f.mode = plainMode
 			if bytes.HasPrefix(f.data, []byte("#!")) && !strings.HasPrefix(at, "templates/") {
 				f.mode = executableMode
@@ -56,7 +56,7 @@ func openRoles(roles fs.FS, version string) *source {
 
 var definitionForm = model.Pattern(`^(types/)?[a-z][a-z0-9_]*/type\.yaml$`)
 
-// openRepository fetches a ref. The URL may have credentials, and a path starts at the project.
+// openRepository fetches ref from url, which may contain credentials. A relative path starts at the project.
 func (p *Project) openRepository(ctx context.Context, url, ref string) (*source, error) {
 	public, err := removeCredentials(url)
 	if err = cmp.Or(err, checkRef(ref)); err != nil {
@@ -82,7 +82,7 @@ func (p *Project) openRepository(ctx context.Context, url, ref string) (*source,
 	return s, nil
 }
 
-// findTypes returns the folders at the top of a repository and in types/, which wins as in a project.
+// findTypes returns the type folders in a repository's root and in types/. If a name is in both, types/ wins.
 func findTypes(blobs []blob) (paths map[string]string, isOneType bool) {
 	paths = map[string]string{}
 	for _, b := range blobs {
@@ -96,11 +96,11 @@ func findTypes(blobs []blob) (paths map[string]string, isOneType bool) {
 	return paths, isOneType
 }
 
-// selectBlobs returns the files of a type, with their paths from its folder.
+// selectBlobs returns the files of the type in dir, with paths relative to dir.
 func selectBlobs(blobs []blob, dir string) (selected []blob) {
 	for _, b := range blobs {
 		var belongs bool
-		if dir == wholeRepository { // .gitignore and .github serve the repository
+		if dir == wholeRepository { // .gitignore, .github and types/ are not part of the type
 			belongs = !strings.HasPrefix(b.path, ".git") && !strings.HasPrefix(b.path, "types/")
 		} else {
 			b.path, belongs = strings.CutPrefix(b.path, dir+"/")

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// String names the source in a message.
+// String formats the origin for messages.
 func (o Origin) String() string {
 	if o.Source == Catalogue {
 		return "the catalogue"
@@ -45,7 +45,7 @@ func FormatCatalogue() []byte {
 	return append(render.AlignColumns(rows), "\nnext: settle explain NAME, and settle type add NAME\n"...)
 }
 
-// FormatRows returns the table of settle type list.
+// FormatRows formats the table for `settle type list`.
 func FormatRows(rows []Row) []byte {
 	if len(rows) == 0 {
 		return []byte("this project has no types: settle type add lists roles to start from\n")
@@ -64,7 +64,7 @@ func FormatRows(rows []Row) []byte {
 	return render.AlignColumns(cells)
 }
 
-// DescribeChanges returns the lines that say what has happened to each type. They are not escaped.
+// DescribeChanges returns output lines that describe what happened to each type. The caller must escape them.
 func DescribeChanges(changes []Change) (lines []string) {
 	shipped := starter.ListShipped(resources.NewTable(resources.World{}).Library)
 	for _, c := range changes {
@@ -173,13 +173,14 @@ func compareProperty(before, after *model.Property) (lines []string) {
 	compare("secret", before.Secret, after.Secret)
 	compare("default", cmp.Or(before.Default, "none"), cmp.Or(after.Default, "none"))
 	compare("values", cmp.Or(strings.Join(before.Choices, ", "), "any"), cmp.Or(strings.Join(after.Choices, ", "), "any"))
-	if before.More != after.More { // the pattern is a part of this text
+	if before.More != after.More { // More includes the property's pattern
 		lines = append(lines, "changed property "+after.Name+": its pattern or description")
 	}
 	return lines
 }
 
-// ListDeclarations returns the lines of the examples of the types that were asked for. They are not escaped.
+// ListDeclarations returns example manifest lines for the requested types, but not for their dependencies. The caller must
+// escape them.
 func ListDeclarations(changes []Change) []string {
 	lines := []string{"", "Paste this under resources, with your own values:", ""}
 	for _, c := range changes {

@@ -15,22 +15,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// UpdateOptions are the operands and flags of settle type update.
+// UpdateOptions are the arguments and flags of `settle type update`.
 type UpdateOptions struct {
-	Names []string // none for all types that have an origin
-	Ref   string   // "" keeps the ref of each type
-	Force bool     // replace edits
-	Merge bool     // keep edits
+	Names []string // empty means all copied types
+	Ref   string   // "" keeps each type's recorded ref
+	Force bool     // overwrite local edits
+	Merge bool     // merge with local edits
 }
 
-// update is one call of Update.
+// update is the state of one Project.Update call.
 type update struct {
 	project *Project
 	options UpdateOptions
-	sources map[Origin]*source // by source and ref, so that each is fetched once
+	sources map[Origin]*source // cache, so that each source and ref is fetched once
 }
 
-// Update replaces copied types by what their sources have now.
+// Update replaces copied types with the current version from their sources.
 func (p *Project) Update(ctx context.Context, o UpdateOptions) ([]Change, error) {
 	u := update{project: p, options: o, sources: map[Origin]*source{}}
 	return p.change(ctx, func() ([]Change, error) { return u.decideAll(ctx) })
@@ -42,7 +42,7 @@ func (u *update) decideAll(ctx context.Context) (changes []Change, err error) {
 		return nil, err
 	}
 	for _, name := range names {
-		if len(u.options.Names) == 0 && !isType(u.project.locate(name)) { // it may have been deleted on purpose
+		if len(u.options.Names) == 0 && !isType(u.project.locate(name)) { // the folder may have been deleted on purpose
 			continue
 		}
 		c, err := u.decide(ctx, name)
@@ -64,9 +64,9 @@ func (u *update) decideAll(ctx context.Context) (changes []Change, err error) {
 	return changes, nil
 }
 
-// describeFormer reads the types that are about to be replaced.
+// describeFormer loads the local definitions of the types about to be replaced, for the property diff.
 func (p *Project) describeFormer(ctx context.Context, changes []Change) {
-	types, _, _ := typetable.ReadTypes(ctx, p.manifest) // the properties of an invalid type are not compared
+	types, _, _ := typetable.ReadTypes(ctx, p.manifest) // invalid types get no property diff
 	for i, c := range changes {
 		if at := slices.IndexFunc(types, func(t model.Type) bool { return t.Name == c.name }); at >= 0 && c.outcome == updated {
 			changes[i].before = &types[at]
@@ -123,7 +123,7 @@ func (u *update) openSource(ctx context.Context, name string) (*source, error) {
 	return from, nil
 }
 
-// adviseOnSource adds the type to the error of a fetch, since an update of all types names none.
+// adviseOnSource adds the type name and a hint to a fetch error, since the user may be updating all types.
 func (u *update) adviseOnSource(name string, err error) error {
 	if refusal, ok := errors.AsType[*exit.Refusal](err); !ok || refusal.Code != exit.Unreadable || u.options.Ref != "" {
 		return err
@@ -158,17 +158,19 @@ func (u *update) decide(ctx context.Context, name string) (Change, error) {
 	return c, err
 }
 
-// keepsEdits reports whether an edited type without news is left alone. One such role must not stop each update of all.
+// keepsEdits reports whether to skip an edited type whose source is unchanged. Otherwise one such type would block every
+// update of all types.
 func (u *update) keepsEdits() bool { return u.options.Merge || len(u.options.Names) == 0 }
 
-// decideUsed updates a type together with a role that uses it, if it has the role's ref and would lose no edits.
+// decideUsed decides how to update a dependency of the role user. The dependency is updated only if it tracks the same ref
+// and no local edits would be lost.
 func (u *update) decideUsed(ctx context.Context, user Change, name string) (Change, error) {
 	from, err := u.openSource(ctx, user.name)
 	if err != nil {
 		return Change{}, err
 	}
 	c, err := u.project.decideAdd(ctx, from, name, user.name)
-	if c.now.state == Own { // a refusal would stop every later update of the role
+	if c.now.state == Own { // keep the project's own type; an error would block every update of the role
 		c.outcome = kept
 		return c, nil
 	}
@@ -184,7 +186,7 @@ func (u *update) decideUsed(ctx context.Context, user Change, name string) (Chan
 
 var threeNumbers = model.Pattern(`^\d+\.\d+\.\d+`)
 
-// isLater compares the three numbers of two versions. A version without them is not comparable.
+// isLater reports whether version a is newer than b by MAJOR.MINOR.PATCH. It returns false if either lacks that form.
 func isLater(a, b string) bool {
 	a, b = threeNumbers().FindString(strings.TrimPrefix(a, "v")), threeNumbers().FindString(strings.TrimPrefix(b, "v"))
 	return a != "" && b != "" && semver.Compare("v"+a, "v"+b) > 0
@@ -197,7 +199,7 @@ func (c *Change) checkLink() error {
 	return nil
 }
 
-// checkEdits lets only those edits be replaced that git can bring back.
+// checkEdits allows overwriting local edits only with --force, and only if they are committed to git.
 func (c *Change) checkEdits(ctx context.Context, force bool) error {
 	if c.now.state != Edited {
 		return nil
@@ -211,7 +213,7 @@ func (c *Change) checkEdits(ctx context.Context, force bool) error {
 	return nil
 }
 
-// checkIgnored refuses to write over a file that git does not have.
+// checkIgnored returns an error if the new version would overwrite a file that git ignores and so cannot restore.
 func (c *Change) checkIgnored() error {
 	for _, name := range c.now.ignored.listPaths() {
 		if f, isTaken := c.offer.files[name]; isTaken && !slices.Equal(f.data, c.now.ignored[name].data) {

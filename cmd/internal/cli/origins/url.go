@@ -13,19 +13,19 @@ import (
 // defaultRef is the default branch of a repository.
 const defaultRef = "HEAD"
 
-// isRepository reports whether an operand is a URL or a path, and so no name of a role.
+// isRepository reports whether an argument is a URL or path rather than a role name.
 func isRepository(word string) bool { return strings.ContainsAny(word, `/\:.`) }
 
-// isPath follows git, for which a colon before the first slash makes a URL.
+// isPath reports whether source is a local path. As in git, a colon before the first slash makes it a URL.
 func isPath(source string) bool {
 	first, _, _ := strings.Cut(source, "/")
 	return !strings.Contains(first, ":")
 }
 
-// passwordForm matches USER:PASSWORD@HOST, which git would take for a path on the host USER.
+// passwordForm matches USER:PASSWORD@HOST, which git would read as a path on the host USER.
 var passwordForm = model.Pattern(`^[^/@]*:[^/]*@`)
 
-// removeCredentials returns a source as it may be stored and shown. Its errors do not quote the source.
+// removeCredentials returns source without credentials, safe to store and print. Its errors never quote source.
 func removeCredentials(source string) (string, error) {
 	if strings.HasPrefix(source, "-") {
 		return "", exit.Refuse(exit.Usage, "the URL begins with a dash: write ./ before such a path")
@@ -46,24 +46,24 @@ func removeCredentials(source string) (string, error) {
 		return source, nil
 	case strings.Contains(u.Scheme, "ssh"):
 		u.User = url.User(u.User.Username())
-	default: // a user alone may be a token
+	default: // even a bare user name may be a token
 		u.User = nil
 	}
 	return u.String(), nil
 }
 
-// trimSource removes the endings that make no other repository of a source.
+// trimSource strips trailing slashes and .git, so that equivalent URLs compare equal.
 func trimSource(source string) string {
 	return strings.TrimRight(strings.TrimSuffix(strings.TrimRight(source, "/"), ".git"), "/")
 }
 
-// deriveName returns the name for a repository that is one type.
+// deriveName derives a type name from the URL of a single-type repository.
 func deriveName(source string) string {
 	base := path.Base(strings.ReplaceAll(trimSource(source), ":", "/"))
 	return strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToLower(base))
 }
 
-// notRefForm matches what git would take for an option, a refspec or an expression.
+// notRefForm matches strings that git would read as an option, a refspec or a revision expression.
 var notRefForm = model.Pattern(`^$|^[-+]|[\x00-\x20:*?^~\[\\]|\.\.|@\{`)
 
 func checkRef(ref string) error {
@@ -73,7 +73,8 @@ func checkRef(ref string) error {
 	return nil
 }
 
-// hideCredentials takes the credentials of a source out of a message of git. ssh repeats them without the scheme.
+// hideCredentials removes the credentials in source from a git error message, including the form without a scheme that ssh
+// prints.
 func hideCredentials(message, source string) string {
 	if u, err := url.Parse(source); err == nil {
 		if password, _ := u.User.Password(); password != "" {

@@ -18,47 +18,47 @@ type outcome int
 
 const (
 	added    outcome = iota
-	updated          // its folder is replaced
-	merged           // its folder gets the changes of the source, and keeps its edits
-	recorded         // its folder has the source's files already, so only its origin is written
-	current          // the source has nothing new
-	kept             // a role uses it, and the source has another version
-	skipped          // its folder is missing
+	updated          // the folder is replaced
+	merged           // upstream changes are merged with local edits
+	recorded         // the files need no change, so only the origin is written
+	current          // upstream is unchanged
+	kept             // a dependency that differs from upstream but is left alone
+	skipped          // the folder is missing
 )
 
-// Change is what a command has done with one type.
+// Change describes what Add or Update did to one type.
 type Change struct {
 	name, dir string
 	outcome   outcome
-	usedBy    string // the role that has brought it along
+	usedBy    string // the role that pulled this type in as a dependency
 	former    Origin
 	now       present
 	offer     offer
-	before    *model.Type // nil unless a valid type is updated
+	before    *model.Type // previous definition; nil unless a valid type is updated
 	unadded   []string    // files of the type that git ignores
 
-	merge merge // with the outcome merged
+	merge merge // set if outcome is merged
 }
 
 func (c *Change) writesFolder() bool {
 	return c.outcome == added || c.outcome == updated || c.outcome == merged
 }
 
-// staging is the directory in types/ where folders are complete before they get their names.
+// staging is the directory in types/ where new folders are written before they are renamed into place.
 const staging = ".settle-staging"
 
-// change decides on all types, and only then writes. It writes the origins last. After a kill before
-// that, the same command finds the source's files in place, and records them.
+// change calls decide for all types before it writes anything. The lock file is written last: if the process is killed
+// earlier, rerunning the command finds the new files and records them.
 func (p *Project) change(ctx context.Context, decide func() ([]Change, error)) (changes []Change, err error) {
-	if unlock, err := replace.LockDir(p.dir); err == nil { // some file systems have no locks
+	if unlock, err := replace.LockDir(p.dir); err == nil { // some file systems do not support locks
 		defer unlock()
 	}
 	defer func() {
 		for _, dir := range p.temporary {
-			_ = os.RemoveAll(dir) // what is left does no harm
+			_ = os.RemoveAll(dir) // leftovers are harmless
 		}
 	}()
-	if p.origins, err = readOrigins(p.locate(fileName)); err != nil { // another command may have had the lock
+	if p.origins, err = readOrigins(p.locate(fileName)); err != nil { // reread: another process may have changed the file
 		return nil, err
 	}
 	if err := p.clearStaging(); err != nil {
@@ -67,7 +67,7 @@ func (p *Project) change(ctx context.Context, decide func() ([]Change, error)) (
 	if changes, err = decide(); err != nil {
 		return nil, err
 	}
-	if ctx.Err() != nil { // git's answers may be incomplete
+	if ctx.Err() != nil { // an interrupted git may have returned incomplete output
 		return nil, context.Cause(ctx)
 	}
 	if err := errors.Join(p.write(changes), p.clearStaging()); err != nil {
@@ -113,10 +113,10 @@ func (p *Project) write(changes []Change) error {
 	return replace.File(p.locate(fileName), formatOrigins(origins), plainMode)
 }
 
-// stage writes the new folder of a type, with the ignored files of the present one.
+// stage writes a type's new folder to the staging directory, keeping the old folder's git-ignored files.
 func (p *Project) stage(c *Change) error {
 	if !exists(p.locate(staging)) {
-		hiding := folder{".gitignore": {data: []byte("*\n"), mode: plainMode}} // what a kill leaves must not be committed
+		hiding := folder{".gitignore": {data: []byte("*\n"), mode: plainMode}} // keep leftovers from a killed run out of git
 		if err := hiding.write(p.locate(staging)); err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (p *Project) stage(c *Change) error {
 	return files.write(p.locate(staging, "new", c.name))
 }
 
-// exchange puts a staged folder in its place.
+// exchange replaces a type's folder with the staged folder.
 func (p *Project) exchange(name string) error {
 	if err := os.MkdirAll(p.locate(staging, "old"), executableMode); err != nil {
 		return err
@@ -140,9 +140,9 @@ func (p *Project) exchange(name string) error {
 	return os.Rename(p.locate(staging, "new", name), p.locate(name))
 }
 
-// clearStaging removes the staging directory. It first puts back a folder whose exchange was cut short.
+// clearStaging removes the staging directory. It first restores any folder whose replacement was interrupted.
 func (p *Project) clearStaging() error {
-	entries, _ := os.ReadDir(p.locate(staging, "old")) // usually there is none
+	entries, _ := os.ReadDir(p.locate(staging, "old")) // the directory usually does not exist
 	for _, e := range entries {
 		if exists(p.locate(e.Name())) || !exists(p.locate(staging, "new", e.Name())) {
 			continue
