@@ -1,5 +1,6 @@
-// Package lookups holds those of Ansible's lookups that read only the project: file, template, fileglob
-// and vars. Files and values come from the caller. A lookup fails as the operations of package python do.
+// Package lookups implements the Ansible lookups that read only the project: file, template, fileglob and vars. Packages
+// templates and inventory call it, and supply the files and variables. A "term" is a lookup's argument, such as a file
+// name. Errors are panics with *python.Error. Start at Lookups.Call.
 package lookups
 
 import (
@@ -14,30 +15,30 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// Lookups answers the lookups at one place of a manifest.
+// Lookups evaluates the lookup calls at one position in a manifest.
 type Lookups struct {
 	Search
-	Rules *py.Rules // Render and Variable offer their values of 2.19 through them
+	Rules *py.Rules // Render and Variable pass their ansible-core 2.19 results via Rules.Offer
 
-	Open     func(f File) string                               // returns the clear text of a file
+	Open     func(f File) string                               // returns the file's content, decrypted if necessary
 	Render   func(f File, vars *py.Dict, asData bool) py.Value // see jinja.File.LookUp
-	Variable func(name string) py.Value                        // returns nil for none
+	Variable func(name string) py.Value                        // returns nil if the variable does not exist
 	Note     func(message, suggestion string)
-	Doubt    func(message, suggestion string) // is Note for a result that may be empty by accident
+	Doubt    func(message, suggestion string) // like Note, for a result that may be empty by accident
 
-	IsInExpression bool                     // the call is jinja.lookup, so fileglob has the rules of files()
-	HidesTerms     bool                     // the note on a missing file must not quote its name
-	Suggest        func(name string) string // for a variable that an expression misses; "" for no advice
+	IsInExpression bool                     // called as jinja.lookup() in a settle expression; an empty result is an error
+	HidesTerms     bool                     // omit file names from the missing-file note, as they may be secret
+	Suggest        func(name string) string // returns advice for an undefined variable in an expression, or ""
 }
 
-// plugin is one kind of lookup.
 type plugin struct {
 	options []string
-	// find returns the values for a term. Its error is for a file that is missing, which the caller may allow.
+	// find returns the values for one lookup argument. It returns an error only for a missing file, which the `errors`
+	// option may allow.
 	find func(term string, options py.Params) ([]py.Value, *py.Error)
 }
 
-// Call answers a call of a function for which jinja.IsLookup is true.
+// Call evaluates a call to lookup(), query() or q().
 func (l Lookups) Call(function string, a py.Args) py.Value {
 	if len(a.List) == 0 {
 		panic(py.Errorf("%s() lacks the kind of the lookup", function).Suggest("write " + function + "('file', PATH)"))
@@ -55,7 +56,7 @@ func (l Lookups) Call(function string, a py.Args) py.Value {
 			all, natives = append(all, v), append(natives, cmp.Or(l.Rules.TakeOffer(v), v))
 		}
 	}
-	if len(all) == 0 && l.IsInExpression { // a loop over no files would prune all that it has made
+	if len(all) == 0 && l.IsInExpression { // an empty loop would prune everything that it created earlier
 		return l.allowMissing(py.Errorf("the lookup finds nothing").Suggest(`to allow that, add errors="ignore"`), options.Str(1, "strict"), true)
 	}
 	if slices.Equal(all, natives) {
@@ -97,7 +98,8 @@ func (l Lookups) suggestInstead(name string) string {
 	return "settle has file, template, fileglob and vars: read the machine with facts, and secrets with vars_from"
 }
 
-// readTerm refuses Jinja in a term. Ansible would render it, but here a value never becomes code.
+// readTerm returns a lookup argument as a string. It rejects Jinja in the argument: Ansible would render it, but settle
+// never evaluates data as code.
 func readTerm(term py.Value) string {
 	text := py.String(term)
 	if jinja.IsTemplate(text) {
@@ -121,7 +123,7 @@ func (l Lookups) allowMissing(missing *py.Error, errors string, wantsList bool) 
 	return py.None{}
 }
 
-// join returns the one value that lookup makes of its results.
+// join combines a lookup's results into its return value. Several strings are joined with commas unless wantsList is set.
 func join(all []py.Value, wantsList bool) py.Value {
 	if wantsList {
 		return py.NewList(all...)
@@ -160,7 +162,7 @@ func (l Lookups) readFile(term string, options py.Params) ([]py.Value, *py.Error
 	return []py.Value{py.Str(text)}, nil
 }
 
-// isOn refuses a string: Ansible reads 'no' as false here, unlike everywhere else in Jinja.
+// isOn returns a boolean option. It rejects strings, because Ansible treats 'no' as false here, unlike elsewhere in Jinja.
 func isOn(option py.Value) bool { return bool(py.As[py.Bool](option)) }
 
 func (l Lookups) renderTemplate(term string, options py.Params) ([]py.Value, *py.Error) {
@@ -178,13 +180,13 @@ func (l Lookups) readVariable(name string, options py.Params) ([]py.Value, *py.E
 		v = options[0]
 	case v == nil:
 		v = &py.Undefined{Name: py.Str(name)}
-		if l.IsInExpression && l.Suggest(name) != "" { // the expression gets null, which tells no cause
+		if l.IsInExpression && l.Suggest(name) != "" { // the expression only gets null, so explain why
 			l.Note("the lookup finds no variable of that name", l.Suggest(name))
 		}
-	case py.IsMissing(v) && options.Has(0) && !l.Rules.IsNative: // 2.19 takes the default only for a name that does not exist
+	case py.IsMissing(v) && options.Has(0) && !l.Rules.IsNative: // ansible-core 2.19 uses the default only if the variable does not exist
 		v = l.Rules.Offer(options[0], cmp.Or(l.Rules.TakeOffer(v), v))
 	}
-	if py.IsMissing(v) && !l.Rules.ChooseNative() { // in 2.14, a filter default after the lookup comes too late
+	if py.IsMissing(v) && !l.Rules.ChooseNative() { // ansible-core 2.14 fails here, even if `| default` follows
 		v = py.Defined(v)
 	}
 	return []py.Value{v}, nil

@@ -17,19 +17,19 @@ import (
 type Search struct {
 	Dirs  []string      // Ansible's search path; nothing outside of these directories is read
 	Root  string        // the manifest's directory
-	Alias func() string // returns the path of that directory on the operator's machine
+	Alias func() string // returns Root's path on the controller (playbook_dir)
 
 	Read  func(path string) ([]byte, error)
-	Match func(dir string, matches func(name string) bool) (paths []string, err error) // of the files directly in dir, sorted
+	Match func(dir string, matches func(name string) bool) (paths []string, err error) // lists matching files directly in dir, sorted
 }
 
 // File is a file that a lookup has found.
 type File struct {
 	Path string
-	Data []byte // it may be encrypted
+	Data []byte // may be encrypted
 }
 
-// IsMissing reports whether an error says that a path leads to nothing.
+// IsMissing reports whether err means that a path does not exist.
 func IsMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 }
@@ -46,8 +46,8 @@ func (s Search) isOutside(file string) bool {
 	})
 }
 
-// MayBeRole reports whether the parent of a directory such as vars may be searched as a role. Outside
-// of the project, that parent may be any directory, such as a home.
+// MayBeRole reports whether dir, the parent of a directory such as vars/, may be searched as an Ansible role. Outside the
+// project it must have a role's main.yml, since it could be any directory, such as a home directory.
 func (s Search) MayBeRole(dir string) bool {
 	_, isInside := findWithin(s.Root, dir)
 	return isInside || slices.ContainsFunc([]string{"meta/main.yml", "meta/main.yaml", "tasks/main.yml", "tasks/main.yaml"}, func(name string) bool {
@@ -56,7 +56,8 @@ func (s Search) MayBeRole(dir string) bool {
 	})
 }
 
-// listPlaces returns the paths inside the project that a term may stand for, and whether it may also stand for one outside.
+// listPlaces returns the candidate paths for term inside the search directories, and whether any candidate lies outside
+// them.
 func (s Search) listPlaces(subdir, term string) (places []string, leaves bool) {
 	switch {
 	case strings.HasPrefix(term, "~"):
@@ -72,7 +73,8 @@ func (s Search) listPlaces(subdir, term string) (places []string, leaves bool) {
 	return slices.DeleteFunc(places, s.isOutside), leaves
 }
 
-// translate returns the place in a host's copy of the project for a path that begins with playbook_dir or inventory_dir.
+// translate maps a path under the controller's project directory (playbook_dir or inventory_dir) to the target host's copy
+// of the project.
 func (s Search) translate(file string) string {
 	if !s.isOutside(file) {
 		return file
@@ -87,7 +89,7 @@ func refuseOutside(term string) *py.Error {
 	return py.Errorf("%q is not in the project", term).Suggest("a lookup reads below the directory of the manifest or of the role: copy the file there, or read a file of the machine with facts")
 }
 
-// find returns the first file that a term stands for, or the error that says where it is missing.
+// find returns the first existing file for term, or a not-found error.
 func (s Search) find(subdir, term string) (File, *py.Error) {
 	if term == "" {
 		return File{}, py.Errorf("the path of the lookup is empty")
@@ -102,7 +104,7 @@ func (s Search) find(subdir, term string) (File, *py.Error) {
 			panic(py.Errorf("read %q: %v", term, model.WithoutPath(err)))
 		}
 	}
-	if leaves { // Ansible may find it there, so errors='ignore' must not hide this
+	if leaves { // Ansible might find the file outside the project, so fail even with errors='ignore'
 		panic(refuseOutside(term))
 	}
 	if strings.ContainsAny(term, "*?") {
@@ -112,8 +114,8 @@ func (s Search) find(subdir, term string) (File, *py.Error) {
 	return File{}, py.Errorf("the lookup finds no file %q", term).Suggest("correct the name, or create " + first)
 }
 
-// listFiles is the lookup fileglob. A pattern with a directory is matched in the first such directory that exists.
-// A pattern without one is matched in each place, until a file fits.
+// listFiles implements the fileglob lookup. If the pattern has a directory part, only the first existing candidate
+// directory is searched. Otherwise, directories are tried until one has a match.
 func (l Lookups) listFiles(term string, _ py.Params) ([]py.Value, *py.Error) {
 	dir, pattern := path.Split(term)
 	matches := compileGlob(pattern)
@@ -140,19 +142,19 @@ func (l Lookups) listFiles(term string, _ py.Params) ([]py.Value, *py.Error) {
 	return nil, nil
 }
 
-// compileGlob returns the test for a pattern of Python, in which a backslash and a ^ are ordinary characters.
+// compileGlob returns a matcher for a Python glob pattern, in which backslash and ^ are ordinary characters.
 func compileGlob(pattern string) func(name string) bool {
 	ours := strings.NewReplacer(`\`, `\\`, "[^", `[\^`, "[!", "[^").Replace(pattern)
 	if _, err := path.Match(ours, ""); err != nil {
 		panic(py.Errorf("the pattern %q is not supported", pattern).Suggest("use *, ? and ranges such as [a-z]"))
 	}
 	return func(name string) bool {
-		fits, _ := path.Match(ours, name) // the pattern is valid
+		fits, _ := path.Match(ours, name) // the pattern was validated above
 		return fits && (name[0] != '.' || pattern[0] == '.')
 	}
 }
 
-// Locate returns the first path that a term stands for and that exists, "" for none.
+// Locate returns the first existing path for term in the search directories, or "".
 func (s Search) Locate(subdir, term string, exists func(place string) bool) string {
 	places, _ := s.listPlaces(subdir, term)
 	if at := slices.IndexFunc(places, exists); at >= 0 {
