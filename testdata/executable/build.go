@@ -13,14 +13,14 @@ import (
 	"github.com/settle-cm/settle/testdata/tier"
 )
 
-// buildLimit bounds one build: a busy machine takes a minute or two.
+// buildLimit is the timeout for one build, which takes a minute or two on a busy machine.
 const buildLimit = 8 * time.Minute
 
-// environ is read at the start: with the HOME that a test has set, go would have no cache.
+// environ is captured at startup, because go would not find its build cache after a test changes HOME.
 var environ = os.Environ()
 
-// Build puts a program of this module, such as "cmd/settle", into a directory. For the long tier and for machines it is built
-// without cgo, as in a release. Otherwise it is built as the tests are, because a second setting compiles most packages again.
+// Build compiles a program of this module, such as "cmd/settle", into dir. Long tests and tests with disposable machines
+// build without cgo, like a release. Otherwise it uses the tests' cgo setting, to reuse the build cache.
 func Build(dir, program string) error {
 	if tier.IsLong() || tier.BootsMachines() {
 		return build(dir, program, "0")
@@ -28,8 +28,8 @@ func Build(dir, program string) error {
 	return build(dir, program, os.Getenv("CGO_ENABLED"))
 }
 
-// BuildWithRaceDetector is Build for a program with the race detector. The long tier compiles it as .ci/test does,
-// without data for a debugger. That saves a sixth of the time, and the report of a race still has its lines.
+// BuildWithRaceDetector is like Build but enables the race detector. Long tests omit DWARF data, as .ci/test does. That
+// saves a sixth of the time, and race reports keep their line numbers.
 func BuildWithRaceDetector(dir, program string) error {
 	if tier.IsLong() {
 		return build(dir, program, "1", "-race", "-gcflags=all=-dwarf=false")
@@ -37,8 +37,8 @@ func BuildWithRaceDetector(dir, program string) error {
 	return build(dir, program, "1", "-race")
 }
 
-// build lets go run copy the program instead of starting it. Unlike go build, go run keeps a linked
-// program in the cache, so the test packages share one link.
+// build uses go run -exec to copy the binary instead of running it. Unlike go build, go run caches the linked binary, so
+// all test packages share one link step.
 func build(dir, program, cgo string, flags ...string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), buildLimit) //nolint:forbidigo // TestMain has no context
 	defer cancel()
