@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Attribute returns v.name: a method, else the value of a key.
+// Attribute returns v.name. A method takes precedence over a map key.
 func Attribute(v Value, name Str) Value {
 	if found := attribute(v, string(name)); found != nil {
 		return found
@@ -14,7 +14,7 @@ func Attribute(v Value, name Str) Value {
 	return orUndefined(item(v, name), v, name)
 }
 
-// Item returns v[key]: the value of a key or an index, else a method.
+// Item returns v[key]. A map key or index takes precedence over a method.
 func Item(v, key Value) Value {
 	found := item(v, key)
 	if name, ok := Untag(key).(Str); ok && found == nil {
@@ -108,12 +108,12 @@ func bind(self Value, name string, methods map[string]Method) Value {
 	}}
 }
 
-// CallMethod calls a method of a value with arguments.
+// CallMethod calls the named method of self.
 func CallMethod(self Value, name Str, args ...Value) Value {
 	return Call(Attribute(self, name), Args{List: args})
 }
 
-// Slice returns v[start:stop:step] for these three bounds.
+// Slice returns v[start:stop:step].
 func Slice(v Value, bounds Params) Value {
 	l, isList := v.(*List)
 	switch {

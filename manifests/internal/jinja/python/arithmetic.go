@@ -87,7 +87,7 @@ func computeFloat(operator string, x, y float64) float64 {
 
 // power returns x**y correctly rounded. math.Pow differs from the C library in the last digit.
 func power(x, y float64) float64 {
-	const most = 1100 // exponents of two in a float64
+	const most = 1100 // roughly the exponent range of a float64
 	switch {
 	case y == 0.5:
 		return math.Sqrt(x)
@@ -129,7 +129,7 @@ func repeat(a, b Value) Value {
 	if n, ok := Numeric(b).(Int); ok {
 		switch a := a.(type) {
 		case Str:
-			// A manifest keeps 0.5 as a string, where Ansible would have multiplied a number.
+			// A manifest keeps 0.5 as a string. Fail rather than repeat the string where Ansible would multiply.
 			if _, err := strconv.ParseFloat(string(a), 64); err == nil && strings.Contains(string(a), ".") {
 				panic(Errorf("* would repeat the string %q", a).Suggest("convert it with | float"))
 			}

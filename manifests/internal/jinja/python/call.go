@@ -9,13 +9,13 @@ import (
 type Args struct {
 	List  []Value
 	Named Dict
-	Rules *Rules // of the template that calls; may be nil
+	Rules *Rules // the calling template's Ansible version; may be nil
 }
 
-// Method is a function of a value and more arguments: a method, a filter or a test.
+// Method is a method, filter or test. self is its receiver or input.
 type Method func(self Value, a Args) Value
 
-// Params are arguments in the order of the parameters. One that was not given is nil.
+// Params are a call's arguments in parameter order. Omitted arguments are nil.
 type Params []Value
 
 // Bind assigns the arguments to the parameters with these names.
@@ -40,13 +40,13 @@ func (a Args) Bind(names ...string) Params {
 	return p
 }
 
-// Define returns a method with parameters, whose names are separated by spaces.
+// Define returns a Method that binds its arguments to the space-separated names in params, and calls do.
 func Define(params string, do func(self Value, p Params) Value) Method {
 	names := strings.Fields(params)
 	return func(self Value, a Args) Value { return do(self, a.Bind(names...)) }
 }
 
-// At returns an argument that is required.
+// At returns argument i, and panics if it was omitted.
 func (p Params) At(i int) Value {
 	if p[i] == nil {
 		panic(Errorf("argument %d is missing", i+1))
@@ -57,7 +57,7 @@ func (p Params) At(i int) Value {
 // Has reports whether an argument is given and not null.
 func (p Params) Has(i int) bool { return p[i] != nil && !Is[None](p[i]) }
 
-// Or returns an argument, or the fallback when it is not given.
+// Or returns argument i, or fallback if it was omitted.
 func (p Params) Or(i int, fallback Value) Value {
 	if p[i] == nil {
 		return fallback
@@ -65,13 +65,13 @@ func (p Params) Or(i int, fallback Value) Value {
 	return p[i]
 }
 
-// Str returns an argument that is a string, or the fallback.
+// Str returns string argument i, or fallback if it was omitted.
 func (p Params) Str(i int, fallback string) string { return String(p.Or(i, Str(fallback))) }
 
-// Int returns an argument that is an integer, or the fallback.
+// Int returns integer argument i, or fallback if it was omitted.
 func (p Params) Int(i, fallback int) int { return Integer(p.Or(i, Int(fallback))) }
 
-// Bool returns the truth of an argument, false when it is not given.
+// Bool reports whether argument i is present and truthy.
 func (p Params) Bool(i int) bool { return p[i] != nil && Truth(p[i]) }
 
 // Call calls a function.
@@ -106,7 +106,7 @@ func Update(d *Dict, a Args) *Dict {
 	return d
 }
 
-// Unpack returns the items of a value, which must be n.
+// Unpack returns the items of v, and panics unless there are exactly n.
 func Unpack(v Value, n int) []Value {
 	items := Items(v)
 	if len(items) != n {

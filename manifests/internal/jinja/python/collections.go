@@ -89,7 +89,7 @@ func popItem(self Value, p Params) Value {
 	return v
 }
 
-// clamp returns an index, which counts from the end when it is negative, within bounds.
+// clamp limits index i to [low, high]. A negative i counts from the end.
 func clamp(i, length, low, high int) int {
 	if i < 0 {
 		i += length
@@ -97,7 +97,7 @@ func clamp(i, length, low, high int) int {
 	return min(max(i, low), high)
 }
 
-// Sorted returns the items in the order of their keys. Equal ones keep their order.
+// Sorted returns a copy of items, stably sorted by key.
 func Sorted(items []Value, key func(Value) Value, reverse bool) []Value {
 	pairs := make([][2]Value, len(items))
 	for i, item := range items {
@@ -116,7 +116,7 @@ func Sorted(items []Value, key func(Value) Value, reverse bool) []Value {
 	return sorted
 }
 
-// Changes reports whether a method of this name changes a list or a map.
+// Changes reports whether the named method mutates a list or map.
 func Changes(method Str) bool {
 	return slices.Contains([]Str{"append", "extend", "insert", "remove", "reverse", "clear", "sort", "pop", "update", "setdefault", "__setitem__"}, method)
 }

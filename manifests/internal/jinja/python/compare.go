@@ -67,7 +67,7 @@ func Compare(a, b Value) int {
 	panic(mismatch("compare", a, b))
 }
 
-// mismatch returns the error about two values that an operator does not take.
+// mismatch returns the error for operands of unsupported types.
 func mismatch(verb string, a, b Value) *Error {
 	err := Errorf("cannot %s %s and %s", verb, Defined(a).Describe(), Defined(b).Describe())
 	if Is[Str](a) != Is[Str](b) {
@@ -91,12 +91,12 @@ func Contains(in, item Value) bool {
 	return Index(Items(in), item) >= 0
 }
 
-// Index returns the place of the first item that equals v, or -1.
+// Index returns the index of the first item that equals v, or -1.
 func Index(items []Value, v Value) int {
 	return slices.IndexFunc(items, func(item Value) bool { return Equal(item, v) })
 }
 
-// Comparison returns the function of an operator that compares, nil for any other word.
+// Comparison returns the function for a comparison operator, or nil if operator is unknown.
 func Comparison(operator string) func(a, b Value) bool {
 	switch operator {
 	case "==":

@@ -5,14 +5,14 @@ import (
 	"slices"
 )
 
-// Dict is a map that keeps the order of its keys.
+// Dict is a map that preserves insertion order.
 type Dict struct {
 	Keys, Values []Value
-	index        map[Value]int // of the keys; nil in a small map
+	index        map[Value]int // position of each key; nil for a small map
 	isAdopted    bool          // see Adopt
 }
 
-// HashKey returns the one form of keys that are equal, such as 1, 1.0 and true.
+// HashKey normalizes a map key so that equal keys, such as 1, 1.0 and true, are identical.
 func HashKey(key Value) Value {
 	switch k := Numeric(Unmark(key)).(type) {
 	case Str, Int, None:
@@ -39,7 +39,7 @@ func (d *Dict) find(key Value) int {
 	return -1
 }
 
-// Get returns the value of a key, nil for none.
+// Get returns the value for key, or nil.
 func (d *Dict) Get(key Value) Value {
 	if i := d.find(key); i >= 0 {
 		return d.Values[i]
@@ -47,7 +47,7 @@ func (d *Dict) Get(key Value) Value {
 	return nil
 }
 
-// Set sets the value of a key. A new key comes last.
+// Set sets the value for key. A new key is appended.
 func (d *Dict) Set(key, v Value) {
 	const small = 16
 	if i := d.find(key); i >= 0 {
@@ -63,7 +63,7 @@ func (d *Dict) Set(key, v Value) {
 	}
 }
 
-// Delete removes a key and returns its value, nil for none.
+// Delete removes key and returns its value, or nil.
 func (d *Dict) Delete(key Value) Value {
 	i := d.find(key)
 	if i < 0 {

@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// layout says how one value is formatted, by % or by format().
+// layout is a parsed format specifier of % or str.format.
 type layout struct {
 	fill, align, sign string
 	width, precision  int // precision is -1 when it is not given
@@ -27,7 +27,7 @@ var (
 	})
 )
 
-// Percent returns format % values.
+// Percent implements Python's `format % values`.
 func Percent(format string, values Value) string {
 	list := []Value{values}
 	l, isList := values.(*List)
@@ -57,7 +57,7 @@ func Percent(format string, values Value) string {
 
 func newLayout(width, precision, verb string) layout {
 	l := layout{fill: " ", align: ">", precision: -1, verb: verb}
-	l.width, _ = strconv.Atoi(width) // digits, or nothing for 0
+	l.width, _ = strconv.Atoi(width) // width is digits or empty, which gives 0
 	if precision != "" {
 		l.precision, _ = strconv.Atoi(precision[1:])
 	}
@@ -91,7 +91,7 @@ func formatPercent(v Value, flags string, l layout) string {
 	return l.format(v)
 }
 
-// formatBraces is the method format of strings.
+// formatBraces implements str.format.
 func formatBraces(self Value, a Args) Value {
 	next := 0
 	return Str(braceField().ReplaceAllStringFunc(String(self), func(field string) string {
@@ -122,7 +122,7 @@ func formatBraces(self Value, a Args) Value {
 	}))
 }
 
-// formatBrace formats a value by the groups of braceParts.
+// formatBrace formats v according to m, the submatches of braceParts.
 func formatBrace(v Value, m []string) string {
 	l := newLayout(m[7], m[8], m[9])
 	switch v.(type) {

@@ -2,14 +2,14 @@ package python
 
 import "slices"
 
-// Omit is the value of omit in 2.19. It prints as nothing, and a printed list or map lacks it.
+// Omit is Ansible's `omit` in ansible-core 2.19. It prints as nothing, and is dropped from printed lists and maps.
 type Omit struct{}
 
 // Describe implements Value.
 func (Omit) Describe() string { return "the value omit" }
 
-// Adopt returns a value as 2.19 passes it into or out of a call. That version copies a list or a map
-// which the template has written, and passes the copy on unchanged from then on.
+// Adopt emulates how ansible-core 2.19 passes a value into or out of a call: a list or map created by the template is
+// deep-copied once, and later calls share that copy.
 func Adopt(v Value) Value {
 	var items []Value
 	switch old := v.(type) {
@@ -39,7 +39,7 @@ func IsAdopted(v Value) bool {
 	return ok && l.isAdopted
 }
 
-// Finalize returns a value as 2.19 prints it: a tuple is a list, and omit is left out.
+// Finalize prepares a value for printing under ansible-core 2.19: tuples become lists, and Omit is dropped.
 func Finalize(v Value) Value {
 	return Replace(v, func(part Value) Value {
 		switch part := part.(type) {
@@ -57,14 +57,14 @@ func Finalize(v Value) Value {
 	})
 }
 
-// IsLenient reports whether a value is the result of an if without else.
+// IsLenient reports whether v is the undefined result of `x if false` with no else.
 func IsLenient(v Value) bool {
 	u, ok := v.(*Undefined)
 	return ok && u.Lenient
 }
 
-// Export returns the value of a variable for a use outside of Jinja. There omit is left out, and an if without else
-// gives an empty string. A value with neither is returned as it is.
+// Export prepares a variable's value for use outside Jinja: Omit is dropped, and the result of an if without else becomes
+// "". A value with neither is returned unchanged.
 func Export(v Value) Value {
 	if Is[Omit](v) {
 		return &Undefined{Name: Str("omit"), Hint: "the value is omit"}
@@ -80,13 +80,13 @@ func Export(v Value) Value {
 	})
 }
 
-// IsMissing reports whether a value is undefined in Ansible too, and its use is an error.
+// IsMissing reports whether v is an undefined value that would be an error to use in Ansible too.
 func IsMissing(v Value) bool {
 	u, ok := v.(*Undefined)
 	return ok && !u.Lenient && !u.Lacking
 }
 
-// FindUndefined returns the first of a value and the arguments for which IsMissing is true, nil for none.
+// FindUndefined returns the first value among v and the arguments for which IsMissing is true, or nil.
 func (a Args) FindUndefined(v Value) Value {
 	for _, values := range [][]Value{{v}, a.List, a.Named.Values} {
 		if at := slices.IndexFunc(values, IsMissing); at >= 0 {

@@ -8,7 +8,7 @@ import (
 	"unicode"
 )
 
-// Text returns a value as str() does.
+// Text formats v like Python's str().
 func Text(v Value) string {
 	switch v := Unmark(Defined(v)).(type) {
 	case Str:
@@ -19,7 +19,7 @@ func Text(v Value) string {
 	return Repr(v)
 }
 
-// Repr returns a value as repr() does, which is how it prints inside of a list.
+// Repr formats v like Python's repr().
 func Repr(v Value) string {
 	switch v := Untag(v).(type) {
 	case Str:
@@ -115,7 +115,7 @@ func quote(s string) string {
 // IsSpace reports whether a character is white space to Python.
 func IsSpace(r rune) bool { return unicode.IsSpace(r) || r >= 0x1c && r <= 0x1f }
 
-// Scalars returns the strings and numbers in a value, keys too, as they print.
+// Scalars returns all strings and numbers in v, including map keys, formatted as strings.
 func Scalars(v Value) (texts []string) {
 	switch v := v.(type) {
 	case *List:

@@ -2,21 +2,22 @@ package python
 
 import "github.com/settle-cm/settle/model/budget"
 
-// Rules select the version of Ansible whose results a template gives. The nil Rules select 2.14.
+// Rules selects which ansible-core version to emulate. A nil *Rules selects 2.14.
 type Rules struct {
-	// IsNative selects 2.19 and later, in which a result keeps its type. Code that computes a result calls ChooseNative.
+	// IsNative selects ansible-core 2.19 and later, where results keep their type. Code that computes a result should call
+	// ChooseNative instead.
 	IsNative bool
-	// Compares asks for the differences between the results of 2.14 and those of 2.19.
+	// Compares enables reporting of differences between ansible-core 2.14 and 2.19.
 	Compares bool
 
-	MayDiffer bool          // the present rendering has called ChooseNative
-	Spare     budget.Budget // for the second renderings, which must not make a manifest too large
+	MayDiffer bool          // the current rendering has called ChooseNative
+	Spare     budget.Budget // separate work limit for comparisons, so they cannot exhaust the manifest's
 
 	offered, native Value
 }
 
-// ChooseNative reports whether the rules of 2.19 hold. Call it only where the two versions treat the values at hand
-// differently: a template that gets there is rendered a second time for the comparison, and other templates are not.
+// ChooseNative reports whether ansible-core 2.19 is emulated, and sets MayDiffer. Call it only if the versions differ for
+// the current values, because it causes the template to be rendered again for comparison.
 func (r *Rules) ChooseNative() bool {
 	if r == nil {
 		return false
@@ -25,7 +26,8 @@ func (r *Rules) ChooseNative() bool {
 	return r.IsNative
 }
 
-// Offer returns v, which is about to enter a template from outside. native is the value that 2.19 has in its place, nil for the same.
+// Offer returns v, an input to a template, and stores native for TakeOffer. native is the input's value under ansible-core
+// 2.19, or nil if it is the same.
 func (r *Rules) Offer(v, native Value) Value {
 	if r != nil && native != nil {
 		r.offered, r.native = v, native
@@ -33,17 +35,17 @@ func (r *Rules) Offer(v, native Value) Value {
 	return v
 }
 
-// TakeOffer returns the value of 2.19 for a value that has entered a template, nil for the same.
+// TakeOffer returns and clears the ansible-core 2.19 value that Offer stored for v. It returns nil if none was stored.
 func (r *Rules) TakeOffer(v Value) Value {
 	offered, native := r.offered, r.native
 	r.offered, r.native = nil, nil
-	if native != nil && offered != v { // v was made of the offered value
+	if native != nil && offered != v { // v was derived from the value given to Offer, so its 2.19 value is unknown
 		return NotCompared()
 	}
 	return native
 }
 
-// NotCompared stands for a value of 2.19 that the comparison does not know. Every use of it fails.
+// NotCompared returns a placeholder for an unknown ansible-core 2.19 value. Any use of it fails.
 func NotCompared() *Undefined {
 	return &Undefined{Name: Str(""), Hint: "the value of ansible-core 2.19 is not known", Lacking: true}
 }

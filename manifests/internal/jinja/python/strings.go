@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-// stringMethods has every method of str. Those that are nil exist for the test "defined" only.
+// stringMethods lists every method of Python's str. Unsupported methods are nil, so that `is defined` still works.
 var stringMethods = sync.OnceValue(func() map[string]Method {
 	m := map[string]Method{
 		"upper": mapString(Upper), "lower": mapString(Lower), "capitalize": mapString(capitalize), "title": mapString(title),
@@ -46,7 +46,7 @@ func withString(do func(s, other string) Value) Method {
 	return Define("string", func(s Value, p Params) Value { return do(String(s), String(p.At(0))) })
 }
 
-// refuseSpecialCase fails for letters whose other case is several letters or depends on their place.
+// refuseSpecialCase panics if s has a letter whose case conversion yields several letters or depends on its position.
 func refuseSpecialCase(s, letters string) string {
 	for _, r := range s {
 		if strings.ContainsRune(letters, r) || r >= 0x1e96 && r <= 0x1e9a || r >= 0x1f50 && r <= 0x1ffc || r >= 0xfb00 && r <= 0xfb17 {
@@ -218,7 +218,7 @@ func justify(align string) Method {
 			panic(Errorf("want one character to fill with, got %q", l.fill))
 		}
 		if n := l.width - utf8.RuneCountInString(s); align == "^" && n > 0 && n&l.width&1 == 1 {
-			s = l.fill + s // center() puts the odd one on the left when the width is odd
+			s = l.fill + s // with an odd width, Python's center() puts the extra padding on the left
 		}
 		return Str(l.pad("", s))
 	})

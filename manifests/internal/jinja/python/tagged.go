@@ -1,24 +1,23 @@
 package python
 
-// Tagged is a string with one further property. To every operation that does not ask for
-// the property it is a Str, and the result of such an operation has no tag.
+// Tagged is a string with a Tag. Operations that ignore the tag treat it as a Str, and return untagged results.
 type Tagged struct {
 	Str
 	Tag    Tag
-	OnTest func() // of Off: called when its truth is asked for
+	OnTest func() // for the tag Off: called when the string is tested for truth
 }
 
-// Tag is the property of a Tagged.
+// Tag marks a string for special treatment.
 type Tag uint8
 
 // The tags.
 const (
-	Kept Tag = iota // made by a filter such as to_json: a variable with this value is not read as a list or a map
+	Kept Tag = iota // output of a filter such as to_json; never parsed back into a list or map
 	Date            // a date or a time as Python prints it; YAML writes it without quotes
-	Off             // it counts as false
+	Off             // a word such as "no" or "off" that counts as false
 )
 
-// Untag returns a Tagged as a Str, and any other value as it is.
+// Untag converts a Tagged to a Str, and returns other values unchanged.
 func Untag(v Value) Value {
 	if t, ok := v.(*Tagged); ok {
 		return t.Str
@@ -26,13 +25,13 @@ func Untag(v Value) Value {
 	return v
 }
 
-// HasTag reports whether a value is a string with a tag.
+// HasTag reports whether v is a string with the given tag.
 func HasTag(v Value, tag Tag) bool {
 	t, ok := v.(*Tagged)
 	return ok && t.Tag == tag
 }
 
-// testsOff reports whether a value is a string that counts as false, and tells the string so.
+// testsOff reports whether v is tagged Off and, if so, calls its OnTest.
 func testsOff(v Value) bool {
 	if !HasTag(v, Off) {
 		return false

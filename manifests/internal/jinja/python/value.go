@@ -1,7 +1,7 @@
-// Package python holds the values of Jinja templates, with the meaning that Python gives
-// them: how they print, compare and compute, and which methods they have. An operation
-// either gives Python's result or fails. It fails by a panic with *Error, which the
-// interpreter recovers.
+// Package python implements the values of Jinja templates with Python's semantics: formatting, comparison, arithmetic and
+// methods. The other Jinja packages, templates and inventory import it as py. An operation either gives Python's result or
+// panics with an *Error, which the interpreter recovers. Start at Value. "Native" refers to ansible-core 2.19 and later;
+// see Rules.
 package python
 
 import (
@@ -9,9 +9,9 @@ import (
 	"math"
 )
 
-// Value is a value of a template.
+// Value is a value in a Jinja template.
 type Value interface {
-	// Describe names the type for a message, with its article.
+	// Describe returns the type's name for error messages, such as "a string".
 	Describe() string
 }
 
@@ -19,12 +19,11 @@ type Value interface {
 type (
 	// Str is a string.
 	Str string
-	// Markup is a string that is escaped for HTML. Jinja escapes every string added to one,
-	// so it supports no operator.
+	// Markup is an HTML-escaped string. Operators on it are unsupported, because Jinja would escape the other operand.
 	Markup string
 	// Int is an integer. A result that needs more than 64 bits is an error.
 	Int int64
-	// Float is a decimal number.
+	// Float is a floating-point number.
 	Float float64
 	// Bool is true or false.
 	Bool bool
@@ -52,20 +51,19 @@ type List struct {
 	isAdopted bool // see Adopt
 }
 
-// Undefined stands for a name, key or item that does not exist. Only tests and a few
-// filters accept it.
+// Undefined represents a variable, key or item that does not exist. Only tests and a few filters accept it.
 type Undefined struct {
 	Name    Value
-	Of      Value  // that lacks the name; nil for a variable
-	Hint    string // the message of undef()
-	Lenient bool   // the result of an if without else: it is false and prints as nothing
-	Lacking bool   // Ansible has a value here, so no test or filter accepts it
+	Of      Value  // the value that lacks Name; nil for a variable
+	Hint    string // custom error message, as from undef()
+	Lenient bool   // result of an if without else: falsy, and prints as nothing
+	Lacking bool   // Ansible has this value but settle does not; even tests and filters fail
 }
 
 // Func is a function, a method or a macro.
 type Func struct {
 	Name string
-	Self Value // of a method
+	Self Value // the receiver, for a method
 	Call func(Args) Value
 
 	IsMacro bool
@@ -73,12 +71,12 @@ type Func struct {
 
 // Object is a value with attributes: a namespace, a loop, an imported template or a fact.
 type Object struct {
-	What string                  // for messages
+	What string                  // name in error messages
 	Get  func(name string) Value // returns nil for an unknown name
 	Set  func(name string, v Value)
 	Call func(Args) Value
 
-	IsMap bool // it is a map in Ansible, of which not all keys are known
+	IsMap bool // represents an Ansible map of which settle has only some keys
 }
 
 // Describe implements Value.
@@ -135,22 +133,22 @@ func Strings(texts []string) *List {
 // sequence into a list when it is printed or returned by a filter.
 func (l *List) IsLazy() bool { return l.Kind == View || l.Kind == Range }
 
-// Error is the reason why an operation has no result.
+// Error describes a failed operation.
 type Error struct {
 	Message, Suggestion string
-	Undefined           *Undefined // that was used; the interpreter words the message
+	Undefined           *Undefined // the undefined value that was used; package jinja formats the message
 }
 
 // Errorf returns an error to panic with.
 func Errorf(format string, args ...any) *Error { return &Error{Message: fmt.Sprintf(format, args...)} }
 
-// Suggest adds the next step to an error.
+// Suggest sets the suggested fix and returns e.
 func (e *Error) Suggest(suggestion string) *Error {
 	e.Suggestion = suggestion
 	return e
 }
 
-// Try runs operations, and returns the error with which they fail, or nil.
+// Try calls operations and returns the *Error that it panics with, or nil.
 func Try(operations func()) (failure *Error) {
 	defer func() {
 		switch p := recover().(type) {
@@ -165,7 +163,7 @@ func Try(operations func()) (failure *Error) {
 	return nil
 }
 
-// Want returns the error about a value of the wrong type.
+// Want returns the error for a value of the wrong type.
 func Want(what string, got Value) *Error {
 	if u, ok := got.(*Undefined); ok {
 		return &Error{Undefined: u}
@@ -173,7 +171,7 @@ func Want(what string, got Value) *Error {
 	return Errorf("want %s, got %s", what, got.Describe())
 }
 
-// Defined returns the value, and fails for an undefined one.
+// Defined returns v, and panics if v is undefined and not Lenient.
 func Defined(v Value) Value {
 	if u, ok := v.(*Undefined); ok && !u.Lenient {
 		panic(&Error{Undefined: u})
@@ -181,7 +179,7 @@ func Defined(v Value) Value {
 	return v
 }
 
-// Known returns the value, and fails for one that only Ansible has.
+// Known returns v, and panics if v is a placeholder for a value that only Ansible has.
 func Known(v Value) Value {
 	if u, ok := v.(*Undefined); ok && u.Lacking {
 		panic(&Error{Undefined: u})
@@ -201,7 +199,7 @@ func Is[T Value](v Value) bool {
 	return ok
 }
 
-// As returns a value as a T, and fails for another type.
+// As returns v as a T, and panics for any other type.
 func As[T Value](v Value) T {
 	t, ok := Untag(v).(T)
 	if !ok {
@@ -213,7 +211,7 @@ func As[T Value](v Value) T {
 	return t
 }
 
-// Unmark returns an escaped or tagged string as an ordinary one, and any other value as it is.
+// Unmark converts a Markup or Tagged to a Str, and returns other values unchanged.
 func Unmark(v Value) Value {
 	if m, ok := v.(Markup); ok {
 		return Str(m)
@@ -221,13 +219,13 @@ func Unmark(v Value) Value {
 	return Untag(v)
 }
 
-// String returns the text of a string, and fails for another type.
+// String returns v as a Go string, and panics if v is not a string.
 func String(v Value) string { return string(As[Str](Unmark(v))) }
 
-// Integer returns an integer or a boolean as a number, and fails for another type.
+// Integer converts an Int or Bool to an int, and panics for other types.
 func Integer(v Value) int { return int(As[Int](Numeric(v))) }
 
-// Numeric returns a boolean as 0 or 1, and any other value as it is.
+// Numeric converts a Bool to 0 or 1, and returns other values unchanged.
 func Numeric(v Value) Value {
 	switch v {
 	case Bool(true):
@@ -238,7 +236,7 @@ func Numeric(v Value) Value {
 	return v
 }
 
-// Number returns the value of a number or a boolean.
+// Number converts an Int, Float or Bool to a float64. It reports false for other types.
 func Number(v Value) (float64, bool) {
 	switch v := Numeric(v).(type) {
 	case Int:
@@ -259,8 +257,8 @@ func Truncate(f float64) Int {
 
 func tooLarge() *Error { return Errorf("the number does not fit into 64 bits") }
 
-// Size returns the size of a result that is made in one piece. It fails for one that would
-// exhaust the memory before the watchdog of the load can see it.
+// Size returns count, or 0 if count is negative. It panics if count*each bytes is so large that one allocation could
+// exhaust memory before the memory watchdog reacts.
 func Size(count, each int) int {
 	const most = 256 << 20
 	if count > 0 && each > most/count {
@@ -293,7 +291,7 @@ func Truth(v Value) bool {
 	return true
 }
 
-// Items returns the items of a loop over a value. The caller must not change the slice.
+// Items returns the items that a loop over v yields. The caller must not modify the slice.
 func Items(v Value) []Value {
 	switch v := Unmark(Defined(v)).(type) {
 	case *List:

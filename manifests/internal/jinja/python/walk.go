@@ -2,7 +2,7 @@ package python
 
 import "slices"
 
-// Identical reports whether no template can tell two values apart.
+// Identical reports whether a and b are indistinguishable to a template.
 func Identical(a, b Value) bool {
 	switch x := a.(type) {
 	case *List:
@@ -29,7 +29,7 @@ func Parts(v Value) []Value {
 	return nil
 }
 
-// Find returns the first value that matches, among a value and all that it holds. It returns nil for none.
+// Find searches v and its nested values depth-first, and returns the first match or nil.
 func Find(v Value, matches func(Value) bool) Value {
 	if matches(v) {
 		return v
@@ -42,7 +42,7 @@ func Find(v Value, matches func(Value) bool) Value {
 	return nil
 }
 
-// Replace returns a copy of a value in which a function has replaced each part, the innermost first.
+// Replace returns a deep copy of v with replace applied to each nested value, innermost first, and then to v.
 func Replace(v Value, replace func(Value) Value) Value {
 	var items []Value
 	switch old := v.(type) {
@@ -59,7 +59,7 @@ func Replace(v Value, replace func(Value) Value) Value {
 	return replace(v)
 }
 
-// SpellNumbers returns a value with strings in place of its numbers and dates.
+// SpellNumbers returns a copy of v with numbers and dates converted to strings.
 func SpellNumbers(v Value) Value {
 	return Replace(v, func(part Value) Value {
 		if Is[Int](part) || Is[Float](part) {
