@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package loopback has ports for the servers that tests start.
+// Package loopback reserves local TCP ports for the servers that tests start.
 package loopback
 
 import (
@@ -9,11 +9,10 @@ import (
 	"testing"
 )
 
-// Port returns a port of 127.0.0.1 that refuses connections until a server listens on it.
+// Port reserves a port on 127.0.0.1 that refuses connections until a server listens on it.
 //
-// A port that was only free for a moment may go to another test before its server starts, or
-// while that restarts. So a socket stays bound to it until the test ends. Linux then gives the port to
-// nobody who asks for any port, but to a server that names it and sets SO_REUSEADDR, as servers do.
+// A socket stays bound to the port until the test ends, so that no other test gets it before the server starts or while it
+// restarts. Linux then never assigns it as an ephemeral port, but still lets a server bind it explicitly with SO_REUSEADDR.
 func Port(t *testing.T) int {
 	t.Helper()
 	syscall.ForkLock.RLock()
@@ -25,11 +24,11 @@ func Port(t *testing.T) int {
 	if err != nil {
 		t.Fatal(err)
 	}
-	release := func() { _ = syscall.Close(fd) } // nothing was written
+	release := func() { _ = syscall.Close(fd) }
 	if runtime.GOOS == "linux" {
 		t.Cleanup(release)
 	} else {
-		defer release() // other systems would refuse the server too
+		defer release() // other systems would not let the server bind the port
 	}
 	var address syscall.Sockaddr
 	if err = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err == nil {
