@@ -1,5 +1,5 @@
-// Package regex runs Python's regular expressions on Go's engine. It refuses what would
-// match differently there.
+// Package regex runs Python regular expressions on Go's engine for package filters. It rejects patterns and inputs that
+// would match differently in Go. Start at Regex.Find.
 package regex
 
 import (
@@ -22,9 +22,10 @@ type Regex struct {
 
 // program is a compiled pattern. Its group 1 is the whole match.
 type program struct {
-	// Each has a form for the start of a text, and one that skips a character of context.
+	// In each pair, [0] is used at the start of the text, and [1] elsewhere: it skips one preceding character, which gives
+	// ^ and \b their context.
 	search  [2]*regexp.Regexp
-	longest func() [2]*regexp.Regexp // of the matches that start right there
+	longest func() [2]*regexp.Regexp // finds the longest match anchored at the offset
 
 	dollar              string // the translation of $
 	hasClass, hasDollar bool
@@ -35,7 +36,7 @@ var programs = struct {
 	byCode map[[2]string]*program
 }{}
 
-// compileFor returns the program that matches in a text as Python does.
+// compileFor compiles the pattern so that it matches text as Python would.
 func (r Regex) compileFor(text string) *program {
 	pattern, dollar := r.Pattern, `\z`
 	if r.IgnoreCase {
@@ -44,7 +45,7 @@ func (r Regex) compileFor(text string) *program {
 	if r.Multiline {
 		pattern = "(?m)" + pattern
 	}
-	if strings.HasSuffix(text, "\n") { // Python's $ matches before a last newline too
+	if strings.HasSuffix(text, "\n") { // Python's $ also matches before a trailing newline
 		dollar = `(?m:$)`
 	}
 	p := compile(pattern, dollar)
@@ -139,7 +140,7 @@ var (
 func (p *program) translate(pattern string) string {
 	parts := patternPart().FindAllStringIndex(pattern, -1)
 	if n := len(parts); n > 0 && pattern[parts[n-1][0]:] == "$" && !multilineFlag().MatchString(pattern) {
-		// Nothing follows this $, so it can take a last newline, which find gives back.
+		// This $ ends the pattern, so it can consume a trailing newline, which find then excludes from the match.
 		return p.translateParts(pattern[:len(pattern)-1]) + `(?P<` + endGroup + `>)\n?\z`
 	}
 	return p.translateParts(pattern)
@@ -168,7 +169,7 @@ func (p *program) translateParts(pattern string) string {
 
 func (p *program) translateEscape(escape string) string {
 	switch {
-	case escape == "[": // no class such as [:alpha:] begins here
+	case escape == "[": // Python has no POSIX classes such as [:alpha:]
 		return `\[`
 	case escape == `\Z`:
 		return `\z`
@@ -193,8 +194,8 @@ func (m Match) Start() int { return m.offsets[0] }
 // Groups returns how many groups the pattern has.
 func (m Match) Groups() int { return len(m.offsets)/2 - 1 }
 
-// Group returns the text of a group, by its number or name. It is null for a group that
-// took no part in the match.
+// Group returns the text of a group, given by number or name. It returns None if the group did not participate in the
+// match.
 func (m Match) Group(name string) py.Value {
 	i, err := strconv.Atoi(name)
 	if err != nil {
@@ -219,7 +220,7 @@ func (r Regex) Find(text string, n int) (matches []Match) {
 		}
 		matches, at = append(matches, Match{p, text, offsets}), offsets[1]
 		if offsets[0] == at && len(matches) != n {
-			// After an empty match Python looks for a longer one at the same place.
+			// After an empty match, Python looks for a longer match at the same offset.
 			if longest := find(p.longest(), text, at); longest != nil && longest[1] > at {
 				panic(py.Errorf("the regular expression %q prefers an empty match, which is not supported", r.Pattern))
 			}
@@ -230,7 +231,7 @@ func (r Regex) Find(text string, n int) (matches []Match) {
 	return matches
 }
 
-// find returns the offsets of the first match at or after an offset, nil for none.
+// find returns the offsets of the first match at or after offset at, or nil.
 func find(search [2]*regexp.Regexp, text string, at int) []int {
 	_, context := utf8.DecodeLastRuneInString(text[:at])
 	offsets := search[min(context, 1)].FindStringSubmatchIndex(text[at-context:])
@@ -253,7 +254,7 @@ func find(search [2]*regexp.Regexp, text string, at int) []int {
 
 var replacementPart = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?s)\\(?:g<\w+>|\d+|.?)`) })
 
-// Replace returns the text with a replacement, in Python's syntax, for the first n matches.
+// Replace replaces the first n matches in text. replacement uses Python's syntax.
 func (r Regex) Replace(text, replacement string, n int) string {
 	var b strings.Builder
 	end := 0
