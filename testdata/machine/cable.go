@@ -11,8 +11,8 @@ import (
 	"testing"
 )
 
-// Connect joins two machines of StartOffline by a pair of devices, which is down. The device has
-// the given name in this machine, and is eth0 in the other. The host's network is not changed.
+// Connect links two machines from StartOffline with a veth pair, initially down. The interface is named device in m and
+// eth0 in other. The host's network is not changed.
 func (m *Machine) Connect(tb testing.TB, device string, other *Machine) {
 	tb.Helper()
 	if err := m.Join(tb.Context(), device, other); err != nil {
@@ -20,7 +20,7 @@ func (m *Machine) Connect(tb testing.TB, device string, other *Machine) {
 	}
 }
 
-// Join is Connect for a program that is not a test.
+// Join is like Connect but returns an error, for use outside tests.
 func (m *Machine) Join(ctx context.Context, device string, other *Machine) error {
 	if m.net == "" || other.net == "" {
 		return errors.New("only machines with a network of their own can be connected")

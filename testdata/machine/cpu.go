@@ -9,12 +9,11 @@ import (
 	"time"
 )
 
-// cpuRecord is the file from which .ci/timed reads the CPU time of the daemons, or "".
+// cpuRecord is the file from which .ci/timed reads the CPU time of the machines' daemons, or "".
 var cpuRecord = os.Getenv("SETTLE_MACHINE_CPU")
 
-// recordCPU adds a line to cpuRecord after the machine has ended: the seconds of its control group
-// that the test's own times lack. A daemon that ends with the machine is in no parent's times.
-// No test fails for this figure, so errors are ignored.
+// recordCPU appends to cpuRecord the CPU seconds of the stopped machine that the test's own times miss: daemons killed with
+// the machine are not accounted to any parent. Errors are ignored, since no test depends on the figure.
 func (m *Machine) recordCPU() {
 	ended := m.holder.ProcessState
 	if cpuRecord == "" || ended == nil {
@@ -29,7 +28,7 @@ func (m *Machine) recordCPU() {
 	_, _ = fmt.Fprintf(record, "%.3f\n", max(missing, 0).Seconds())
 }
 
-// readGroupCPU returns the CPU time of the machine's control group. Only version 2 of control groups has that figure.
+// readGroupCPU returns the CPU time of the machine's cgroup, or 0 without cgroup v2.
 func (m *Machine) readGroupCPU() time.Duration {
 	for _, group := range m.group {
 		text, err := os.ReadFile(filepath.Join(group, "cpu.stat"))

@@ -9,14 +9,14 @@ import (
 	"testing"
 )
 
-// StartRebootable is Start for a machine whose files outlast a reboot, and that has a boot id of its own.
+// StartRebootable is like Start, but the machine has its own boot id and its files survive a reboot.
 func StartRebootable(tb testing.TB) *Machine {
 	tb.Helper()
 	return startRebootable(tb, "/", "")
 }
 
-// StartFrom is StartOffline for a machine that can reboot, and whose files are a copy of the system in
-// the directory root. That system needs systemd. A reboot removes the devices of Connect.
+// StartFrom is like StartOffline, but the machine can reboot, and runs a copy of the system in the directory root, which
+// must include systemd. A reboot removes the interfaces created by Connect.
 func StartFrom(tb testing.TB, root string) *Machine {
 	tb.Helper()
 	return startRebootable(tb, root, "--net").addSettle(tb)
@@ -32,7 +32,7 @@ func startRebootable(tb testing.TB, root, net string) *Machine {
 	if err := os.Symlink(root, filepath.Join(dir, "lower")); err != nil {
 		tb.Fatal(err)
 	}
-	files := filepath.Join(dir, "fs") // boot.sh takes it as it is when it is mounted
+	files := filepath.Join(dir, "fs") // boot.sh reuses this directory if it is already mounted
 	if err := os.Mkdir(files, 0o755); err != nil {
 		tb.Fatal(err)
 	}
@@ -47,10 +47,10 @@ func startRebootable(tb testing.TB, root, net string) *Machine {
 	return m
 }
 
-// BootAgain waits until a machine of StartRebootable or StartFrom has shut down, and boots it.
+// BootAgain waits for a machine from StartRebootable or StartFrom to shut down, and boots it again.
 func (m *Machine) BootAgain(tb testing.TB) {
 	tb.Helper()
-	_ = m.holder.Wait() // a reboot ends the first process of a namespace with a signal
+	_ = m.holder.Wait() // a reboot kills the namespace's PID 1 with a signal, so Wait fails
 	m.recordCPU()
 	m.pid = 0
 	m.removeGroups()
