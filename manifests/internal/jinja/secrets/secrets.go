@@ -1,5 +1,5 @@
-// Package secrets follows secrets through the operations of a template. A redactor finds
-// a secret only as it is, so a filter's result has to become a secret too.
+// Package secrets does taint tracking for packages jinja and templates. Redaction finds only exact copies of a secret, so
+// strings derived from one, such as by b64encode, must become secrets too. Start at Tracker.Follow.
 package secrets
 
 import (
@@ -11,25 +11,25 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// Tracker follows the secrets of one rendering. The nil Tracker has none.
+// Tracker tracks the secrets of one rendering. A nil *Tracker tracks nothing.
 type Tracker struct {
-	Known func() []string // returns the secrets of the manifest; later calls may append to them
-	// SparesClear keeps the keys and the clear texts of a literal from becoming secrets.
+	Known func() []string // returns the manifest's secrets; the list only grows
+	// SparesClear keeps the non-secret keys and strings of a parsed Python literal from becoming secrets.
 	SparesClear bool
 
-	Derived []string // the secrets that the template has made
-	Short   bool     // it has made one that is too short to be redacted
+	Derived []string // new secrets that the template derived
+	Short   bool     // a derived secret is too short to be redacted
 
-	lines []string // of all secrets, as the redactor looks for them
-	seen  int      // how many known secrets are in lines
+	lines []string // the lines of all secrets, since redaction works by line
+	seen  int      // number of secrets from Known already added to lines
 }
 
-// Follow notes the secrets in the result of an operation on input and arguments.
+// Follow marks the strings in result as secrets if the operation transformed a secret in input or a.
 func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 	if t == nil || !t.update() || py.Is[py.Bool](result) {
 		return
 	}
-	if py.Is[py.Int](result) && len(py.Text(result)) < secret.MinLength { // a length or a position
+	if py.Is[py.Int](result) && len(py.Text(result)) < secret.MinLength { // probably a length or an index
 		return
 	}
 	given := py.Scalars(py.NewList(input, py.NewList(a.List...), py.NewList(a.Named.Values...)))
@@ -39,7 +39,7 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 		return
 	}
 	for _, text := range py.Scalars(result) {
-		// One whole copy proves nothing about the others: a filter may have folded one of them.
+		// Count the occurrences: a filter may leave one copy of a secret intact and line-wrap another.
 		isChanged := slices.ContainsFunc(used, func(line string) bool { return strings.Count(text, line) < strings.Count(all, line) })
 		if isChanged && !slices.Contains(given, text) && text != "key" && text != "value" { // the keys that dict2items adds
 			t.Add(text)
@@ -47,8 +47,9 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 	}
 }
 
-// ListSpared returns what reading a literal has not derived from a secret: the value that was last written into it,
-// whose secrets are known, and the texts of the result that the literal has outside of its secrets. written may be nil.
+// ListSpared returns the parts of v, parsed from literal, that need not become secrets: strings that occur in literal
+// outside any secret, and written. written is the last value printed into literal, whose secrets are already tracked; it
+// may be nil.
 func (t *Tracker) ListSpared(v, written py.Value, literal string) (texts []py.Value) {
 	if t == nil || !t.SparesClear || !t.update() {
 		return nil
@@ -69,7 +70,7 @@ func (t *Tracker) ListSpared(v, written py.Value, literal string) (texts []py.Va
 	return texts
 }
 
-// update takes over the secrets that have become known, and reports whether there are any.
+// update imports new secrets from Known, and reports whether any secrets are tracked.
 func (t *Tracker) update() bool {
 	known := t.Known()
 	for _, text := range known[t.seen:] {
@@ -79,14 +80,14 @@ func (t *Tracker) update() bool {
 	return len(t.lines) > 0
 }
 
-// Add makes a secret of each line of a text.
+// Add marks each line of text as a secret.
 func (t *Tracker) Add(text string) {
 	isContent := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	all := lines(text)
 	for _, line := range all {
 		switch {
 		case len(line) < secret.MinLength:
-			t.Short = t.Short || line != "" && len(all) == 1 || strings.ContainsFunc(line, isContent) // not a bracket of JSON
+			t.Short = t.Short || line != "" && len(all) == 1 || strings.ContainsFunc(line, isContent) // ignore lines with only punctuation, such as JSON brackets
 		case !slices.Contains(t.lines, line):
 			t.lines, t.Derived = append(t.lines, line), append(t.Derived, line)
 		}
