@@ -1,8 +1,8 @@
-// Package tier says how much a test does. There are three tiers:
+// Package tier lets tests choose how thorough to be. There are three tiers:
 //
-//	go test -short ./...                the quick tier, between two edits
+//	go test -short ./...                the quick tier, for use while editing
 //	go test ./...                       the usual tier
-//	SETTLE_LONG_TESTS=1 go test ./...   the long tier, which .ci/run takes
+//	SETTLE_LONG_TESTS=1 go test ./...   the long tier, used by .ci/run
 package tier
 
 import (
@@ -14,10 +14,10 @@ import (
 // Variable is the environment variable that chooses the long tier.
 const Variable = "SETTLE_LONG_TESTS"
 
-// SystemVariable is the environment variable that adds the tests with disposable machines to a tier.
+// SystemVariable is the environment variable that enables the tests that boot disposable machines.
 const SystemVariable = "SETTLE_SYSTEM_TESTS"
 
-// Both are read at the start, because some tests clear the variables of settle.
+// These are read at startup, because some tests clear the SETTLE_* environment variables.
 var isLong, bootsMachines = os.Getenv(Variable) == "1", os.Getenv(SystemVariable) == "1"
 
 // IsLong reports whether this is the long tier.
@@ -26,7 +26,7 @@ func IsLong() bool { return isLong }
 // BootsMachines reports whether the tests with disposable machines are turned on.
 func BootsMachines() bool { return bootsMachines }
 
-// Choose returns the value for the present tier, such as the number of cases of a random test.
+// Choose returns long in the long tier and usual otherwise, for example as an iteration count.
 func Choose[T any](usual, long T) T {
 	if isLong {
 		return long
@@ -34,10 +34,10 @@ func Choose[T any](usual, long T) T {
 	return usual
 }
 
-// RunsLong reports whether long tests run: in the long tier, and when -run has selected the tests.
+// RunsLong reports whether long tests should run: in the long tier, or if -run is given.
 func RunsLong() bool { return isLong || flag.Lookup("test.run").Value.String() != "" }
 
-// RequireLong skips a test unless long tests run.
+// RequireLong skips the test unless RunsLong is true.
 func RequireLong(tb testing.TB, why string) {
 	tb.Helper()
 	if !RunsLong() {
@@ -45,7 +45,7 @@ func RequireLong(tb testing.TB, why string) {
 	}
 }
 
-// SkipIfShort leaves a test out of the quick tier.
+// SkipIfShort skips the test under -short.
 func SkipIfShort(tb testing.TB) {
 	tb.Helper()
 	if testing.Short() {
