@@ -12,22 +12,22 @@ import (
 )
 
 const (
-	firstEdition = 1 // every settle reads it
-	lastEdition  = 3 // the last key of readsEdition
+	firstEdition = 1 // the manifest edition that every settle version supports
+	lastEdition  = 3 // the highest key in readsEdition
 )
 
-// readsEdition has the oldest settle that knows an edition.
+// readsEdition maps a manifest edition to the settle versions that support it.
 var readsEdition = map[int]string{2: ">=0.3", 3: ">=0.4"}
 
-// requireSettle raises the oldest settle that may apply a release to a minimum.
+// requireSettle raises the release's required settle version to at least minimum.
 func requireSettle(r *release.Release, minimum string) {
 	if !release.SatisfiesSettle(strings.TrimPrefix(r.Settle, ">="), minimum) {
 		r.Settle = minimum
 	}
 }
 
-// refuseOlderMachines returns an error while a machine that follows a release of the edition could not
-// apply it. A directory has no statuses: its machines refuse the release themselves.
+// refuseOlderMachines returns an error if a machine that follows the named release runs a settle too old for the manifest
+// edition. It needs statuses from NATS; with a directory, each machine rejects the release itself.
 func refuseOlderMachines(ctx context.Context, target store, name string, edition int) error {
 	conn, overNATS := target.(*bus.Conn)
 	if !overNATS {

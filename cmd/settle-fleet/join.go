@@ -22,9 +22,8 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// joinCommand enrols this machine. It needs no connection and no secret from outside, so
-// it can run over ssh, in an image build or in cloud-init before the server knows the
-// machine.
+// joinCommand enrolls this machine in a fleet. It needs no connection and no secret, so it can run over ssh, in an image
+// build or in cloud-init, before the machine is registered with the server.
 type joinCommand struct {
 	Fleet    string            `required:"" env:"SETTLE_FLEET" help:"The fleet to join."`
 	Server   string            `placeholder:"URL" help:"The NATS server, such as nats://nats.example.com; for a cluster several, joined by commas."`
@@ -37,7 +36,7 @@ type joinCommand struct {
 	CA       string            `name:"ca" placeholder:"FILE" help:"The certificate authority of --server, or without that of --from. A file with a relative path is installed."`
 }
 
-// Validate refuses flags with which no agent could work. kong calls it.
+// Validate rejects flags that would give an unusable configuration. kong calls it.
 func (c *joinCommand) Validate() error {
 	if c.Server == "" && c.From == "" {
 		return errors.New("give --server for NATS, or --from for a web server or a directory")
@@ -51,15 +50,14 @@ func (c *joinCommand) Validate() error {
 	return release.CheckName("--fleet", c.Fleet)
 }
 
-// joinFile is a file that join writes.
 type joinFile struct {
 	name string
 	text []byte
 	mode os.FileMode
 }
 
-// run checks everything before it writes the first file. With NATS it prints the one line that
-// permissions reads.
+// run validates all input before it writes any file. With NATS, it prints the machine's name and public key, as input for
+// `settle-fleet permissions`.
 func (c *joinCommand) run(_ context.Context, a *app) error {
 	signers, err := c.signersFile(a.in)
 	if err != nil {
@@ -78,7 +76,7 @@ func (c *joinCommand) run(_ context.Context, a *app) error {
 		return err
 	}
 	err = os.MkdirAll(c.Dir, 0o755)
-	for _, file := range slices.Concat([]joinFile{authority}, files, []joinFile{signers, configuration}) { // last the file that lets the unit start
+	for _, file := range slices.Concat([]joinFile{authority}, files, []joinFile{signers, configuration}) { // fleet.yaml goes last, because it lets the systemd unit start
 		if err == nil && file.text != nil {
 			err = replace.File(filepath.Join(c.Dir, file.name), file.text, file.mode)
 		}
@@ -95,8 +93,8 @@ func (c *joinCommand) run(_ context.Context, a *app) error {
 	return a.printf("%s %s\n", c.Machine, public)
 }
 
-// signersFile reads the keys that may sign releases. Over ssh they come on standard input, because
-// the file is on the operator's side.
+// signersFile reads the keys that may sign releases. "-" means stdin, for use over ssh when the file is on the user's
+// machine.
 func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
 	file = joinFile{name: "allowed_signers", mode: 0o644}
 	switch c.Signers {
@@ -120,7 +118,7 @@ func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
 	return file, nil
 }
 
-// configFile returns fleet.yaml with the values of the flags, and without a text when it has them already.
+// configFile returns fleet.yaml updated with the flags. file.text is nil if nothing changes.
 func (c *joinCommand) configFile(ca string) (file joinFile, warnings []string, err error) {
 	path := filepath.Join(c.Dir, "fleet.yaml")
 	old, err := bounded.ReadFile(path, bounded.Text)
@@ -133,7 +131,7 @@ func (c *joinCommand) configFile(ca string) (file joinFile, warnings []string, e
 		}
 	}
 	if c.Server != "" {
-		ca = "" // it belongs into the context
+		ca = "" // the CA goes into nats.json instead
 	}
 	joined, err := config.Join(path, old, config.Joining{
 		Fleet: c.Fleet, Machine: c.Machine, Releases: c.Releases, Labels: c.Labels, From: c.From, CA: ca, NATS: c.Server != "", Signers: c.Signers != "",
@@ -145,8 +143,8 @@ func (c *joinCommand) configFile(ca string) (file joinFile, warnings []string, e
 	return joinFile{"fleet.yaml", joined.Text, 0o600}, joined.Warnings, nil
 }
 
-// natsFiles returns the files of the connection, and the public key of this machine. A key that is
-// there stays: to join again must not lock a machine out. So do the TLS settings of the context.
+// natsFiles returns the NATS connection files and this machine's public key. It keeps an existing key and TLS settings, so
+// that joining again cannot lock the machine out.
 func (c *joinCommand) natsFiles(ca string) (files []joinFile, public string, err error) {
 	if c.Server == "" {
 		return nil, "", nil
@@ -172,8 +170,8 @@ func (c *joinCommand) natsFiles(ca string) (files []joinFile, public string, err
 	return append(files, joinFile{"nats.json", append(text, '\n'), 0o600}), public, err
 }
 
-// authorityFile checks the file of --ca. A file with an absolute path, or one in the directory, is
-// used where it is, so that its renewal counts. Any other is copied.
+// authorityFile validates the --ca file. A file with an absolute path, or one in --dir, is used in place so that renewals
+// take effect. Any other file is copied.
 func (c *joinCommand) authorityFile() (joinFile, error) {
 	if c.CA == "" {
 		return joinFile{}, nil

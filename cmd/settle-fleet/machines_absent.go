@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 )
 
-// markAbsent repeats the roll call of a rollout for the machines that it has left behind. A
-// controller stores none of its findings, and a status shows a crash only after two intervals.
+// markAbsent pings the machines that have an outdated release, and marks them absent if they do not reply. A rollout's own
+// ping results are not stored, and a status reveals a crash only after two intervals.
 func markAbsent(ctx context.Context, conn *bus.Conn, selector string, machines []machineStatus) {
 	missing := map[string]*machineStatus{}
 	for i := range machines {
@@ -31,7 +31,7 @@ func markAbsent(ctx context.Context, conn *bus.Conn, selector string, machines [
 		return len(missing) > 0
 	})
 	if err != nil || !conn.Connected() || ctx.Err() != nil {
-		return // the missing answers say nothing about the machines
+		return // the ping itself failed, so missing replies mean nothing
 	}
 	for _, m := range missing {
 		m.Silent, m.Absent = true, true

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// isTerminal reports whether a person reads the output, and not a file or a pipe. Only then do tables get a header.
+// isTerminal reports whether w is a terminal. Tables get a header only on a terminal.
 func isTerminal(w io.Writer) bool {
 	file, ok := w.(*os.File)
 	if !ok {
@@ -22,8 +22,8 @@ func isTerminal(w io.Writer) bool {
 	return err == nil && info.Mode()&os.ModeCharDevice != 0
 }
 
-// writeMachines prints a line for each release of each machine, then the sum, and the
-// causes of failures last: on a terminal the end is what stays in sight.
+// writeMachines prints a line per machine and release, then totals, then the causes of failures. The causes come last so
+// that they stay visible on a terminal.
 func writeMachines(w io.Writer, machines []machineStatus, header bool, now time.Time) error {
 	var rows [][]string
 	if header && len(machines) > 0 {
@@ -54,7 +54,7 @@ func writeMachines(w io.Writer, machines []machineStatus, header bool, now time.
 	return exitWith(exitUnwritten, err)
 }
 
-// widestColumn bounds the padding: one long note must not push the columns of every line off the screen.
+// widestColumn limits column padding, so that one long note does not push every row off the screen.
 const widestColumn = 56
 
 // table aligns rows that have the same number of cells. Columns are three spaces apart.
@@ -78,7 +78,7 @@ func table(rows [][]string) *strings.Builder {
 	return text
 }
 
-// ago returns an age in its largest unit.
+// ago formats an age, such as "5m ago".
 func ago(age time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
@@ -92,8 +92,8 @@ func ago(age time.Duration) string {
 	return fmt.Sprintf("%ds ago", max(age, 0)/time.Second)
 }
 
-// behindText marks a release of which a newer version is out. It does not name that version: scripts
-// search these lines for NAME@VERSION to learn which machines have it.
+// behindText returns "behind" if the machine should have a newer version. It omits that version, because scripts grep the
+// output for NAME@VERSION to find the machines that have it.
 func behindText(m *machineStatus, name string) string {
 	if m.Behind[name] == 0 {
 		return ""
@@ -101,7 +101,7 @@ func behindText(m *machineStatus, name string) string {
 	return "behind"
 }
 
-// notesOf returns the notes on a release of one machine, for the operator.
+// notesOf returns the NOTES column for one machine and release.
 func notesOf(m *machineStatus, name, seen string) []string {
 	var notes []string
 	if seen != "" {

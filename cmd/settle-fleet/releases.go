@@ -21,8 +21,8 @@ type store interface {
 	PutRelease(ctx context.Context, r *release.Release, signed *release.Signed, packed []byte) error
 }
 
-// openStore returns the directory, or NATS without one, and a function that closes it. flag is the
-// flag that names the directory.
+// openStore opens the directory dir, or NATS if dir is empty, and also returns a close function. flag names the directory's
+// flag in errors.
 func (f *fleetFlags) openStore(dir, flag string) (store, func(), error) {
 	if dir != "" {
 		return source.Target(dir), func() {}, nil
@@ -37,7 +37,7 @@ func (f *fleetFlags) openStore(dir, flag string) (store, func(), error) {
 	return conn, conn.Close, nil
 }
 
-// releasesCommand lists the published releases. It checks no signature: publish --renew and machines do.
+// releasesCommand lists the published releases. It does not verify signatures; agents and publish --renew do.
 type releasesCommand struct {
 	Name string `arg:"" optional:"" help:"The release name. Default: all."`
 	fleetFlags
@@ -45,12 +45,12 @@ type releasesCommand struct {
 	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"text or json."`
 }
 
-// listedRelease is a release with its use in the fleet.
+// listedRelease is a release with its deployment status.
 type listedRelease struct {
 	*release.Release
-	Rollout  string `json:"rollout,omitempty"` // the state of the last rollout, when that is of this version
-	Current  bool   `json:"current"`           // a new machine gets it
-	Machines int    `json:"machines"`          // that have it; 0 for a directory
+	Rollout  string `json:"rollout,omitempty"` // state of the latest rollout, if it is for this version
+	Current  bool   `json:"current"`           // new machines get this version
+	Machines int    `json:"machines"`          // number of machines on this version; 0 with --from
 }
 
 func (c *releasesCommand) run(ctx context.Context, a *app) error {
@@ -83,7 +83,7 @@ func (c *releasesCommand) run(ctx context.Context, a *app) error {
 	return a.printf("%s", releasesText(all, isTerminal(a.out), c.From == ""))
 }
 
-// listReleases reads the releases of names, oldest first. One that cannot be read does not hide the others.
+// listReleases returns all versions of the named releases, oldest first. It skips unparsable versions with a warning.
 func listReleases(ctx context.Context, a *app, from store, names []string) ([]listedRelease, error) {
 	all := []listedRelease{}
 	_, overNATS := from.(*bus.Conn)
@@ -98,7 +98,7 @@ func listReleases(ctx context.Context, a *app, from store, names []string) ([]li
 				return nil, exitWith(exitUnreadable, err)
 			}
 			if signed == nil {
-				continue // it was deleted
+				continue // this version was deleted
 			}
 			if r, err := release.Parse([]byte(signed.Text)); err != nil {
 				a.log.Warn(err, "release", fmt.Sprintf("%s@%d", name, version))
@@ -110,7 +110,7 @@ func listReleases(ctx context.Context, a *app, from store, names []string) ([]li
 	return all, nil
 }
 
-// addUse adds the rollouts and counts the machines.
+// addUse fills in each release's Rollout, Current and Machines.
 func addUse(ctx context.Context, conn *bus.Conn, names []string, all []listedRelease) error {
 	rollouts, err := readRollouts(ctx, conn, names)
 	if err != nil {
@@ -136,7 +136,6 @@ func addUse(ctx context.Context, conn *bus.Conn, names []string, all []listedRel
 	return err
 }
 
-// releasesText returns a line for each release.
 func releasesText(all []listedRelease, header, counted bool) string {
 	if len(all) == 0 {
 		return "nothing was published yet\n"

@@ -10,11 +10,11 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
 )
 
-// origin is the program and the configuration with which an agent was started.
+// origin is the binary and configuration that an agent was started with.
 type origin struct {
 	program *runningProgram
 	config  *config.Config
-	texts   string // of fleet.yaml and its NATS context
+	texts   string // contents of fleet.yaml and the NATS context file
 	context *bus.Context
 }
 
@@ -23,22 +23,22 @@ func newOrigin(c *config.Config) (*origin, error) {
 	o := &origin{program: running, config: c}
 	o.texts = o.readTexts()
 	if c.NATS != "" {
-		o.context, _ = bus.LoadContext(c.NATS) // the agent has just loaded it
+		o.context, _ = bus.LoadContext(c.NATS) // the agent has just loaded this file successfully
 	}
 	return o, err
 }
 
-// readTexts returns the files of the configuration, one after the other.
+// readTexts returns the concatenated contents of the configuration files.
 func (o *origin) readTexts() (texts string) {
 	for _, path := range []string{o.config.Path, o.config.NATS} {
-		text, _ := bounded.ReadFile(path, bounded.Text) // a file that is missing now differs, and loading it says why
+		text, _ := bounded.ReadFile(path, bounded.Text) // a missing file counts as a change; replaced reports the error
 		texts += string(text)
 	}
 	return texts
 }
 
-// replaced reports whether an agent that started now would be another one. The error says why it
-// would not start.
+// replaced reports whether the agent's binary or configuration has changed since it started. It returns an error if a
+// restarted agent would fail to start.
 func (o *origin) replaced(ctx context.Context) (bool, error) {
 	upgraded, err := o.program.Replaced(ctx)
 	if err != nil || o.readTexts() == o.texts {
@@ -50,7 +50,7 @@ func (o *origin) replaced(ctx context.Context) (bool, error) {
 		nats, err = bus.LoadContext(c.NATS)
 	}
 	if err != nil && upgraded {
-		return true, nil // the new program may know keys that this one does not
+		return true, nil // the new binary may accept configuration keys that this one rejects
 	}
 	if err != nil {
 		return false, fmt.Errorf("the agent would not start with its new configuration, and keeps the old one: %w", err)

@@ -9,13 +9,14 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 )
 
-// retireCommand takes whole names and no selector: a pattern must not empty a fleet by mistake.
+// retireCommand removes machines from the fleet. It takes exact names, because a mistaken pattern could remove every
+// machine.
 type retireCommand struct {
 	Machines []string `arg:"" name:"machine" help:"The machines to retire."`
 	fleetFlags
 }
 
-// runOver checks all names before it removes the first status.
+// runOver validates all names before it retires any machine.
 func (c *retireCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error {
 	known, _, err := readMachineStatuses(ctx, conn)
 	if err != nil {

@@ -13,21 +13,21 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 )
 
-// askAgain is the time after which a controller repeats a question to a machine.
+// askAgain is how long a rollout waits before it repeats a request to a machine.
 const askAgain = 10 * time.Second
 
-// rollCall finds the machines that went down without saying so. A status shows that only after
-// two intervals. Each finding holds until the machine answers or sends another status.
+// rollCall pings machines to detect crashes, which a status would reveal only after two intervals. A machine counts as down
+// until it replies or sends a new status.
 type rollCall struct {
 	missed map[string]absence
-	away   map[string]time.Time // silent when the rollout began, with the time of the last status
+	away   map[string]time.Time // machines already down when the rollout began, with their last status time
 	last   time.Time
 }
 
-// absence is a machine that has missed a roll call.
+// absence records a missed ping: the time of the machine's last status (told), and of the first miss (since).
 type absence struct{ told, since time.Time }
 
-// mark returns the machines with what the roll calls have shown.
+// mark returns a copy of machines, updated with the ping results.
 func (c *rollCall) mark(machines []rollout.Machine) []rollout.Machine {
 	machines = slices.Clone(machines)
 	for i := range machines {
@@ -41,7 +41,7 @@ func (c *rollCall) mark(machines []rollout.Machine) []rollout.Machine {
 	return machines
 }
 
-// call asks the machines of a rollout whether they are there.
+// call pings the machines of a rollout and records which ones do not reply.
 func (c *rollCall) call(ctx context.Context, conn *bus.Conn, r *release.Rollout, machines []rollout.Machine) error {
 	if c.missed == nil {
 		c.missed, c.away = map[string]absence{}, map[string]time.Time{}
@@ -70,8 +70,8 @@ func (c *rollCall) call(ctx context.Context, conn *bus.Conn, r *release.Rollout,
 	return nil
 }
 
-// ping removes the machines that answer from missing. When most do not, the server may just have
-// restarted, and they get the time to connect again.
+// ping removes the machines that reply from missing. It retries if most do not reply, because the server may have just
+// restarted and agents need time to reconnect.
 func (c *rollCall) ping(ctx context.Context, conn *bus.Conn, r *release.Rollout, missing map[string]time.Time) error {
 	text, err := json.Marshal(status.Request{Op: status.OpPing, Selector: r.Selector, Name: r.Name})
 	const tries = 3
@@ -86,20 +86,20 @@ func (c *rollCall) ping(ctx context.Context, conn *bus.Conn, r *release.Rollout,
 			return len(missing) > 0
 		})
 		if err == nil && 2*len(missing) > all {
-			<-asking.Done() // Ask returns at once when no agent at all is connected
+			<-asking.Done() // wait out the timeout: Ask returns at once if no agent is connected
 		}
 		stop()
 	}
 	if err == nil && (!conn.Connected() || ctx.Err() != nil) {
-		err = bus.ErrOffline // the missing answers say nothing about the machines
+		err = bus.ErrOffline // the ping itself failed, so missing replies mean nothing
 	}
 	return err
 }
 
-// reruns asks machines to run that are due. It holds when each may be asked again.
+// reruns maps a machine name to the earliest time at which it may be sent another run request.
 type reruns map[string]time.Time
 
-// ask waits for no answer: the result of the run comes with the status.
+// ask sends a run request to the machines in due. It does not wait for replies; the results arrive in their statuses.
 func (asked reruns) ask(conn *bus.Conn, due []string) error {
 	now := time.Now()
 	due = slices.DeleteFunc(slices.Clone(due), func(name string) bool { return now.Before(asked[name]) || release.CheckMachine(name) != nil })
@@ -107,7 +107,7 @@ func (asked reruns) ask(conn *bus.Conn, due []string) error {
 	again := now.Add(askAgain + time.Duration(len(due))*rollout.Pace)
 	for len(due) > 0 {
 		n := 0
-		for size := 0; n < len(due) && size < status.MaxText*3/4; n++ { // machines ignore a longer request
+		for size := 0; n < len(due) && size < status.MaxText*3/4; n++ { // agents ignore requests longer than status.MaxText
 			size += len(due[n]) + len(",")
 			asked[due[n]] = again
 		}

@@ -12,10 +12,10 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 )
 
-// tallyText says in one line how a rollout stands. Absent machines are named: no wave waits for them.
+// tallyText summarizes a rollout in one line. It lists absent machines by name, because no wave waits for them.
 func tallyText(r *release.Rollout, t rollout.Tally) string {
 	text := r.State
-	if len(r.Waves) > 0 { // a release that was opened has none
+	if len(r.Waves) > 0 { // `settle-fleet open` creates a rollout without waves
 		text += fmt.Sprintf(", wave %d of %d", r.Wave, len(r.Waves))
 	}
 	for _, answer := range []rollout.Answer{rollout.Done, rollout.Soaking, rollout.Failed, rollout.Stopped, rollout.Waiting, rollout.Absent} {
@@ -33,8 +33,8 @@ func tallyText(r *release.Rollout, t rollout.Tally) string {
 	return text
 }
 
-// describeRollout says how a rollout stands, who drives it, why it halted, and how to continue one whose
-// controller has ended.
+// describeRollout formats a rollout's progress, who runs it, why it halted, and how to resume it if its controller process
+// has exited.
 func describeRollout(conn *bus.Conn, r *release.Rollout, t rollout.Tally) string {
 	text := fmt.Sprintf("%s@%d: %s, by %s", r.Name, r.Version, tallyText(r, t), r.By)
 	if r.State == release.Halted {
@@ -55,7 +55,7 @@ func explainTally(r *release.Rollout, t rollout.Tally, machines []rollout.Machin
 	return text.String()
 }
 
-// failuresOf groups the machines of a rollout that failed, by cause.
+// failuresOf groups a rollout's failed machines by cause.
 func failuresOf(r *release.Rollout, machines []rollout.Machine) []rollout.Group {
 	failures := map[string][]string{}
 	for _, m := range machines {
@@ -86,7 +86,7 @@ func delaysOf(r *release.Rollout, t rollout.Tally, machines []rollout.Machine) [
 		switch s := &m.Status; {
 		case answers[m.Name] == rollout.Failed && m.Silent && r.State != release.Done:
 			delays[m.Name] = []string{"is down, and its failure counts until it runs again, or until settle-fleet retire"}
-		case answers[m.Name] == "" || answers[m.Name] == rollout.Failed || s.State == status.Blocked: // failuresOf has those
+		case answers[m.Name] == "" || answers[m.Name] == rollout.Failed || s.State == status.Blocked: // failuresOf reports failed and blocked machines
 		case answers[m.Name] == rollout.Stopped:
 			delays[m.Name] = []string{"stopped after it took the release"}
 		case s.Version != r.Version && s.News != "":
@@ -100,7 +100,7 @@ func delaysOf(r *release.Rollout, t rollout.Tally, machines []rollout.Machine) [
 	return rollout.GroupFailures(delays)
 }
 
-// nextStep returns the advice after a halt.
+// nextStep returns advice for the user after a rollout has halted.
 func nextStep(r *release.Rollout, t rollout.Tally) string {
 	again := fmt.Sprintf("settle-fleet rollout %s@%d", r.Name, r.Version)
 	text := "Next: settle-fleet machines shows where each machine stands; then repeat " + again

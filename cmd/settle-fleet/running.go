@@ -13,14 +13,15 @@ import (
 	"time"
 )
 
-// runningProgram is the running settle-fleet and the path under which it was started.
+// runningProgram is the running settle-fleet binary and the path that it was started from.
 type runningProgram struct {
 	path    string
-	running *os.File    // stays readable after the path is replaced
-	same    os.FileInfo // of the last file at path that had the content of the running program
+	running *os.File    // remains readable after the file at path is replaced
+	same    os.FileInfo // the last file seen at path that matched the running binary
 }
 
-// openRunningProgram finds the running program. It keeps a link as the path: an upgrade may point it elsewhere.
+// openRunningProgram opens the running binary. If it was started through a symlink, path is the symlink, because an upgrade
+// may retarget it.
 func openRunningProgram() (*runningProgram, error) {
 	path, err := os.Executable()
 	if err != nil {
@@ -42,11 +43,11 @@ func openRunningProgram() (*runningProgram, error) {
 	return p, nil
 }
 
-// tryLimit is how long a new program may take to print its version.
+// tryLimit is how long a new binary may take to print its version.
 const tryLimit = 30 * time.Second
 
-// Replaced reports whether the path has another program now. The error says that it does not start.
-// A file that was written again with the same content does not count, nor does a missing one.
+// Replaced reports whether a different binary is now at the path, and returns an error if that binary fails to start. A
+// missing file, or one rewritten with the same content, does not count.
 func (p *runningProgram) Replaced(ctx context.Context) (bool, error) {
 	info, err := os.Stat(p.path)
 	if missing := err != nil; missing || os.SameFile(info, p.same) && info.ModTime().Equal(p.same.ModTime()) {
@@ -78,14 +79,14 @@ func (p *runningProgram) hasSameContent() bool {
 	defer file.Close()
 	sum := func(f *os.File) []byte {
 		hash := sha256.New()
-		_, _ = io.Copy(hash, io.NewSectionReader(f, 0, p.same.Size())) // a part has another sum
+		_, _ = io.Copy(hash, io.NewSectionReader(f, 0, p.same.Size())) // a failed read just gives a different checksum
 		return hash.Sum(nil)
 	}
 	return bytes.Equal(sum(file), sum(p.running))
 }
 
-// Restart replaces this process by the program at the path, with the same arguments. The process
-// id stays, so a service manager notices nothing. It returns only when that fails.
+// Restart execs the binary at the path with the same arguments. The process ID is kept, so the service manager is
+// unaffected. It returns only on failure.
 func (p *runningProgram) Restart() error {
 	return fmt.Errorf("start %s: %w", p.path, syscall.Exec(p.path, os.Args, os.Environ()))
 }
