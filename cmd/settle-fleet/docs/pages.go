@@ -1,4 +1,5 @@
-// Package docs hands the fleet's pages to settle help. It is here because a package embeds only the files below it.
+// Package docs embeds the fleet manual for `settle help` in cmd/settle. It lives here because go:embed cannot reach outside
+// a package's directory.
 package docs
 
 import "embed"
