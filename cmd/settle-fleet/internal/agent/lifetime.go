@@ -9,10 +9,10 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 )
 
-// stopLimit is how long an agent that has to end may take for its last reports.
+// stopLimit is how long a stopping agent may take to send its last reports.
 const stopLimit = 5 * time.Second
 
-// Stop reports that the agent ends because ctx has, unless its last round has said so.
+// Stop publishes a final "stopped" status after ctx is canceled, unless the last status already was one.
 func (a *Agent) Stop(ctx context.Context) {
 	if s := a.newStatus(); !a.back {
 		if err := a.finish(ctx, s); err != nil {
@@ -21,8 +21,8 @@ func (a *Agent) Stop(ctx context.Context) {
 	}
 }
 
-// Resend sends the last status and the waiting reports if the server was away at the end of the
-// round. Else a machine that started before its network would stay silent for an interval.
+// Resend sends the status and pending reports if the last attempt failed. Otherwise a machine that started before its
+// network was up would appear silent for a whole interval.
 func (a *Agent) Resend(ctx context.Context) {
 	if !a.unsent {
 		return
@@ -32,8 +32,8 @@ func (a *Agent) Resend(ctx context.Context) {
 	}
 }
 
-// noteReplacement keeps the releases of a round from counting as done when the agent was replaced:
-// the new one has to report first. It returns 1 when that one would not start.
+// noteReplacement marks successful releases as Restarting if the agent's binary or configuration changed, so that they
+// count as done only after the new agent reports. If the new agent would not start, it marks them Failed and returns 1.
 func (a *Agent) noteReplacement(ctx context.Context, s *status.Status) (code int) {
 	if a.Replaced == nil {
 		return 0
@@ -41,7 +41,7 @@ func (a *Agent) noteReplacement(ctx context.Context, s *status.Status) (code int
 	replaced, err := a.Replaced(context.WithoutCancel(ctx))
 	if err != nil {
 		code = 1
-		if !a.Listens { // else its loop says so
+		if !a.Listens { // a long-running agent logs this in its main loop
 			a.Log.Error(err)
 		}
 	}
@@ -58,19 +58,19 @@ func (a *Agent) noteReplacement(ctx context.Context, s *status.Status) (code int
 	return code
 }
 
-// announce reports that a run begins. A rollout can then tell a machine that a release has taken
-// down from one that was down before.
+// announce publishes that a run is starting. This lets a rollout distinguish a machine that the release took down from one
+// that was already down.
 func (a *Agent) announce(ctx context.Context, name string, r status.Release) {
 	if a.back = false; a.Teller == nil {
 		return
 	}
 	r.State, r.Why, r.Failure, r.More, r.Run = status.Applying, "", nil, 0, nil
-	a.round.Releases[name] = r // the end of the run replaces it
+	a.round.Releases[name] = r // overwritten when the run ends
 	a.round.Seen = a.Now().UTC().Truncate(time.Second)
 	a.Teller.Announce(ctx, a, a.round)
 }
 
-// errLeftRunning is returned for a run that continues after the agent has ended.
+// errLeftRunning is returned if the agent stops and leaves settle running.
 var errLeftRunning = errors.New("the agent was stopped during two runs in a row: this run continues without it")
 
 // walkEnd is the result of Settle.Walk.
@@ -80,8 +80,8 @@ type walkEnd struct {
 	err    error
 }
 
-// outlive starts a run that the end of ctx does not interrupt. A release that restarts the agent
-// would else interrupt every run, and owe that restart for ever.
+// outlive calls walk, which runs settle, and leaves it running if ctx is canceled. Otherwise a release that restarts the
+// agent would interrupt every run, and the restart would stay pending forever.
 func outlive(ctx context.Context, walk func(context.Context) walkEnd) walkEnd {
 	ended := make(chan walkEnd, 1)
 	go func() { ended <- walk(context.WithoutCancel(ctx)) }()
