@@ -10,10 +10,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Statuses returns one status of every machine, each at least as new as the call.
+// Statuses returns each machine's status as of the call or later.
 //
-// A consumer is not a snapshot: a status that is replaced during the read moves to the end of
-// the stream. So the read ends when it has as many machines as the stream, not as many messages.
+// A JetStream consumer is not a snapshot: a status that is replaced during the read moves to the end of the stream. So
+// Statuses counts distinct machines, not messages, to detect the end.
 func (c *Conn) Statuses(ctx context.Context) ([]Message, error) {
 	r, err := c.newReader(ctx, "KV_"+c.status(), jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverLastPerSubjectPolicy, FilterSubject: c.StatusSubject(">")})
 	if err != nil {
@@ -46,8 +46,7 @@ func (c *Conn) Statuses(ctx context.Context) ([]Message, error) {
 	return all, nil
 }
 
-// Reports calls each with the stored reports of the machines that match a subject pattern, oldest
-// first, from a time on.
+// Reports calls each for every report stored since the given time, oldest first. name and machine may be NATS wildcards.
 func (c *Conn) Reports(ctx context.Context, name, machine string, since time.Time, each func(*Message) error) error {
 	r, err := c.newReader(ctx, c.runs(), jetstream.ConsumerConfig{DeliverPolicy: jetstream.DeliverByStartTimePolicy, OptStartTime: &since, FilterSubject: c.RunSubject(name, machine)})
 	if err != nil {
@@ -68,24 +67,24 @@ func (c *Conn) Reports(ctx context.Context, name, machine string, since time.Tim
 	return nil
 }
 
-// pullLimit bounds the bytes on their way to this client: a server drops a client that is far
-// behind. The largest message has to fit.
+// pullLimit limits the bytes in flight to this client, because NATS disconnects slow consumers. The largest message must
+// still fit.
 func (c *Conn) pullLimit() jetstream.PullMaxBytes {
 	return jetstream.PullMaxBytes(max(c.MaxPayload(), 1<<20) + spare)
 }
 
-// reader reads a stream through an ephemeral consumer. An ordered consumer would hide lost messages
-// by starting again, and stay in the server for five minutes.
+// reader reads a stream through an ephemeral consumer. An ordered consumer would hide lost messages by restarting, and
+// would linger on the server for five minutes.
 type reader struct {
 	conn             *Conn
 	js               jetstream.JetStream
 	stream, consumer string
 	messages         jetstream.MessagesContext
-	count            uint64 // messages so far
-	pending          uint64 // messages after the last one, as the server counted then
+	count            uint64 // messages received so far
+	pending          uint64 // messages remaining, as last reported by the server
 }
 
-// consumerLimit is how long the server keeps a consumer whose reader is busy, such as with a pager.
+// consumerLimit is how long the server keeps an idle consumer, such as one blocked by a pager.
 const consumerLimit = 10 * time.Minute
 
 func (c *Conn) newReader(ctx context.Context, stream string, config jetstream.ConsumerConfig) (*reader, error) {
@@ -137,5 +136,5 @@ func (r *reader) close(ctx context.Context) {
 	r.messages.Stop()
 	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 	defer stop()
-	_ = r.js.DeleteConsumer(ctx, r.stream, r.consumer) // else it expires
+	_ = r.js.DeleteConsumer(ctx, r.stream, r.consumer) // on failure, the consumer expires by itself
 }

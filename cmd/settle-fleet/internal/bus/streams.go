@@ -8,10 +8,10 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// clusterReplicas is how many copies a new fleet gets on a cluster. Three survive the loss of one server.
+// clusterReplicas is the default number of stream replicas on a NATS cluster. Three survive the loss of one server.
 const clusterReplicas = 3
 
-// errNotClustered is the code of a server that is asked for copies and runs JetStream alone.
+// errNotClustered is the JetStream error code for requesting replicas from a standalone server.
 const errNotClustered = 10074
 
 // store is one of the streams of a fleet.
@@ -50,8 +50,8 @@ func (c *Conn) stores(ctx context.Context, js jetstream.JetStream) []store {
 // Clustered reports whether the server belongs to a cluster.
 func (c *Conn) Clustered() bool { return c.nc.ConnectedClusterName() != "" }
 
-// Init creates the missing streams of the fleet, and returns the fewest copies that a stream has.
-// Existing streams keep all settings, except for their copies when replicas is not 0.
+// Init creates the fleet's missing streams, and returns the lowest replica count of any stream. Existing streams are
+// unchanged, except that a nonzero replicas sets their replica count.
 func (c *Conn) Init(ctx context.Context, replicas int) (fewest int, err error) {
 	js, err := c.jetStream()
 	if err != nil {
@@ -80,7 +80,8 @@ func (c *Conn) Init(ctx context.Context, replicas int) (fewest int, err error) {
 	return fewest, nil
 }
 
-// create creates a stream and returns its copies. With 0 replicas, the kind of server decides.
+// create creates a stream and returns its replica count. If replicas is 0, it uses clusterReplicas on a cluster and 1
+// otherwise.
 func (c *Conn) create(s store, replicas int) (int, error) {
 	if replicas == 0 && c.Clustered() {
 		err := s.create(clusterReplicas)
@@ -88,7 +89,7 @@ func (c *Conn) create(s store, replicas int) (int, error) {
 		switch {
 		case !refused:
 			return clusterReplicas, c.explain(err)
-		case api.ErrorCode != errNotClustered: // a leaf node has a cluster name too
+		case api.ErrorCode != errNotClustered: // a standalone leaf node also reports a cluster name
 			return 0, fmt.Errorf("%s: a new fleet on a cluster gets %d copies: start all servers, or give --replicas", api.Description, clusterReplicas)
 		}
 	}
@@ -96,13 +97,13 @@ func (c *Conn) create(s store, replicas int) (int, error) {
 	return replicas, c.explain(s.create(replicas))
 }
 
-// setReplicas returns the copies of an existing stream, after it has set them to replicas unless that is 0.
+// setReplicas sets a stream's replica count unless replicas is 0, and returns the resulting count.
 func setReplicas(ctx context.Context, js jetstream.JetStream, name string, replicas int) (int, error) {
 	stream, err := js.Stream(ctx, name)
 	if err != nil {
 		return 0, err
 	}
-	if cluster := stream.CachedInfo().Cluster; cluster != nil && cluster.Name != "" && cluster.Leader == "" { // a copy answers, but takes no write
+	if cluster := stream.CachedInfo().Cluster; cluster != nil && cluster.Name != "" && cluster.Leader == "" { // without a leader, a replica responds but accepts no writes
 		return 0, jetstream.ErrNoStreamResponse
 	}
 	config := stream.CachedInfo().Config
@@ -113,7 +114,7 @@ func setReplicas(ctx context.Context, js jetstream.JetStream, name string, repli
 	return config.Replicas, err
 }
 
-// subjects counts the messages of each subject of a stream that matches a pattern.
+// subjects returns the message count of each subject in a stream that matches pattern.
 func subjects(ctx context.Context, js jetstream.JetStream, name, pattern string) (map[string]uint64, error) {
 	stream, err := js.Stream(ctx, name)
 	if err != nil {

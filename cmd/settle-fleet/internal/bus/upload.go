@@ -14,11 +14,11 @@ import (
 
 const (
 	chunkSize     = 128 << 10
-	slowestUplink = 16 << 10 // bytes a second
+	slowestUplink = 16 << 10 // bytes per second
 )
 
-// putBundle uploads a bundle that the server lacks. A second upload would purge the chunks
-// that machines are fetching.
+// putBundle uploads a bundle unless the server already has it. Uploading it again would purge chunks that machines are
+// fetching.
 func (c *Conn) putBundle(ctx context.Context, js jetstream.JetStream, r *release.Release, packed []byte) error {
 	objects, err := js.ObjectStore(ctx, c.bundles())
 	whole := false
