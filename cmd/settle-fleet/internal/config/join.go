@@ -15,24 +15,24 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 )
 
-// Joining is what the flags of settle-fleet join say. Empty values leave a configuration as it is.
+// Joining holds the flags of `settle-fleet join`. Empty values leave the existing setting unchanged.
 type Joining struct {
 	Fleet, Machine, From string
-	CA                   string // of From
+	CA                   string // certificate authority file for From
 	Releases             []string
 	Labels               map[string]string
-	NATS, Signers        bool // join writes nats.json, and allowed_signers
+	NATS, Signers        bool // whether join writes nats.json and allowed_signers, respectively
 }
 
-// Joined is the configuration of a machine that has joined.
+// Joined is the result of Join.
 type Joined struct {
-	Text     []byte // nil when the old text stays
+	Text     []byte // the new file content; nil if unchanged
 	Machine  string
 	Warnings []string
 }
 
-// Join returns the configuration at a path with the values of join. old is its text so far, nil
-// for none. Other keys and comments stay.
+// Join applies j to the configuration file at path, preserving other keys and comments. old is the file's current content,
+// or nil.
 func Join(path string, old []byte, j Joining) (*Joined, error) {
 	if err := j.check(); err != nil {
 		return nil, err
@@ -76,7 +76,6 @@ func (j *Joining) check() error {
 	return errors.Join(problems...)
 }
 
-// apply sets the keys of a configuration.
 func (j *Joining) apply(root *yaml.Node) {
 	first := len(root.Content) == 0
 	set(root, "fleet", scalar(j.Fleet))
@@ -105,7 +104,7 @@ func (j *Joining) apply(root *yaml.Node) {
 	}
 }
 
-// releases returns the list of releases. One that is in the old list keeps its own source.
+// releases builds the `releases` list. A release that is already in old keeps its entry, including a custom source.
 func (j *Joining) releases(old *yaml.Node) *yaml.Node {
 	list := &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle}
 	old = cmp.Or(old, &yaml.Node{})
@@ -121,7 +120,8 @@ func (j *Joining) releases(old *yaml.Node) *yaml.Node {
 	return list
 }
 
-// warnings names flags without effect, and the steps after a change of name or fleet.
+// warnings returns warnings about flags that have no effect, and about the steps needed after the machine name or fleet
+// changes.
 func (j *Joining) warnings(before, c *Config) (all []string) {
 	if written, _ := filepath.Abs(filepath.Join(filepath.Dir(c.Path), "nats.json")); j.NATS && c.NATS != written {
 		all = append(all, fmt.Sprintf("%s does not use the server yet: set nats: nats.json there, and remove from:", c.Path))
@@ -139,7 +139,7 @@ func scalar(value string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: value}
 }
 
-// find returns the value of a key of a map, nil without it.
+// find returns the value for key in a YAML mapping, or nil.
 func find(mapping *yaml.Node, key string) *yaml.Node {
 	for i := 0; mapping.Kind == yaml.MappingNode && i < len(mapping.Content); i += 2 {
 		if mapping.Content[i].Value == key {
