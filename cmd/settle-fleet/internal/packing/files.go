@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 )
 
-// listFiles finds the entries of the bundle: those of the directory, and those that the manifest names outside of it.
+// listFiles collects the bundle's contents: the directory's files, and outside files that the manifest references.
 func (c *checker) listFiles(ctx context.Context, root *os.Root, manifest string) (err error) {
 	all := variants(c.dir)
 	listing, ok := c.Settle.ListFiles(ctx, describeMachine(filepath.Join(c.dir, manifest), all[0]), all)
@@ -34,7 +34,8 @@ func (c *checker) listFiles(ctx context.Context, root *os.Root, manifest string)
 	return err
 }
 
-// describeMachine returns a manifest as the machine sees it that gets some files of values.
+// describeMachine returns a runner.Manifest for the given values files. It infers the machine name and groups from the
+// files in hosts/ and groups/.
 func describeMachine(manifest string, values []string) runner.Manifest {
 	m := runner.Manifest{Path: manifest, Values: values}
 	for _, file := range values {

@@ -20,13 +20,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// editionBeyondTypes is the first edition that a settle with types may lack: each one reads 1 and 2.
+// editionBeyondTypes is the first manifest edition worth checking in type.yaml: every settle version that supports custom
+// types reads editions 1 and 2.
 const editionBeyondTypes = 3
 
-// OwnKey is a file with which the operator signs or connects.
+// OwnKey is a key file that the user signs releases or connects with.
 type OwnKey struct{ Path, Role string }
 
-// checkKeys refuses the operator's keys, also copies of them, and warns of other keys.
+// checkKeys fails if the bundle contains one of the user's own keys or a copy of it, and warns about other keys.
 func (c *checker) checkKeys() error {
 	for _, key := range c.OwnKeys {
 		if name := c.findCopy(key.Path); name != "" {
@@ -45,7 +46,7 @@ func (c *checker) checkKeys() error {
 	return err
 }
 
-// findCopy returns the packed file with the content of a key, apart from white space; "" for none.
+// findCopy returns the bundled file with the same content as the file key, ignoring whitespace, or "".
 func (c *checker) findCopy(key string) string {
 	want := readWords(key, maxKey)
 	for _, name := range c.Files {
@@ -56,7 +57,7 @@ func (c *checker) findCopy(key string) string {
 	return ""
 }
 
-// The largest files that are read as a key and as YAML.
+// Size limits for reading key files and YAML files.
 const (
 	maxKey  = 64 << 10
 	maxYAML = 4 << 20
@@ -66,37 +67,37 @@ func readWords(file string, limit int) []byte {
 	return bytes.Join(bytes.Fields(bounded.ReadSmall(file, limit)), nil)
 }
 
-// variable is the declaration of a variable, as far as packing needs it.
+// variable is the part of a manifest variable's declaration that this package needs.
 type variable struct {
 	Type     string
 	Enum     []string
 	Secret   bool
 	Required string // true, false or nonempty
 
-	given []string // the files that have a value for it
+	given []string // the files that set the variable
 }
 
 func (v *variable) isRequired() bool {
 	return v.Required == "nonempty" || strings.EqualFold(v.Required, "true")
 }
 
-// mapOf returns the keys of a YAML map, and none for anything else. settle reports mistakes.
+// mapOf decodes a YAML mapping. It ignores errors, because settle's validation reports them.
 func mapOf(n yaml.Node) (keys map[string]yaml.Node) {
 	_ = n.Decode(&keys)
 	return keys
 }
 
-// checkSecrets reads the declarations of the manifest and of the files that it may include, and
-// warns of values of secret variables in clear text.
+// checkSecrets reads the variable declarations in the bundle's YAML files, and warns about secret variables with plaintext
+// values.
 func (c *checker) checkSecrets(manifest string) {
 	c.variables = map[string]variable{}
-	values := map[string][]map[string]yaml.Node{} // by file
+	values := map[string][]map[string]yaml.Node{} // keyed by file name
 	for _, name := range c.Files {
 		var top map[string]yaml.Node
 		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(bounded.ReadSmall(c.paths[name], maxYAML), &top) != nil {
 			continue
 		}
-		edition, _ := strconv.Atoi(top["edition"].Value) // settle reports any other value
+		edition, _ := strconv.Atoi(top["edition"].Value) // settle's validation reports invalid editions
 		if name == manifest || path.Base(name) == "type.yaml" && edition == editionBeyondTypes {
 			c.Edition = max(c.Edition, edition)
 		}
@@ -106,7 +107,7 @@ func (c *checker) checkSecrets(manifest string) {
 		}
 		for key, declaration := range mapOf(top["vars"]) {
 			var v variable
-			if _ = declaration.Decode(&v); v.Secret || v.isRequired() { // a plain value declares neither
+			if _ = declaration.Decode(&v); v.Secret || v.isRequired() { // a plain value fails to decode, and is neither secret nor required
 				c.variables[key] = v
 			}
 		}
@@ -119,7 +120,7 @@ func (c *checker) checkSecrets(manifest string) {
 	}
 }
 
-// findValues notes the files that give a variable a value, and warns when it is secret.
+// findValues records which files set the variable, and warns if a secret variable is set in plaintext.
 func (c *checker) findValues(name string, values map[string][]map[string]yaml.Node) {
 	v := c.variables[name]
 	var exposed []string
@@ -145,7 +146,8 @@ func (c *checker) findValues(name string, values map[string][]map[string]yaml.No
 	c.warn("the secret %s is in clear text in %s, and every machine can download it: move it to a .yaml.age file with settle secret edit", name, where)
 }
 
-// withStandIns returns a settle that has a made-up value for required variables, and their names.
+// withStandIns returns a settle runner that has placeholder values for the required variables selected by needs, and the
+// names of those variables.
 func (c *checker) withStandIns(needs func(variable) bool) (_ *runner.Settle, names []string) {
 	settle := *c.Settle
 	for _, name := range slices.Sorted(maps.Keys(c.variables)) {
@@ -153,7 +155,7 @@ func (c *checker) withStandIns(needs func(variable) bool) (_ *runner.Settle, nam
 		if _, set := os.LookupEnv("SETTLE_VAR_" + name); set || !v.isRequired() || !needs(v) {
 			continue
 		}
-		// The string is an absolute path, because a path may begin with it.
+		// The string placeholder is an absolute path, because the variable may be used at the start of a path.
 		value := cmp.Or(map[string]string{"int": "1024", "bool": "false", "list": "[]", "map": "{}"}[v.Type], "/stand-in")
 		if v.Required == "nonempty" && v.Type == "list" {
 			value = `["/stand-in"]`
