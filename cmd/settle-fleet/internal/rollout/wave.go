@@ -10,25 +10,25 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Wave is how the machines stand that a rollout is open to.
+// Wave is the state of all machines that a rollout has reached so far.
 type Wave struct {
 	Tally Tally
-	Due   []string // they have to run again: their soak is over, or they are stuck
+	Due   []string // machines that must run again, because their --soak time is over or they are stuck
 
 	rollout *release.Rollout
-	over    bool     // the time to wait is
-	overdue []string // due for as long as a wave may take
-	gone    []string // stopped for that long
+	over    bool     // the --wait time has expired
+	overdue []string // machines whose run after --soak is more than --wait late
+	gone    []string // machines that have been stopped for at least --wait
 }
 
-// Count returns how the machines stand that a rollout is open to.
+// Count groups the machines that a rollout has reached by their state.
 func Count(r *release.Rollout, machines []Machine, opened, now time.Time) Tally {
 	return Look(r, machines, opened, now).Tally
 }
 
-// Look returns the open wave of a rollout, with the machines of the waves before it.
+// Look returns the state of the machines in the current and all earlier waves.
 func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
-	soak, _ := model.ParseDuration(r.Soak) // Check has seen both
+	soak, _ := model.ParseDuration(r.Soak) // Check has validated both durations
 	wait, _ := model.ParseDuration(r.Wait)
 	before := lastWave(r, machines)
 	w := &Wave{Tally: Tally{}, rollout: r, over: now.Sub(opened) >= wait}
@@ -39,7 +39,7 @@ func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
 		}
 		since := opened
 		if before.IsOpen(m.Name, m.Labels) {
-			since = time.Time{} // it has soaked in its own wave
+			since = time.Time{} // an earlier wave's machine: its soak time does not restart
 		}
 		a := answer(r, m)
 		if a == Done && soak > 0 && r.State != release.Done {
@@ -58,10 +58,10 @@ func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
 	return w
 }
 
-// retryAfter is how long a wave lets a stuck machine rest. Its own interval is mostly longer than a wave.
+// retryAfter is how long to wait before retrying a stuck machine. The agent's own interval is usually longer than a wave.
 const retryAfter = time.Minute
 
-// isStuck reports whether a machine has tried, and will not try again before its next interval.
+// isStuck reports whether a machine could not fetch or apply the release, and will not retry before its next interval.
 func isStuck(r *release.Rollout, m *Machine) bool {
 	if m.Status.Version != r.Version {
 		return m.Status.News != ""
@@ -69,9 +69,9 @@ func isStuck(r *release.Rollout, m *Machine) bool {
 	return slices.Contains([]string{status.Paused, status.Later, status.Blocked}, m.Status.State)
 }
 
-// soak returns Done for a good machine when a run that began after its soak has succeeded.
+// soak returns Done if a machine with a successful run has succeeded again after the --soak time, and Soaking otherwise.
 func (w *Wave) soak(m *Machine, opened, now time.Time, soak, wait time.Duration) Answer {
-	// Only differences of one clock count: a machine's own, and the broker's.
+	// Clocks may be skewed, so never subtract the machine's time from the broker's.
 	age := func(t time.Time) time.Duration { return m.Seen.Sub(t) + now.Sub(m.Told) }
 	good := min(age(m.Status.Good), now.Sub(opened))
 	if run := m.Status.Run; run != nil && good-age(run.Started) >= soak {
@@ -86,7 +86,7 @@ func (w *Wave) soak(m *Machine, opened, now time.Time, soak, wait time.Duration)
 	return Soaking
 }
 
-// lastWave returns the rollout as it was in the wave before, worked out from the machines of now.
+// lastWave reconstructs the rollout as of the previous wave, using the current machines.
 func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	before := *r
 	before.State, before.Open, before.Wave = release.Running, 0, r.Wave-2
@@ -96,20 +96,20 @@ func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	return OpenWave(&before, machines)
 }
 
-// Refuses reports whether a machine refuses a rollout or its release. The refusal of an earlier
-// rollout does not count, but the write that ends a rollout keeps those of its last wave.
+// Refuses reports whether a machine rejected the rollout or its release. Rejections of earlier revisions (N) do not count,
+// except of the last revision before the rollout stopped running.
 func Refuses(r *release.Rollout, s *status.Release) bool {
 	no := s.Refused
 	return no != nil && (no.Version == r.Version || no.N == r.N || no.N > 0 && no.N == r.N-1 && r.State != release.Running)
 }
 
-// answer returns how a machine stands, apart from its soak. It returns "" for one that does not
-// apply the release, or has gone back.
+// answer returns a machine's state in the rollout, ignoring --soak. It returns "" for a machine that will not apply the
+// release, or has reverted it.
 func answer(r *release.Rollout, m *Machine) Answer {
 	s := &m.Status
 	switch {
 	case s.Version == r.Version && s.State == status.Failed && !s.Interrupted():
-		return Failed // also when it has gone down since: silence hides no failure
+		return Failed // even if the machine has since gone down
 	case m.Plans && !Refuses(r, s):
 		return ""
 	case m.Silent && (m.Away || r.State == release.Done):
@@ -126,7 +126,7 @@ func answer(r *release.Rollout, m *Machine) Answer {
 	return Waiting
 }
 
-// answerWithRelease is answer for a machine that has taken the release, and has not failed by itself.
+// answerWithRelease is answer for a machine that has accepted the release. A failed status here means an interrupted run.
 func answerWithRelease(m *Machine) Answer {
 	switch s := &m.Status; {
 	case s.State == status.Failed, m.Silent:
@@ -137,8 +137,8 @@ func answerWithRelease(m *Machine) Answer {
 	return Done
 }
 
-// Advance returns the rollout as it should be next, and why; nil while it has
-// to wait. opened is when the rollout was written last.
+// Advance returns the rollout's next state and the reason, or nil if there is nothing to do yet. opened is when the rollout
+// was last written.
 func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*release.Rollout, string) {
 	if r.State != release.Running {
 		return nil, "it is " + r.State
@@ -147,7 +147,7 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 		return OpenWave(r, machines), "wave 1 opens"
 	}
 	w := Look(r, machines, opened, now)
-	if len(w.Tally) == 0 { // all machines were down when it opened, so it has none yet
+	if len(w.Tally) == 0 { // the wave is empty, because all machines were down when it opened
 		if again := openAgain(r, machines); again.Open > r.Open {
 			return again, fmt.Sprintf("wave %d opens to the machines that have returned", r.Wave)
 		}
@@ -170,7 +170,7 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 	return &next, "all waves are done"
 }
 
-// openAgain returns the rollout with its open wave chosen from the machines of now.
+// openAgain recomputes the current wave from the current machines.
 func openAgain(r *release.Rollout, machines []Machine) *release.Rollout {
 	before := *r
 	before.Wave--
@@ -189,13 +189,13 @@ func (w *Wave) present() int { return w.count(Done, Soaking, Failed, Stopped, Wa
 
 func (w *Wave) isFirst() bool { return w.rollout.Waves[w.rollout.Wave-1] == FirstWave }
 
-// allows reports whether the rollout may go on with so many failures.
+// allows reports whether the rollout may continue with this many failures.
 func (w *Wave) allows(failures int) bool {
-	tooMany, _ := exceeds(w.rollout.MaxFailures, failures, w.count(Done, Soaking)+failures) // Check has seen it
+	tooMany, _ := exceeds(w.rollout.MaxFailures, failures, w.count(Done, Soaking)+failures) // Check has validated MaxFailures
 	return failures == 0 || !tooMany && !w.isFirst()
 }
 
-// whyHalt returns why the rollout has to halt, with the machines; "" when it may go on.
+// whyHalt returns the reason why the rollout must halt, or "" if it may continue.
 func (w *Wave) whyHalt() string {
 	r, present, answers := w.rollout, w.present(), w.count(Done, Soaking, Failed)
 	switch {
@@ -209,7 +209,7 @@ func (w *Wave) whyHalt() string {
 	return w.whyTooLate()
 }
 
-// whyTooLate is whyHalt when the time to wait is over.
+// whyTooLate is the part of whyHalt that applies after --wait has expired.
 func (w *Wave) whyTooLate() string {
 	switch r, present := w.rollout, w.present(); {
 	case present == 0 && w.count(Absent) == 0:
@@ -226,7 +226,7 @@ func (w *Wave) whyTooLate() string {
 	return ""
 }
 
-// isComplete reports whether a wave without a reason to halt has nothing more to wait for.
+// isComplete reports whether the wave has nothing left to wait for. It assumes that whyHalt returned "".
 func (w *Wave) isComplete() bool {
 	return w.present() > 0 && w.count(Soaking) == 0 && w.allows(w.count(Failed, Stopped)) &&
 		(w.over || w.count(Waiting) == 0 && w.count(Stopped) == len(w.gone))
