@@ -10,24 +10,24 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
-// filesCommand is the hidden command of settle that lists the files of a release.
+// filesCommand is the hidden settle subcommand that lists the files of a release.
 const filesCommand = "__ssh"
 
-// Environ returns the variables that tell settle the name and the groups of the machine. With
-// them it ignores the key hosts. An older settle would refuse a flag, and ignores these.
+// Environ returns environment variables that pass the machine's name and groups to settle, which then ignores the
+// manifest's `hosts`. They are not flags, because older settle versions would reject unknown flags.
 func (m Manifest) Environ() []string {
 	return []string{"SETTLE_FLEET_MACHINE=" + cmp.Or(m.Machine, "machine"), "SETTLE_FLEET_GROUPS=" + strings.Join(m.Groups, ",")}
 }
 
-// on returns the settle for the machine of a manifest.
+// on returns a copy of s with m.Environ added to its environment.
 func (s *Settle) on(m Manifest) *Settle {
 	own := *s
 	own.Env = slices.Concat(s.Env, m.Environ())
 	return &own
 }
 
-// ListFiles asks settle which files a manifest needs with each of some lists of files of values.
-// It returns false for a settle before 0.3, with which a release is its directory.
+// ListFiles runs settle to list the files that a manifest needs. Each variant is one list of values files. ok is false if
+// that fails, as with settle before 0.3; the release then consists of its directory.
 func (s *Settle) ListFiles(ctx context.Context, m Manifest, variants [][]string) (listing bundle.Listing, ok bool) {
 	args := []string{filesCommand, "files", m.Path}
 	for _, files := range variants {

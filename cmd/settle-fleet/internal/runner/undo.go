@@ -6,17 +6,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// KnowsAgain is the oldest settle that has apply --again.
+// KnowsAgain is the version constraint for a settle that supports apply --again.
 const KnowsAgain = ">=0.4"
 
-// Undo tells of a run that settle has taken back.
+// Undo describes a run that settle rolled back.
 type Undo struct {
 	Worse  []string       `json:"worse"`
 	Stayed []model.Stayed `json:"stayed"`
 }
 
-// ListVerdicts says why a run has failed apart from its resources: it was undone, it has skipped
-// what was undone before, or a check has failed. The lines name no run, so that machines can be grouped by them.
+// ListVerdicts returns the reasons for a failed run other than failed resources: a rollback, changes blocked by an undo
+// hold, or failed health checks. The lines omit run IDs, so that machines can be grouped by them.
 func (r *Report) ListVerdicts() (lines []string) {
 	if r.Undo != nil && len(r.Undo.Worse) > 0 {
 		line := "undone because of " + strings.Join(r.Undo.Worse, ", ")
