@@ -17,16 +17,16 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
-// userPart matches the part before the host of a URL, also in a list of NATS addresses.
+// userPart matches the credentials in a URL or in a list of NATS addresses.
 var userPart = regexp.MustCompile(`^([a-z]+://)?.*@`)
 
 // Redact returns a URL, or a list of them, without user names, passwords and tokens.
 func Redact(address string) string { return userPart.ReplaceAllString(address, "${1}***@") }
 
-// stallLimit is how long a download may go without a byte. A slow one may take any time.
+// stallLimit is how long a download may receive no data. There is no limit on its total time.
 const stallLimit = time.Minute
 
-// Web returns the source of an https URL.
+// Web returns a release source that reads from an https URL.
 func Web(address string, client *http.Client) *Files {
 	base := strings.TrimSuffix(address, "/")
 	return &Files{Redact(base), func(ctx context.Context, name string) (io.ReadCloser, error) {
@@ -42,7 +42,7 @@ func Web(address string, client *http.Client) *Files {
 	}}
 }
 
-// get returns the body of a file. Its errors do not repeat the URL, which may hold a password.
+// get fetches a URL and returns the response body. Its errors omit the URL, which may contain a password.
 func get(ctx context.Context, client *http.Client, address string) (io.ReadCloser, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
@@ -61,14 +61,14 @@ func get(ctx context.Context, client *http.Client, address string) (io.ReadClose
 	if response.StatusCode == http.StatusOK {
 		return response.Body, nil
 	}
-	_ = response.Body.Close() // it was not read
+	_ = response.Body.Close()
 	if response.StatusCode == http.StatusNotFound {
 		return nil, bundle.ErrMissing
 	}
 	return nil, fmt.Errorf("the server answers %s", response.Status)
 }
 
-// watchedBody ends a download that stalls.
+// watchedBody is a response body that cancels the download if it stalls.
 type watchedBody struct {
 	from   io.ReadCloser
 	stall  *time.Timer
@@ -90,11 +90,11 @@ func (b *watchedBody) stop() {
 	b.cancel(nil)
 }
 
-// transport trusts the authorities in the file that it names, too. It reads that for each
-// request, so a renewal counts, and a missing file does not keep the agent from applying.
+// transport is an http.RoundTripper that also trusts the CA file at this path. It rereads the file for each request, so
+// that renewals take effect and a missing file does not stop the agent from applying.
 type transport string
 
-// RoundTrip uses a connection once: rounds are minutes apart.
+// RoundTrip uses a new connection for each request, because the agent polls minutes apart.
 func (ca transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	roots, err := ca.roots()
 	if err != nil {
@@ -106,11 +106,11 @@ func (ca transport) RoundTrip(request *http.Request) (*http.Response, error) {
 		TLSHandshakeTimeout:   5 * time.Second,
 		ResponseHeaderTimeout: 5 * time.Second,
 		DisableKeepAlives:     true,
-		DisableCompression:    true, // a server may label a bundle as gzip, and the digest is of the stored bytes
+		DisableCompression:    true, // a server may label a bundle as gzip, but the digest covers the compressed bytes
 	}).RoundTrip(request)
 }
 
-// roots returns nil for the authorities of the system alone.
+// roots returns the system CAs plus the CA file, or nil (the default CAs) if there is no file.
 func (ca transport) roots() (roots *x509.CertPool, err error) {
 	if ca == "" {
 		return roots, nil
@@ -128,8 +128,8 @@ func (ca transport) roots() (roots *x509.CertPool, err error) {
 	return roots, nil
 }
 
-// NewClient returns a client that gives up on a silent server and does not leave https. ca is
-// a file with more authorities than those of the system, or "".
+// NewClient returns a client that times out on an unresponsive server and follows only https redirects. ca is a file of
+// additional trusted CAs, or "".
 func NewClient(ca string) *http.Client {
 	return &http.Client{
 		Transport: transport(ca),
