@@ -31,7 +31,7 @@ func newOrigin(c *config.Config) (*origin, error) {
 // readTexts returns the concatenated contents of the configuration files.
 func (o *origin) readTexts() (texts string) {
 	for _, path := range []string{o.config.Path, o.config.NATS} {
-		text, _ := bounded.ReadFile(path, bounded.Text) // a missing file counts as a change; replaced reports the error
+		text, _ := bounded.ReadFile(path, bounded.Text) // a missing file counts as a change, and loading it then fails
 		texts += string(text)
 	}
 	return texts
