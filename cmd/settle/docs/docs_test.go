@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package docs runs what the pages in this folder, the README and CONTRIBUTING show.
+// Package docs runs what the pages in this folder, the README, CONTRIBUTING and ARCHITECTURE show.
 package docs
 
 import (
@@ -31,7 +31,7 @@ func pages(t *testing.T) map[string]string {
 	for i, name := range names {
 		names[i] = path.Join("cmd/settle/docs", name)
 	}
-	for _, name := range append(names, "README.md", "CONTRIBUTING.md") {
+	for _, name := range append(names, "README.md", "CONTRIBUTING.md", "cmd/ARCHITECTURE.md") {
 		text, err := os.ReadFile(filepath.Join(top, filepath.FromSlash(name)))
 		if err != nil {
 			t.Fatal(err)
