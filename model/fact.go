@@ -48,6 +48,8 @@ type Waiting struct {
 	Path    string   // the one that it owns, "" when that is not known
 	Decides bool     // the facts decide whether the resource exists
 
+	ProjectFiles map[string]string // as in About
+
 	// Guard asks onlyif and unless of its instances. A fact does not matter to an instance that they stop. It may be nil.
 	Guard func(context.Context, Ask) (Decision, error)
 
@@ -57,7 +59,9 @@ type Waiting struct {
 }
 
 // About returns the inputs that are known.
-func (w *Waiting) About() About { return About{Inputs: w.Inputs, Sources: w.Sources} }
+func (w *Waiting) About() About {
+	return About{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles}
+}
 
 // Check fails with the fact, or says when the fact is known.
 func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {

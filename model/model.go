@@ -287,6 +287,9 @@ type About struct {
 	Inputs []string
 	// Sources are the paths of Inputs whose content the resource copies. A saved plan is bound to them.
 	Sources []string
+	// ProjectFiles has the Sources that come from properties with type: file. It maps each path to the path as written.
+	// Such a file may be missing, and belongs to the project even if it is outside of the manifest's directory.
+	ProjectFiles map[string]string
 	// Decrypted has the digest of the clear text of each encrypted source, by its path. A saved plan is bound to it too.
 	Decrypted map[string]string
 	// Independent is set when Check asks Ask.Ahead for everything that it reads, and

@@ -79,6 +79,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	w := &model.Waiting{Facts: slices.Clone(facts), Decides: len(r.deciding) > 0}
 	if spec != nil {
 		w.Inputs, w.Sources = spec.About().Inputs, spec.About().Sources
+		w.ProjectFiles = spec.About().ProjectFiles
 	}
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil

@@ -76,7 +76,8 @@ type Property struct {
 	Secret     bool       `json:"secret"`
 	Uncompared bool       `json:"uncompared"` // the property has `compare: false`
 	IsRequired bool       `json:"-"`
-	IsLines    bool       `json:"is_lines"` // a map that is compared as KEY=VALUE lines
+	IsLines    bool       `json:"is_lines"`          // a map that is compared as KEY=VALUE lines
+	IsFile     bool       `json:"is_file,omitempty"` // type: file
 }
 
 // Instance is one resource of a Type, with all expressions evaluated.
@@ -89,6 +90,10 @@ type Instance struct {
 	Needs  []model.Object // users, groups, absolute paths and programs
 
 	Inherited []string // properties whose values come from the manifest's defaults
+
+	// ProjectFiles has the absolute path for each property with type: file that names a file. Values has
+	// the path as written, which is the same in every checkout.
+	ProjectFiles map[string]string
 }
 
 // CauseDrift marks a change that belongs to no single property. Cause.To is the script's message.

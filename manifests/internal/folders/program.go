@@ -45,7 +45,8 @@ func (r reader) readProgram() {
 	for _, v := range f.Variables {
 		if v.Name != "name" && v.Name != "ensure" {
 			t.Properties = append(t.Properties, program.Property{
-				Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared, IsRequired: v.Required, IsLines: t.MapLines && v.Type == value.Table,
+				Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared || v.IsFile, IsRequired: v.Required,
+				IsLines: t.MapLines && v.Type == value.Table, IsFile: v.IsFile,
 			})
 		}
 	}

@@ -25,6 +25,7 @@ type Variable struct {
 	Uncompared  bool
 	IsVerbatim  bool // each scalar is the string that was written
 	IsPath      bool // type: path, a string that a program gets in its shortest spelling
+	IsFile      bool // type: file, a string that names a file of the project
 
 	Demand, Adds bool   // as in model.Property
 	ExactIf      string // the same
@@ -74,6 +75,9 @@ func (r reader) declare() {
 	}
 	for _, v := range f.Variables {
 		r.checkMerging(v, parse.Lookup(written, v.Name))
+		if v.IsFile && (v.Name == "name" || v.Name == "ensure") {
+			r.refuse("vars", parse.Lookup(written, v.Name), v.Name+" cannot have type: file", "declare another property for the file")
+		}
 	}
 }
 
@@ -109,9 +113,11 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 		switch {
 		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if", "doubtful", "verbatim"}, name):
 			r.readLaterKey(&v, name, under)
-		case name == "type" && under.Value == "path":
+		case name == "type" && (under.Value == "path" || under.Value == "file"):
+			v.IsPath = under.Value == "path"
+			v.IsFile = under.Value == "file"
 			text := *under
-			text.Value, v.IsPath = string(value.String), true
+			text.Value = string(value.String)
 			rest.Content = append(rest.Content, key, &text)
 		case name == "pattern":
 			v.Pattern = r.readPattern(under)
@@ -257,6 +263,9 @@ func describeVariable(v Variable) model.Property {
 		p.Meaning = "whether it must exist"
 	}
 	p.Meaning, p.Example = cmp.Or(p.Meaning, p.Kind.String()), cmp.Or(p.Default, "…")
+	if v.IsFile {
+		p.More = strings.TrimSpace(p.More + "\n\nThe value is the path of a file of the project, relative to the manifest. The file is sent over ssh.")
+	}
 	if v.RefusesEmpty {
 		p.More = strings.TrimSpace(p.More + "\n\nThe value must not be empty.")
 	}

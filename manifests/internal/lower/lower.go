@@ -70,6 +70,7 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 		}
 		if in != nil {
 			l.noteRelative(c)
+			l.redirectSource(c, in)
 			r.isPrivate = l.name(in, c, nameObject(c))
 		}
 		return part{resource: r}

@@ -149,7 +149,7 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 }
 
 func (r *resource) listValues() value.Map {
-	return append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
+	return append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.resolveFiles()...)
 }
 
 // listVariables returns the name and the properties as variables.
@@ -158,7 +158,7 @@ func (r *resource) listVariables() []string {
 	for _, e := range r.listValues() {
 		env = append(env, "SETTLE_PROP_"+e.Key+"="+r.toVariable(e.Value))
 	}
-	return env
+	return append(env, r.listWrittenPaths()...)
 }
 
 // formatInput returns the resource as a line of JSON.

@@ -55,6 +55,9 @@ func (r *resource) needsDuePath(ask model.Ask) bool {
 			ask.Ahead.Distrust(model.PathObject(path.Clean(o.Name)))
 		}
 	}
+	for _, file := range r.ProjectFiles {
+		ask.Ahead.Distrust(model.PathObject(file))
+	}
 	return ask.Ahead.Doubt() != ""
 }
 

@@ -149,6 +149,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
+	r.decodeFiles(b)
 	r.decodeKeys(b)
 	isPresent := !r.Absent && !b.Off
 	if k.TellsLockOut && isPresent {
@@ -173,6 +174,7 @@ func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, 
 	if r.Dir != "" {
 		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
+	r.addFiles(&about)
 	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}
 }
 

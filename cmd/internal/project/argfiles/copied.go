@@ -20,6 +20,9 @@ import (
 type Copied struct {
 	ID   string // of the resource
 	Name string // for a saved plan, which may be applied in another checkout
+	// IsProjectFile is set for a file of model.About.ProjectFiles.
+	IsProjectFile bool
+
 	path string // ends with a slash for a tree
 	sum  string // of the clear text of an encrypted file
 }
@@ -31,15 +34,23 @@ func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 		about := r.Spec.About()
 		for _, path := range slices.AppendSeq(slices.Clip(about.Sources), maps.Keys(about.Decrypted)) {
 			name := filepath.Clean(path)
-			if short, err := filepath.Rel(m.Dir, path); err == nil && filepath.IsLocal(short) {
+			written, isProjectFile := about.ProjectFiles[path]
+			movesWithCheckout := isProjectFile && !filepath.IsAbs(written)
+			if short, err := filepath.Rel(m.Dir, path); err == nil && (filepath.IsLocal(short) || movesWithCheckout) {
 				name = short
 			}
 			if r.Off == "" {
-				list = append(list, Copied{r.ID(), redact(name), path, about.Decrypted[path]})
+				list = append(list, Copied{r.ID(), redact(name), isProjectFile, path, about.Decrypted[path]})
 			}
 		}
 	}
 	return list
+}
+
+// IsMissing reports whether there is no regular file at the path of the source.
+func (c Copied) IsMissing() bool {
+	info, err := os.Stat(c.path)
+	return err != nil || !info.Mode().IsRegular()
 }
 
 // SumCopied returns the keyed sums of sources by their names. One that cannot be read has no sum:
