@@ -114,7 +114,8 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 			}
 		}
 		if withAllSources {
-			local = append(local, listSources(whole, n)...)
+			// One missing file of the project would make the hash of all sources unknown.
+			local = append(local, slices.DeleteFunc(listSources(whole, n), func(c argfiles.Copied) bool { return c.IsProjectFile })...)
 		}
 	}
 	if whole.Digests.Inputs != (model.Digest{}) { // else a resource waits for a fact, and its source may be missing
@@ -174,7 +175,7 @@ func (d Digester) hashSources(sources []argfiles.Copied) string {
 }
 
 // listSources returns the files in the manifest's directory that resource n copies. Any program may rewrite a file elsewhere.
-// It omits the files of a type, and a source that another resource writes.
+// A property with type: file counts wherever it leads. It omits the files of a type, and a source that another resource writes.
 func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	r := &whole.Resources[n]
 	if slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.By == model.BySource }) {
@@ -183,7 +184,8 @@ func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	alone := &model.Manifest{Dir: whole.Dir, Resources: whole.Resources[n : n+1]}
 	return slices.DeleteFunc(argfiles.ListCopied(alone, func(name string) string { return name }), func(c argfiles.Copied) bool {
 		isInDir := func(dir string) bool { return strings.HasPrefix(filepath.Join(whole.Dir, c.Name)+"/", dir+"/") }
-		return filepath.IsAbs(c.Name) || slices.ContainsFunc(whole.Digests.TypeDirs, isInDir)
+		isForeign := filepath.IsAbs(c.Name) || slices.ContainsFunc(whole.Digests.TypeDirs, isInDir)
+		return isForeign && !c.IsProjectFile
 	})
 }
 

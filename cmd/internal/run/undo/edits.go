@@ -12,6 +12,8 @@ type Edits struct {
 	// IsUnknown is set if the hold has no digests, as after an upgrade from settle 0.7, and the manifest may have been edited.
 	IsUnknown bool
 
+	files projectFiles
+
 	before, now Digests
 	knownInputs map[string]bool // of the resources in before
 	// instanceInputs is the set of Digest.Inputs of all resources and checks that role instances declare now.
@@ -23,6 +25,7 @@ func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
 	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instanceInputs: digester.listInstanceInputs(whole)}
 	e.now = digester.digest(whole, h.Select(whole).ListIDs(), h.followsLockOut())
 	e.IsUnknown = h.Digests.Manifest.Values == "" && whole.Hash != h.Hash
+	e.files = findProjectFiles(whole)
 	if e.before.ByID == nil {
 		e.before.ByID = h.assumeUnedited(whole, e.now.ByID)
 	}

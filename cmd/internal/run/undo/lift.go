@@ -191,6 +191,10 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 // the plan tells of the held change.
 func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
 	switch id := r.ID(); {
+	case e.isUndecidedByMissingFile(id):
+		return false
+	case planned.Status == model.WouldRun && e.hasNewProjectFile(id):
+		return true
 	case planned.Status == model.Stable:
 		return h.followStable(r, e.hasOtherValues(id))
 	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
