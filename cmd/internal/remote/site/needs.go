@@ -182,7 +182,11 @@ func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
 		}
 		i.Named = append(i.Named, path)
 		if name, fate := i.Find(path); fate.IsNeverSent() {
-			i.Unsent = append(i.Unsent, model.Problem{Pos: pos, ID: id, Advice: model.Advice{Message: name + ": " + fate.Explain()}})
+			advice := model.Advice{Message: name + ": " + fate.Explain(), Suggestion: "name another file"}
+			if fate == Ignored {
+				advice.Suggestion = "remove its pattern from that file, or name another file"
+			}
+			i.Unsent = append(i.Unsent, model.Problem{Pos: pos, ID: id, Advice: advice})
 		}
 	}
 }
