@@ -75,9 +75,14 @@ func (r reader) declare() {
 	}
 	for _, v := range f.Variables {
 		r.checkMerging(v, parse.Lookup(written, v.Name))
-		if v.IsFile && (v.Name == "name" || v.Name == "ensure") {
-			r.refuse("vars", parse.Lookup(written, v.Name), v.Name+" cannot have type: file", "declare another property for the file")
-		}
+		r.checkFile(v, parse.Lookup(written, v.Name))
+	}
+}
+
+// checkFile refuses type: file on name and ensure, whose values a program gets unchanged. n declares the variable.
+func (r reader) checkFile(v Variable, n *yaml.Node) {
+	if v.IsFile && (v.Name == "name" || v.Name == "ensure") {
+		r.refuse("vars", n, v.Name+" cannot have type: file", "declare another property for the file")
 	}
 }
 

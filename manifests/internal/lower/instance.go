@@ -267,9 +267,7 @@ func (l *lowering) prepareProgram(in *instance) {
 		if result == nil || v.Name == "name" {
 			continue
 		}
-		if v.IsFile && show(result) != "" && !in.isAbsent {
-			made.ProjectFiles = entry.Put(made.ProjectFiles, v.Name, in.locateFile(v.Name, show(result)))
-		}
+		in.addProjectFile(&made, v, result)
 		l.env.Bind(v.Name, value.JSON(result))
 		if g, ok := in.given[v.Name]; ok {
 			c.Set(v.Name, toValue(g.pos(), result))

@@ -4,10 +4,20 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/model/program"
 )
 
 // This file resolves the properties with type: file. Their values stay as written, so that
 // digests and saved plans do not depend on the location of the checkout.
+
+// addProjectFile gives the program the file that a property names. An absent object needs no file.
+func (in *instance) addProjectFile(made *program.Instance, v folders.Variable, written any) {
+	if v.IsFile && show(written) != "" && !in.isAbsent {
+		made.ProjectFiles = entry.Put(made.ProjectFiles, v.Name, in.locateFile(v.Name, show(written)))
+	}
+}
 
 // locateFile returns the absolute path for the value of a property with type: file. A relative
 // path starts at the directory of the manifest file that declares the outermost instance.
