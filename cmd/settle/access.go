@@ -24,7 +24,7 @@ type accessCommand struct {
 
 // Help is shown by settle access --help.
 func (*accessCommand) Help() string {
-	return `Prints a row for each admin and each address under the key access: root, no or unknown. It asks a copy of the firewall, a private sshd and sudo, and needs root. With others or only_from under that key, it also names each way in that should be closed. It exits 1 when it finds one, or when an admin is refused and gets in from no address.
+	return `Prints a row for each admin and each address under the key access: root, no or unknown. It tests against a copy of the firewall, a temporary sshd and sudo, and needs root. With others or only_from under that key, it also names each way in that should be closed. It exits 1 when it finds one, or when an admin is refused and gets in from no address.
 
 Examples:
 

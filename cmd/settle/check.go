@@ -33,7 +33,7 @@ type checkCommand struct {
 
 // Help is shown by settle check --help.
 func (*checkCommand) Help() string {
-	return `Asks the checks, the alerts, the services and access as the last apply has stored them, and looks at the runs. It prints a line for each fault. It takes no lock, and changes nothing. Without hosts it asks this machine. To find mistakes in a manifest, use settle validate or settle plan.
+	return `Tests the checks, alerts, services and access that the last apply has stored, and inspects the run history. It prints a line for each fault. It takes no lock, and changes nothing. Without hosts it checks this machine. To find mistakes in a manifest, use settle validate or settle plan.
 
 Examples:
 

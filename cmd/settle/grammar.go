@@ -7,12 +7,12 @@ type grammar struct {
 
 	Plan   planCommand   `cmd:"" group:"run" help:"Show what apply would do. Runs guards and changes nothing."`
 	Apply  applyCommand  `cmd:"" group:"run" help:"Bring the machine into the state that a manifest declares."`
-	Undo   undoCommand   `cmd:"" group:"run" help:"Take back the last run that has changed something."`
+	Undo   undoCommand   `cmd:"" group:"run" help:"Roll back the last run that has changed something."`
 	Run    runCommand    `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
 	Gather gatherCommand `cmd:"" group:"run" help:"Write the facts that hosts read of each other into a file of the project."`
 
 	Status  statusCommand  `cmd:"" group:"look" help:"Show how the last apply has ended on each host."`
-	Check   checkCommand   `cmd:"" group:"look" help:"Ask each host whether everything works now."`
+	Check   checkCommand   `cmd:"" group:"look" help:"Test whether everything works now on each host."`
 	Access  accessCommand  `cmd:"" group:"look" help:"Test that the admins can log in and become root."`
 	List    listCommand    `cmd:"" group:"look" help:"List the resources of a manifest."`
 	Graph   graphCommand   `cmd:"" group:"look" help:"Print the dependency graph of a manifest."`

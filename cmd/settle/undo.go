@@ -21,10 +21,10 @@ import (
 
 type undoCommand struct {
 	manifestArg
-	Only   []string `sep:"none" placeholder:"REF" help:"Take back only this resource or instance (type#name, or only the name). Repeatable."`
+	Only   []string `sep:"none" placeholder:"REF" help:"Roll back only this resource or instance (type#name, or only the name). Repeatable."`
 	DryRun bool     `help:"Show the plan, and change nothing."`
-	Yes    bool     `help:"Do not ask."`
-	Force  bool     `help:"Also take back what belongs with a change that cannot be undone, and what has been changed since. Such a file goes to a backup first."`
+	Yes    bool     `help:"Do not ask for confirmation."`
+	Force  bool     `help:"Also roll back what belongs with a change that cannot be undone, and what has been changed since. Such a file goes to a backup first."`
 	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
 	lockFlags
 	hostFlags
@@ -34,24 +34,24 @@ type undoCommand struct {
 	// These flags are passed by the systemd timer that rolls back a run after the controller has lost its ssh login to the
 	// host.
 	Name      string `placeholder:"NAME" help:"The name of the manifest, in place of its file. Only for this machine."`
-	Run       string `placeholder:"RUN" help:"Stop (exit 69) unless this is the run that goes back."`
+	Run       string `placeholder:"RUN" help:"Stop (exit 69) unless this is the run to be rolled back."`
 	LostLogin string `placeholder:"NAME" help:"With --run: undo as settle does when this user is locked out, unless settle has already decided whether to keep the run."`
 }
 
 // Help is shown by settle undo --help.
 func (*undoCommand) Help() string {
-	return `Takes back the newest run that has changed something and is not undone yet. Given again, it takes back the one before. It shows its plan and asks. It needs only the name of the manifest, so it works when that file is broken.
+	return `Rolls back the newest run that has changed something and is not undone yet. Repeat it to roll back the run before. It shows its plan and asks for confirmation. It needs only the name of the manifest, so it works when that file is broken.
 
 Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, the undone changes are held: apply skips them until you correct the manifest. apply --again would repeat them.
 
 Examples:
 
     settle undo                           the last run of settle.yaml
-    settle undo --dry-run site.yaml       only show what would go back
+    settle undo --dry-run site.yaml       only show what would be rolled back
     settle undo --only file#/etc/motd     one resource, with the refreshes that follow
     settle undo --yes                     without a terminal
 
-Exits 1 when a step fails, or when a change is not undone that --force would take back.`
+Exits 1 when a step fails, or when a change remains that --force would roll back.`
 }
 
 // Validate rejects invalid flag combinations. It is called by kong.

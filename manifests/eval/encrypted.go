@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-const wasNotSent = " was not sent to this host, because the operator's machine has found no use of it"
+const wasNotSent = " was not sent to this host, because settle on your machine found no reference to it"
 
 // openValue decrypts a variable's encrypted value and marks the plaintext as secret. If ok is false and mistake is nil, the
 // key is missing and loading continues without the value.

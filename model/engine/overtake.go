@@ -136,7 +136,7 @@ func (w *walk) explainOvertaking(n int, overtaken []int) string {
 	p := slices.MaxFunc(nearestFirst, func(a, b int) int {
 		return cmp.Compare(rankMaker(&w.m.Resources[n], &w.m.Resources[a]), rankMaker(&w.m.Resources[n], &w.m.Resources[b]))
 	})
-	return fmt.Sprintf("its turn comes before %s, which waits for %s: if it needs that package, add require: %[1]s",
+	return fmt.Sprintf("it is processed before %s, which waits for %s: if it needs that package, add require: %[1]s",
 		w.results[p].ID, w.results[w.findRepository(p, w.nodes[n].startedAt)].ID)
 }
 

@@ -169,7 +169,7 @@ func TestARecordThatCannotBeWrittenPreventsTheChange(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)
 	out := s.expect(1, "ulimit -f 100; settle apply --var version=new") // too little for a copy of the large file
-	if want := "--undo never applies without a record"; !strings.Contains(out, want) {
+	if want := "to apply without an undo record, pass --undo never"; !strings.Contains(out, want) {
 		t.Errorf("want %q:\n%s", want, out)
 	}
 	s.expect(0, "test $(wc -l <root/large) = 20000; settle undo --yes")

@@ -11,7 +11,7 @@ func (b box) testCapture(t *testing.T) {
 	b.expect(t, enter+"cat settle.yaml", 0, `^# access: \{admins: \[.*"admin"`)
 	b.expect(t, enter+`printf 'web1\nweb2\n' >hosts; echo 'hosts: hosts' >>settle.yaml
 		settle capture --limit web1 --sudo /etc/second.conf && cat settle.yaml`, 0, "files/web1/etc/second.conf", `inventory.name == "web1"`)
-	b.expect(t, enter+"settle capture --limit web1 --sudo --own && cat captured/web1-*.yaml", 0, `second.conf:\s+\{?own: true`, "only web1 was judged")
+	b.expect(t, enter+"settle capture --limit web1 --sudo --own && cat captured/web1-*.yaml", 0, `second.conf:\s+\{?own: true`, "only web1 was examined")
 	b.expect(t, enter+`settle capture --ignore /etc/third.conf; settle capture --sudo -o json --detailed-exitcode >../list; code=$?
 		grep -E '(first|second|third).conf' ../list || { cat ../list; exit $code; }`, 2, `"host": "web2"`, `"id": "user#admin"`)
 }

@@ -58,7 +58,7 @@ func (s *selection) listGroups() []Group {
 	return groups
 }
 
-const noGroups = "the operator has not sent the groups of the inventory"
+const noGroups = "your machine did not send the inventory's groups to this host"
 
 func (s *selection) selectGroups(name string) value.Map {
 	groups := s.listGroups()

@@ -47,7 +47,7 @@ func Return[T any](db *Database, r model.Return, names Names, decide func(*T, *T
 		var former T
 		err := json.Unmarshal(r.Former.State, &former)
 		if err != nil {
-			return fmt.Errorf("read the description of %s: %w", r.Object, err)
+			return fmt.Errorf("read the undo snapshot of %s: %w", r.Object, err)
 		}
 		return decide(&former, t, ahead, c)
 	}}).Drive()

@@ -128,7 +128,7 @@ func unpack(text []byte) (*program.Type, error) {
 func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *resource, proof string, err error) {
 	var c call
 	if err := json.Unmarshal(text, &c); err != nil {
-		return nil, "", fmt.Errorf("read its description: %w", err)
+		return nil, "", fmt.Errorf("read its undo snapshot: %w", err)
 	}
 	k, err := r.openKind(c.Folder, dir)
 	values, _ := readValues(c.Values) // encode has written them

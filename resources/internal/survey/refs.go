@@ -95,7 +95,7 @@ func (s *survey) lookAtPath(ctx context.Context, name string) {
 	case f.Kind == disk.Directory:
 		s.visit(ctx, name)
 		if slices.ContainsFunc(slices.Collect(maps.Keys(s.cover.present)), func(declared string) bool { return disk.IsWithin(declared, name) }) {
-			s.addGap(name, "to take back the edit of a declared file in it, name that file")
+			s.addGap(name, "to capture an edit of a declared file in it, name that file")
 		}
 	case f.Size > maxNamedBytes:
 		s.refuse(id, "it is larger than 8 MiB: declare it with a URL as its source")
@@ -178,7 +178,7 @@ func (s *survey) checkRefs() {
 		case slices.ContainsFunc(s.SetAside[model.AsideDeclared], func(aside string) bool { return includes(ref, aside) }):
 			s.refuse(id, "the manifest declares it already: settle plan shows what differs")
 		case slices.ContainsFunc(s.Gaps, func(r model.Remark) bool { return r.ID == ref.Type || r.ID == ref.Name }):
-			s.refuse(id, "it could not be judged")
+			s.refuse(id, "it could not be examined")
 		case ref.Type == "file" && filepath.IsAbs(ref.Name) && exists(ref.Name):
 			s.refuse(id, "nothing in it can be captured as the admin's: name its files, or give an earlier date with --since")
 		default:

@@ -94,7 +94,7 @@ func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture,
 	case exists("/etc/debian_version") && s.db.Packages != nil:
 		err = s.lookAround(ctx)
 	case ask.Refs == nil:
-		err = model.NewAdvice("the survey needs the records of dpkg, so it works only on Debian and Ubuntu", "name what to capture, such as /etc/nginx/nginx.conf or user#eve")
+		err = model.NewAdvice("scanning the machine needs dpkg's database, so it works only on Debian and Ubuntu", "name what to capture, such as /etc/nginx/nginx.conf or user#eve")
 	}
 	if err != nil {
 		return s.Capture, err

@@ -95,7 +95,7 @@ func (s *survey) nameUnvisited() {
 			f := &file{Dated: dates(name), path: name}
 			isKnown := s.visited[name] || s.cover.isOwn(name) || notFollowed().MatchString(name)
 			if f.Kind == disk.Directory && !isKnown && !s.Since.IsZero() && s.isNewDirectory(f) && countEntries(name, 1) > 0 {
-				s.addData(name, "the survey does not look there")
+				s.addData(name, "settle capture does not scan this directory")
 			}
 		}
 	}

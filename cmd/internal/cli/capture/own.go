@@ -65,7 +65,7 @@ func (w *writer) handOver(ownable map[string][]string) error {
 		w.Notes = append(w.Notes, "added own: true to "+strings.Join(owned, ", ")+"; write own: false for an object that has to stay")
 	}
 	if w.IsOfSite && w.hasRewritten {
-		w.Notes = append(w.Notes, "only "+w.Host+" was judged, but prune holds for all hosts, and own for each host that includes the resource")
+		w.Notes = append(w.Notes, "only "+w.Host+" was examined, but prune applies to all hosts, and own to each host that includes the resource")
 	}
 	if note != "" {
 		w.Notes = append(w.Notes, w.Manifest+note)

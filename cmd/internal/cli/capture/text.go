@@ -70,7 +70,7 @@ func (t *text) addSurvey(s *model.Survey, isVerbose bool) {
 	t.addRemarks("needed, not copied", s.Needed)
 	t.addRemarks("removed, not purged", s.Unpurged)
 	t.addRemarks("declared, but different", s.Differing)
-	t.addRemarks("not judged", s.Gaps)
+	t.addRemarks("not examined", s.Gaps)
 }
 
 // DescribeSurvey formats the findings for the terminal.
@@ -137,7 +137,7 @@ func describeOmissions(host string, s *model.Survey, leftOut []model.Remark) str
 	t.addRemarks("identity", s.Identity)
 	t.addRemarks("needed", s.Needed)
 	t.addRemarks("removed, not purged", s.Unpurged)
-	t.addRemarks("not judged", s.Gaps)
+	t.addRemarks("not examined", s.Gaps)
 	t.addRemarks("left out", leftOut)
 	t.addRemarks("doubts", doubts)
 	if t.Len() == 0 {

@@ -259,7 +259,7 @@ func (c *conversion) readFailedWhen() (returns *yaml.Node, isIgnored bool) {
 	case failed == "" || failed == "false":
 		return nil, failed == "false"
 	case m == nil:
-		c.decide("settle judges a command by its exit code, and failed_when tests more: write returns, or a check")
+		c.decide("settle tests only a command's exit code, and failed_when tests more: write returns, or a check")
 		return nil, false
 	}
 	returns = list()

@@ -30,7 +30,7 @@ type share struct {
 	cause  string                // of that
 }
 
-var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host; move a lookup out of a branch that depends on a declared fact")
+var errNotShared = errors.New("settle decrypts only files in the manifest's directory, and only those of this host; move a lookup out of a branch that depends on a declared fact")
 
 // answer returns the answer to a host that asks for a digest. One !vault value brings the others, which saves a round trip for each.
 func (s *share) answer(digest string) wire.Clear {

@@ -66,7 +66,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 		return nil, rejoin(link, *order.Rejoin)
 	}
 	if order.Request == nil {
-		return nil, errors.Join(errors.New("the operator has sent no request"), err)
+		return nil, errors.Join(errors.New("your machine sent no request"), err)
 	}
 	g := &Guest{Request: order.Request, link: link, boot: boot, mark: readMark(boot), signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
 	for _, pair := range g.Environ {
@@ -194,7 +194,7 @@ func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 		return nil, &vault.Locked{Err: errors.New(opened.Error)}
 	}
 	if opened.Error != "" {
-		return nil, fmt.Errorf("on the host: %w; on the operator's machine: %s", own, opened.Error)
+		return nil, fmt.Errorf("on the host: %w; on your machine: %s", own, opened.Error)
 	}
 	return opened.Text, nil
 }

@@ -84,7 +84,7 @@ func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 			for _, host := range hosts {
 				v, ok := known[[2]string{name, host}]
 				if !ok {
-					v.Problem = "the operator has not sent " + name + " of " + host
+					v.Problem = "your machine did not send " + name + " of " + host
 				}
 				values = append(values, v)
 			}

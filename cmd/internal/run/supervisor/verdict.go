@@ -67,7 +67,7 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 	}
 	for _, a := range weighed[postponesVerdict] {
 		s.run.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
-			"the next apply that changes something is judged together with this one; settle undo --dry-run shows the way back")
+			"the next apply that changes something is verified together with this one; settle undo --dry-run previews the rollback")
 	}
 	for _, a := range weighed[coversNoChange] {
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")

@@ -152,7 +152,7 @@ func (c *choice) keepUnknownKind(cand *candidate) *model.Stayed {
 	if c.knows(cand.item) {
 		return nil
 	}
-	return cand.stay("this settle does not know its description")
+	return cand.stay("this version of settle cannot read its snapshot")
 }
 
 func (c *choice) knows(it *item) bool {

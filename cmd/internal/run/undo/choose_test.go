@@ -285,7 +285,7 @@ func TestADescriptionOfAnotherVersionStays(t *testing.T) {
 	opts.Reversers = nil
 	result, err := undo.Run(t.Context(), m.findNext(false), undo.Order{}, opts)
 	m.must(err)
-	expect(t, "the undo", tell(result), "path#conf stays: this settle does not know its description")
+	expect(t, "the undo", tell(result), "path#conf stays: this version of settle cannot read its snapshot")
 }
 
 // A file that something else has changed between two runs of one record is backed up too.

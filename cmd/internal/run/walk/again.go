@@ -221,7 +221,7 @@ func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 func (s *secondWalk) noteSkipped(t *engine.Task) {
 	for _, e := range t.Resource.Upstream {
 		if on := &s.walk.Decisions[e.On]; s.isMerged[e.On] && on.Status == model.Changed {
-			s.walk.alertRun(on.ID+" has acted in a second pass, and "+t.ID+", which requires it, has not run a second time",
+			s.walk.alertRun(on.ID+" has changed in a second pass, and "+t.ID+", which requires it, has not run a second time",
 				"apply once more if it has to; with subscribe it follows each change")
 			return
 		}

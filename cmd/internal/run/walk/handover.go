@@ -103,7 +103,7 @@ func (h *handover) after(ctx context.Context, t *turn, done stops) {
 	case len(done.units) > 0:
 		t.note("stopped " + model.ListPaths(done.units) + " first")
 	case hasFailed(&t.result) && h.hasSparedDaemons(t.task.Resource):
-		t.note("the departing services were not stopped for it, because nothing has changed since it failed " +
+		t.note("the services that have left the manifest were not stopped for it, because nothing has changed since it failed " +
 			"without them; apply --again stops them")
 	}
 }

@@ -52,7 +52,7 @@ func TestADepartingDaemonGivesUpItsPort(t *testing.T) {
 	}, {
 		name:     "a timer does not stop it again and again for the same failure",
 		declared: []declared{failsAgain}, departed: apache,
-		acts: "service#nginx fails", says: []string{"the departing services were not stopped for it"},
+		acts: "service#nginx fails", says: []string{"the services that have left the manifest were not stopped for it"},
 	}, {
 		name:     "a changed file may have mended that failure",
 		declared: []declared{{id: "file#conf", isDue: true}, failsAgain}, departed: apache,

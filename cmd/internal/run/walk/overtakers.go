@@ -119,7 +119,7 @@ func (w *Walk) repeatForPackages(ctx context.Context) error {
 	}
 	if w.hasBlockingResult() || w.run.Project.Facts.FindUnsteady(ctx) != "" {
 		for _, o := range due {
-			w.alertRun(w.node(o.node).ID()+" is due by now: "+w.explainOvertaking(o),
+			w.alertRun(w.node(o.node).ID()+" now needs a change: "+w.explainOvertaking(o),
 				"apply once more, and add require: "+w.node(o.overtaken).ID())
 		}
 		return nil
@@ -132,7 +132,7 @@ func (w *Walk) repeatForPackages(ctx context.Context) error {
 }
 
 func (w *Walk) explainOvertaking(o overtaker) string {
-	return "its turn came before " + w.node(o.overtaken).ID() + ", which waited for " + w.node(o.repository).ID()
+	return "it was processed before " + w.node(o.overtaken).ID() + ", which waited for " + w.node(o.repository).ID()
 }
 
 // doubtOvertakers marks resources as "may run" in a plan if they run ahead of a package that is likely to make them need a

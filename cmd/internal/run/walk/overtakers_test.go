@@ -17,7 +17,7 @@ func TestAResourceThatHasOvertakenAPackageIsAskedAgain(t *testing.T) {
 	check(t, []situation{{
 		name:     "the package brings a file that has to be absent",
 		declared: []declared{nginx, site, reload, vendor}, acts: first + "; file#default; exec#reload",
-		says: []string{"file#default changed", "its turn came before package#nginx, which waited for repository#vendor"},
+		says: []string{"file#default changed", "it was processed before package#nginx, which waited for repository#vendor"},
 	}, {
 		name:     "it starts a service that has to be stopped",
 		declared: []declared{nginx, {id: "service#nginx", dueAfter: nginx.id, keepsAnswer: true}, vendor}, acts: first + "; service#nginx",
@@ -47,7 +47,7 @@ func TestAResourceThatHasOvertakenAPackageIsAskedAgain(t *testing.T) {
 	}, {
 		name:     "after a failure a note names what is due",
 		declared: []declared{nginx, site, vendor, failing}, acts: first + "; exec#backup fails",
-		says: []string{"exec#backup failed", "run: file#default is due by now"},
+		says: []string{"exec#backup failed", "run: file#default now needs a change"},
 	}, {
 		name:     "a plan says what may run",
 		declared: []declared{nginx, site, reload, setup, {id: "file#motd"}, vendor}, isPlan: true,

@@ -155,7 +155,7 @@ func (t *turn) oweRestarts() error {
 func (t *turn) noteStaleFact() {
 	fact := t.walk.run.Project.Facts.RequiredBy[t.task.ID]
 	if fact != "" && t.result.Status == model.Changed {
-		t.note(fact + " was read before it acted; apply once more")
+		t.note(fact + " was read before this resource changed; apply once more")
 	}
 }
 

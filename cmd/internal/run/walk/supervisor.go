@@ -83,7 +83,7 @@ func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 	}
 	if err != nil {
 		t.result = model.Result{ID: t.task.ID, Status: model.Failed, Ignored: t.task.Resource.IgnoreFailure, Acted: true}
-		t.result.Reason = err.Error() + "; --undo never applies without a record"
+		t.result.Reason = err.Error() + "; to apply without an undo record, pass --undo never"
 		t.result.LastState = t.task.Ask.LastState
 	}
 	return step, err == nil

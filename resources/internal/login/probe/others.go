@@ -166,7 +166,7 @@ func (o *othersTest) askSudo(ctx context.Context, u *passwd.User) error {
 	ask, _ := o.rights.LoadOrStore(class, sync.OnceValues(func() (sudo.Listing, error) { return listRights(ctx, u, root, commands) }))
 	listing, err := ask.(func() (sudo.Listing, error))()
 	if isRefusal(err) && listing.HasRuleForRoot() { // most programs can be made to start a shell
-		err = errors.New("sudo lets it run some commands as root, which settle does not judge; if you trust them, list it under others")
+		err = errors.New("sudo lets it run some commands as root, which settle does not evaluate; if you trust them, list it under others")
 	}
 	if isRefusal(err) || u.Password == "" || listing.MayGiveFreeShell() { // PAM may accept an empty password
 		return err
