@@ -79,8 +79,8 @@ func enclose(code string) string {
 	return "(" + code + ")"
 }
 
-// toExpression converts a YAML node to a Jinja operand with the same value. ok is false if that is not possible, as for {%
-// … %}.
+// toExpression converts a YAML node to a Jinja operand with the same value. ok is false if that is not possible, as for a
+// string with a Jinja statement or comment.
 func toExpression(n *yaml.Node) (code string, ok bool) {
 	n = parse.Target(n)
 	if n.Kind == yaml.ScalarNode {

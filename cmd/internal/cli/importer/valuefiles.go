@@ -216,7 +216,7 @@ var firstFound = model.Pattern(`^(?:lookup|query|q)\(\s*['"](?:ansible\.builtin\
 type varsFiles struct {
 	paths      []string
 	isOptional bool
-	hasOutside bool // a file is outside the role's vars directory; see liesOutside
+	hasOutside bool // a file is in the role's root or beside the playbook; its entry in paths is its name
 }
 
 // listVarsFiles returns the candidate files of an `include_vars` task, or none for an unsupported form.

@@ -32,8 +32,9 @@ func (a *Agent) Resend(ctx context.Context) {
 	}
 }
 
-// noteReplacement marks successful releases as Restarting if the agent's binary or configuration changed, so that they
-// count as done only after the new agent reports. If the new agent would not start, it marks them Failed and returns 1.
+// noteReplacement handles a change of the agent's binary or configuration. A long-running agent marks successful releases
+// as Restarting, so that they count as done only after the new agent reports. If the new agent would not start, any agent
+// marks them Failed and returns 1.
 func (a *Agent) noteReplacement(ctx context.Context, s *status.Status) (code int) {
 	if a.Replaced == nil {
 		return 0

@@ -96,8 +96,8 @@ func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	return OpenWave(&before, machines)
 }
 
-// Refuses reports whether a machine rejected the rollout or its release. Rejections of earlier revisions (N) do not count,
-// except of the last revision before the rollout stopped running.
+// Refuses reports whether a machine rejected the rollout's release, or the current revision (N) of the rollout. Ending a
+// rollout increments N, so a rollout that is not running also counts a rejection of the previous revision.
 func Refuses(r *release.Rollout, s *status.Release) bool {
 	no := s.Refused
 	return no != nil && (no.Version == r.Version || no.N == r.N || no.N > 0 && no.N == r.N-1 && r.State != release.Running)
