@@ -107,7 +107,8 @@ func (p *process) supervise() error {
 			return err
 		}
 		isCancelled := p.cause() != nil || p.wake.killed.Load()
-		if isCancelled && !p.exited { // the command may have exited between the last poll and the cancel
+		isLate := !deadline.IsZero() && !time.Now().Before(deadline)
+		if (isCancelled || isLate) && !p.exited { // the command may have exited since the last poll
 			p.exited = hasExited(p.pid)
 		}
 		switch {
@@ -121,7 +122,7 @@ func (p *process) supervise() error {
 			return p.reply.limitError()
 		case isCancelled:
 			return p.interrupt()
-		case !deadline.IsZero() && !time.Now().Before(deadline):
+		case isLate:
 			p.terminate(syscall.SIGTERM)
 			return &TimedOut{p.c.Timeout}
 		}
