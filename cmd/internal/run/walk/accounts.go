@@ -149,7 +149,7 @@ func (w *Walk) decidesAccess(id string, counts func(n int) bool) bool {
 
 func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }
 
-// hasChangedAccess reports whether the run changed sudo, PAM or sshd. An automatic rollback would restore their
+// hasChangedAccess reports whether the run changed sudo, PAM or the ssh server. A rollback would restore their
 // configuration, but not the accounts and group memberships that it refers to.
 func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {
