@@ -117,6 +117,7 @@ type archive struct {
 	sensitive       bool
 	timeout         time.Duration
 	checksOnRefresh bool // on_refresh: check
+	stays           bool // undo: false
 
 	unfinished string // the run that left the tree incomplete, as Check was told
 	byHand     bool   // --refresh asks for it, as Check was told

@@ -99,8 +99,13 @@ func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
 		return &model.Reversal{Lasting: "it unpacks an archive"}
 	}
 	r, env := &model.Reversal{}, kit.Env{Disk: a.Disk}
+	subject := kit.PathSubject(a.path)
+	isReplaced := v.fetch && v.kept.Kind == disk.Regular
+	if a.stays && isReplaced && !subject.IsGate { // the login check needs the subject of a gate
+		return r // no undo restores the previous download, so the record needs no copy of it
+	}
 	env.AddParents(r, a.path)
-	env.AddLoss(r, kit.PathSubject(a.path), v.kept)
+	env.AddLoss(r, subject, v.kept)
 	return r
 }
 

@@ -25,6 +25,7 @@ func (t *types) decode(b *model.Body) model.Spec {
 		types: t, base: b.Base, absent: b.Text("ensure") == "absent", strip: b.Values["strip"].Int,
 		purge: b.Bool("purge"), cleanup: b.Bool("cleanup"), owner: b.Text("owner"), group: b.Text("group"),
 		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), checksOnRefresh: b.Text("on_refresh") == "check",
+		stays: b.Has("undo") && !b.Bool("undo"),
 	}
 	b.RefuseGroupIn("owner")
 	a.decodePaths(b)
