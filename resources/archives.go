@@ -14,10 +14,10 @@ import (
 )
 
 // archives gives the archive type the functions that download and unpack.
-func archives(w World, purged *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
+func archives(w World, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, TreeOwners: treeOwners, Redact: w.Redact,
+		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Copies: copies, TreeOwners: treeOwners, Redact: w.Redact,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

@@ -148,6 +148,7 @@ func NewTable(w World) Table {
 		Site:     w.Site,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
+	copies := &sync.Map{} // paths that a file resource copies from a source
 	treeOwners := &kit.TreeOwners{}
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
 	units := newUnitLoader(commands.Commands)
@@ -168,13 +169,13 @@ func NewTable(w World) Table {
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
-			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes,
+			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes, Copies: copies,
 			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts),
 		}),
 		pkg.Type(managers),
 		repositories(env),
 		service.Type(daemons),
-		archive.Type(archives(w, purged, treeOwners, units)),
+		archive.Type(archives(w, purged, copies, treeOwners, units)),
 		provision.Type(provisions(w, commands)),
 		user.Type(env, accounts),
 		group.Type(accounts),

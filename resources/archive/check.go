@@ -86,6 +86,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	default:
 		d.Reason = v.note
 		a.noteStable(&v, ask, &d)
+		a.noteNewSource(ctx, &v, &d)
 	}
 	return d, disk.FindMountPoint(d.Obstacles)
 }

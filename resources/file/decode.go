@@ -120,6 +120,9 @@ func (f *file) decodePath(b *model.Body) {
 		if !b.Off {
 			f.w.paths.LoadOrStore(f.path, f) // the loader refuses a second one
 		}
+		if !b.Off && b.Has("source") && f.w.Copies != nil {
+			f.w.Copies.Store(f.path, true)
+		}
 	}
 }
 

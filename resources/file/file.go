@@ -38,6 +38,8 @@ type Options struct {
 	Key    func(create bool) []byte
 	Redact model.Redactor // removes the secrets of the manifest; nil: there are none
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
+	// Copies gets the path of each resource with a source, as a key. It may be nil.
+	Copies *sync.Map
 	// TreeOwners gets the directories with recurse_owner. It may be nil.
 	TreeOwners *kit.TreeOwners
 	// Setypes gets the setype of each path that has one. It may be nil.
