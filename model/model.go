@@ -387,8 +387,10 @@ type Decision struct {
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
 	// FormerDiff is Diff as a release showed it, with lines that are hidden now, or "". Only its sum is used, for the saved plans of that release.
 	FormerDiff string
-	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
-	Brief      Brief    // without the fields that the resource has
+	// ShownDiff replaces Diff in reports, unless it is "". It adds details that the sums of saved plans and holds do not cover.
+	ShownDiff string
+	Lacks     []Object // the programs that it needs and does not find; a plan names them in a note
+	Brief     Brief    // without the fields that the resource has
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

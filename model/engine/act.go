@@ -90,8 +90,12 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if d.FormerDiff != "" {
 		o.Change.FormerSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.FormerDiff+d.Binds)))
 	}
+	if d.ShownDiff != "" {
+		o.Diff = d.ShownDiff
+		o.Change.PlainDiff = d.Diff
+	}
 	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
-		o.Diff = model.WithoutContext(d.Diff) // after the sum: a plan does not always foresee the mode
+		o.Diff = model.WithoutContext(o.Diff) // after the sum: a plan does not always foresee the mode
 	}
 	o.Guards, o.Notes, o.Fails = append(o.Guards, d.Guards...), d.Notes, foreseeFailure(t, &d)
 	for _, note := range d.Warnings {

@@ -40,7 +40,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	err := f.visit(ask.Ahead, func(p desired) error {
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
-			err = f.summarize(&s, c)
+			err = f.summarize(ctx, &s, c)
 			f.addSubjects(reversal, c, ask.LastState)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)
@@ -82,6 +82,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
 	if s.unhidden != nil {
 		d.FormerDiff = strings.NewReplacer(s.unhidden...).Replace(d.Diff)
+	}
+	if s.detailed != nil {
+		d.ShownDiff = strings.NewReplacer(s.detailed...).Replace(d.Diff)
 	}
 	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
 	if ask.Preview && s.action == model.ActionCreate {
@@ -129,10 +132,11 @@ type summary struct {
 	losses    losses
 	diff      strings.Builder
 	unhidden  []string // pairs of a part of diff, and what model.Decision.FormerDiff has in its place
+	detailed  []string // the same for model.Decision.ShownDiff
 }
 
 // summarize adds one differing path.
-func (f *file) summarize(s *summary, c *comparison) error {
+func (f *file) summarize(ctx context.Context, s *summary, c *comparison) error {
 	s.count++
 	if err := f.addLoss(&s.losses, c); err != nil {
 		return err
@@ -182,7 +186,7 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, kit.Hidden)
 		return nil
 	}
-	diff, err := f.diff(s, c)
+	diff, err := f.diff(ctx, s, c)
 	s.diff.WriteString(diff)
 	if f.recurse && c.isPrivate() { // a tree has no outcome for each file
 		s.leaves = []model.Outcome{{Object: model.PathObject(f.path), Unknown: true, Private: true}}
@@ -270,7 +274,7 @@ func (f *file) obstacles(c *comparison) []error {
 
 // diff returns how the content at a path would change. It returns "" when one
 // side is a directory or a link: the reason says everything then.
-func (f *file) diff(s *summary, c *comparison) (string, error) {
+func (f *file) diff(ctx context.Context, s *summary, c *comparison) (string, error) {
 	from, to := c.path, c.path
 	var before, after string
 	var err error
@@ -299,7 +303,11 @@ func (f *file) diff(s *summary, c *comparison) (string, error) {
 		return "", nil
 	}
 	if max(len(before), len(after)) > kit.DiffBytes {
-		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to), nil
+		plain := fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to)
+		if c.kind == disk.Regular && !f.hidesChecksums(c, s.lastState, before, after) {
+			s.detailed = append(s.detailed, plain, plain+f.describeLarge(ctx, c))
+		}
+		return plain, nil
 	}
 	shown, former := kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(s.lastState)}.UnifiedTwice(from, to, before, after)
 	if former != shown {

@@ -138,7 +138,7 @@ func (f *file) decodeSource(b *model.Body) {
 		if !ok {
 			return
 		}
-		f.source = path
+		f.source, f.sourceText = path, source
 		b.ReadPath(path)
 		if f.recurse {
 			b.ReadTree(path)

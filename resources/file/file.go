@@ -110,6 +110,7 @@ type file struct {
 	kind        disk.Kind
 	content     *string           // nil: not declared
 	source      string            // absolute; "": not declared
+	sourceText  string            // source as the manifest writes it
 	decrypted   map[string]string // as in model.About
 	download    *download.Request // of a source URL; nil: not declared
 	recurse     bool

@@ -23,7 +23,7 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		return
 	}
 	s := kit.PathSubject(c.path)
-	s.HasSecret = c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
+	s.HasSecret = f.hasSecret(c, lastState)
 	switch {
 	case f.onlyCreates(c):
 		s.Detail = kit.HoldsData
@@ -37,6 +37,11 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	if c.remove && c.path == f.path {
 		kit.MarkRemoved(r)
 	}
+}
+
+// hasSecret reports whether the declared content of a path has a secret, or the content of the last apply had one.
+func (f *file) hasSecret(c *comparison, lastState string) bool {
+	return c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
 }
 
 // onlyCreates reports whether no resource decides the content of a file once it exists.

@@ -22,11 +22,9 @@ func TestPlanAndApplyShowTheSameDiff(t *testing.T) {
 		{`ensure: absent`, "--- DIR/path\n+++ /dev/null\n@@ -1 +0,0 @@\n-old\n"},
 		{`ensure: link, target: x`, ""},
 		{`content: "new\n", sensitive: true`, "***"},
-		{`source: large`, "--- DIR/path\n+++ DIR/path\ntoo large to be shown line by line\n"},
 	} {
 		dir := t.TempDir()
-		large := strings.Repeat("x", 300<<10)
-		if err := errors.Join(before["file"](filepath.Join(dir, "path")), os.WriteFile(filepath.Join(dir, "large"), []byte(large), 0o600)); err != nil {
+		if err := before["file"](filepath.Join(dir, "path")); err != nil {
 			t.Fatal(err)
 		}
 		for _, act := range []engine.Act{engine.Preview, engine.Apply} {

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -37,7 +38,7 @@ func followJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecis
 		purge, _ := t.Resource.Footprint.Purge.Check(ctx, t.Ask) // the purge reports any error when it runs
 		diffSum := o.Change.DiffSum
 		if purge.Act {
-			diffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(o.Diff+purge.Diff)))
+			diffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(cmp.Or(o.Change.PlainDiff, o.Diff)+purge.Diff)))
 		}
 		if (rest != nil || purge.Act) && !was.ShowedDiff(diffSum, sum) {
 			differs := &engine.ErrDiffers{ID: t.ID, Difference: "it would make another change than the plan showed"}

@@ -1,0 +1,62 @@
+package file
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/download"
+)
+
+const (
+	shortChecksum = 6       // bytes of a SHA-256 that are shown
+	maxHashed     = 1 << 30 // a larger file is shown by its size, because hashing it would delay the plan
+)
+
+// hidesChecksums reports whether a large file has a secret. A checksum would let a reader of the report test guesses of it.
+// starts has the beginning of the old and of the new content.
+func (f *file) hidesChecksums(c *comparison, lastState string, starts ...string) bool {
+	isSecret := func(text string) bool { return f.w.Redact.Redact(text) != text }
+	return f.hasSecret(c, lastState) || slices.ContainsFunc(starts, isSecret)
+}
+
+// describeLarge returns the lines that replace the diff of a large file: its source, and the old and the new checksum.
+func (f *file) describeLarge(ctx context.Context, c *comparison) string {
+	var lines string
+	if f.source != "" {
+		source := f.sourceText
+		if f.recurse {
+			source = filepath.Join(source, strings.TrimPrefix(c.source, f.source))
+		}
+		lines = "source: " + source + "\n"
+	}
+	lines += "checksum: "
+	if c.have.Kind == disk.Regular {
+		old, err := f.w.Disk.Open(c.path)
+		lines += formatChecksum(ctx, old, c.have.Size, err) + " → "
+	}
+	declared, size, err := c.open(&f.w.Disk)
+	return lines + formatChecksum(ctx, declared, size, err) + "\n"
+}
+
+// formatChecksum returns the short checksum of a file, and closes it. openErr is the error of opening the file.
+// An error does not fail the check: the apply reports it if it needs the content.
+func formatChecksum(ctx context.Context, r io.ReadCloser, size int64, openErr error) string {
+	if openErr != nil {
+		return "unreadable"
+	}
+	defer r.Close()
+	if size > maxHashed {
+		return "not computed (" + download.Size(size) + ")"
+	}
+	h := sha256.New()
+	if err := copyFrom(ctx, r)(h); err != nil {
+		return "unreadable"
+	}
+	return fmt.Sprintf("sha256:%x", h.Sum(nil)[:shortChecksum])
+}
