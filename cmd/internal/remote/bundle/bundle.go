@@ -170,11 +170,22 @@ func (p *packer) copyFile(e Entry, size int64) error {
 		return model.WithoutPath(err)
 	}
 	defer file.Close()
-	n, err := io.Copy(p.tar, io.LimitReader(file, size+1))
-	if err == nil && n != size {
-		err = errors.New("changed while it was packed: pack again")
+	before, err := file.Stat()
+	if err != nil {
+		return model.WithoutPath(err)
 	}
-	return err
+	n, err := io.Copy(p.tar, io.LimitReader(file, size+1))
+	if err != nil {
+		return err
+	}
+	after, err := file.Stat()
+	if err != nil {
+		return model.WithoutPath(err)
+	}
+	if n != size || !after.ModTime().Equal(before.ModTime()) { // a write in place can keep the size, and mix two versions
+		return errors.New("changed while it was packed: pack again")
+	}
+	return nil
 }
 
 // checkEntry refuses an entry that a bundle must not hold.
