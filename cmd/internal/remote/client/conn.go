@@ -44,11 +44,11 @@ type conn struct {
 	done   <-chan struct{}
 	kill   context.CancelFunc
 	lines  *bufio.Scanner
-	writes chan []byte // nil closes the input
-	stderr tail        // of ssh
-	noise  tail        // of the host, between the lines of settle
-	noisy  int         // bytes of it so far
-	master *conn       // the connection through which this one was made; may be nil
+	writes chan io.Reader // nil closes the input
+	stderr tail           // of ssh
+	noise  tail           // of the host, between the lines of settle
+	noisy  int            // bytes of it so far
+	master *conn          // the connection through which this one was made; may be nil
 }
 
 // sshArgs returns the arguments of ssh. Of two values of an option ssh takes the first, so
@@ -84,7 +84,7 @@ func shellText(command string) string {
 // dial starts ssh. It ends with the context.
 func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	ctx, kill := context.WithCancel(ctx)
-	c := &conn{done: ctx.Done(), kill: kill, writes: make(chan []byte, 16)}
+	c := &conn{done: ctx.Done(), kill: kill, writes: make(chan io.Reader, 16)}
 	c.cmd = exec.CommandContext(ctx, "sh", append([]string{"-c", shellText(command), "SETTLE_SSH"}, args...)...)
 	in, noInput := c.cmd.StdinPipe()
 	out, noOutput := c.cmd.StdoutPipe()
@@ -123,14 +123,19 @@ func (c *conn) write(in io.WriteCloser) {
 			if data == nil {
 				return
 			}
-			_, _ = in.Write(data) // reading finds out why ssh has ended
+			if _, err := io.Copy(in, data); err != nil { // reading finds out why ssh has ended
+				_ = in.Close() // the host must not wait for the rest
+			}
 		case <-c.done:
 			return
 		}
 	}
 }
 
-func (c *conn) send(data []byte) {
+func (c *conn) send(data []byte) { c.stream(bytes.NewReader(data)) }
+
+// stream sends all bytes of a reader after the earlier writes. nil closes the input.
+func (c *conn) stream(data io.Reader) {
 	select {
 	case c.writes <- data:
 	case <-c.done:
@@ -159,7 +164,7 @@ func (c *conn) next() ([]byte, error) {
 func (c *conn) close() int {
 	if c.cmd.ProcessState == nil {
 		late := time.AfterFunc(endTime, c.kill)
-		c.send(nil)
+		c.stream(nil)
 		_ = c.cmd.Wait() // the state has the exit code
 		late.Stop()
 		if c.kill(); c.master != nil {

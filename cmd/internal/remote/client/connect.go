@@ -118,7 +118,7 @@ func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) 
 	if failure != nil {
 		return c
 	}
-	c.send(nil) // without ControlPersist it is the master, and ends after the other
+	c.stream(nil) // without ControlPersist it is the master, and ends after the other
 	other.master = c
 	return other
 }

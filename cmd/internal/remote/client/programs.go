@@ -2,9 +2,10 @@ package client
 
 import (
 	"archive/tar"
-	"bytes"
 	"cmp"
 	"compress/gzip"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +17,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 )
@@ -60,22 +61,27 @@ func parsePlatform(system, machine string) (platform, error) {
 
 type program struct {
 	digest     string
-	data       func() ([]byte, error)
-	compressed func() ([]byte, error)
+	read       func() io.Reader // returns a new reader of its bytes
+	size       int64
+	compressed func() (*spool.Spool, error)
 }
 
-func newProgram(from io.ReaderAt, size int64, digest string) *program {
-	p := &program{digest: digest}
-	p.data = sync.OnceValues(func() ([]byte, error) {
-		data := make([]byte, size)
-		_, err := from.ReadAt(data, 0)
-		return data, err
-	})
-	p.compressed = sync.OnceValues(func() ([]byte, error) {
-		data, err := p.data()
-		return site.Compress(data), err
-	})
+func newProgram(read func() io.Reader, size int64, digest string) *program {
+	p := &program{digest: digest, read: read, size: size}
+	p.compressed = sync.OnceValues(func() (*spool.Spool, error) { return spool.Compress(read()) })
 	return p
+}
+
+// open returns a reader of the program and the number of its bytes.
+func (p *program) open(isCompressed bool) (io.Reader, int64, error) {
+	if !isCompressed {
+		return p.read(), p.size, nil
+	}
+	packed, err := p.compressed()
+	if err != nil {
+		return nil, 0, err
+	}
+	return packed.Reader(), packed.Size(), nil
 }
 
 func readOwn(project string) (*program, error) {
@@ -92,7 +98,8 @@ func readOwn(project string) (*program, error) {
 		return nil, fmt.Errorf("read this program: %w", err)
 	}
 	digest, err := findDigest(file, findNote(path, project), time.Now())
-	return newProgram(file, info.Size(), digest), err
+	read := func() io.Reader { return io.NewSectionReader(file, 0, info.Size()) }
+	return newProgram(read, info.Size(), digest), err
 }
 
 // archive returns the name that .packaging/build gives the archive of a platform.
@@ -104,11 +111,12 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 	p.mu.Lock()
 	if p.others[of] == nil {
 		p.others[of] = sync.OnceValues(func() (*program, error) {
-			data, err := readArchive(filepath.Join(p.dist, p.archive(of)+".tar.gz"), p.archive(of)+"/bin/settle")
+			data, hash := &spool.Spool{}, sha256.New()
+			err := copyFromArchive(io.MultiWriter(data, hash), filepath.Join(p.dist, p.archive(of)+".tar.gz"), p.archive(of)+"/bin/settle")
 			if err != nil {
 				return nil, fmt.Errorf("read %s.tar.gz in %s (%s): %w", p.archive(of), p.dist, DistVariable, model.WithoutPath(err))
 			}
-			return newProgram(bytes.NewReader(data), int64(len(data)), site.Digest(data)), nil
+			return newProgram(data.Reader, data.Size(), hex.EncodeToString(hash.Sum(nil))), nil
 		})
 	}
 	read := p.others[of]
@@ -116,27 +124,30 @@ func (p *Programs) fromDist(of platform) (*program, error) {
 	return read()
 }
 
-func readArchive(path, name string) ([]byte, error) {
+// copyFromArchive writes one entry of a tar.gz to w.
+func copyFromArchive(w io.Writer, path, name string) error {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer file.Close()
 	plain, err := gzip.NewReader(file)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for archive := tar.NewReader(plain); ; {
 		header, err := archive.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			return nil, errors.New("it has no " + name)
+			return errors.New("it has no " + name)
 		case err != nil:
-			return nil, err
+			return err
+		case header.Name == name && header.Size > bounded.Data:
+			return fmt.Errorf("%s is larger than %d MiB", name, bounded.Data>>20)
 		case header.Name == name:
-			data, err := bounded.Read(archive, bounded.Data)
+			_, err := io.CopyN(w, archive, header.Size)
 			_, damage := io.Copy(io.Discard, plain) // the checksum is at the end
-			return data, cmp.Or(err, damage)
+			return cmp.Or(err, damage)
 		}
 	}
 }
@@ -177,13 +188,13 @@ type starter struct {
 
 func (s *starter) isOver() bool { return s.isReady || s.err != nil }
 
-func (s *starter) order(line string) { s.exchange([]byte(line + "\n")) }
+func (s *starter) order(line string) { s.exchange(strings.NewReader(line + "\n")) }
 
-func (s *starter) exchange(data []byte) {
+func (s *starter) exchange(data io.Reader) {
 	if s.isOver() {
 		return
 	}
-	s.send(data)
+	s.stream(data)
 	answer, err := s.next()
 	s.isReady, s.err = string(answer) == "ready", err
 }
@@ -199,15 +210,11 @@ func (s *starter) offer(read func() (*program, error)) {
 	if s.order("kept " + p.digest); s.isOver() {
 		return
 	}
-	load := p.data
-	if s.hasGzip {
-		load = p.compressed
-	}
-	var data []byte
-	if data, s.err = load(); s.err != nil {
+	data, size, err := p.open(s.hasGzip)
+	if s.err = err; err != nil {
 		return
 	}
-	s.order(fmt.Sprintf("take %s %d", p.digest, len(data)))
+	s.order(fmt.Sprintf("take %s %d", p.digest, size))
 	s.exchange(data)
 	if s.order("start " + p.digest); !s.isOver() {
 		s.refusal = cmp.Or(lastLine(s.noise.take()), "it ended without a message")

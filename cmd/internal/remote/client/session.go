@@ -4,10 +4,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"sync"
 	"syscall"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 	"github.com/settle-cm/settle/model"
@@ -35,7 +37,7 @@ type Session struct {
 
 // Partner is the operator's side of a run.
 type Partner struct {
-	Site    func() []byte                  // returns the tar.gz of the manifest's directory
+	Site    func() (*spool.Spool, error)   // returns the tar.gz of the manifest's directory
 	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
 	Redact  func(*wire.Message)            // may be nil
 	Answer  func(wire.Question) wire.Answer
@@ -97,7 +99,7 @@ func (s *Session) order(o wire.Order) {
 	}
 	s.conn.send(append(line, '\n'))
 	if o.SiteSize > 0 {
-		s.conn.send(o.Site)
+		s.conn.stream(o.Site)
 	}
 }
 
@@ -198,6 +200,12 @@ func (s *Session) follow(with Partner) (Result, error) {
 				m.Report.Undo.Resources = undone
 			}
 			return Result{*m.Report, m.Asks}, nil
+		case m.WantsSite && with.Site != nil:
+			data, err := with.Site()
+			if err != nil {
+				return Result{}, s.conn.explain(err, "send the manifest's directory", Broken)
+			}
+			s.order(wire.Order{SiteSize: data.Size(), Site: io.NopCloser(data.Reader())})
 		case m.Login != nil:
 			s.judge(*m.Login, with)
 		case m.WillChange:
@@ -218,9 +226,6 @@ func (s *Session) follow(with Partner) (Result, error) {
 
 func (s *Session) answer(m *wire.Message, size int, with Partner) {
 	switch {
-	case m.WantsSite && with.Site != nil:
-		data := with.Site()
-		s.order(wire.Order{SiteSize: len(data), Site: data})
 	case m.Decrypt != "" && with.Decrypt != nil:
 		s.order(wire.Order{Clear: new(with.Decrypt(m.Decrypt))})
 	case m.Question != nil && with.Answer != nil:

@@ -72,11 +72,11 @@ func (l *Link) read(c *line, in *bufio.Reader) {
 		if err != nil || json.Unmarshal(text, &o) != nil {
 			return
 		}
-		o.Site = make([]byte, o.SiteSize)
-		if _, err := io.ReadFull(in, o.Site); err != nil {
-			return
-		}
 		switch {
+		case o.SiteSize > 0:
+			if c.passSite(o, in) != nil {
+				return
+			}
 		case o.Signal != 0:
 			l.signalled.Store(true)
 			l.signal(o.Signal)

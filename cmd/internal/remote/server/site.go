@@ -1,7 +1,7 @@
 package server
 
 import (
-	"bytes"
+	"bufio"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -128,44 +128,20 @@ func (s *Site) prepare(applies bool) (isReady bool, err error) {
 // unpacked returns the copy. It has the name of the site, because programs such as docker compose go by that.
 func (s *Site) unpacked() string { return filepath.Join(filepath.Dir(s.copy.Name()), "files", s.Name) }
 
-// receive unpacks the files of the operator into a directory of this run. Their archive stays
-// until an apply has used it, so that it is sent once for a plan and its apply.
-func (s *Site) receive() error {
-	if digest, packed, _ := bytes.Cut(readOrNil(s.place("packs")), []byte("\n")); string(digest) == s.Digest && s.unpack(packed) == nil {
-		return nil
-	}
-	answer, err := s.link.Ask(wire.Message{WantsSite: true})
-	if err != nil {
-		return err
-	}
-	if err := s.unpack(answer.Site); err != nil {
-		return err
-	}
-	_ = os.WriteFile(s.place("packs"), append([]byte(s.Digest+"\n"), answer.Site...), 0o600) // it is verified when it is used
-	return nil
-}
-
 func readOrNil(path string) []byte {
 	data, _ := os.ReadFile(path)
 	return data
 }
 
 // unpack syncs nothing: each run verifies the files, and repairs them after a power failure.
-func (s *Site) unpack(packed []byte) (err error) {
-	defer func() {
-		if err != nil {
-			s.dropCopy() // it may have filled the disk
-		}
-	}()
-	if err := s.makeCopy(); err != nil {
-		return err
-	}
+func (s *Site) unpack(packed io.Reader) error {
 	root, err := os.OpenRoot(s.unpacked())
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	if err := bundle.Extract(bytes.NewReader(packed), root, "", site.Limits); err != nil {
+	const readSize = 64 << 10 // Extract alone would read, and so store, 4 KiB at a time
+	if err := bundle.Extract(bufio.NewReaderSize(packed, readSize), root, "", site.Limits); err != nil {
 		return err
 	}
 	return s.verify(s.unpacked())

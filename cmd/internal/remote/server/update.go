@@ -1,9 +1,10 @@
 package server
 
 import (
-	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -130,12 +131,9 @@ func (s *Site) install(e bundle.Entry) error {
 
 // isSame reports whether a file or a link has the same content in the site and in the copy.
 func (s *Site) isSame(e bundle.Entry) bool {
-	read := os.ReadFile
+	read := digestFile
 	if e.Type == fs.ModeSymlink {
-		read = func(path string) ([]byte, error) {
-			target, err := os.Readlink(path)
-			return []byte(target), err
-		}
+		read = os.Readlink
 	}
 	from, to := filepath.Join(s.unpacked(), e.Name), filepath.Join(s.Dir, e.Name)
 	a, noA := os.Lstat(from)
@@ -145,5 +143,17 @@ func (s *Site) isSame(e bundle.Entry) bool {
 	}
 	wanted, noA := read(from)
 	found, noB := read(to)
-	return noA == nil && noB == nil && bytes.Equal(wanted, found)
+	return noA == nil && noB == nil && wanted == found
+}
+
+// digestFile returns the SHA-256 of a file, which it reads in constant memory.
+func digestFile(path string) (string, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	hash := sha256.New()
+	_, err = io.Copy(hash, file)
+	return string(hash.Sum(nil)), err
 }

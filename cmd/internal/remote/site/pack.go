@@ -1,13 +1,12 @@
 package site
 
 import (
-	"bytes"
 	"cmp"
-	"compress/gzip"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -15,10 +14,9 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 )
 
 // Pack is the files that a host gets.
@@ -26,44 +24,23 @@ type Pack struct {
 	Digest  string
 	Entries []bundle.Entry
 	Held    map[string]Fate // what stays behind, by name
-	Data    func() []byte   // the tar.gz
 
-	parts [][]byte // of the tar
-	words sync.Map // the answers of HasWord
+	// Data returns the tar.gz.
+	Data func() (*spool.Spool, error)
+
+	common, extra *spool.Spool // the tar archives of what all hosts get, and of the other entries; extra may be nil
+
+	searching sync.Mutex
+	answers   map[query]bool
 }
 
-// Mentions reports whether a text occurs in the files.
-func (p *Pack) Mentions(text string) bool {
-	return slices.ContainsFunc(p.parts, func(part []byte) bool { return bytes.Contains(part, []byte(text)) })
-}
-
-// HasWord reports whether a name occurs in the files, other than as a part of a longer one.
-func (p *Pack) HasWord(name string) bool {
-	has, isKnown := p.words.Load(name)
-	if !isKnown {
-		has = slices.ContainsFunc(p.parts, func(part []byte) bool { return HasWord(part, name) })
-		p.words.Store(name, has)
+// openTar returns a reader of the tar archive of all entries.
+func (p *Pack) openTar() io.Reader {
+	if p.extra == nil {
+		return p.common.Reader()
 	}
-	return has == true
-}
-
-// HasWord reports whether a name occurs in a text, other than as a part of a longer one.
-func HasWord(text []byte, name string) bool {
-	goesOn := func(at int) bool {
-		return at < len(text) && (text[at] == '_' || text[at] < utf8.RuneSelf && (unicode.IsLetter(rune(text[at])) || unicode.IsDigit(rune(text[at]))))
-	}
-	for from := 0; from < len(text); from++ {
-		at := bytes.Index(text[from:], []byte(name))
-		if at < 0 {
-			return false
-		}
-		from += at
-		isEscaped := from > 1 && text[from-2] == '\\' // as in "{{\nNAME"
-		if (from == 0 || isEscaped || !goesOn(from-1)) && !goesOn(from+len(name)) {
-			return true
-		}
-	}
-	return false
+	const trailer = 1024 // the two blocks that end a tar archive
+	return io.MultiReader(io.LimitReader(p.common.Reader(), p.common.Size()-trailer), p.extra.Reader())
 }
 
 // HasEncrypted reports whether a host may want one of the files opened.
@@ -88,16 +65,18 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 	if err != nil {
 		return nil, err
 	}
-	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, parts: [][]byte{common}}
+	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, common: common, answers: map[query]bool{}}
 	if len(extra) > 0 {
-		more, err := s.writeTar(extra)
-		if err != nil {
+		if p.extra, err = s.writeTar(extra); err != nil {
 			return nil, err
 		}
-		const trailer = 1024 // the two blocks that end a tar archive
-		p.parts = [][]byte{common[:len(common)-trailer], more}
 	}
-	p.Digest, p.Data = Digest(p.parts...), sync.OnceValue(func() []byte { return Compress(p.parts...) })
+	hash := sha256.New()
+	if _, err := io.Copy(hash, p.openTar()); err != nil {
+		return nil, err
+	}
+	p.Digest = hex.EncodeToString(hash.Sum(nil))
+	p.Data = sync.OnceValues(func() (*spool.Spool, error) { return spool.Compress(p.openTar()) })
 	s.packs[key] = p
 	return p, nil
 }
@@ -201,29 +180,18 @@ func (c *choice) add(name string) bool {
 	return err == nil
 }
 
-func (s *Site) writeTar(entries []bundle.Entry) ([]byte, error) {
+// writeTar takes a snapshot of some entries. The digest and each transfer read the snapshot, and not the files.
+func (s *Site) writeTar(entries []bundle.Entry) (*spool.Spool, error) {
 	root, err := os.OpenRoot(s.Dir)
 	if err != nil {
 		return nil, err
 	}
 	defer root.Close()
-	var archive bytes.Buffer
-	err = bundle.WriteTar(root, entries, &archive, Limits)
-	return archive.Bytes(), err
+	archive := &spool.Spool{}
+	return archive, bundle.WriteTar(root, entries, archive, Limits)
 }
 
-// Compress returns data in the format of gzip.
-func Compress(data ...[]byte) []byte {
-	var packed bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
-	for _, part := range data {
-		_, _ = w.Write(part) // a buffer takes every write
-	}
-	_ = w.Close()
-	return packed.Bytes()
-}
-
-// Limits bound the directory that a host gets. Both ends hold it in memory. Modes stay,
+// Limits bound the directory that a host gets. Modes stay,
 // because a new file takes that of its source.
 var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -76,9 +77,9 @@ type Site struct {
 	suspects     []fs.FileInfo
 	privateDirs  []string // in which these are
 	patterns     bundle.Patterns
-	common       *listing               // what all hosts get
-	sent         map[string]bool        // the same, by name
-	archive      func() ([]byte, error) // of these: an edit during a run reaches no host
+	common       *listing                     // what all hosts get
+	sent         map[string]bool              // the same, by name
+	archive      func() (*spool.Spool, error) // of these: an edit during a run reaches no host
 	pruningTypes func() []string
 	pruningFiles func() []string // that these name under their key files
 
@@ -107,7 +108,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	for _, entry := range s.common.entries {
 		s.sent[entry.Name] = true
 	}
-	s.archive = sync.OnceValues(func() ([]byte, error) { return s.writeTar(s.common.entries) })
+	s.archive = sync.OnceValues(func() (*spool.Spool, error) { return s.writeTar(s.common.entries) })
 	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
 	s.pruningFiles = sync.OnceValue(s.listPruningFiles)
 	return s, nil

@@ -7,6 +7,7 @@
 package wire
 
 import (
+	"io"
 	"slices"
 	"time"
 
@@ -46,8 +47,9 @@ type Order struct {
 	Rejoin   *Watched     `json:"rejoin,omitempty"`  // in place of a Request: this login takes over from one that is lost
 
 	// SiteSize answers Message.WantsSite. So many bytes of a tar.gz follow the line.
-	SiteSize int    `json:"site_size,omitempty"`
-	Site     []byte `json:"-"`
+	SiteSize int64 `json:"site_size,omitempty"`
+	// Site reads these bytes. The host has to close it, because the next order follows them.
+	Site io.ReadCloser `json:"-"`
 }
 
 // Request is one command.

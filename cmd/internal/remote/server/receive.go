@@ -1,0 +1,107 @@
+package server
+
+import (
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+)
+
+// receive unpacks the files of the operator into a directory of this run. Their archive stays
+// until an apply has used it, so that it is sent once for a plan and its apply.
+func (s *Site) receive() error {
+	if s.unpackStored() {
+		return nil
+	}
+	err := s.fetch(true)
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) { // the files may fit without their archive
+		return s.fetch(false)
+	}
+	return err
+}
+
+// packHeader returns the first line of the file in packs. The tar.gz follows it.
+func (s *Site) packHeader() string { return s.Digest + "\n" }
+
+// unpackStored reports whether an earlier run has stored the archive of these files, and it could be unpacked.
+func (s *Site) unpackStored() bool {
+	file, err := os.Open(s.place("packs"))
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	header := make([]byte, len(s.packHeader()))
+	if _, err := io.ReadFull(file, header); err != nil || string(header) != s.packHeader() {
+		return false
+	}
+	return s.fillCopy(func() error { return s.unpack(file) }) == nil
+}
+
+// fetch requests the archive from the operator, and unpacks it while it arrives.
+func (s *Site) fetch(storesArchive bool) error {
+	answer, err := s.link.Ask(wire.Message{WantsSite: true})
+	if err != nil {
+		return err
+	}
+	if answer.Site == nil {
+		return errors.New("the operator has sent no archive")
+	}
+	defer answer.Site.Close()
+	return s.fillCopy(func() error {
+		if storesArchive {
+			return s.unpackAndStore(answer.Site)
+		}
+		return s.unpack(answer.Site)
+	})
+}
+
+// unpackAndStore also writes the archive to packs. Until the archive is verified, it lies in the directory
+// of this run, which is removed after an error or a kill.
+func (s *Site) unpackAndStore(packed io.Reader) error {
+	path := filepath.Join(filepath.Dir(s.copy.Name()), "pack")
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if _, err := file.WriteString(s.packHeader()); err != nil {
+		return err
+	}
+	if err := s.unpack(io.TeeReader(packed, file)); err != nil {
+		return err
+	}
+	_ = os.Rename(path, s.place("packs")) // without it, the next run requests the archive again
+	return nil
+}
+
+// fillCopy creates the directory of this run, and calls fill. It removes the directory after an error.
+func (s *Site) fillCopy(fill func() error) error {
+	err := s.makeCopy()
+	if err == nil {
+		err = fill()
+	}
+	if err != nil {
+		s.dropCopy() // it may have filled the disk
+	}
+	return err
+}
+
+// passSite delivers an order whose line is followed by an archive, and returns when the archive has been read
+// from the connection. It discards the part that the receiver of the order does not read.
+func (c *line) passSite(o wire.Order, in io.Reader) error {
+	archive := &io.LimitedReader{R: in, N: o.SiteSize}
+	r, w := io.Pipe()
+	o.Site = r
+	c.orders <- o
+	_, _ = io.Copy(w, archive) // N shows whether the connection has ended
+	_, _ = io.Copy(io.Discard, archive)
+	var err error
+	if archive.N > 0 {
+		err = ErrClosed
+	}
+	_ = w.CloseWithError(err) // it always returns nil
+	return err
+}
