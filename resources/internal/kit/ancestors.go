@@ -7,10 +7,10 @@ import (
 	"sync"
 )
 
-// Ancestor is a process above settle. It may still have a variable that sudo or su has dropped.
+// Ancestor is an ancestor process of settle. It may still have environment variables that sudo or su dropped.
 type Ancestor struct{ PID, Name string }
 
-// ListAncestors returns the processes above settle, the nearest first. Without /proc it knows only the id of the parent.
+// ListAncestors returns settle's ancestor processes, parent first. Without /proc it returns only the parent's PID.
 var ListAncestors = sync.OnceValue(func() (list []Ancestor) {
 	for pid := strconv.Itoa(os.Getppid()); pid != "0" && pid != ""; {
 		status, _ := os.ReadFile("/proc/" + pid + "/status")
@@ -31,13 +31,13 @@ var FindConnection = sync.OnceValue(func() string {
 	return ""
 })
 
-// Getenv returns a variable with which the process has started, "" if it cannot be read.
+// Getenv returns a variable from the process's initial environment, or "" if it cannot be read.
 func (a Ancestor) Getenv(name string) string {
 	environ, _ := os.ReadFile("/proc/" + a.PID + "/environ")
 	return findField(environ, "\x00", name+"=")
 }
 
-// findField returns the rest of the first field that begins with a key, or "".
+// findField returns the rest of the first field that starts with key, or "".
 func findField(text []byte, separator, key string) string {
 	_, rest, _ := strings.Cut(separator+string(text), separator+key)
 	field, _, _ := strings.Cut(rest, separator)

@@ -13,12 +13,12 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// keepLarge keeps the content of a subject in a file of a record, and notes that file and its digest.
-// Only a file that is removed serves as its own copy: write: in_place would change any other.
+// keepLarge saves a large file in the undo directory dir, and sets the copy's name and digest in was. It uses a hard link
+// only if the file is about to be removed, because `write: in_place` would otherwise modify the copy too.
 func keepLarge(s model.Subject, from io.Reader, dir string, was *entry) (err error) {
 	to := files.NameCopy(dir, s.Name)
 	was.Copy = filepath.Base(to)
-	_ = os.Remove(to) // a killed run may have left it without a description
+	_ = os.Remove(to) // a killed run may have left an unused copy
 	if s.Detail == Removed && files.LinkOut(s.Name, to) {
 		was.IsOriginal = true
 		was.Digest, err = digestLink(to)
@@ -35,7 +35,7 @@ func keepLarge(s model.Subject, from io.Reader, dir string, was *entry) (err err
 	return nil
 }
 
-// digestLink returns the digest of a file when that is on the disk.
+// digestLink returns the digest of the file at path, and syncs the file to disk.
 func digestLink(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -56,7 +56,7 @@ func writeCopy(path string, from io.Reader) (string, error) {
 	return digest, errors.Join(err, unsynced, to.Close())
 }
 
-// MarkRemoved says of the paths of a reversal that its change only removes them. The reversal may be nil.
+// MarkRemoved marks the paths in r as only being removed, so that their snapshots can use hard links. r may be nil.
 func MarkRemoved(r *model.Reversal) {
 	if r == nil {
 		return
@@ -68,8 +68,8 @@ func MarkRemoved(r *model.Reversal) {
 	}
 }
 
-// MoveToBackup removes a large file by renaming it into the backup, which needs no free space. It reports whether
-// it has done so. If not, the caller backs the entry up and removes it.
+// MoveToBackup removes a large file by renaming it into the backup directory, which needs no free space. If done is false,
+// the caller must back up and remove the file itself.
 func (e *Env) MoveToBackup(path string, effect *model.Effect) (done bool, err error) {
 	have, _ := e.Disk.Look(path) // the caller reports the error
 	if e.BackupDir == "" || have.Kind != disk.Regular || have.Size <= maxInState {
@@ -83,7 +83,7 @@ func (e *Env) MoveToBackup(path string, effect *model.Effect) (done bool, err er
 	return done, err
 }
 
-// countRecordLinks returns how many open records of undo have a file as its own copy.
+// countRecordLinks returns how many unfinished undo records have a hard link to the file at path.
 func (e *Env) countRecordLinks(path string) (count int) {
 	pattern := files.NameCopy("*/undo/*.open", PathSubject(path).Name)
 	copies, _ := fs.Glob(os.DirFS(e.StateDir), pattern) // the pattern is valid
@@ -95,11 +95,11 @@ func (e *Env) countRecordLinks(path string) (count int) {
 	return count
 }
 
-// linkBack returns a removed file itself, which needs no free space, and reports whether it has done so.
-// A file that a backup has too is copied: a later write would change the backup.
+// linkBack restores a removed file from its saved hard link, which needs no free space, and reports whether it did. It
+// declines if the backup has a link too, because a later write would then modify the backup.
 func (r *pathReturn) linkBack(want rights) (done bool, err error) {
 	from := filepath.Join(r.Dir, r.was.Copy)
-	kept, _ := r.env.Disk.Look(from) // the copy that follows reports the error
+	kept, _ := r.env.Disk.Look(from) // on error, the caller falls back to copying, which reports it
 	if kept.Names != 1 || readRights(kept) != want {
 		return false, nil
 	}

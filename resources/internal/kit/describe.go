@@ -15,17 +15,17 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// maxInState is the size in bytes of the largest content that a description holds itself.
+// maxInState is the largest file size, in bytes, that is stored inline in a snapshot.
 const maxInState = 64 << 10
 
-// rights are the owner, group and mode of an entry. The names tell later whether the ids have changed hands.
+// rights are the owner, group and mode of a file. The names are stored to detect ids that were later reassigned.
 type rights struct {
 	Mode  uint32 `json:"mode"`
 	UID   uint32 `json:"uid,omitempty"`
 	GID   uint32 `json:"gid,omitempty"`
-	Owner string `json:"owner,omitempty"` // "" for the id 0
+	Owner string `json:"owner,omitempty"` // "" for uid 0
 	Group string `json:"group,omitempty"`
-	Label string `json:"label,omitempty"` // of SELinux, where that is on
+	Label string `json:"label,omitempty"` // SELinux label, if SELinux is enabled
 }
 
 func readRights(s disk.State) rights {
@@ -39,24 +39,26 @@ func readRights(s disk.State) rights {
 	return r
 }
 
-// entry is the first line of the State of a path. A small content follows it.
+// entry is the metadata in the snapshot of a path: the first line of Description.State. The content of a small file follows
+// that line.
 type entry struct {
 	rights
 	Kind       disk.Kind         `json:"kind"`
-	Target     []byte            `json:"target,omitempty"` // it need not be UTF-8
+	Target     []byte            `json:"target,omitempty"` // symlink target; need not be UTF-8
 	Digest     string            `json:"digest,omitempty"`
-	Copy       string            `json:"copy,omitempty"`     // the name of the file that holds a large content
-	IsOriginal bool              `json:"original,omitempty"` // Copy is the removed file itself
+	Copy       string            `json:"copy,omitempty"`     // name of the saved copy of a large file
+	IsOriginal bool              `json:"original,omitempty"` // Copy is a hard link to the removed file
 	Attributes map[string][]byte `json:"attributes"`
-	Above      []rights          `json:"above,omitempty"` // its directories, the nearest first: a package may take them along
+	Above      []rights          `json:"above,omitempty"` // parent directories, nearest first; a package removal may delete them
 }
 
-// PathReverser returns the reverser for PathSubject.
+// PathReverser returns the functions that snapshot and restore a PathSubject.
 func (e *Env) PathReverser() model.Reverser {
 	return model.Reverser{Describe: e.describePath, Return: e.returnPath}
 }
 
-// lookAt returns the entry of a subject. What a new link on the way leads to is another entry.
+// lookAt returns the state of the path s.Name. If a parent is now a symlink, the path leads to a different file, so it is
+// reported as missing.
 func (e *Env) lookAt(s model.Subject) (disk.State, error) {
 	have, err := e.Disk.Look(s.Name)
 	if have.Path != "" {
@@ -82,7 +84,7 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 	default:
 		d.Lasting, err = e.keepContent(s, have.Size, dir, &was, &content)
 	}
-	if d.Lasting != "" { // it never returns, so its version may stand for its content
+	if d.Lasting != "" { // it cannot be restored, so inode and ctime can replace the digest
 		was.Digest = fmt.Sprint(have.Inode, have.Changed)
 	}
 	d.Sum = fmt.Sprintf("%d %o %d %d %s%x", have.Kind, have.Mode, have.UID, have.GID, was.Digest, was.Target)
@@ -106,11 +108,11 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 	return d, err
 }
 
-// keepContent notes the digest of a file. With a dir, it puts the content into small, or into a file there.
+// keepContent sets was.Digest. Unless dir is "", it also saves the content: a small file to small, and a large file in dir.
 func (e *Env) keepContent(s model.Subject, size int64, dir string, was *entry, small io.Writer) (lasting string, err error) {
 	from, err := e.Disk.Open(s.Name)
 	if err != nil {
-		return "settle could not read it", nil // one may remove a file without the right to read it
+		return "settle could not read it", nil // an unreadable file can still be removed
 	}
 	defer from.Close()
 	if dir == "" {

@@ -12,28 +12,28 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// Change is the work that makes one object as declared. An empty Action means no work.
+// Change is the work needed to bring one object to its declared state. An empty Action means no work.
 type Change struct {
 	model.Decision
 	Object model.Object
-	// Make does the work, and notes in the effect what it has begun.
+	// Make applies the change, and records in effect whether it started modifying the machine.
 	Make func(ctx context.Context, stage model.Stage, effect *model.Effect) error
 }
 
-// Create makes the change a creation.
+// Create marks the change as a creation.
 func (c *Change) Create() {
 	c.Action = model.ActionCreate
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseMissing, Object: c.Object})
 }
 
-// Remove makes the change a removal.
+// Remove marks the change as a removal.
 func (c *Change) Remove() {
 	c.Action = model.ActionRemove
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Object})
 	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Object, Absent: true})
 }
 
-// Differs notes a property that changes, or that a new object gets. The values of a secret are "".
+// Differs records a property that changes, or that is set on a new object. For a secret, pass "" as from and to.
 func (c *Change) Differs(property, from, to string) {
 	cause := model.Cause{Kind: model.CauseDiffers, Object: c.Object, Property: property, From: from, To: to}
 	if c.Action == model.ActionCreate {
@@ -44,11 +44,11 @@ func (c *Change) Differs(property, from, to string) {
 	c.Causes = append(c.Causes, cause)
 }
 
-// Show adds a line to the diff, for what the causes do not say. A saved plan binds both, so they
-// must name every change, and nothing that the system chooses during the run.
+// Show adds a line to the diff, for details that Causes lacks. A saved plan is checked against the diff and Causes, so
+// together they must cover every change, and omit values that the system picks during the run.
 func (c *Change) Show(sign, line string) { c.Diff += sign + line + "\n" }
 
-// WithoutValues returns causes as a sensitive resource shows them.
+// WithoutValues returns a copy of causes without old and new values, for a `sensitive` resource.
 func WithoutValues(causes []model.Cause) []model.Cause {
 	causes = slices.Clone(causes)
 	for i := range causes {
@@ -57,8 +57,8 @@ func WithoutValues(causes []model.Cause) []model.Cause {
 	return causes
 }
 
-// UnreadError is the error of a comparison that may not read the machine, for lack of rights or
-// because of --no-guards. A plan then says "may run", and an apply fails.
+// UnreadError means that a comparison could not read the machine, for lack of permission or because of --no-guards. A plan
+// then shows "may run", and an apply fails.
 type UnreadError struct {
 	What string // as in model.Decision.Unread
 	Err  error
@@ -68,25 +68,25 @@ func (e *UnreadError) Error() string { return e.Err.Error() }
 
 func (e *UnreadError) Unwrap() error { return e.Err }
 
-// Driver is a resource whose type only compares one object with its declaration. The driver
-// makes the decision of that comparison, binds it for saved plans, hides it when the resource is
-// sensitive, and acts.
+// Driver implements model.Spec on top of a function that compares one object with its declaration. It turns the result into
+// a model.Decision, hides the values of a `sensitive` resource, and applies the change.
 type Driver struct {
 	Facts     model.About
 	Sensitive bool
-	// Turn is held while the resource acts. The resources that must not act at once share it.
+	// Turn is locked during Run. Resources that must not run concurrently share it.
 	Turn *sync.Mutex
-	// Compare reads the machine and changes nothing. Beside an error it may return what it would declare.
+	// Compare reads the machine and changes nothing. With an error, it may also return a Change that shows the declared
+	// values.
 	Compare func(ctx context.Context, ask model.Ask) (*Change, error)
-	// Recompare is set when a change depends on what others do before its turn, as a free uid
-	// does. Otherwise the first attempt makes the change that Check has found.
+	// Recompare makes Run call Compare again. Set it if other resources can affect the change, such as the choice of a free
+	// uid. Otherwise the first attempt applies the change that Check found.
 	Recompare bool
 
 	ask     model.Ask
 	checked *Change
 }
 
-// About returns the facts.
+// About returns d.Facts.
 func (d *Driver) About() model.About { return d.Facts }
 
 // Check compares the object with its declaration.
@@ -105,7 +105,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 		}
 		return c.Decision, nil
 	}
-	c.Binds += fmt.Sprintf("%q%s", c.Causes, cmp.Or(c.FormerDiff, c.Diff)) // before both are hidden
+	c.Binds += fmt.Sprintf("%q%s", c.Causes, cmp.Or(c.FormerDiff, c.Diff)) // for saved plans; must precede the hiding below
 	if d.Sensitive {
 		c.Diff, c.Causes = Hidden, WithoutValues(c.Causes)
 	}
@@ -115,7 +115,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	return c.Decision, err
 }
 
-// Run makes the change, unless something is in its way.
+// Run applies the change, or returns the first of its Obstacles.
 func (d *Driver) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
 	d.Turn.Lock()
 	defer d.Turn.Unlock()

@@ -19,13 +19,13 @@ const MaxEdit = 64 << 20
 // maxCompared is the size in bytes of the largest edited file that gets a diff.
 const maxCompared = 16 * DiffBytes
 
-// File is a regular file with its content, or a path without an entry.
+// File is a regular file with its content, or a path that does not exist.
 type File struct {
 	Path   string // as declared
 	Exists bool
 	Text   string
-	State  disk.State // of the entry on the disk now, after a link at Path
-	target string     // where a link at Path leads; "" without a link
+	State  disk.State // current state on disk, following a symlink at Path
+	target string     // resolved target if Path is a symlink, otherwise ""
 
 	Private bool // as in model.Outcome
 }
@@ -33,7 +33,7 @@ type File struct {
 // IsPrivate reports whether a mode keeps other users from reading a file.
 func IsPrivate(mode uint32) bool { return mode&0o004 == 0 }
 
-// place returns the path of the entry itself.
+// place returns the path to read and write: the symlink's target, or else Path.
 func (f File) place() string {
 	if f.target != "" {
 		return f.target
@@ -41,10 +41,10 @@ func (f File) place() string {
 	return f.Path
 }
 
-// otherName returns the path without links, "" when Path has none.
+// otherName returns Path with symlinks resolved, or "" if it contains none.
 func (f File) otherName() string { return cmp.Or(f.State.Path, f.target) }
 
-// Leave returns the outcomes of writing a text to the file, one for each of its names.
+// Leave returns the planned state after text is written to the file, under both its declared and its resolved path.
 func (f File) Leave(text string) []model.Outcome {
 	content := func() (string, error) { return text, nil }
 	outcomes := []model.Outcome{{Object: model.PathObject(f.Path), Content: content, Private: f.Private}}
@@ -54,7 +54,7 @@ func (f File) Leave(text string) []model.Outcome {
 	return outcomes
 }
 
-// foresee returns what earlier resources will leave of the file, under either of its names.
+// foresee returns the file's planned state after earlier resources, under its declared or resolved path.
 func (f File) foresee(ahead *model.Foresight) (model.Outcome, bool) {
 	outcome, foreseen := ahead.Of(model.PathObject(f.Path))
 	if other := f.otherName(); other != "" && !outcome.Absent && !outcome.Directory {
@@ -65,7 +65,7 @@ func (f File) foresee(ahead *model.Foresight) (model.Outcome, bool) {
 	return outcome, foreseen
 }
 
-// Unchanged returns the decision for a file whose content stays. It acts when a killed run has
+// Unchanged returns the decision for a file whose content is already correct. It still requests a change if a killed run
 // left a temporary file, which Writer.Edit removes.
 func (f File) Unchanged(reason string) model.Decision {
 	if f.State.Remains == "" || !f.Exists {
@@ -77,8 +77,8 @@ func (f File) Unchanged(reason string) model.Decision {
 	}
 }
 
-// ReadFile returns the file at a path as the earlier resources of a plan will leave it. ahead is
-// nil for the file as it is. It follows links, except those of other users.
+// ReadFile returns the file at path as it will be after the earlier resources of a plan, or as it is now if ahead is nil.
+// It follows symlinks, unless another user owns them.
 func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 	f, err := e.look(path)
 	outcome, foreseen := f.foresee(ahead)
@@ -110,7 +110,7 @@ func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 	return f, err
 }
 
-// LacksDirectory reports whether the directory of a path is missing after the earlier resources.
+// LacksDirectory reports whether the parent directory of path will be missing after the earlier resources of a plan.
 func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
 	dir := filepath.Dir(path)
 	if outcome, foreseen := ahead.Of(model.PathObject(dir)); foreseen {
@@ -120,13 +120,13 @@ func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
 	return err == nil && found.Kind == disk.Missing && !ahead.ChangesBelow(dir)
 }
 
-// Each edit of a file reads all of it. An unchanged text is not copied again.
+// Every edit reads the whole file, so buffers are reused, and so is the last string if the content is unchanged.
 var (
 	readBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
-	lastText    atomic.Pointer[string] // that was read or written
+	lastText    atomic.Pointer[string] // the content last read or written
 )
 
-// ReadText reads a file of about this size, up to MaxEdit.
+// ReadText reads all of r, and fails beyond MaxEdit bytes. size is a hint for the buffer.
 func ReadText(r io.Reader, path string, size int64) (string, error) {
 	b := readBuffers.Get().(*bytes.Buffer)
 	defer readBuffers.Put(b)
@@ -167,7 +167,7 @@ func (e *Env) look(path string) (f File, err error) {
 	return f, nil
 }
 
-// Diff returns the change of a file to a text, without secrets.
+// Diff returns a unified diff from f's content to after, with secrets redacted.
 func (e *Env) Diff(f File, after string, sensitive bool) string {
 	from := f.Path
 	if !f.Exists {
@@ -189,7 +189,7 @@ func (e *Env) diff(from, to, before, after string, sensitive bool) string {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to)
 	}
 	d := Differ{Redact: e.Redact}
-	if e.Redact.Redact(after) == after { // else each removed line is compared with all of the text
+	if e.Redact.Redact(after) == after { // with a secret, redacting removed lines needs the whole content
 		d.skipped, before, after = trimCommon(before, after)
 	}
 	return d.Unified(from, to, before, after)

@@ -10,22 +10,22 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// BootMount is an entry of /etc/fstab without which a boot fails.
+// BootMount is an /etc/fstab entry that must mount for the machine to boot.
 type BootMount struct{ Source, Point string }
 
-// Object returns the object of the type mount that stands for the entry.
+// Object returns the object that a `mount` resource for this entry would manage.
 func (m BootMount) Object() model.Object { return model.Object{Kind: "mount", Name: m.Point} }
 
-// Danger says what follows when the source is removed.
+// Danger returns a message on the consequence of removing the mount's source.
 func (m BootMount) Danger() string {
 	return fmt.Sprintf("/etc/fstab mounts %s at %s, so the next boot stops in emergency mode unless that entry goes too", m.Source, m.Point)
 }
 
-// ListMountsFrom returns the entries whose source is a directory or lies in it. It leaves out those that a plan removes earlier.
+// ListMountsFrom returns the boot mounts whose source is dir or below it, except mounts that the plan removes earlier.
 func (e *Env) ListMountsFrom(ahead *model.Foresight, dir string) (mounts []BootMount) {
 	const source, point, fstype, options = 0, 1, 2, 3
 	table, err := e.ReadFile(ahead, "/etc/fstab")
-	if err != nil { // a removal does not depend on the table
+	if err != nil { // an unreadable fstab must not block a removal
 		return nil
 	}
 	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\134`, `\`).Replace

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-// readGrants returns the rules of a file of sudo or sshd, and nil for another file.
+// readGrants parses the access rules in a sudo or sshd configuration file. It returns nil for other files.
 func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant) {
 	program, split := model.FindGrantor(s.Name), splitSudoRule
 	if program == "" || have.Kind != disk.Regular || have.Size > maxInState || s.Part != model.Whole {
@@ -29,7 +29,7 @@ func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant
 		return nil
 	}
 	defer file.Close()
-	text, _ := io.ReadAll(file) // its digest reports the error
+	text, _ := io.ReadAll(file) // computing the file's digest reports any read error
 	for line := range strings.Lines(strings.ReplaceAll(string(text), "\\\n", " ")) {
 		words := strings.Fields(line)
 		if len(words) == 0 || strings.HasPrefix(words[0], "#") && !isMatch(`^#(include|\d)`, words[0]) {
@@ -38,7 +38,7 @@ func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant
 		names, rest := split(words)
 		denies := program == "sshd" && strings.EqualFold(words[0], "DenyUsers")
 		for _, name := range names {
-			for _, user := range listGranted(name) { // another owner or mode may end every rule of the file
+			for _, user := range listGranted(name) { // Rule has owner and mode, which can invalidate the file
 				grants = append(grants, model.Grant{Program: program, User: user, Denies: denies, Rule: fmt.Sprintf("%s %s %o %d %d", name, rest, have.Mode, have.UID, have.GID)})
 			}
 		}
@@ -46,7 +46,8 @@ func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant
 	return grants
 }
 
-// splitSudoRule returns whom a line of sudoers names, and the rest of it. A setting has the name "".
+// splitSudoRule splits a sudoers line into the users or groups that it applies to, and the rest. A general setting has the
+// name "".
 func splitSudoRule(words []string) (names []string, rest string) {
 	line := strings.NewReplacer(" , ", ",", ", ", ",", " ,", ",").Replace(strings.Join(words, " "))
 	first, rest, _ := strings.Cut(strings.TrimPrefix(line, "Defaults:"), " ")
@@ -56,7 +57,8 @@ func splitSudoRule(words []string) (names []string, rest string) {
 	return strings.Split(first, ","), rest
 }
 
-// splitSSHRule is splitSudoRule for sshd. AllowUsers is a setting too: without it, everyone may log in.
+// splitSSHRule is like splitSudoRule, for sshd_config. AllowUsers also counts as a general setting, because without it
+// everyone may log in.
 func splitSSHRule(words []string) (names []string, rest string) {
 	switch users := slices.Sorted(slices.Values(words[1:])); {
 	case users == nil:
@@ -68,7 +70,7 @@ func splitSSHRule(words []string) (names []string, rest string) {
 	return []string{""}, strings.Join(words, " ")
 }
 
-// listGranted returns the values of Grant.User for a name in a rule.
+// listGranted expands a user, %group or pattern in a rule into values for Grant.User.
 func listGranted(name string) []string {
 	if group, ok := strings.CutPrefix(name, "%"); ok {
 		return append([]string{""}, accounts.ListMembers(group)...)
@@ -81,7 +83,7 @@ func listGranted(name string) []string {
 
 func isMatch(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 
-// warnOfGrants names the users whom an automatic undo admits again, together with the rest of a file.
+// warnOfGrants returns a warning that lists the users who regain access when an automatic undo restores the file.
 func (r *pathReturn) warnOfGrants(have disk.State) []string {
 	if !r.IsAutomatic || have.Kind != disk.Regular {
 		return nil
@@ -93,7 +95,7 @@ func (r *pathReturn) warnOfGrants(have disk.State) []string {
 	return []string{fmt.Sprintf("%s admits %s again", r.Name, strings.Join(users, ", "))}
 }
 
-// listReentries returns the keys and the rules of sudo or sshd that return with a file.
+// listReentries returns the ssh keys and the sudo or sshd access that restoring the file brings back.
 func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (reentries []model.Reentry) {
 	for _, user := range r.listAdmitted(have) {
 		reentries = append(reentries, model.Reentry{Account: user, File: r.Name})
@@ -103,17 +105,17 @@ func (r *pathReturn) listReentries(have disk.State, ahead *model.Foresight) (ree
 	}
 	former := r.content
 	if r.was.Copy != "" {
-		former, _ = os.ReadFile(filepath.Join(r.Dir, r.was.Copy)) // the step reports the error
+		former, _ = os.ReadFile(filepath.Join(r.Dir, r.was.Copy)) // Run reports the error
 	}
-	file, _ := r.env.ReadFile(ahead, r.Name) // it then has no keys
+	file, _ := r.env.ReadFile(ahead, r.Name) // an unreadable file counts as having no keys
 	return append(reentries, sshkeys.ListReentries(r.Account, file.Text, string(former))...)
 }
 
-// listAdmitted returns the users whom the former file admits by name, and the present one does not.
+// listAdmitted returns the users whom the snapshot of the file allows by name, and the current file does not.
 func (r *pathReturn) listAdmitted(have disk.State) (users []string) {
 	now := r.env.readGrants(r.Subject, have)
 	for _, g := range slices.Concat(r.Former.Grants, now) {
-		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // a member may have left the group
+		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // skip group rules: membership may have changed
 		other := now
 		if g.Denies {
 			other = r.Former.Grants

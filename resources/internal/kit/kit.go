@@ -1,7 +1,11 @@
-// Package kit does the chores that resource types share: it turns a comparison into a decision, runs
-// system programs, and reads, compares and writes files.
+// Package kit contains the helpers that the resource types under resources share. Start with Env, through which a type
+// accesses the machine, and Driver, which implements a resource from one compare function. Writer edits files, removal.go
+// prunes them, and describe.go and return.go snapshot and restore them for undo.
 //
-// The package cannot be renamed: exported fields of the types file and archive have one of its types.
+// A subject (model.Subject) is an object that undo can restore, a description is its snapshot, and a reversal lists the
+// subjects of one change. A proof is a fingerprint that shows whether a file is still as settle wrote it.
+//
+// The package cannot be renamed, because exported fields in the packages file and archive use one of its types.
 package kit
 
 import (
@@ -22,40 +26,39 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// Env is the access of types to the machine, and the settings of a run.
+// Env gives resource types access to the machine and to the settings of a run.
 type Env struct {
 	Disk     disk.Functions
 	Download download.Functions
 	Run      func(context.Context, model.Command) (model.Exit, error)
-	// System builds the command for a program of the system, with a fixed environment and
-	// extra variables (KEY=VALUE).
+	// System builds the command for a system program, with a fixed environment plus the extra variables (KEY=VALUE).
 	System func(argv []string, extra ...string) model.Command
-	// Command builds a command that the manifest declares, and SearchPath returns the
-	// directories in which its program is looked for.
+	// Command builds a command that the manifest declares. SearchPath returns the directories that are searched for its
+	// executable.
 	Command    func(base model.Base, argv []string) model.Command
 	SearchPath func(base model.Base) []string
 	LookPath   func(name, dir string, path []string) (string, error)
-	// Argv splits a command line into words, and Join is its reverse.
+	// Argv splits a command line into arguments, and Join does the reverse.
 	Argv func(line string, placeholders []model.Placeholder) ([]string, error)
 	Join func(argv []string) string
-	// Key returns the key of the state directory, nil without one.
+	// Key returns the HMAC key stored in the state directory, or nil if there is none.
 	Key       func(create bool) []byte
-	Redact    model.Redactor // nil: the manifest has no secrets
-	StateDir  string         // no resource changes anything in it; "" without state
-	BackupDir string         // of this run; "" without state
+	Redact    model.Redactor // nil if the manifest has no secrets
+	StateDir  string         // resources must not change its contents; "" if the run keeps no state
+	BackupDir string         // this run's backups; "" if the run keeps no state
 	Root      bool           // settle runs as root
-	Setypes   *sync.Map      // the SELinux type that a file declares for a path; may be nil
-	Login     string         // the account of a plan over ssh that names no next login; else ""
+	Setypes   *sync.Map      // maps a path to its declared SELinux type; may be nil
+	Login     string         // the ssh user in a remote plan without --next-login; otherwise ""
 
-	TestsAccess, HasAccess func() bool                                                         // as in resources.World
-	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // the same
+	TestsAccess, HasAccess func() bool                                                         // see resources.World
+	HandOver               func(ctx context.Context, isPreview bool) (isMeant, hasWorked bool) // see resources.World
 }
 
-// programTimeout limits a validator or a system program whose resource has no timeout.
+// programTimeout is the default timeout for `validate` commands and system programs.
 const programTimeout = 5 * time.Minute
 
-// NeedRoot returns an error unless settle runs as root. work is such as "changing users". Check
-// adds the error to its obstacles, and Run returns it.
+// NeedRoot returns an error unless settle runs as root. work names the task in the message, such as "changing users". A
+// resource's Check adds the error to Decision.Obstacles, and its Run returns it.
 func (e *Env) NeedRoot(work string) error {
 	if e.Root {
 		return nil
@@ -63,8 +66,8 @@ func (e *Env) NeedRoot(work string) error {
 	return model.NotPermitted(errors.New(work + " needs root"))
 }
 
-// Sum returns a digest of texts under the key of the state directory, so that a reader of the
-// journal cannot guess them. It returns "" without a key. An apply with state has a key.
+// Sum returns an HMAC of texts, so that a reader of the journal cannot guess them. It returns "" if the state directory has
+// no key. An apply that keeps state always has one.
 func (e *Env) Sum(texts ...string) string {
 	key := e.Key(false)
 	if key == nil {
@@ -80,11 +83,11 @@ func (e *Env) Sum(texts ...string) string {
 type Program struct {
 	Argv    []string
 	Stdin   []byte
-	Timeout time.Duration // 0: five minutes
+	Timeout time.Duration // 0 means five minutes
 }
 
-// RunSystem runs a system program for a resource, and adds its output to the effect. The journal
-// records the process. The error of a failure ends with the last line of the output.
+// RunSystem runs a system program, records the process in the journal, and adds its output to effect. If the program fails,
+// the error ends with the last line of output.
 func (e *Env) RunSystem(ctx context.Context, stage model.Stage, effect *model.Effect, p Program) error {
 	defer accounts.Forget()
 	cmd := e.System(p.Argv)

@@ -18,11 +18,12 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// secretMark ends the proof of a file that holds a secret. A later run may not know the value.
+// secretMark is appended to the fingerprint of a file that contains a secret, because a later run may no longer have the
+// secret to detect it.
 const secretMark = " secret"
 
-// ProveFile returns the proof of a regular file for RemovePath. digest is the SHA-256 of its
-// content in hex.
+// ProveFile returns the fingerprint that RemovePath uses to verify that a regular file is unmodified. digest is the hex
+// SHA-256 of the content.
 func (e *Env) ProveFile(path, digest string, hasSecret bool) string {
 	proof := e.Sum("file", path, digest)
 	if proof != "" && hasSecret {
@@ -31,25 +32,25 @@ func (e *Env) ProveFile(path, digest string, hasSecret bool) string {
 	return proof
 }
 
-// ProveLink returns the proof of a link for RemovePath.
+// ProveLink is like ProveFile, for a symlink.
 func (e *Env) ProveLink(path, target string) string { return e.Sum("link", path, target) }
 
 type digestBuffer [32 << 10]byte
 
-// digestBuffers spares a record three new buffers for each small file.
+// digestBuffers saves three buffer allocations per small file in an undo record.
 var digestBuffers = sync.Pool{New: func() any { return new(digestBuffer) }}
 
-// Digest returns the SHA-256 of a content in hex.
+// Digest returns the hex SHA-256 of r's content.
 func Digest(r io.Reader) (string, error) {
 	h := sha256.New()
 	buffer, _ := digestBuffers.Get().(*digestBuffer)
 	defer digestBuffers.Put(buffer)
-	_, err := io.CopyBuffer(h, struct{ io.Reader }{r}, buffer[:]) // the WriteTo of a file would make its own buffer
+	_, err := io.CopyBuffer(h, struct{ io.Reader }{r}, buffer[:]) // hide File.WriteTo, which allocates its own buffer
 	return hex.EncodeToString(h.Sum(nil)), err
 }
 
-// RemovePath is model.Type.Remove for a file, a link or an empty directory. Its proofs are those of
-// ProveFile and ProveLink, and model.ProofOfDirectory.
+// RemovePath implements model.Type.Remove: it prunes a file, symlink or empty directory. The path must still match a
+// fingerprint from ProveFile or ProveLink, or model.ProofOfDirectory.
 func (e *Env) RemovePath(l model.Leftover) model.Spec { return &removal{e, l} }
 
 type removal struct {
@@ -57,17 +58,17 @@ type removal struct {
 	model.Leftover
 }
 
-// finding is the state of the path, and what follows from it.
+// finding is the current state of a path to be pruned. If it must not be removed, keep is the reason.
 type finding struct {
 	disk.State
 	keep      string
-	text      string // of a file that is small enough for a diff
+	text      string // file content, up to the size limit for diffs
 	hasSecret bool
 }
 
 func (*removal) About() model.About { return model.About{Independent: true} }
 
-// Check compares the path with its proofs.
+// Check decides to remove the path if it still matches a recorded fingerprint.
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	v, err := r.judge(ask.Ahead)
 	if err != nil || v.keep != "" || v.Kind == disk.Missing && v.Remains == "" {
@@ -77,7 +78,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if ask.NeedsReversal {
 		s := PathSubject(r.Name)
 		s.HasSecret, d.Reversal = v.hasSecret, &model.Reversal{}
-		r.env.AddLoss(d.Reversal, s, disk.State{Size: v.Size}) // a directory is empty by then
+		r.env.AddLoss(d.Reversal, s, disk.State{Size: v.Size}) // omit Kind: a directory will be empty by then
 		MarkRemoved(d.Reversal)
 	}
 	d.LacksBackup = v.hasSecret && !r.Backup
@@ -93,7 +94,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	return d, nil
 }
 
-// Run compares the path again, and removes it.
+// Run verifies the path again, and removes it.
 func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err error) {
 	v, err := r.judge(nil)
 	if err != nil || v.keep != "" {
@@ -125,8 +126,8 @@ func (r *removal) isAsJudged(v *finding) bool {
 	return now.Inode == v.Inode && now.Changed == v.Changed
 }
 
-// remember returns the entry that is about to go. A small content stays in memory, so that a secret needs no
-// backup. A large file comes from the backup.
+// remember returns what putBack needs to restore the path. Small files are kept in memory, so that secrets need no backup.
+// Large files are read from the backup.
 func (r *removal) remember(v *finding) disk.Former {
 	was := r.env.Disk.Remember(r.Name, v.State)
 	was.Content = func(w io.Writer) error {
@@ -145,7 +146,7 @@ func (r *removal) remember(v *finding) disk.Former {
 	return was
 }
 
-// putBack creates the removed entry again, unless its path is taken.
+// putBack recreates the removed path, unless something else exists there now.
 func (r *removal) putBack(was disk.Former) error {
 	now, err := r.env.Disk.Look(r.Name)
 	switch {
@@ -154,7 +155,7 @@ func (r *removal) putBack(was disk.Former) error {
 	case now.Kind != disk.Missing:
 		return errors.New("something else has its path")
 	}
-	_, _, err = r.env.Disk.PutBack(r.Name, was, now) // it is back also without an attribute that only root may set
+	_, _, err = r.env.Disk.PutBack(r.Name, was, now) // ignore lost attributes, which only root may set
 	return err
 }
 
@@ -178,7 +179,7 @@ func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
 	case v.Kind != disk.Link || !slices.Contains(r.Proofs, r.env.ProveLink(r.Name, v.Target)):
 		v.keep = wasChanged
 	}
-	if v.keep == wasChanged && r.Own { // settle may never have written it
+	if v.keep == wasChanged && r.Own { // with `own: true`, settle may never have written the file
 		v.keep = "it differs from what its resource declared"
 	}
 	return v, err
@@ -186,7 +187,8 @@ func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
 
 const wasChanged = "it was changed since settle wrote it"
 
-// judgeFile compares the content of a file, or the content that earlier removals will leave.
+// judgeFile sets v.keep if the file matches no recorded fingerprint. If foreseen is not nil, it supplies the content
+// planned after earlier removals.
 func (r *removal) judgeFile(v *finding, foreseen func() (string, error)) (err error) {
 	var digest string
 	if foreseen != nil {
@@ -203,7 +205,7 @@ func (r *removal) judgeFile(v *finding, foreseen func() (string, error)) (err er
 	return err
 }
 
-// read returns the digest of the file, and as much of its content as decides its diff.
+// read returns the file's digest, and its content up to the size limit for diffs.
 func (r *removal) read() (digest, text string, err error) {
 	file, err := r.env.Disk.Open(r.Name)
 	if err != nil {
@@ -217,7 +219,8 @@ func (r *removal) read() (digest, text string, err error) {
 	return digest, string(head), err
 }
 
-// findEntries returns why a directory is not empty after the earlier removals, or is in use although it is. Otherwise it returns "".
+// findEntries returns why the directory cannot be removed, or "": it will not be empty after earlier removals, or it is in
+// use.
 func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
 	if strings.TrimPrefix(r.Name, "/var") == "/run/sshd" {
 		return "sshd takes no login without it", nil
@@ -241,7 +244,8 @@ func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
 	return keep, err
 }
 
-// backUp keeps the entry in the backup, unless it has a secret. isMoved says that this has removed it too.
+// backUp backs up the path. A file with a secret is backed up only with `backup: true`. isMoved reports that the file was
+// moved, and so is already removed.
 func (r *removal) backUp(v *finding, effect *model.Effect) (isMoved bool, err error) {
 	if v.hasSecret && !r.Backup {
 		return false, nil
@@ -255,7 +259,7 @@ func (r *removal) backUp(v *finding, effect *model.Effect) (isMoved bool, err er
 	return false, r.env.BackUp(r.Name, effect)
 }
 
-// unlink removes the entry, and reports whether it has. A directory has to be empty.
+// unlink removes the path, and reports whether it did. A directory must be empty.
 func (r *removal) unlink(isDirectory bool) (bool, error) {
 	if !isDirectory {
 		return r.env.Disk.Remove(r.Name, false)

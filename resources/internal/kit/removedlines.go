@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// HideRemovedLines returns the diff that another program has made, as Differ shows that of a text with a secret.
+// HideRemovedLines redacts the removed lines in a diff from another program, as Differ does for a file with a secret.
 func HideRemovedLines(diff string, redact model.Redactor) string {
 	lines := strings.Split(diff, "\n")
 	var added []string

@@ -16,22 +16,22 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// pathReturn is the step that makes one entry as it was.
+// pathReturn is the undo step that restores one path from its snapshot.
 type pathReturn struct {
 	env *Env
 	model.Return
-	pruning removal // reads the entry as pruning does
-	was     entry   // of the kind Missing for an absent one
+	pruning removal // for the read helpers shared with pruning
+	was     entry   // the snapshot; Kind is Missing if the path did not exist
 	content []byte
 	damage  error
 }
 
-// present is the entry that is there now.
+// present is the current state of a path that undo restores.
 type present struct {
 	disk.State
-	digest   string // of a file, when the content counts
-	text     string // as much of it as decides its diff
-	replaces bool   // more than its owner and mode has to change
+	digest   string // set for a regular file whose content is restored
+	text     string // content, up to the size limit for diffs
+	replaces bool   // more than the owner and mode must change
 	keep     string
 }
 
@@ -44,20 +44,20 @@ func (e *Env) returnPath(ret model.Return) model.Spec {
 	return r
 }
 
-// FormerContent returns the content of a small file from its description.
+// FormerContent returns the content stored in the undo snapshot of a small file.
 func FormerContent(d model.Description) []byte {
 	_, content, _ := bytes.Cut(d.State, []byte("\n"))
 	return content
 }
 
-// DescribeContent returns a description of which only FormerContent tells something.
+// DescribeContent returns a snapshot without metadata, usable only with FormerContent.
 func DescribeContent(content string) model.Description {
 	return model.Description{State: []byte("\n" + content)}
 }
 
 func (*pathReturn) About() model.About { return model.About{Independent: true} }
 
-// look compares the entry that the earlier steps leave with the former one.
+// look compares the snapshot with the path as it will be after earlier undo steps.
 func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
 	if r.damage != nil {
 		return p, fmt.Errorf("read the record of %s: %w", r.Name, r.damage)
@@ -70,14 +70,14 @@ func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
 		p.digest, p.text, err = r.pruning.read()
 	}
 	p.replaces = p.Kind != r.was.Kind || p.digest != r.was.Digest || p.Target != string(r.was.Target)
-	p.replaces = p.replaces && (isWhole || p.Kind != disk.Missing) // what is gone needs no mode
+	p.replaces = p.replaces && (isWhole || p.Kind != disk.Missing) // a missing file has no owner or mode to restore
 	if err == nil && p.replaces {
 		p.keep, err = r.findObstacle(p, ahead)
 	}
 	return p, err
 }
 
-// findObstacle returns why an entry must not be replaced, or "".
+// findObstacle returns why the path must not be replaced, or "".
 func (r *pathReturn) findObstacle(p present, ahead *model.Foresight) (keep string, err error) {
 	dir := filepath.Dir(r.Name)
 	parent, _ := ahead.Of(model.PathObject(dir))
@@ -94,13 +94,13 @@ func (r *pathReturn) findObstacle(p present, ahead *model.Foresight) (keep strin
 	return "", nil
 }
 
-// isUnproven reports whether a file that has to go may hold more than settle has written.
+// isUnproven reports whether undo would delete a non-empty file whose content settle may not have written.
 func (r *pathReturn) isUnproven(p present) bool {
 	return r.Former.IsAbsent && p.Kind == disk.Regular && p.Size > 0 &&
 		!slices.Contains(r.Proofs, r.env.ProveFile(r.Name, p.digest, false)) && !slices.Contains(r.Proofs, r.env.ProveFile(r.Name, p.digest, true))
 }
 
-// Check compares the entry with its description.
+// Check compares the path with its snapshot.
 func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	p, err := r.look(ask.Ahead)
 	if err != nil || p.keep != "" {
@@ -160,24 +160,24 @@ func (r *pathReturn) compare(have present) Change {
 	return c
 }
 
-// isRelabelled reports whether an entry has another SELinux type than it had.
+// isRelabelled reports whether the path's SELinux type differs from the snapshot.
 func (r *pathReturn) isRelabelled(have disk.State) bool {
 	return have.Label != "" && r.was.Label != "" && disk.TypeOf(have.Label) != disk.TypeOf(r.was.Label)
 }
 
-// isPrivate reports whether others may not read the file, now or as it was. The directories that
-// hold the state do not count: it is often in a private home.
+// isPrivate reports whether the file is unreadable for other users, now or in the snapshot. Ancestors of the state
+// directory are ignored, because the state is often in a private home directory.
 func (r *pathReturn) isPrivate(p present) bool {
 	const othersEnter = 0o001
 	isPrivate := p.Kind == disk.Regular && IsPrivate(p.Mode) || r.was.Kind == disk.Regular && IsPrivate(r.was.Mode)
 	for i, dir := 0, filepath.Dir(r.Name); dir != filepath.Dir(dir) && !disk.IsWithin(r.env.StateDir, dir); i, dir = i+1, filepath.Dir(dir) {
-		now, _ := r.env.Disk.Look(dir) // a missing one has the mode of its description
+		now, _ := r.env.Disk.Look(dir) // if it is missing, only its mode in the snapshot counts
 		isPrivate = isPrivate || now.Kind == disk.Directory && now.Mode&othersEnter == 0 || i < len(r.was.Above) && r.was.Above[i].Mode&othersEnter == 0
 	}
 	return isPrivate
 }
 
-// diff shows only content that everyone may read: no manifest says what the secrets are.
+// diff shows content only if it is world-readable, because undo has no manifest that identifies the secrets.
 func (r *pathReturn) diff(p present) string {
 	f := File{Path: r.Name, Exists: p.Kind == disk.Regular, Text: p.text}
 	switch {
@@ -193,7 +193,8 @@ func (r *pathReturn) diff(p present) string {
 	return r.env.Diff(f, string(r.content), false)
 }
 
-// Run compares the entry again, and changes it. It runs no validator: the former content was in use.
+// Run compares the path again, and restores it. It skips the `validate` command, because the previous content was already
+// in use.
 func (r *pathReturn) Run(context.Context, model.Stage) (effect model.Effect, err error) {
 	p, err := r.look(nil)
 	if err == nil && p.Remains != "" {
@@ -219,11 +220,11 @@ func (r *pathReturn) Run(context.Context, model.Stage) (effect model.Effect, err
 	return effect, err
 }
 
-// replace removes the entry, or puts the former one in its place.
+// replace restores the snapshot, or removes the path if it did not exist before.
 func (r *pathReturn) replace(p present, effect *model.Effect) (err error) {
 	switch {
 	case p.Kind == disk.Directory:
-		err = os.Remove(r.Name) // only an empty one
+		err = os.Remove(r.Name) // fails unless the directory is empty
 		effect.Began, p.State = err == nil, disk.State{}
 	case p.Kind != disk.Missing && (r.IsForeign || r.IsMixed || !r.HasSecret && r.isUnproven(p)):
 		err = r.env.BackUp(r.Name, effect)
@@ -255,14 +256,14 @@ func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
 	return r.write(want, have, effect)
 }
 
-// write makes the entry anew from its description.
+// write recreates the path from its snapshot.
 func (r *pathReturn) write(want rights, have disk.State, effect *model.Effect) error {
 	was := want.describe(r.was.Kind)
 	was.Target = string(r.was.Target)
 	was.Content = r.writeContent
 	was.Attributes = r.was.Attributes
 	was.InPlace = was.Kind == disk.Regular && r.Detail == WrittenInPlace
-	if was.InPlace { // a damaged copy must show before the first byte is written
+	if was.InPlace { // detect a damaged copy before overwriting anything
 		if err := r.writeContent(io.Discard); err != nil {
 			return err
 		}
@@ -280,7 +281,7 @@ func (r *pathReturn) write(want rights, have disk.State, effect *model.Effect) e
 	return err
 }
 
-// putDirectory creates a missing directory above the entry as it was, and those above it.
+// putDirectory recreates dir and its missing parents with their previous owners and modes.
 func (r *pathReturn) putDirectory(dir string, above []rights, effect *model.Effect) error {
 	have, err := r.env.Disk.Look(dir)
 	if err != nil || have.Kind != disk.Missing || len(above) == 0 {
@@ -305,15 +306,15 @@ func (r *pathReturn) writeContent(to io.Writer) error {
 		from = file
 	}
 	digest, err := Digest(io.TeeReader(from, to))
-	// The file itself is no copy: a program may have appended to it before its removal.
+	// Skip the digest check for a hard link to the original: a program may have appended to the file before it was removed.
 	if err == nil && digest != r.was.Digest && !r.was.IsOriginal {
 		return errors.New("the copy of its former content is damaged")
 	}
 	return err
 }
 
-// give returns the rights that a path gets now. When an account is missing, a later step may bring it back,
-// so the end of the walk decides again.
+// give returns the owner, group and mode to set on path now. If an account is missing, a later undo step may restore it, so
+// effect.Finally resolves the ids again after all steps.
 func (r *pathReturn) give(path string, was rights, have disk.State, effect *model.Effect) rights {
 	now, isSettled := was.resolve(have, false)
 	if isSettled {
@@ -323,7 +324,7 @@ func (r *pathReturn) give(path string, was rights, have disk.State, effect *mode
 	effect.Finally = func() string {
 		last, _ := was.resolve(have, true)
 		if found, err := r.env.lookAt(model.Subject{Object: model.PathObject(path)}); err == nil && found.IsOwnedBy(&now.UID, &now.GID) {
-			_ = r.env.Disk.Adjust(path, &last.Mode, &last.UID, &last.GID) // the step has just set them with the same rights
+			_ = r.env.Disk.Adjust(path, &last.Mode, &last.UID, &last.GID) // the step just set owner and mode, so this is permitted
 		}
 		if earlier != nil {
 			return earlier()
@@ -333,13 +334,13 @@ func (r *pathReturn) give(path string, was rights, have disk.State, effect *mode
 	return now
 }
 
-// describe returns an entry with these rights.
 func (r rights) describe(kind disk.Kind) disk.Former {
 	return disk.Former{Kind: kind, Mode: &r.Mode, UID: &r.UID, GID: &r.GID, Label: r.Label}
 }
 
-// resolve returns the rights for today's accounts, and whether these are as they were. An id that has another holder
-// is replaced. So is a free one, when isLast says that its account does not return: the next account would get it.
+// resolve maps the recorded ids to the current accounts. isSettled reports that both ids still belong to the same accounts.
+// A reassigned id is replaced. If isLast is set, no account will be restored later, so an unused id is replaced too: the
+// next new account would get it.
 func (r rights) resolve(have disk.State, isLast bool) (now rights, isSettled bool) {
 	pick := func(id uint32, account model.Object, nameOf func(uint32) string, isPresent bool) (uint32, bool) {
 		number := fmt.Sprint(id)
@@ -349,10 +350,10 @@ func (r rights) resolve(have disk.State, isLast bool) (now rights, isSettled boo
 		if nameOf(id) == number && !isLast {
 			return id, false
 		}
-		if account.Name == number { // it had no name
+		if account.Name == number { // the id had no account name in the snapshot
 			return 0, false
 		}
-		moved, _ := accounts.ID(account) // root without that account
+		moved, _ := accounts.ID(account) // 0 (root) if the account no longer exists
 		return moved, false
 	}
 	var hasOwner, hasGroup bool

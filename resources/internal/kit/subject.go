@@ -14,10 +14,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// PathReverserName is the name of the reverser that describes one entry of a file system.
+// PathReverserName is the name of the model.Reverser that snapshots and restores one file, directory or symlink.
 const PathReverserName = "path"
 
-// gates matches the paths whose change can close a login. Most runs never ask.
+// gates matches the paths where a change can lock users out. It is compiled lazily, because most runs never use it.
 var gates = sync.OnceValue(func() *regexp.Regexp {
 	const (
 		access  = `ssh|dropbear|sudo|doas|pam|security|passwd|shadow|g(roup|shadow)|nsswitch|login\.|nologin|shells|sssd|hosts\.(allow|deny)|selinux|fail2ban`
@@ -27,8 +27,8 @@ var gates = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(` + folders + `)(` + access + `|` + network + `)|/\.ssh(/|$)|^/(root|home(/[^/]+)?)$`)
 })
 
-// PathSubject returns the subject for the entry at an absolute path. It does not include what is below a directory.
-// Its name has no link on the way: a run may change one file under two names, and a link may lead elsewhere later.
+// PathSubject returns the undo target for an absolute path, excluding a directory's contents. Symlinks in parent
+// directories are resolved, because a run may change one file under two names, and a symlink may later point elsewhere.
 func PathSubject(path string) model.Subject {
 	name := filepath.Join(files.Real(filepath.Dir(path)), filepath.Base(path))
 	s := model.Subject{Object: model.PathObject(name), Reverser: PathReverserName, Account: findKeyOwner(path)}
@@ -38,18 +38,18 @@ func PathSubject(path string) model.Subject {
 
 // The values of Subject.Detail for a path.
 const (
-	WrittenInPlace = "in_place" // its content returns in place too
-	HoldsData      = "data"     // settle only creates the file, and it stays when a program has written to it
-	Removed        = "removed"  // the change only removes it
+	WrittenInPlace = "in_place" // undo also writes the content in place
+	HoldsData      = "data"     // settle only creates the file; undo keeps it if a program wrote to it
+	Removed        = "removed"  // the change only removes the path
 )
 
-// The most that an undo keeps of one file or one removed tree.
+// Limits on what undo saves of one file or one removed tree.
 const (
 	maxKeptBytes   = 256 << 20
 	MaxKeptEntries = 10_000
 )
 
-// AddParents adds the missing directories above a path to a reversal.
+// AddParents adds the missing parent directories of path to r, so that undo removes them again.
 func (e *Env) AddParents(r *model.Reversal, path string) {
 	for dir := filepath.Dir(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if have, err := e.Disk.Look(dir); err != nil || have.Kind != disk.Missing {
@@ -59,7 +59,8 @@ func (e *Env) AddParents(r *model.Reversal, path string) {
 	}
 }
 
-// AddLoss adds an entry that is replaced or removed to a reversal, and all that is below it.
+// AddLoss adds a path that will be replaced or removed to r, with everything below it. If that cannot be saved, it marks
+// the change as irreversible.
 func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 	subjects, size, count := []model.Subject{s}, have.Size, 0
 	var below []string
@@ -69,7 +70,7 @@ func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 		below, count, err = e.Disk.Contents(s.Name, MaxKeptEntries)
 	}
 	for _, path := range below {
-		found, _ := e.Disk.Look(path) // Describe reports the error
+		found, _ := e.Disk.Look(path) // taking the snapshot reports the error
 		entry := PathSubject(path)
 		entry.HasSecret = s.HasSecret
 		subjects, size = append(subjects, entry), size+found.Size
@@ -90,8 +91,8 @@ func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 	}
 }
 
-// AttributeSubject returns the subject for a change of owner or mode. It leaves out the content of a
-// file, which a program may be writing.
+// AttributeSubject returns the undo target for a change of owner or mode. It excludes a file's content, which a program may
+// be writing.
 func AttributeSubject(path string, kind disk.Kind) model.Subject {
 	s := PathSubject(path)
 	if kind == disk.Regular || kind == disk.Special {
@@ -100,7 +101,7 @@ func AttributeSubject(path string, kind disk.Kind) model.Subject {
 	return s
 }
 
-// Reversal returns the reversal of writing a file, or nil when the walk needs none.
+// Reversal returns what undo must snapshot before f is written, or nil if ask.NeedsReversal is false.
 func (w Writer) Reversal(ask model.Ask, f File, hasSecret bool) *model.Reversal {
 	if !ask.NeedsReversal {
 		return nil
@@ -121,7 +122,7 @@ func (w Writer) Reversal(ask model.Ask, f File, hasSecret bool) *model.Reversal 
 	return r
 }
 
-// findKeyOwner returns the user whose authorized keys a file holds, or "".
+// findKeyOwner returns the user that an authorized_keys file belongs to, or "" for other paths.
 func findKeyOwner(path string) string {
 	const keys = "authorized_"
 	dir, name := filepath.Dir(path), filepath.Base(path)
@@ -132,7 +133,7 @@ func findKeyOwner(path string) string {
 		return ""
 	}
 	home := filepath.Dir(dir)
-	if found, _ := files.Look(home); found.UID != 0 { // a home that is missing, or is root's, has only its name
+	if found, _ := files.Look(home); found.UID != 0 { // for a missing or root-owned home, use the directory name
 		return accounts.UserName(found.UID)
 	}
 	return filepath.Base(home)

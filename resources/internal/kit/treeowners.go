@@ -8,8 +8,8 @@ import (
 // TreeOwner is the owner and the group that a resource gives to everything below a directory.
 type TreeOwner struct{ Owner, Group string }
 
-// TreeOwners holds the directories with recurse_owner. A resource that fills such a directory runs
-// after it, and has to give its entries that owner itself. A nil value holds none.
+// TreeOwners records the directories that have `recurse_owner`. A resource that fills such a directory runs later, so it
+// must set that owner on its own files. A nil *TreeOwners is empty.
 type TreeOwners struct{ byDirectory sync.Map }
 
 // Declare records the owner of everything below a directory.
@@ -19,7 +19,7 @@ func (t *TreeOwners) Declare(dir string, owner TreeOwner) {
 	}
 }
 
-// Find returns the owner of the innermost such directory at or above a path.
+// Find returns the owner declared for the nearest directory at or above path.
 func (t *TreeOwners) Find(path string) TreeOwner {
 	for ; t != nil && path != filepath.Dir(path); path = filepath.Dir(path) {
 		if owner, ok := t.byDirectory.Load(path); ok {

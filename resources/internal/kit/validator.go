@@ -14,24 +14,24 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The markers in validate: pathMarker and ansibleMarker are replaced by the path of the new file,
-// percent by one '%'.
+// Placeholders in a `validate` command. pathMarker and ansibleMarker expand to the path of the new file, and percent to a
+// literal '%'.
 const (
 	pathMarker    = "%"
 	ansibleMarker = "%s"
 	percent       = "%%"
 )
 
-// Validator is the command of the property validate. The zero value accepts every file.
+// Validator is the `validate` command, which checks a new file before it is installed. The zero value accepts every file.
 type Validator struct {
-	Words     []string // with % for the new file
+	Words     []string // argv, with % as the placeholder for the new file
 	env       *Env
 	base      model.Base
 	timeout   time.Duration
 	sensitive bool
 }
 
-// DecodeValidator reads the property validate, and records its problems in the body.
+// DecodeValidator decodes the `validate` property, and reports validation errors to b.
 func (e *Env) DecodeValidator(b *model.Body) Validator {
 	val := Validator{env: e, base: b.Base, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
 	v, ok := b.Values["validate"]
@@ -63,8 +63,8 @@ func (e *Env) DecodeValidator(b *model.Body) Validator {
 	return val
 }
 
-// escapePercents returns placeholders with every '%' of their values doubled:
-// only the manifest's own '%' stands for the new file.
+// escapePercents doubles every '%' in interpolated values, so that only a '%' written in the manifest expands to the file's
+// path.
 func escapePercents(placeholders []model.Placeholder) []model.Placeholder {
 	placeholders = slices.Clone(placeholders)
 	for i := range placeholders {
@@ -73,37 +73,37 @@ func escapePercents(placeholders []model.Placeholder) []model.Placeholder {
 	return placeholders
 }
 
-// storedValidator is a validator in the proof of a record. Only new keys may be added.
+// storedValidator is a Validator as stored in an ownership record. Keys may be added, but not changed.
 type storedValidator struct {
 	Words []string `json:"words"`
 	Dir   string   `json:"dir"`
 }
 
-// Store returns the validator as letters, digits, - and _. It returns "" before edition 3, and for one with a secret.
+// Store encodes the validator as URL-safe base64. It returns "" before edition 3, or if the command may contain a secret.
 func (v Validator) Store() string {
 	words := strings.Join(v.Words, " ")
 	if words == "" || !model.ValidatesPrunedEdits.In(v.base.Edition) || v.sensitive || v.env.Redact.Redact(words) != words {
 		return ""
 	}
-	text, _ := json.Marshal(storedValidator{v.Words, v.base.Dir}) // it has only texts
+	text, _ := json.Marshal(storedValidator{v.Words, v.base.Dir}) // strings always marshal
 	return base64.RawURLEncoding.EncodeToString(text)
 }
 
-// LoadValidator returns the validator of Store. It has no words for "".
+// LoadValidator decodes the result of Store. For "", the validator accepts every file.
 func (e *Env) LoadValidator(stored string) Validator {
 	var s storedValidator
 	text, _ := base64.RawURLEncoding.DecodeString(stored)
-	_ = json.Unmarshal(text, &s)              // settle has written it
+	_ = json.Unmarshal(text, &s)              // Store wrote it, so it is valid
 	if _, err := os.Stat(s.Dir); err != nil { // the project has moved
 		s.Dir = "/"
 	}
 	return Validator{Words: s.Words, env: e, base: model.Base{Dir: s.Dir}}
 }
 
-// Inputs returns the files that decide what the validator does, for About.Inputs.
+// Inputs returns the files that the `validate` command depends on, for About.Inputs.
 func (v Validator) Inputs() []string { return v.base.FilesOf(v.Words) }
 
-// Find returns why the program of the validator cannot be found, or nil.
+// Find returns an error if the executable of the `validate` command cannot be found.
 func (v Validator) Find() error {
 	if len(v.Words) == 0 {
 		return nil
@@ -114,7 +114,7 @@ func (v Validator) Find() error {
 	return nil
 }
 
-// Ready returns the function for disk.NewFile.Ready. The output of a failure goes to the effect.
+// Ready returns the disk.NewFile.Ready callback that runs the validator. If it fails, its output is added to effect.
 func (v Validator) Ready(ctx context.Context, effect *model.Effect) func(path string) error {
 	if len(v.Words) == 0 {
 		return nil
@@ -122,7 +122,7 @@ func (v Validator) Ready(ctx context.Context, effect *model.Effect) func(path st
 	return func(path string) error {
 		exit, err := v.env.Run(ctx, v.command(path))
 		if err == nil && exit.Signal == "" && exit.Code == 0 {
-			return nil // its output is of no interest, as that of a command that succeeded
+			return nil // discard the output on success
 		}
 		effect.Output += exit.Output
 		effect.Truncated = exit.Truncated

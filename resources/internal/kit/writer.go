@@ -13,28 +13,28 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// ErrNoBackup is the error of a backup in a run without state.
+// ErrNoBackup is returned when a backup is requested in a run without a state directory.
 var ErrNoBackup = errors.New("backup: there is no state directory to keep the old file in")
 
-// Writer replaces the content of files in one step. A file keeps its extended attributes, and the
-// owner and mode that are not set here.
+// Writer replaces the content of files atomically. It preserves extended attributes, and also the mode and owner unless
+// Mode, UID or GID is set.
 type Writer struct {
 	*Env
 	Validator      Validator
 	Backup         bool
 	Mode, UID, GID *uint32
 	Parents        bool // create missing directories
-	InPlace        bool // write into a file that exists, as disk.NewFile.InPlace does
-	MayBeInPlace   bool // the type has the property write, so an error may advise it
+	InPlace        bool // overwrite an existing file; see disk.NewFile.InPlace
+	MayBeInPlace   bool // the type supports `write: in_place`, so errors may suggest it
 	Labelling      disk.Labelling
 }
 
-// DecodeWriter returns the writer for the properties validate, backup, sensitive and timeout.
+// DecodeWriter builds a Writer from the properties `validate`, `backup`, `sensitive` and `timeout`.
 func (e *Env) DecodeWriter(b *model.Body) Writer {
 	return Writer{Env: e, Validator: e.DecodeValidator(b), Backup: b.Bool("backup"), Labelling: ChooseLabelling(b.Base)}
 }
 
-// ChooseLabelling returns how the new entries of a resource get their SELinux labels.
+// ChooseLabelling returns how files that a resource creates get their SELinux labels.
 func ChooseLabelling(base model.Base) disk.Labelling {
 	return disk.Labelling{ByPolicy: model.LabelsByPolicy.In(base.Edition)}
 }
@@ -61,8 +61,8 @@ func (w Writer) Obstacles(ahead *model.Foresight, f File) (list []error) {
 	return list
 }
 
-// Edit replaces the content of a file by the result of edit, unless that is the same. When
-// another program changes the file meanwhile, Edit starts again from the new content.
+// Edit replaces the content of a file with the result of edit, if that differs. If another program modifies the file
+// meanwhile, Edit retries with the new content.
 func (w Writer) Edit(ctx context.Context, path string, effect *model.Effect, edit func(File) (string, error)) error {
 	const attempts = 3
 	for attempt := 1; ; attempt++ {
@@ -110,7 +110,7 @@ func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Ef
 	return w.adviseInPlace(f, err)
 }
 
-// adviseInPlace adds to the error of a replacement that write: in_place would succeed.
+// adviseInPlace adds a hint to err if `write: in_place` would avoid the error.
 func (w Writer) adviseInPlace(f File, err error) error {
 	canHelp := errors.Is(err, model.ErrNotPermitted) || errors.Is(err, disk.ErrMountPoint)
 	if !canHelp || !w.MayBeInPlace || w.InPlace || f.State.Kind != disk.Regular || !w.Disk.IsWritable(f.place()) {
@@ -119,7 +119,7 @@ func (w Writer) adviseInPlace(f File, err error) error {
 	return fmt.Errorf("%w; write: in_place changes the content of the file itself", err)
 }
 
-// prepare removes the remains of a killed run beside the file, and makes the backup.
+// prepare removes any temporary file that a killed run left next to f, and makes the backup.
 func (w Writer) prepare(f File, effect *model.Effect) error {
 	if err := w.Disk.CheckOutsideState(f.place(), w.StateDir, false); err != nil {
 		return err
@@ -135,7 +135,7 @@ func (w Writer) prepare(f File, effect *model.Effect) error {
 	return w.BackUp(f.place(), effect)
 }
 
-// BackUp copies the entry at a path to the backup of this run, and says so in the output.
+// BackUp copies path to this run's backup directory, and adds the location to effect.Output.
 func (e *Env) BackUp(path string, effect *model.Effect) error {
 	if e.BackupDir == "" {
 		return ErrNoBackup
