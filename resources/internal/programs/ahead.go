@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maxAhead is well below the size that Linux allows for one variable.
+// maxAhead limits SETTLE_AHEAD to well below Linux's maximum size of an environment variable.
 const maxAhead = 100 << 10
 
-// ahead holds the @leaves of the resources of one type that a plan has found due, in their order.
+// ahead collects, in order, the `@leaves` lines of one type's planned changes. Later resources get them in SETTLE_AHEAD.
 type ahead struct {
 	mutex sync.Mutex
 	due   []leaving
@@ -22,18 +22,19 @@ type leaving struct {
 	lines  []string
 }
 
-// leave keeps the @leaves of a planned change. A resource may be checked more than once.
+// leave stores the `@leaves` lines of a planned change, replacing any from an earlier Check of the same resource.
 func (r *resource) leave(c *change, ask model.Ask, have state) {
 	r.ahead.mutex.Lock()
 	defer r.ahead.mutex.Unlock()
 	r.ahead.due = slices.DeleteFunc(r.ahead.due, func(l leaving) bool { return l.object == r.object })
-	isItsTurn := ask.Preview && !ask.IsAside // pruning also asks ahead of the turn
+	isItsTurn := ask.Preview && !ask.IsAside // pruning also calls Check early, out of order
 	if isItsTurn && c.Action != model.NoAction && c.Keep == "" && len(have[saysLeaves]) > 0 {
 		r.ahead.due = append(r.ahead.due, leaving{r.object, have[saysLeaves]})
 	}
 }
 
-// tellAhead returns the variable with the @leaves of the other resources. An apply sees the machine itself.
+// tellAhead returns SETTLE_AHEAD, with the `@leaves` lines of the other resources. Only plans need it: in an apply, those
+// changes are already made.
 func (r *resource) tellAhead(ask model.Ask) []string {
 	r.ahead.mutex.Lock()
 	defer r.ahead.mutex.Unlock()

@@ -20,7 +20,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// The verbs of a program.
+// The verbs that a script is called with.
 const (
 	verbGet     = "get"
 	verbGetMany = "get_many"
@@ -32,7 +32,7 @@ const (
 	verbDump    = "dump"
 )
 
-// The limits of get. Its time is that of a guard.
+// Limits for `get`. The timeout is the same as for `onlyif` and `unless`.
 const (
 	getTimeout = 5 * time.Minute
 	getBytes   = 1 << 20
@@ -40,7 +40,7 @@ const (
 
 var systemPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
 
-// get asks the program for the state of the object.
+// get runs the script's `get` verb, and returns the current state of the object.
 func (r *resource) get(ctx context.Context, ask model.Ask, env ...string) (state, error) {
 	if ask.SkipGuards {
 		return nil, &kit.UnreadError{What: verbGet, Err: errors.New("get counts as a guard")}
@@ -66,7 +66,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask, env ...string) (state
 	return have, nil
 }
 
-// tellMoment returns the variables that tell get how far the run is.
+// tellMoment returns the environment variables that describe the current phase of the run to `get`.
 func (r *resource) tellMoment(ask model.Ask) (env []string) {
 	if ask.IsSecondLook {
 		env = append(env, "SETTLE_SECOND_LOOK=1")
@@ -84,7 +84,7 @@ func (r *resource) tellMoment(ask model.Ask) (env []string) {
 	return append(env, r.tellAhead(ask)...)
 }
 
-// act calls the program with a verb that changes the machine.
+// act runs the script with a verb that changes the machine.
 func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Effect, verb string, c *change) error {
 	defer accounts.Forget()
 	cmd, err := r.command(verb, c.changed)
@@ -93,7 +93,7 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 	}
 	cmd.Timeout, cmd.Env = r.timeout, append(cmd.Env, c.tellChosen()...)
 	isUnchanged, holds := false, false
-	cmd.Output = func(line []byte) { // Exit.Output may lack the middle
+	cmd.Output = func(line []byte) { // parse while streaming, because Exit.Output may be truncated
 		switch text, isNote := bytes.CutPrefix(line, []byte(saysNote+"=")); {
 		case isNote:
 			effect.Notes = r.addNotes(effect.Notes, c.Notes, string(text))
@@ -119,7 +119,7 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 	return err
 }
 
-// explainExit returns the error of a call that failed, with the last line of its messages.
+// explainExit returns nil if the call succeeded, and otherwise an error with the script's last line of output.
 func (r *resource) explainExit(verb string, exit model.Exit, err error) error {
 	output := strings.TrimSpace(exit.Output)
 	last := r.hide(output[strings.LastIndexByte(output, '\n')+1:])
@@ -134,7 +134,7 @@ func (r *resource) explainExit(verb string, exit model.Exit, err error) error {
 	return fmt.Errorf("%s: %s: %s", verb, exit, strings.ReplaceAll(last, copies.root(r.kind, r.RunAs)+"/", ""))
 }
 
-// command returns one call of the program for the resource.
+// command builds the script invocation for verb, with the resource's properties.
 func (r *resource) command(verb string, changed []string) (model.Command, error) {
 	env := append(r.listVariables(), "SETTLE_CHANGED="+strings.Join(changed, "\n"))
 	if r.isOfUndo {
@@ -152,7 +152,7 @@ func (r *resource) listValues() value.Map {
 	return append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.resolveFiles()...)
 }
 
-// listVariables returns the name and the properties as variables.
+// listVariables returns the name and properties as environment variables.
 func (r *resource) listVariables() []string {
 	env := []string{"SETTLE_PROP_name=" + r.Name}
 	for _, e := range r.listValues() {
@@ -170,7 +170,7 @@ func (r *resource) formatInput(changed []string) []byte {
 	return []byte(value.JSON(value.Map{{Key: "name", Value: r.Name}, {Key: "properties", Value: r.listValues()}, {Key: "changed", Value: names}}) + "\n")
 }
 
-// bareCommand returns a call of the program as the user of the resource, without its properties.
+// bareCommand builds a script invocation as the `run_as` user, without the resource's properties.
 func (r *resource) bareCommand(verb string, variables []string) (model.Command, error) {
 	login, switches, err := r.findLogin()
 	if err != nil {
@@ -194,7 +194,7 @@ func (r *resource) bareCommand(verb string, variables []string) (model.Command, 
 	return cmd, nil
 }
 
-// searchPath returns the PATH of a program. switches is set when it runs as another user.
+// searchPath returns the PATH for a script. switches is true if the script runs as another user.
 func (r *Runner) searchPath(switches bool) []string {
 	if switches {
 		return systemPath
@@ -210,7 +210,7 @@ func (r *resource) ensure() string {
 	return "present"
 }
 
-// toVariable returns a value as the environment has it: a list has an item in each line.
+// toVariable formats a value for an environment variable. A list has one item per line.
 func (k *kind) toVariable(v any) string {
 	if entries, isMap := v.(value.Map); isMap && k.MapLines {
 		return strings.Join(toLines(entries), "\n")
@@ -228,7 +228,7 @@ func (k *kind) toVariable(v any) string {
 
 var findSelf = sync.OnceValues(func() (*accounts.Login, error) { return accounts.FindLogin(strconv.Itoa(os.Geteuid())) })
 
-// findLogin returns the user of the program, and whether that is another one than settle's.
+// findLogin returns the user that runs the script, and whether that differs from settle's user.
 func (r *resource) findLogin() (login *accounts.Login, switches bool, err error) {
 	if otherUser(r.RunAs) == "" {
 		login, err = findSelf()
@@ -243,7 +243,7 @@ func (r *resource) findLogin() (login *accounts.Login, switches bool, err error)
 	return login, true, nil
 }
 
-// adviseUser adds the next step to the error about a missing run_as.
+// adviseUser adds a suggested fix to the error for a missing `run_as` user.
 func (k *kind) adviseUser(err error) error {
 	if len(k.Packages) == 0 {
 		return accounts.Advise(err)
@@ -251,7 +251,7 @@ func (k *kind) adviseUser(err error) error {
 	return fmt.Errorf("%w: install the package %s, or declare the user", err, strings.Join(k.Packages, " or "))
 }
 
-// otherUser returns the user of run_as, or "" when that is the user of settle.
+// otherUser returns runAs, or "" if settle already runs as that user.
 func otherUser(runAs string) string {
 	if self, err := findSelf(); err == nil && (runAs == self.Name || runAs == strconv.Itoa(os.Geteuid())) {
 		return ""
@@ -268,7 +268,7 @@ func (r *Runner) getenv(name string) string {
 	return ""
 }
 
-// inherit returns the variables that a program gets beside those of every system program.
+// inherit returns the environment variables that scripts get in addition to those from kit.Env.System.
 func (r *Runner) inherit() (env []string) {
 	if socket := r.getenv("SSH_AUTH_SOCK"); socket != "" {
 		env = append(env, "SSH_AUTH_SOCK="+socket)

@@ -13,21 +13,21 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// maxNotes bounds the notes of one resource, because the output of set has no limit.
+// maxNotes limits the notes per resource, because the output of `set` is unbounded.
 const maxNotes = 100
 
-// change is a kit.Change with what its program is told.
+// change is a kit.Change plus the details needed to run the script.
 type change struct {
 	kit.Change
 	changed []string // names of properties
 	drift   []string
 	losses  []string // the paths to back up first
-	lost    string   // the words of the reason about @loses
-	chosen  []string // the lines of @chosen
-	loader  string   // the command of @dump, if a dump has to be made first
+	lost    string   // summary of `@loses`, for the change's reason
+	chosen  []string // the `@chosen` lines
+	loader  string   // restore command from `@dump`; set if a dump must be made first
 }
 
-// tellChosen returns the variable by which set, and the get after it, keep to what the first get has chosen.
+// tellChosen returns SETTLE_CHOSEN, so that `set` and the following `get` use what the first `get` chose, such as a commit.
 func (c *change) tellChosen() []string {
 	if len(c.chosen) == 0 {
 		return nil
@@ -35,7 +35,7 @@ func (c *change) tellChosen() []string {
 	return []string{"SETTLE_CHOSEN=" + strings.Join(c.chosen, "\n")}
 }
 
-// compare returns the work that makes the object as declared, and in a plan the missing programs.
+// compare returns the change needed to reach the declared state. In a plan, it also lists missing executables.
 func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c, err := r.compareObject(ctx, ask)
 	if !ask.Preview || r.Absent {
@@ -48,7 +48,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	return c, err
 }
 
-// compareObject asks get, and compares its answer.
+// compareObject reads the object's current state, and compares it with the declaration.
 func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.read(ctx, ask)
 	r.onceSecret = listOnceSecret(ask.LastState)
@@ -74,13 +74,14 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 	return r.compareAnswer(have, ask)
 }
 
-// isCleared reports whether a plan has removed an entry from a directory that the object owns. That may end a refusal.
+// isCleared reports whether the plan removes something from a directory that the object owns, which may resolve a
+// `@refuse`.
 func (r *resource) isCleared(ask model.Ask) bool {
 	isRemoved := func(o model.Outcome) bool { return o.Absent }
 	return slices.ContainsFunc(r.Owns, func(dir string) bool { return slices.ContainsFunc(ask.Ahead.ListBelow(dir), isRemoved) })
 }
 
-// showUnknown returns the plan of an object whose state only the apply can find out.
+// showUnknown returns a "may run" change for an object whose state is known only at apply time.
 func (r *resource) showUnknown(have state, ask model.Ask) *kit.Change {
 	c := &change{}
 	c.Action, c.MayChange, c.Reason = model.ActionChange, true, r.join(have[saysUnknown])
@@ -90,7 +91,7 @@ func (r *resource) showUnknown(have state, ask model.Ask) *kit.Change {
 	return &c.Change
 }
 
-// compareAnswer returns the change that an answer of get calls for.
+// compareAnswer returns the change needed for the state that `get` printed.
 func (r *resource) compareAnswer(have state, ask model.Ask) (*kit.Change, error) {
 	plansObject := ask.Preview && !r.Absent
 	c, err := r.findChange(have)
@@ -106,7 +107,7 @@ func (r *resource) compareAnswer(have state, ask model.Ask) (*kit.Change, error)
 	return r.complete(c, have, ask)
 }
 
-// complete adds to a change what get has said beside the values, and what earlier runs have left.
+// complete finishes c with the directives from `get`, such as `@note` and `@diff`, and with state from earlier runs.
 func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, error) {
 	c.chosen = have[saysChosen]
 	c.Binds += strings.Join(c.chosen, "\n")
@@ -127,15 +128,16 @@ func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, 
 	r.addReadings(c, have, ask)
 	r.showDiff(c, hideCredentials(have[saysDiff]))
 	c.Reason, c.Warnings, c.Traces = r.describe(c), hideCredentials(have[saysWarning]), r.trace(c.Action)
-	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
+	c.Missing = c.Action != model.NoAction && !r.Absent // lets the journal detect an unfinished `set`
 	c.Reversal = r.reverse(c, have, ask)
 	r.prepare(c, ask)
 	r.leave(c, ask, have)
 	return &c.Change, nil
 }
 
-// findContradiction returns an error if an earlier resource wants one of the @object otherwise. The two
-// would undo each other in every run. Before edition 3 that counts only in a shipped type, when this one would act on it.
+// findContradiction returns an error if an earlier resource declares the same `@object` with different values, because the
+// two would revert each other in every run. Before edition 3, this applies only to built-in types, and only to properties
+// that r would change.
 func (r *resource) findContradiction(c *change, have state) error {
 	if r.Absent || !model.RefusesContradictions.In(r.Edition) && r.Dir != "" {
 		return nil
@@ -157,7 +159,7 @@ func (r *resource) findContradiction(c *change, have state) error {
 	return nil
 }
 
-// prepare adds a refresh to a change, and gives it the calls that make it.
+// prepare sets c.Make, which runs `set` or `remove`, and then `refresh` if one is pending.
 func (r *resource) prepare(c *change, ask model.Ask) {
 	sets := c.Action != model.NoAction
 	refreshes := r.Refresh && ask.Refresh == model.Yes && !r.Absent && c.Action != model.ActionCreate
@@ -165,14 +167,14 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 	case refreshes && !sets:
 		c.Action, c.Reason = model.ActionChange, model.RefreshReason(ask)
 	case !sets, len(c.drift) > 0 && r.needsDuePath(ask):
-		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
+		c.Read = []string{verbGet} // a dependency may change anything that `get` reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
 		watches.beginChange(r.object, c.Action)
 		if sets {
 			err = r.converge(ctx, stage, effect, c)
 		}
-		if effect.LastState = c.LastState; err != nil { // the former secrets may still be there
+		if effect.LastState = c.LastState; err != nil { // after a failure, the previous secrets may remain
 			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.onceSecret...)), " ")
 		} else if refreshes {
 			err = r.act(ctx, stage, effect, verbRefresh, c)
@@ -184,13 +186,13 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 	}
 }
 
-// showDeclared returns the declared properties, for the plan of an object that cannot be read yet.
+// showDeclared returns the declared properties, to show in a plan when the object cannot be read yet.
 func (r *resource) showDeclared() *kit.Change {
-	c, _ := r.findChange(state{}) // only an answer of get can be wrong
+	c, _ := r.findChange(state{}) // an empty state causes no error
 	return &kit.Change{Decision: model.Decision{Causes: c.Causes[1:], Diff: c.Diff}}
 }
 
-// findChange compares the answer of get with the declaration.
+// findChange compares the output of `get` with the declaration.
 func (r *resource) findChange(have state) (*change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
 	switch {
@@ -244,8 +246,8 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 	return nil
 }
 
-// showRemoval makes the change a removal. It shows no value of the object, which may hold a
-// secret that the manifest no longer has.
+// showRemoval marks c as a removal. It shows no current values, because they may contain a secret that the manifest no
+// longer declares.
 func (r *resource) showRemoval(c *change, have state) {
 	c.Remove()
 	for _, name := range r.Owns {
@@ -257,19 +259,19 @@ func (r *resource) showRemoval(c *change, have state) {
 	if r.id != "" {
 		return
 	}
-	if err := r.showLosses(c, have); err != nil { // pruning keeps what a declared resource would refuse
+	if err := r.showLosses(c, have); err != nil { // when pruning, keep the object instead of failing
 		c.Keep = err.Error()
 	}
 }
 
-// describe returns the reason of a change.
+// describe formats the reason for a change.
 func (r *resource) describe(c *change) string {
 	causes := c.Causes
 	if r.sensitive {
 		causes = kit.WithoutValues(causes)
 	}
 	parts := []string{model.DescribeCauses(causes), r.join(c.drift), c.lost}
-	if c.Action == model.ActionRemove { // the name of a type is no noun
+	if c.Action == model.ActionRemove { // a type name may not read well as a noun
 		parts[0] = "present → absent"
 	}
 	if model.HasCause(c.Causes, model.CauseUnfinished) {
@@ -278,7 +280,7 @@ func (r *resource) describe(c *change) string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
 }
 
-// join returns texts of the program for a message.
+// join joins and redacts script output for use in a message.
 func (r *resource) join(texts []string) string {
 	if r.sensitive && len(texts) > 0 {
 		return kit.Hidden
@@ -286,8 +288,7 @@ func (r *resource) join(texts []string) string {
 	return r.hide(r.env.Redact.Redact(strings.Join(texts, "; ")))
 }
 
-// addNotes appends the texts of @note as a report may show them. It leaves out those that are
-// among the notes, or among the known ones.
+// addNotes appends the redacted texts to notes, skipping any that are already in notes or known.
 func (r *resource) addNotes(notes, known []string, texts ...string) []string {
 	for _, text := range texts {
 		if strings.TrimSpace(text) == "" || len(known)+len(notes) >= maxNotes {
@@ -301,8 +302,8 @@ func (r *resource) addNotes(notes, known []string, texts ...string) []string {
 	return notes
 }
 
-// listSecrets returns the last state: the names of the properties that are not secret themselves,
-// but have a secret in their value. Once the manifest has dropped that secret, no redactor knows it.
+// listSecrets returns the names of the non-secret properties whose values contain a secret. They are stored as LastState,
+// because the secret can no longer be redacted once it leaves the manifest.
 func (r *resource) listSecrets() string {
 	var names []string
 	for _, e := range r.Values {
@@ -318,7 +319,7 @@ func (r *resource) listDeclared() []string {
 	return append([]string{propertyName}, r.Values.Keys()...)
 }
 
-// converge calls set or remove, and then asks get whether that has worked.
+// converge runs `set` or `remove`, and then `get` to verify the result.
 func (r *resource) converge(ctx context.Context, stage model.Stage, effect *model.Effect, c *change) error {
 	verb := verbSet
 	if r.Absent {

@@ -14,10 +14,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// A program runs from a copy of its folder. The folder may be inside of settle, or closed to the
-// program's user, and files that a program writes beside itself must not void a saved plan.
+// A script runs from a temporary copy of its type's folder. The original may be embedded in the settle binary or unreadable
+// for the script's user, and files that a script writes next to itself must not invalidate a saved plan.
 
-// copies are those of this process: one for each type and user.
+// copies tracks this process's folder copies, one per type and user.
 var copies = copyTable{made: map[copyKey]folderCopy{}}
 
 type copyTable struct {
@@ -32,34 +32,34 @@ type copyKey struct {
 
 type folderCopy struct {
 	dir  string
-	uid  uint32   // that may enter it
-	argv []string // starts the program, without the verb
+	uid  uint32   // the only user with access to dir
+	argv []string // runs the script; the caller appends the verb
 }
 
-// RemoveCopies removes the copies of all folders. Call it when no program runs any more.
+// RemoveCopies deletes the temporary copies of all type folders. Call it after all scripts have exited.
 func RemoveCopies() {
 	copies.mu.Lock()
 	defer copies.mu.Unlock()
 	for _, made := range copies.made {
-		_ = os.RemoveAll(made.dir) // the system cleans its temporary directory too
+		_ = os.RemoveAll(made.dir) // best effort: the system also cleans temporary files
 	}
 	clear(copies.made)
 }
 
-// root returns the directory of a copy that find has made.
+// root returns the directory of the copy that find made.
 func (t *copyTable) root(k *kind, runAs string) string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.made[copyKey{k, runAs}].dir
 }
 
-// find returns the words that start a program. It makes the copy on first use.
+// find returns the argv that runs a type's script. It copies the type's folder on first use.
 func (t *copyTable) find(k *kind, runAs string, login *accounts.Login) ([]string, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	key := copyKey{k, runAs}
 	if made, ok := t.made[key]; ok {
-		if _, err := os.Lstat(made.dir); err == nil && made.uid == login.UID { // a resource may have mounted /tmp
+		if _, err := os.Lstat(made.dir); err == nil && made.uid == login.UID { // a resource may have mounted over /tmp
 			return made.argv, nil
 		}
 		_ = os.RemoveAll(made.dir)
@@ -80,7 +80,7 @@ func (t *copyTable) find(k *kind, runAs string, login *accounts.Login) ([]string
 func copyFolder(k *kind, login *accounts.Login) (dir string, err error) {
 	switches := int(login.UID) != os.Geteuid()
 	if switches {
-		dir = "/tmp" // TMPDIR may be root's own
+		dir = "/tmp" // TMPDIR may be private to root
 	}
 	if dir, err = os.MkdirTemp(dir, "settle-"+k.Name+"-"); err != nil {
 		return "", err
@@ -110,12 +110,12 @@ func copyTree(files fs.FS, dir string) error {
 				err = os.WriteFile(target, content, mode)
 			}
 		}
-		return cmp.Or(err, os.Chmod(target, mode)) // whatever the umask is
+		return cmp.Or(err, os.Chmod(target, mode)) // override the umask
 	})
 }
 
-// findInterpreter returns the words before the path of a program. settle reads the #! line
-// itself, so that a script also runs where /tmp is mounted noexec.
+// findInterpreter returns the interpreter arguments that precede the script's path. settle parses the #! line itself, so
+// that scripts also run if /tmp is mounted noexec.
 func findInterpreter(files fs.FS, name string) ([]string, error) {
 	content, err := fs.ReadFile(files, name)
 	if err != nil {

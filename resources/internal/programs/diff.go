@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// showDiff adds the lines of @diff. Where they list the parts of one drift, a saved plan also allows
-// fewer: an earlier resource may take some of them over, as a package does from an upgrade.
+// showDiff adds the `@diff` lines to the diff. If the only cause is a single `@drift`, a saved plan also accepts a subset
+// of the lines, because an earlier resource may do part of the work, such as one package of a system upgrade.
 func (r *resource) showDiff(c *change, lines []string) {
 	if c.Action == model.NoAction || len(lines) == 0 {
 		return
@@ -27,7 +27,7 @@ func (r *resource) showDiff(c *change, lines []string) {
 		shown := ofProperties + kit.HideRemovedLines(c.Diff[len(ofProperties):], r.env.Redact)
 		if shown != c.Diff {
 			c.FormerDiff, c.Diff = c.Diff, shown
-			return // the refusal of a saved plan would quote a step
+			return // no c.Shared: a stale-plan error would quote the unredacted lines
 		}
 	}
 	if len(c.Causes) == 1 && len(c.drift) == 1 && c.lost == "" {
@@ -35,8 +35,8 @@ func (r *resource) showDiff(c *change, lines []string) {
 	}
 }
 
-// mayHoldSecret reports whether the object may have a secret that the manifest no longer has.
-// A secret property counts without a value too, because the last edit may have deleted that.
+// mayHoldSecret reports whether the object may contain a secret that the manifest no longer declares. An unset secret
+// property counts too, because its value may just have been deleted.
 func (r *resource) mayHoldSecret() bool {
 	isSecret := func(p program.Property) bool { return p.Secret }
 	return slices.ContainsFunc(r.Properties, isSecret) || r.listSecrets() != "" || len(r.onceSecret) > 0

@@ -9,12 +9,12 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// This file shows how a property differs.
+// This file formats the difference between a property's current and declared values.
 
-// shortValue is the length up to which a value stands in the reason. A longer one goes to the diff.
+// shortValue is the maximum length of a value shown in a change's reason. Longer values go in the diff.
 const shortValue = 64
 
-// isShown reports whether the plan of a new object names a property. The id has the name already.
+// isShown reports whether the plan for a new object lists property p. A value that repeats the resource's name is omitted.
 func (r *resource) isShown(p program.Property, declared any) bool {
 	if r.Keys != "" && p.Name == propertyKey { // the diff has the fingerprints
 		return false
@@ -25,7 +25,7 @@ func (r *resource) isShown(p program.Property, declared any) bool {
 	return r.isCompared(p)
 }
 
-// showDifference adds the cause for a property, and lines of the diff where its values are long.
+// showDifference records that property p differs, and adds diff lines if its values are long.
 func (r *resource) showDifference(c *change, p program.Property, current, want []string) {
 	declared, _ := r.valueOf(p.Name)
 	current, want = hideCredentials(current), hideCredentials(want)
@@ -33,9 +33,9 @@ func (r *resource) showDifference(c *change, p program.Property, current, want [
 	isShort := func(text string) bool { return len(text) <= shortValue && !strings.Contains(text, "\n") }
 	switch {
 	case c.Action == model.ActionCreate && (to == "" || to == "{}"):
-	case p.Secret, r.hasOtherSecret(declared), slices.Contains(r.onceSecret, p.Name): // the former value may hold a former secret
+	case p.Secret, r.hasOtherSecret(declared), slices.Contains(r.onceSecret, p.Name): // the old value may contain an old secret
 		c.Differs(p.Name, "", "")
-	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
+	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // `get` printed `@differs`, but no value
 		c.Differs(p.Name, "", "")
 	case from == to && strings.Contains(to, "://"): // only the credentials differ
 		c.Differs(p.Name, "", "")
@@ -48,7 +48,7 @@ func (r *resource) showDifference(c *change, p program.Property, current, want [
 	}
 }
 
-// showItems adds a line to the diff for each of the items that the other side lacks.
+// showItems adds a diff line for each item that is not in other.
 func showItems(c *change, sign, property string, items, other []string) {
 	for _, item := range items {
 		if item == "" || slices.Contains(other, item) {

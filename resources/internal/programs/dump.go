@@ -17,19 +17,20 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// propertyBackup is the property of a type that asks for the dump which @dump offers.
+// propertyBackup is the property that enables the dump that a script offers with `@dump`.
 const propertyBackup = "backup"
 
-// partial ends the name of a dump until it is complete, so that a killed run leaves none that looks whole.
+// partial is the suffix of an unfinished dump, so that a killed run leaves no dump that looks complete.
 const partial = ".partial"
 
-// isPrivate reports whether sensitive keeps a property out of the record. Pruning needs the identity, and backup: true.
+// isPrivate reports whether `sensitive` excludes a property from the ownership record. The identity and `backup: true` are
+// always recorded, because pruning needs them.
 func (r *resource) isPrivate(e value.Entry) bool {
 	asksForDump := e.Key == propertyBackup && toText(e.Value) == "true"
 	return r.sensitive && !asksForDump && !slices.Contains(r.Identity, e.Key)
 }
 
-// planDump decides whether a change begins with a dump, and tells a plan so.
+// planDump decides whether to dump the object's data before the change, and adds a note in a plan.
 func (r *resource) planDump(c *change, have state, ask model.Ask) error {
 	if c.Action == model.NoAction || len(have[saysDump]) == 0 {
 		return nil
@@ -68,7 +69,7 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 		return fmt.Errorf("it stays as it is, because its backup has failed: %w", err)
 	}
 	lead := ": "
-	if !r.sensitive { // a shell would take the stars of a hidden command for a pattern
+	if !r.sensitive { // omit a redacted command: a shell would expand its asterisks
 		lead = "; to load it, run: " + r.join([]string{c.loader}) + " <"
 	}
 	effect.Notes = append(effect.Notes, "its data is in a dump of "+download.Size(size)+lead+posix.Join([]string{name}))
@@ -77,21 +78,21 @@ func (r *resource) backUp(ctx context.Context, stage model.Stage, effect *model.
 
 var oddInFileName = model.Pattern(`[^A-Za-z0-9_]+`)
 
-// saveDump returns a new file in the backup of the run, once the whole dump is on the disk.
+// saveDump writes a dump into the run's backup directory, syncs it, and returns its path and size.
 func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *model.Effect) (name string, size int64, err error) {
 	dir := filepath.Join(r.env.BackupDir, files.BackupDumps)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", 0, err
 	}
 	label := oddInFileName().ReplaceAllString(r.Type.Name+" "+r.env.Redact.Redact(r.Name), "-")
-	file, err := os.CreateTemp(dir, fmt.Sprintf("%.100s-*%s", label, partial)) // two objects may have one label
+	file, err := os.CreateTemp(dir, fmt.Sprintf("%.100s-*%s", label, partial)) // labels need not be unique
 	if err != nil {
 		return "", 0, err
 	}
 	size, err = r.writeDump(ctx, stage, effect, file)
 	if err = cmp.Or(err, file.Close()); err != nil {
 		for _, made := range []string{file.Name(), dir, r.env.BackupDir} {
-			_ = os.Remove(made) // a directory stays if it has other entries
+			_ = os.Remove(made) // fails harmlessly for a non-empty directory
 		}
 		return "", 0, err
 	}
@@ -102,7 +103,7 @@ func (r *resource) saveDump(ctx context.Context, stage model.Stage, effect *mode
 	return name, size, syncDirectories(dir, r.env.BackupDir, filepath.Dir(r.env.BackupDir), r.env.StateDir)
 }
 
-// writeDump calls the program with a file as its standard output.
+// writeDump runs the `dump` verb with file as its standard output.
 func (r *resource) writeDump(ctx context.Context, stage model.Stage, effect *model.Effect, file *os.File) (size int64, err error) {
 	cmd, err := r.command(verbDump, nil)
 	if err != nil {
@@ -118,7 +119,7 @@ func (r *resource) writeDump(ctx context.Context, stage model.Stage, effect *mod
 	if err != nil {
 		return 0, err
 	}
-	if info.Size() == 0 { // a script succeeds for a verb that it does not know
+	if info.Size() == 0 { // a script may exit 0 for an unknown verb
 		return 0, r.fault(verbDump, errors.New("it printed nothing"))
 	}
 	return info.Size(), file.Sync()

@@ -16,11 +16,11 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Reverser is the name of the reverser for the objects of all programs.
+// Reverser is the name of the model.Reverser that snapshots and restores the objects of all script types.
 const Reverser = "program"
 
-// call is all that a program is told about an object, without the manifest. Its keys are stored in
-// the records of undo, so they stay as they are.
+// call is everything needed to run a script for an object without the manifest. Undo records store it, so its JSON keys
+// must not change.
 type call struct {
 	Folder    string          `json:"folder"` // see kind.folderName
 	Name      string          `json:"name"`
@@ -32,24 +32,24 @@ type call struct {
 	Sensitive bool            `json:"sensitive,omitempty"`
 	Spared    []string        `json:"spared,omitempty"`
 	Held      []string        `json:"held,omitempty"`  // resource.onceSecret
-	Proof     string          `json:"proof,omitempty"` // the record of its creation before the run
+	Proof     string          `json:"proof,omitempty"` // the ownership record from before the run
 }
 
-// encode returns the resource as a call.
+// encode serializes the resource as a call in JSON.
 func (r *resource) encode(proof string) string {
-	text, _ := json.Marshal(call{ // it has no value that JSON lacks
+	text, _ := json.Marshal(call{ // all fields can be marshaled
 		Folder: r.folderName(), Name: r.Name, Absent: r.Absent, Values: json.RawMessage(value.JSON(r.Values)), RunAs: r.RunAs,
 		Owns: r.Owns, Timeout: int64(r.timeout), Sensitive: r.sensitive, Spared: r.spared, Held: r.onceSecret, Proof: proof,
 	})
 	return string(text)
 }
 
-// reverse says how a change can be taken back. A refresh alone leaves nothing to take back.
+// reverse returns how the change can be rolled back. A refresh alone needs no rollback.
 func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal {
 	switch {
 	case !ask.NeedsReversal:
 		return nil
-	case ask.IsHeld && c.Action != model.NoAction: // the caller only needs to know whether @stays names a pending step
+	case ask.IsHeld && c.Action != model.NoAction: // during an undo hold, the caller needs only the `@stays` text
 		return &model.Reversal{Remainder: r.join(have[saysStays])}
 	case !r.Undo:
 		return &model.Reversal{Lasting: "its type has no undo"}
@@ -57,14 +57,14 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 		return &model.Reversal{}
 	}
 	proof := ""
-	if ask.Proof != nil && ask.Unfinished == "" { // the record is written before set
+	if ask.Proof != nil && ask.Unfinished == "" { // after an unfinished `set`, the record may not match the object
 		proof = ask.Proof(r.object)
 	}
 	former, lasting := r.findFormer(have, proof)
 	if lasting == "" && c.Action == model.ActionChange && len(c.changed) == 0 && len(have[saysFormer]) == 0 {
 		lasting = "it repairs a state that no property describes"
 	}
-	if lasting != "" { // the plan that ends a hold has no proof, but needs the goal
+	if lasting != "" { // a plan that lifts an undo hold has no ownership record, but needs Goal
 		return &model.Reversal{Lasting: lasting, Goal: r.sumGoal(c, have)}
 	}
 	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: r.encode(proof), IsGate: len(have[saysGate]) > 0}
@@ -76,18 +76,18 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	return &model.Reversal{Subjects: []model.Subject{s}, Remainder: r.join(have[saysStays]), Goal: r.sumGoal(c, have)}
 }
 
-// sumGoal returns Reversal.Goal for a change that does not show the declared values, because get cannot print them.
-// A correction of such a value would look like the change that was undone.
+// sumGoal returns a digest of the declared values (Reversal.Goal) if the diff omits some, because `get` cannot print them.
+// Without the digest, a corrected value would look like the change that was rolled back.
 func (r *resource) sumGoal(c *change, have state) string {
 	_, recalled := splitFormer(have[saysFormer])
-	isPlainCreation := c.Action == model.ActionCreate && len(have[saysDrift]) == 0 // a drift may name a newer commit
+	isPlainCreation := c.Action == model.ActionCreate && len(have[saysDrift]) == 0 // a `@drift` line may name a newer commit
 	if len(recalled) == 0 && !isPlainCreation && len(c.chosen) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+sortJSON(value.JSON(r.Values))+strings.Join(c.chosen, "\n"))))
 }
 
-// replacesSecret reports whether a change ends one of the former values that is a secret.
+// replacesSecret reports whether the change overwrites or removes a secret among the previous values.
 func (r *resource) replacesSecret(c *change, former []value.Entry) bool {
 	return slices.ContainsFunc(former, func(e value.Entry) bool {
 		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.onceSecret, e.Key)
@@ -95,7 +95,8 @@ func (r *resource) replacesSecret(c *change, former []value.Entry) bool {
 	})
 }
 
-// findFormer returns the resource that declares the object as get has found it, and why that would not bring it back.
+// findFormer returns a resource that declares the state that `get` reported, for use as an undo snapshot. If applying it
+// would not restore the object, lasting is the reason.
 func (r *resource) findFormer(have state, proof string) (former *resource, lasting string) {
 	former = &resource{kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive, onceSecret: r.onceSecret, spared: r.spared}
 	former.Absent, former.Values = !have.isPresent(), slices.Clone(r.Values)
@@ -112,7 +113,7 @@ func (r *resource) findFormer(have state, proof string) (former *resource, lasti
 			if !former.recall(p, proof) {
 				unknown = append(unknown, p.Name)
 			}
-		case given[p.Name] != nil, former.Absent, !r.isCompared(p), !isDeclared && !r.Absent: // a change leaves an undeclared property alone
+		case given[p.Name] != nil, former.Absent, !r.isCompared(p), !isDeclared && !r.Absent: // an undeclared property does not change
 		case isPrinted:
 			former.assign(p, printed)
 		case slices.Contains(have[saysSame], p.Name):
@@ -129,7 +130,7 @@ func (r *resource) findFormer(have state, proof string) (former *resource, lasti
 	return former, r.join(have[saysLasting])
 }
 
-// splitFormer returns the values of @former by name, and the names that stand without a value.
+// splitFormer parses `@former` lines: given has the NAME=VALUE lines, and recalled the bare names.
 func splitFormer(lines []string) (given state, recalled []string) {
 	given = state{}
 	for _, line := range lines {
@@ -144,7 +145,7 @@ func splitFormer(lines []string) (given state, recalled []string) {
 
 var errFormer = errors.New("it printed @former in a wrong form: print @former=NAME=VALUE, or @former=PROPERTY")
 
-// checkFormer returns an error unless each line of @former can be read.
+// checkFormer returns an error if a `@former` line is malformed.
 func checkFormer(lines []string, properties []program.Property) error {
 	given, recalled := splitFormer(lines)
 	for _, name := range recalled {
@@ -166,20 +167,20 @@ func checkFormer(lines []string, properties []program.Property) error {
 	return nil
 }
 
-// assignAll sets the values of @former. A name that is no property is a list.
+// assignAll sets the values from `@former`. A name that is not a property is treated as a list.
 func (r *resource) assignAll(given state) {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		p, items := findProperty(r.listProperties(), name), given[name]
 		if p.Name == "" {
 			p = program.Property{Name: name, Type: value.List}
 		} else {
-			items, _ = readItems(name, items, r.listProperties()) // checkFormer has read them
+			items, _ = readItems(name, items, r.listProperties()) // checkFormer validated them
 		}
 		r.assign(p, items)
 	}
 }
 
-// assign gives a property the value that get has printed.
+// assign sets property p to the value that `get` printed.
 func (r *resource) assign(p program.Property, items []string) {
 	text := cmp.Or(items...)
 	var v any = text
@@ -200,9 +201,9 @@ func (r *resource) assign(p program.Property, items []string) {
 		r.unset(p.Name)
 		return
 	case p.Type == value.Table:
-		v, _ = readValues([]byte(text)) // parseState has read it
+		v, _ = readValues([]byte(text)) // parseState validated it
 	case p.Type == value.Int:
-		v, _ = strconv.Atoi(text) // as above
+		v, _ = strconv.Atoi(text) // parseState validated it
 	case p.Type == value.Bool:
 		v = text == "true"
 	}
@@ -221,14 +222,14 @@ func (r *resource) unset(property string) {
 	r.Values = slices.DeleteFunc(r.Values, func(e value.Entry) bool { return e.Key == property })
 }
 
-// recall gives a property the value that the record of the creation has. It reports whether that is
-// known: the record leaves out values with a secret.
+// recall sets p to its value in the ownership record proof, and reports whether that value is known. The record omits
+// values that contain a secret.
 func (r *resource) recall(p program.Property, proof string) bool {
 	var stored record
 	if json.Unmarshal([]byte(proof), &stored) != nil || stored.Sensitive {
 		return false
 	}
-	values, _ := readValues(stored.Properties) // without any, no property had a value
+	values, _ := readValues(stored.Properties) // empty if no property had a value
 	if v, ok := values.At(p.Name); ok {
 		r.Values = r.Values.With([]string{p.Name}, v)
 		return true

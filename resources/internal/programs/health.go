@@ -13,37 +13,36 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The names that the verb health may print. Without any, the object works.
+// The directives that the `health` verb may print. If it prints none, the object is healthy.
 const (
 	saysDown   = "@down"
-	saysFailed = "@failed" // it is down, and does not come back by itself
+	saysFailed = "@failed" // down, and will not recover by itself
 	saysYoung  = "@young"
 )
 
 const (
-	// watchTime is how long a changed object has to work before its sign passes.
+	// watchTime is how long after a change settle waits before it runs `health`.
 	watchTime = 5 * time.Second
-	// recoveryTime is how long a program may call an object down after its last restart. The watch
-	// grants that time, so the patience of the judge is left whole for the restarts themselves.
+	// recoveryTime is how long a script may report `@down` after the object's last restart. watchHealth waits that long
+	// itself, so that the delay does not use up the retry period of post-apply verification.
 	recoveryTime  = 10 * time.Second
 	healthTimeout = 20 * time.Second
 )
 
-// watch is what a run knows about an object whose sign it reads. Only a run with undo: auto reads signs.
+// watch tracks the health of one object during a run. Only runs with `undo: auto` call `health`.
 type watch struct {
-	wasSteady, wasDown bool      // before the run has changed it
-	hasActed           bool      // the run has called its program to change it
-	excusesRestarts    bool      // get may leave a restart to the verb health
-	changed            time.Time // the end of the last change that has succeeded
+	wasSteady, wasDown bool      // health before the run changed the object
+	hasActed           bool      // the run called the script to change the object
+	excusesRestarts    bool      // sets SETTLE_WATCHED: `get` need not report restarts
+	changed            time.Time // when the last successful change ended
 }
 
-// watchList has the watches by object.
 type watchList struct {
 	mu       sync.Mutex
 	byObject map[model.Object]watch
 }
 
-// watches belongs to the process, because each pass of a run, and its undo, has types of its own.
+// watches is global, because each pass of a run, and its undo, builds new type values.
 var watches = watchList{byObject: map[model.Object]watch{}}
 
 func (l *watchList) find(o model.Object) watch {
@@ -52,7 +51,7 @@ func (l *watchList) find(o model.Object) watch {
 	return l.byObject[o]
 }
 
-// noteSign begins the watch of an object, unless the run has changed it already.
+// noteSign records an object's initial health, unless the run has already changed the object.
 func (l *watchList) noteSign(o model.Object, sign model.Sign, hasSign bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -62,8 +61,8 @@ func (l *watchList) noteSign(o model.Object, sign model.Sign, hasSign bool) {
 	}
 }
 
-// beginChange is called before a program changes an object. The repair of an object that was down
-// gets no excuse: it has to fail when it has not helped.
+// beginChange is called before a script changes an object. If an existing object was already down, restarts are not
+// excused, so that the resource fails if the change does not help.
 func (l *watchList) beginChange(o model.Object, action model.Action) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -74,7 +73,7 @@ func (l *watchList) beginChange(o model.Object, action model.Action) {
 	}
 }
 
-// endChange is called after a change that has succeeded.
+// endChange is called after a successful change.
 func (l *watchList) endChange(o model.Object) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -84,7 +83,7 @@ func (l *watchList) endChange(o model.Object) {
 	l.byObject[o] = w
 }
 
-// readSigns is model.Type.ReadSigns.
+// readSigns implements model.Type.ReadSigns: it runs `health` for each declared resource.
 func (k *kind) readSigns(ctx context.Context) (signs []model.Sign) {
 	for _, id := range slices.Sorted(maps.Keys(k.judged)) {
 		r := k.judged[id]
@@ -97,12 +96,12 @@ func (k *kind) readSigns(ctx context.Context) (signs []model.Sign) {
 	return signs
 }
 
-// watchHealth asks at once about an object that the run has not changed. All times count from the
-// change, so several objects share one wait, and a second call has none.
+// watchHealth polls `health` until it passes or times out. An unchanged object is queried once, immediately. Deadlines
+// count from the change, so the waits of several objects overlap, and a second call does not wait.
 func (r *resource) watchHealth(ctx context.Context) (_ model.Sign, hasSign bool) {
 	w := watches.find(r.object)
 	next, end := w.changed.Add(watchTime), w.changed.Add(recoveryTime)
-	if !w.wasSteady { // the judge has patience only with what has become worse
+	if !w.wasSteady { // verification retries only objects that were healthy before
 		end = end.Add(model.DefaultPatience)
 	}
 	for {
@@ -119,13 +118,13 @@ func (r *resource) watchHealth(ctx context.Context) (_ model.Sign, hasSign bool)
 	}
 }
 
-// askHealth calls the verb health. A program that fails gives no sign: that says nothing about its object.
+// askHealth runs the `health` verb. If the script itself fails, the object's health is unknown, and hasSign is false.
 func (r *resource) askHealth(ctx context.Context) (_ model.Sign, hasSign bool) {
 	sign, err := r.callHealth(ctx)
 	return sign, err == nil
 }
 
-// callHealth returns an error when the program fails.
+// callHealth runs the `health` verb, and returns an error if the script itself fails.
 func (r *resource) callHealth(ctx context.Context) (model.Sign, error) {
 	cmd, err := r.command(verbHealth, nil)
 	if err != nil {

@@ -18,24 +18,25 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// saysKeyFile names the file to which the lines of @diff belong. Other types cannot print it.
+// saysKeyFile is the directive that names the key file that the `@diff` lines apply to. Only the ssh key types can print
+// it.
 const saysKeyFile = "@key_file="
 
-// keyState is what a resource with ssh keys knows in a run.
+// keyState is the per-run state of a resource that manages ssh keys.
 type keyState struct {
-	file      string   // from the last get
-	diff      []string // from the last get: lines of the file, each after + or -
-	found     []string // from the last get: the names of the keys in the file that concern the resource
-	formerID  string   // of a leftover
+	file      string   // from the last `get`: path of the key file
+	diff      []string // from the last `get`: changed lines, prefixed with + or -
+	found     []string // from the last `get`: this resource's keys that are in the file
+	formerID  string   // for an orphan: the resource that declared it
 	hasLooked atomic.Bool
-	isRefused atomic.Bool // its last comparison has failed
+	isRefused atomic.Bool // the last comparison failed
 
-	isAutomatic, isForced bool // of an undo
+	isAutomatic, isForced bool // set only during an undo
 }
 
 type comparer = func(context.Context, model.Ask) (*kit.Change, error)
 
-// takeKeyFile returns the output of get without saysKeyFile.
+// takeKeyFile stores the path from the `@key_file` line, and returns the rest of the output of `get`.
 func (r *resource) takeKeyFile(output []byte) (rest []byte) {
 	if r.Keys == "" {
 		return output
@@ -51,7 +52,7 @@ func (r *resource) takeKeyFile(output []byte) (rest []byte) {
 	return rest
 }
 
-// takeKeys takes the lines of the file out of an answer, because reports show only fingerprints.
+// takeKeys moves the key file's `@diff` lines from have to r.keys, because reports show only fingerprints.
 func (r *resource) takeKeys(have state) {
 	if r.Keys == "" {
 		return
@@ -65,7 +66,7 @@ func (r *resource) takeKeys(have state) {
 	delete(have, saysDiff)
 }
 
-// guardKeys adds the rules for ssh keys to a comparison.
+// guardKeys wraps compare with the conflict and lockout checks for ssh keys.
 func (r *resource) guardKeys(compare comparer) comparer {
 	if r.Keys == "" {
 		return compare
@@ -113,7 +114,7 @@ func (r *resource) listNeighbours() (others []*resource) {
 	return others
 }
 
-// mapKeys returns the options of each declared key, by its name.
+// mapKeys maps the name of each declared key to its options.
 func (r *resource) mapKeys() map[string]string {
 	options := map[string]string{}
 	for _, key := range r.listKeys() {
@@ -122,7 +123,7 @@ func (r *resource) mapKeys() map[string]string {
 	return options
 }
 
-// findRival refuses to give a key that another resource revokes, replaces, or gives with other options.
+// findRival returns an error if another resource revokes or replaces one of r's keys, or declares it with other options.
 func (r *resource) findRival() error {
 	if r.Absent {
 		return nil
@@ -145,7 +146,7 @@ func (r *resource) findRival() error {
 	return nil
 }
 
-// replacesKeyOf reports whether the keys of a host would take the place of one that another resource declares.
+// replacesKeyOf reports whether r's host keys would replace a key of the same algorithm that other declares.
 func (r *resource) replacesKeyOf(other *resource) bool {
 	if r.Keys != program.HostKeys || r.Absent || other.Absent {
 		return false
@@ -158,7 +159,7 @@ func (r *resource) replacesKeyOf(other *resource) bool {
 	})
 }
 
-// nameRevoked makes the comments of the keys the reason of their removal, because a fingerprint does not tell whose key goes.
+// nameRevoked puts the comments of the removed keys in c.Reason, because a fingerprint does not show whose key it is.
 func (r *resource) nameRevoked(c *kit.Change) {
 	if r.Keys != program.LoginKeys || c.Action != model.ActionRemove || r.sensitive {
 		return
@@ -186,7 +187,8 @@ const notRevoked = "the key is not revoked: "
 
 func keepFor(reason string) *kit.Change { return &kit.Change{Decision: model.Decision{Keep: reason}} }
 
-// judgeKeys shows a change of authorized_keys to the guards of the accounts, and to the later resources of a plan.
+// judgeKeys runs the lockout checks on a change to authorized_keys, and makes the new content visible to later resources in
+// a plan.
 func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) (*kit.Change, error) {
 	isDue := c.Action != model.NoAction
 	if r.Keys != program.LoginKeys || r.Absent && !isDue {
@@ -221,25 +223,26 @@ func (r *resource) judgeKeys(ctx context.Context, ask model.Ask, c *kit.Change) 
 	return c, nil
 }
 
-// doubtKeys makes a plan uncertain when a resource of another type takes a declared key out first, as a pruned line does.
+// doubtKeys makes the plan show "may run" if a resource of another type, such as a pruned `line`, first removes a declared
+// key.
 func (r *resource) doubtKeys(ask model.Ask) {
 	if ask.Ahead == nil || r.Absent {
 		return
 	}
-	file, _ := r.env.ReadFile(ask.Ahead, r.keys.file) // get has just read it
+	file, _ := r.env.ReadFile(ask.Ahead, r.keys.file) // `get` just read it successfully
 	text := applyDiff(file.Text, r.keys.diff)
 	if slices.ContainsFunc(r.listKeys(), func(key keyLine) bool { return !strings.Contains(text, sshkeys.KeyOf(key.rest)) }) {
 		ask.Ahead.Distrust(model.PathObject(r.keys.file))
 	}
 }
 
-// markKeys tells plans, pruning and the undo that a change is one of keys.
+// markKeys adds what plans, pruning and undo need for a key change: the file's new content, and whether a login ends.
 func (r *resource) markKeys(c *kit.Change, file kit.File, endsLogin bool) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(file.Path), Content: func() (string, error) { return file.Text, nil }})
-	// A departed key waits like any removal while a resource that may be its successor has not succeeded.
+	// Like other removals, revoking an orphaned key waits until any resource that may replace it has succeeded.
 	c.Closes = r.id == "" && !slices.ContainsFunc(slices.Collect(maps.Values(r.keyed)), func(other *resource) bool {
 		isMissing := other.failed || other.keys.isRefused.Load() || !other.keys.hasLooked.Load()
-		// After the last key of an account, any other account may be that of the next admin.
+		// If this is the account's last key, any other account's key may be the replacement.
 		maySucceed := endsLogin || other.id == r.keys.formerID || other.textOf("user") == r.textOf("user")
 		return !other.Absent && isMissing && maySucceed
 	})

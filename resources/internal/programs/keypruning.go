@@ -13,13 +13,14 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// Each key is an object with a record of its own, so a leftover has one key.
+// identifyKey returns the object for a single key. Each key has its own ownership record, so keys are pruned individually.
 
 func (r *resource) identifyKey(name string) model.Object {
 	return model.Object{Kind: r.object.Kind, Name: r.nameHolder() + " " + name}
 }
 
-// claimKeys claims each key. A present one is only provided, because several resources may share it.
+// claimKeys registers each key as an object. A present key is provided rather than owned, because several resources may
+// declare it.
 func (r *resource) claimKeys(b *model.Body) {
 	for _, key := range r.listKeys() {
 		switch {
@@ -32,10 +33,10 @@ func (r *resource) claimKeys(b *model.Body) {
 	}
 }
 
-// traceKeys returns a trace for each declared key, and for each key of a host that they replace.
+// traceKeys returns an ownership record update for each declared key, and for each host key that they replace.
 func (r *resource) traceKeys() (traces []model.Trace) {
 	all, _ := r.valueOf(propertyKey)
-	isSecret := r.hasSecret(all) // the redactor may not know a single line of a secret
+	isSecret := r.hasSecret(all) // test the whole value: the redactor may miss a single line of a secret
 	isTraced := map[string]bool{"": true}
 	add := func(name string, how model.TraceKind, proof string) {
 		if !isTraced[name] {
@@ -64,8 +65,8 @@ func (r *resource) traceKeys() (traces []model.Trace) {
 	return traces
 }
 
-// nameRevocation names a resource that revokes a key, or returns "" for a key that no report may show.
-// The former resource may still have other keys, so the name ends as the fingerprint does.
+// nameRevocation suggests a name for a resource that revokes an orphaned key, or returns "" if the key is secret. The name
+// ends with part of the fingerprint, because the original resource may still exist with other keys.
 func nameRevocation(left model.Leftover) string {
 	stored, values, _ := readRecord(left)
 	if _, hasKey := values.At(propertyKey); !hasKey || stored.Sensitive {
@@ -75,7 +76,8 @@ func nameRevocation(left model.Leftover) string {
 	return stored.Name + "-" + left.Name[max(0, len(left.Name)-ending):]
 }
 
-// prepareLeftover gives a leftover the key to remove. It returns a change when there is nothing left to compare.
+// prepareLeftover ensures that an orphan has the key to remove. If it returns a change, that is the final result, and no
+// comparison is needed.
 func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	if r.id != "" || r.isOfUndo {
 		return nil, nil
@@ -93,7 +95,7 @@ func (r *resource) prepareLeftover(ctx context.Context, ask model.Ask) (*kit.Cha
 	return nil, nil
 }
 
-// recoverKey finds a key that its record lacks as a secret in the file, by its fingerprint.
+// recoverKey looks up a secret key, which the ownership record omits, in the key file by its fingerprint.
 func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	switch {
@@ -117,7 +119,7 @@ func (r *resource) recoverKey(ctx context.Context, ask model.Ask, name string) (
 	return nil, nil
 }
 
-// isTakenOver reports whether ssh_keys decides the file by now. It may list the same key.
+// isTakenOver reports whether `ssh_keys` of a `user` resource now manages the file. It may list the same key.
 func (r *resource) isTakenOver(ask model.Ask) bool {
 	if r.Keys != program.LoginKeys || r.textOf("path") != "" || ask.Owner == nil {
 		return false
@@ -128,14 +130,15 @@ func (r *resource) isTakenOver(ask model.Ask) bool {
 
 var startsWithKey = model.Pattern(`^(SHA256:|@)`)
 
-// writer is a resource of a built-in type that decides the content of a file, or a piece of it.
+// writer is a resource of a built-in type that manages all or part of a file's content.
 type writer struct {
 	ref     model.Ref
 	isWhole bool
-	text    string // of a line or a block
+	text    string // content of a `line` or `block` resource
 }
 
-// WatchWriters returns a type that tells the runner what its resources write, so that pruning takes no key of theirs.
+// WatchWriters wraps t to record what its resources write to files, so that pruning does not remove an ssh key that they
+// declare.
 func (r *Runner) WatchWriters(t model.Type) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
@@ -159,7 +162,7 @@ func (r *Runner) listWriters(file string) []writer {
 	return list
 }
 
-// findWriter returns the resource that may declare a key which pruning is about to remove, or "".
+// findWriter returns the id of a resource that may still declare the key that is about to be pruned, or "".
 func (r *resource) findWriter() string {
 	if r.id != "" || r.isOfUndo {
 		return ""

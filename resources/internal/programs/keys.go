@@ -13,15 +13,15 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// The programs of authorized_key and known_host edit a file of ssh keys. This file checks, names and claims the declared
-// keys, which a program cannot do before the run. keyguards.go judges their changes.
+// The scripts of authorized_key and known_host edit ssh key files. This file validates and registers the declared keys at
+// load time, which a script cannot do. keyguards.go checks the changes.
 
 const propertyKey = "key"
 
 // keyLine is a line of authorized_keys or of known_hosts.
 type keyLine struct {
-	marker, hosts string // of known_hosts
-	rest          string // in the form of authorized_keys
+	marker, hosts string // known_hosts only
+	rest          string // the remaining fields, in authorized_keys format
 }
 
 func (k *kind) parseKey(line string) (l keyLine) {
@@ -32,7 +32,7 @@ func (k *kind) parseKey(line string) (l keyLine) {
 	return l
 }
 
-// name returns what identifies the key, or "" for a line without one.
+// name returns the key's marker and fingerprint, or "" if the line has no key.
 func (l keyLine) name() string {
 	return strings.TrimSpace(l.marker + " " + sshkeys.Fingerprint(l.rest))
 }
@@ -63,7 +63,7 @@ func (r *resource) listKeyLines() []string {
 	return sshkeys.Lines(strings.ReplaceAll("\n"+r.textOf(propertyKey), "\n\ufeff", "\n"))
 }
 
-// nameHolder returns the identity without the keys.
+// nameHolder returns the identity properties other than `key`, such as the user or host.
 func (r *resource) nameHolder() string {
 	var words []string
 	for _, property := range r.Identity {
@@ -78,19 +78,20 @@ func (r *resource) nameHolder() string {
 	return strings.Join(words, " ")
 }
 
-// nameKeys names the keys together, as one change and its undo have them. Comments, options and order are no part of the name.
+// nameKeys returns one object name for all of the resource's keys, which are changed and rolled back together. The name
+// ignores comments, options and order.
 func (r *resource) nameKeys() string {
 	var names []string
 	for _, key := range r.listKeys() {
 		names = append(names, cmp.Or(key.name(), "("+r.id+")")) // the value may not be known yet
 	}
-	if r.textOf(cmp.Or(r.Identity...)) == "" { // nor may the user or the host
+	if r.textOf(cmp.Or(r.Identity...)) == "" { // the user or host may not be known yet
 		names = append(names, "("+r.id+")")
 	}
 	return strings.TrimSpace(r.nameHolder() + " " + strings.Join(toSet(names), ","))
 }
 
-// decodeKeys checks the keys, and claims their place.
+// decodeKeys validates the keys, and registers them and their part of the key file as managed objects.
 func (r *resource) decodeKeys(b *model.Body) {
 	if r.Keys == "" || b.Off {
 		return
@@ -103,7 +104,7 @@ func (r *resource) decodeKeys(b *model.Body) {
 	name, piece := r.textOf("user"), model.Piece(r.id)
 	file := path.Join(user.AssumeHome(name), ".ssh/known_hosts")
 	switch {
-	case r.Keys == program.LoginKeys && name == "": // it is not known yet
+	case r.Keys == program.LoginKeys && name == "": // the user is not known yet
 		return
 	case r.Keys == program.LoginKeys:
 		file = path.Join(path.Dir(file), "authorized_keys")
@@ -121,7 +122,7 @@ func (r *resource) decodeKeys(b *model.Body) {
 
 func (r *resource) checkKeys(b *model.Body) {
 	lines := r.listKeyLines()
-	if len(lines) == 0 { // it may be the value of a variable that was left empty
+	if len(lines) == 0 { // perhaps from an empty variable
 		b.Refuse(propertyKey, "it has no key", "write a public key, or skip the resource with when")
 	}
 	for i, key := range r.listKeys() {
@@ -137,11 +138,11 @@ func (r *resource) checkKeys(b *model.Body) {
 			message = fmt.Sprintf("key %d: %s", i+1, message)
 		}
 		b.Refuse(property, message, model.SuggestionOf(err))
-		return // a private key would give a problem for each of its lines
+		return // a pasted private key would cause one error per line
 	}
 }
 
-// checkOptions judges a right key with the options of its resource.
+// checkOptions validates a key after the resource's `options` were added to it.
 func checkOptions(key keyLine) error {
 	if key.name() == "" {
 		return model.NewAdvice("sshd ignores a key with a blank between its options, or with an open quote", `write a list, such as [restrict, 'from="192.0.2.7,192.0.2.8"']`)
@@ -149,7 +150,7 @@ func checkOptions(key keyLine) error {
 	return sshkeys.Check(key.rest)
 }
 
-// checkHosts refuses the key of another server.
+// checkHosts validates a known_hosts line, and rejects a line for a different host.
 func (r *resource) checkHosts(key keyLine) error {
 	host := strings.ToLower(r.textOf("host"))
 	switch {
@@ -163,7 +164,7 @@ func (r *resource) checkHosts(key keyLine) error {
 	return model.NewAdvice(fmt.Sprintf("the line is for %q, and not for %q", key.hosts, host), "correct the host, or begin the line with the type of the key")
 }
 
-// listHosts returns the names of a line, unless they are hashed.
+// listHosts returns the line's host names, or nil if they are hashed.
 func (l keyLine) listHosts() []string {
 	if l.hosts == "" || l.hosts[0] == '|' {
 		return nil
@@ -171,7 +172,8 @@ func (l keyLine) listHosts() []string {
 	return strings.Split(strings.ToLower(l.hosts), ",")
 }
 
-// showKeys returns the lines of @diff with fingerprints. It leaves out a hashed name, whose salt differs in each call.
+// showKeys formats `@diff` lines with fingerprints in place of keys. It omits hashed host names, whose salt differs on each
+// call.
 func (r *resource) showKeys(diff []string) string {
 	var text strings.Builder
 	for _, line := range diff {

@@ -14,10 +14,10 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// listBytes bounds the output of list.
+// listBytes limits the output of the `list` verb.
 const listBytes = 16 << 20
 
-// list is model.Type.List.
+// list implements model.Type.List: it returns the existing objects that the `list` verb prints.
 func (k *kind) list(ctx context.Context, ask model.ListAsk) (model.Listing, error) {
 	output, err := k.callList(ctx, ask)
 	if err != nil {
@@ -39,7 +39,7 @@ func (k *kind) list(ctx context.Context, ask model.ListAsk) (model.Listing, erro
 	return l.found, nil
 }
 
-// callList returns the output of list, and nothing where the user or a program of the type is missing.
+// callList returns the output of `list`, or nil if the `run_as` user or a required executable is missing.
 func (k *kind) callList(ctx context.Context, ask model.ListAsk) ([]byte, error) {
 	r := &resource{kind: k, Instance: program.Instance{RunAs: k.Lister.RunAs}}
 	for _, name := range k.Lister.Programs {
@@ -63,15 +63,16 @@ func (k *kind) callList(ctx context.Context, ask model.ListAsk) ([]byte, error) 
 	return exit.Reply, r.explainExit(verbList, exit, err)
 }
 
-// listing collects the lines of one call.
+// listing accumulates the parsed output of one `list` call.
 type listing struct {
 	*kind
-	inherited value.Map // the defaults of the manifest
+	inherited value.Map // the manifest's `defaults` for the type
 	found     model.Listing
-	aliases   [][]string // of each of found.Objects
+	aliases   [][]string // parallel to found.Objects
 }
 
-// markDeclared finds the objects that resources have. It calls get only where the identities leave a doubt.
+// markDeclared marks the listed objects that the manifest already declares. It runs `get` only if an unmatched object has
+// aliases.
 func (l *listing) markDeclared(ctx context.Context) {
 	declared, listed := map[string]bool{}, map[string]bool{}
 	for _, r := range l.decoded {
@@ -87,7 +88,7 @@ func (l *listing) markDeclared(ctx context.Context) {
 		if listed[r.object.Name] {
 			continue
 		}
-		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // without an answer it covers nothing, and a plan says why
+		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // on error nothing is marked; a plan reports it
 		for _, object := range have[saysObject] {
 			declared[object] = true
 		}
@@ -95,7 +96,7 @@ func (l *listing) markDeclared(ctx context.Context) {
 	l.mark(declared)
 }
 
-// mark sets IsDeclared, and reports whether an object with aliases is left.
+// mark sets IsDeclared on each object, and reports whether an undeclared object with aliases remains.
 func (l *listing) mark(declared map[string]bool) (isLeft bool) {
 	for i, aliases := range l.aliases {
 		o := &l.found.Objects[i]

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// listLine is one line of the output of list. No error about it quotes a value, which may be a secret.
+// listLine is one line of `list` output. Errors about it must not quote values, which may be secrets.
 type listLine struct {
 	Name       string          `json:"name"`
 	Properties json.RawMessage `json:"properties"`
@@ -27,10 +27,10 @@ type listLine struct {
 	Data       bool            `json:"data"`
 }
 
-// lines is a list of strings. A shell may print it as one string, with an item in each line.
+// lines is a list of strings. A shell script may print it as one newline-separated string.
 type lines []string
 
-// UnmarshalJSON reads both forms.
+// UnmarshalJSON accepts an array or a newline-separated string.
 func (l *lines) UnmarshalJSON(data []byte) error {
 	var text string
 	if json.Unmarshal(data, &text) != nil {
@@ -66,7 +66,7 @@ func parseListLine(text []byte) (line listLine, err error) {
 	return line, nil
 }
 
-// addLine adds an object, or what the type says of itself.
+// addLine parses one line of `list` output: an object, or, without a name, paths and notes for the whole type.
 func (l *listing) addLine(text []byte) error {
 	text = bytes.TrimSpace(text)
 	if len(text) == 0 {
@@ -85,7 +85,7 @@ func (l *listing) addLine(text []byte) error {
 		return err
 	}
 	misfit := r.findMisfit()
-	if misfit != "" { // one odd object must not hide the others
+	if misfit != "" { // only a note, so that the other objects are still listed
 		l.found.Notes = append(l.found.Notes, fmt.Sprintf("%q cannot be declared: the type does not take its %s", r.hide(r.Name), misfit))
 		return nil
 	}
@@ -96,7 +96,7 @@ func (l *listing) addLine(text []byte) error {
 	return nil
 }
 
-// readListed returns the resource that declares the object of a line, with the defaults of the type.
+// readListed converts a line of `list` output into a resource, filling in the type's defaults.
 func (k *kind) readListed(line listLine) (*resource, error) {
 	printed, err := k.readProperties(line.Properties)
 	if err != nil {
@@ -130,7 +130,7 @@ func (k *kind) readProperties(text json.RawMessage) (value.Map, error) {
 		return nil, errors.New("properties is not a JSON object")
 	}
 	var raw map[string]*json.RawMessage
-	_ = json.Unmarshal(text, &raw) // readValues has read it, but takes null for an empty string
+	_ = json.Unmarshal(text, &raw) // parse again to find nulls, which readValues treats as ""
 	printed = slices.DeleteFunc(printed, func(e value.Entry) bool { return raw[e.Key] == nil })
 	for _, e := range printed {
 		switch {
@@ -143,7 +143,7 @@ func (k *kind) readProperties(text json.RawMessage) (value.Map, error) {
 	return printed, nil
 }
 
-// findDefault returns the value that the type gives a property, or nil.
+// findDefault returns the type's default for p, or nil.
 func (r *resource) findDefault(p program.Property) any {
 	rule := r.Lister.Rules[p.Name]
 	if rule.IsName {
@@ -153,7 +153,7 @@ func (r *resource) findDefault(p program.Property) any {
 	return v
 }
 
-// convert returns a value in the type of its property. A string may stand for a number, a boolean or a list.
+// convert converts v to the type of p. A string is parsed as a number, boolean or list if needed.
 func convert(v any, p program.Property) (converted any, ok bool) {
 	text, isScalar := value.Text(v)
 	switch {
@@ -169,13 +169,13 @@ func convert(v any, p program.Property) (converted any, ok bool) {
 	return converted, ok && value.TypeOf(converted) == p.Type
 }
 
-// findMisfit names the first property whose value a manifest cannot have, or returns "".
+// findMisfit returns the first property whose value would be invalid in a manifest, or "".
 func (r *resource) findMisfit() string {
 	for _, p := range r.listProperties() {
 		rule := r.Lister.Rules[p.Name]
 		v, ok := r.valueOf(p.Name)
 		isRefused := func(text string) bool {
-			return strings.ContainsRune(text, utf8.RuneError) || // in the place of bytes that were not UTF-8
+			return strings.ContainsRune(text, utf8.RuneError) || // the output was not valid UTF-8
 				p.Name == propertyName && strings.Contains(text, "\n") ||
 				rule.Pattern != nil && !rule.Pattern.MatchString(text) || rule.Choices != nil && !slices.Contains(rule.Choices, text)
 		}
@@ -186,8 +186,8 @@ func (r *resource) findMisfit() string {
 	return ""
 }
 
-// shorten returns the properties that a declaration has to give, and the secret ones among them.
-// A default of the type stays where the manifest has another one.
+// shorten returns the properties that a declaration must spell out, and the names of the secret ones. It drops values equal
+// to the type's default, unless the manifest's `defaults` set that property.
 func (l *listing) shorten(r *resource) (properties json.RawMessage, secrets []string) {
 	given := value.Map{}
 	for _, e := range r.Values {

@@ -20,8 +20,8 @@ const (
 	maxLostEntries = 10_000
 )
 
-// showLosses adds the paths of @loses to a change, which then backs them up. It returns an error
-// when edition 3 refuses the change.
+// showLosses adds the `@loses` paths to c, to be backed up before the change. From edition 3 on, it returns an error if
+// they cannot be backed up.
 func (r *resource) showLosses(c *change, have state) error {
 	if c.Action == model.NoAction {
 		return nil
@@ -35,7 +35,7 @@ func (r *resource) showLosses(c *change, have state) error {
 	}
 	for _, name := range lost {
 		c.Causes = append(c.Causes, model.Cause{Kind: program.CauseLoses, Object: r.object, To: name})
-		if len(lost) > 1 { // the reason names only the first ones
+		if len(lost) > 1 { // the reason lists only the first few paths
 			c.Show("-", "loses: "+name)
 		}
 	}
@@ -53,7 +53,7 @@ func (r *resource) showLosses(c *change, have state) error {
 	return nil
 }
 
-// listLosses returns the printed paths that exist, sorted, and without those below another one.
+// listLosses returns the printed paths that exist, sorted, omitting paths inside another listed path.
 func listLosses(printed []string) (lost []string, err error) {
 	names := toSet(slices.Clone(printed))
 	for i, name := range names {
@@ -62,7 +62,7 @@ func listLosses(printed []string) (lost []string, err error) {
 		}
 		names[i] = filepath.Clean(name)
 	}
-	slices.SortFunc(names, func(a, b string) int { return strings.Compare(a+"/", b+"/") }) // a/b follows a, and not a-old
+	slices.SortFunc(names, func(a, b string) int { return strings.Compare(a+"/", b+"/") }) // sort a/b directly after a
 	for _, name := range slices.Compact(names) {
 		_, err := os.Lstat(name)
 		if !errors.Is(err, fs.ErrNotExist) && (len(lost) == 0 || !disk.IsWithin(name, lost[len(lost)-1])) {
@@ -72,7 +72,7 @@ func listLosses(printed []string) (lost []string, err error) {
 	return lost, nil
 }
 
-// findBackupObstacle says why the backup cannot take some paths, or returns "".
+// findBackupObstacle returns why the paths cannot be backed up, or "".
 func (r *resource) findBackupObstacle(lost []string) (obstacle string) {
 	if r.env.BackupDir == "" {
 		return "the run has no state directory"

@@ -17,32 +17,31 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// A program with get_many answers for many resources in one call. Only an answer that finds its object as
-// declared is used. So each change, refusal and error comes from get, as it does without that verb.
+// The `get_many` verb reads many objects in one call. Its result is used only for objects that need no change, so every
+// change, refusal and error still comes from `get`.
 
 const (
-	saysResource = "@resource" // begins the answer for the resource with this number
+	saysResource = "@resource" // starts the output for the resource with this number
 
-	manyResources = 100         // in one call. Where SETTLE_EACH is still too large for the kernel, the call fails
-	manyTimeout   = time.Minute // for all calls of a batch; get follows with its own
+	manyResources = 100         // per call; the call fails if SETTLE_EACH still exceeds the kernel's limit
+	manyTimeout   = time.Minute // for a whole batch; the fallback `get` has its own timeout
 
-	manyVariable = "SETTLE_GET_MANY" // off or compare
+	manyVariable = "SETTLE_GET_MANY" // may be "off" or "compare"
 )
 
 var errNumbering = errors.New("begin each answer with the line @resource=NUMBER, and print each number of the call at most once")
 
-// batchable is the Spec of a resource that may share a call.
+// batchable is the Spec of a resource that `get_many` can read.
 type batchable struct {
 	*kit.Driver
 	resource *resource
 }
 
-// sharesCalls reports whether get_many may answer for the resource.
+// sharesCalls reports whether `get_many` may be used for the resource.
 func (r *resource) sharesCalls() bool {
 	return r.GetsMany && !r.sensitive && r.timeout == 0
 }
 
-// makeSpec returns the Spec of a declared resource.
 func (r *resource) makeSpec() model.Spec {
 	if r.sharesCalls() {
 		return batchable{r.drive(r.compare), r}
@@ -50,7 +49,7 @@ func (r *resource) makeSpec() model.Spec {
 	return r.drive(r.compare)
 }
 
-// ReadBatch calls get_many once for each user.
+// ReadBatch runs `get_many` for the batch, grouped by `run_as` user.
 func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSecondLook bool) []model.BatchAnswer {
 	answers := make([]model.BatchAnswer, len(batch))
 	if b.resource.getenv(manyVariable) == "off" {
@@ -70,7 +69,7 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSec
 		for some := range slices.Chunk(all, manyResources) {
 			given := some[0].listGiven(ask)
 			texts, err := getMany(ctx, some, ask)
-			if errors.Is(err, errNumbering) { // get reports any other failure
+			if errors.Is(err, errNumbering) { // the fallback to `get` reports other errors
 				b.resource.misnumbers.Store(true)
 			}
 			for i, text := range texts {
@@ -81,17 +80,18 @@ func (b batchable) ReadBatch(ctx context.Context, batch []model.Batchable, isSec
 	return answers
 }
 
-// listGiven returns the variables of get that may change during a run.
+// listGiven returns the environment variables for `get` that can change during a run, and so invalidate a `get_many`
+// result.
 func (r *resource) listGiven(ask model.Ask) []string {
 	return append(r.inherit(), r.tellMoment(ask)...)
 }
 
-// getMany returns the answer for each of the resources, which have one type and one user.
+// getMany runs `get_many`, and returns the output for each resource. All resources must have the same type and user.
 func getMany(ctx context.Context, resources []*resource, ask model.Ask) ([][]byte, error) {
 	first := resources[0]
 	cmd, err := first.bareCommand(verbGetMany, append(first.tellMoment(ask), "SETTLE_EACH="+formatEach(resources)))
 	if err != nil {
-		accounts.Forget() // its user may exist by the time of its turn
+		accounts.Forget() // clear the cache: the user may be created before `get` runs
 		return nil, err
 	}
 	for _, r := range resources {
@@ -105,7 +105,7 @@ func getMany(ctx context.Context, resources []*resource, ask model.Ask) ([][]byt
 	return splitAnswers(exit.Reply, len(resources))
 }
 
-// formatEach returns shell text that calls the function each with the number and the variables of each resource.
+// formatEach returns SETTLE_EACH: shell code that exports each resource's variables and calls `each NUMBER`.
 func formatEach(resources []*resource) string {
 	var text strings.Builder
 	for i, r := range resources {
@@ -119,7 +119,7 @@ func formatEach(resources []*resource) string {
 	return text.String()
 }
 
-// splitAnswers cuts the output of get_many. A resource that the program has left out gets nil.
+// splitAnswers splits the output of `get_many` by resource. An omitted resource gets nil.
 func splitAnswers(output []byte, count int) ([][]byte, error) {
 	answers, n := make([][]byte, count), 0
 	for line := range bytes.Lines(output) {
@@ -140,7 +140,7 @@ func splitAnswers(output []byte, count int) ([][]byte, error) {
 	return answers, nil
 }
 
-// read returns the state of the object: from get_many if that has found it as declared, and else from get.
+// read returns the object's state: from `get_many` if that shows no change is needed, and otherwise from `get`.
 func (r *resource) read(ctx context.Context, ask model.Ask) (state, error) {
 	var text []byte
 	if ask.Batched != nil {
@@ -157,7 +157,7 @@ func (r *resource) read(ctx context.Context, ask model.Ask) (state, error) {
 	return r.get(ctx, ask)
 }
 
-// accept returns the state in an answer of get_many, or nil unless the object is as declared.
+// accept parses one resource's `get_many` output. It returns nil unless the object needs no change.
 func (r *resource) accept(text []byte) state {
 	have, err := parseState(text, r.listProperties())
 	if err != nil || !r.isAsDeclared(have) {
@@ -171,8 +171,8 @@ func (r *resource) isAsDeclared(have state) bool {
 	return err == nil && c.Action == model.NoAction && len(have[saysUnknown]) == 0
 }
 
-// compareVerbs returns the answer of get. It fails if settle would have used another answer of get_many, or
-// if get_many fails for an object that is as declared.
+// compareVerbs implements SETTLE_GET_MANY=compare. It returns the result of `get`, but fails if `get_many` gives a
+// different usable result, or fails for an object that needs no change.
 func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte) (state, error) {
 	have, err := r.get(ctx, ask)
 	if err != nil {
@@ -181,7 +181,7 @@ func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte)
 	if r.misnumbers.Load() {
 		return nil, r.fault(verbGetMany, errNumbering)
 	}
-	if text == nil && r.tellAhead(ask) == nil { // it was in no call, or that has failed: the error of a call for it alone can be shown
+	if text == nil && r.tellAhead(ask) == nil { // no batch result: call `get_many` alone to see its error
 		texts, err := getMany(ctx, []*resource{r}, ask)
 		if err != nil && r.isAsDeclared(have) {
 			return nil, err
@@ -194,14 +194,14 @@ func (r *resource) compareVerbs(ctx context.Context, ask model.Ask, text []byte)
 	return have, nil
 }
 
-// compareAnswers compares the answer of get with the text of get_many.
+// compareAnswers returns an error if have, from `get`, differs from text, from `get_many`.
 func (r *resource) compareAnswers(have state, text []byte) error {
 	matters := r.isAsDeclared(have) || r.accept(text) != nil
 	if len(text) == 0 || !matters {
 		return nil
 	}
 	other, err := parseState(text, r.listProperties())
-	if err != nil || len(other[saysRefuse]) > 0 { // a refusal leaves the resource to get
+	if err != nil || len(other[saysRefuse]) > 0 { // after `@refuse`, settle falls back to `get` anyway
 		return err
 	}
 	if names := listDifferences(have, other); len(names) > 0 {
@@ -210,7 +210,7 @@ func (r *resource) compareAnswers(have state, text []byte) error {
 	return nil
 }
 
-// listDifferences returns the names that two states have other values for. A metric may change at any time.
+// listDifferences returns the names whose values differ in a and b. It ignores `@metric`, which can change at any time.
 func listDifferences(a, b state) []string {
 	names := toSet(slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b)))
 	return slices.DeleteFunc(names, func(name string) bool { return name == saysMetric || slices.Equal(a[name], b[name]) })

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// toLines returns KEY=VALUE for each entry of a map. A value that is no scalar is JSON.
+// toLines returns KEY=VALUE for each map entry. Non-scalar values are encoded as JSON.
 func toLines(entries value.Map) []string {
 	lines := make([]string, len(entries))
 	for i, e := range entries {
@@ -23,7 +23,7 @@ func toLines(entries value.Map) []string {
 	return lines
 }
 
-// checkLines refuses a map that a program could not read back from its lines.
+// checkLines rejects a map that cannot be written unambiguously as KEY=VALUE lines.
 func checkLines(b *model.Body, property string, v any) {
 	entries, _ := v.(value.Map)
 	for i, line := range toLines(entries) {
@@ -36,13 +36,13 @@ func checkLines(b *model.Body, property string, v any) {
 	}
 }
 
-// readLines returns the entries that get has printed for a map, as lines or as one JSON object.
+// readLines parses a map that `get` printed, either as KEY=VALUE lines or as one JSON object.
 func readLines(name string, items []string) ([]string, error) {
 	var object map[string]any
 	if len(items) == 1 && strings.HasPrefix(sortJSON(items[0]), "{") {
 		d := json.NewDecoder(strings.NewReader(items[0]))
 		d.UseNumber()
-		_ = d.Decode(&object) // sortJSON has read it
+		_ = d.Decode(&object) // sortJSON validated it
 		entries, _ := value.FromNative(readNumbers(object)).(value.Map)
 		items = toLines(entries)
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// needsSource is the kind of a need under sources.
+// needsSource is the object kind for `sources` under `needs` in type.yaml.
 const needsSource = "source"
 
-// need declares the needs of the type. A source is a path that also has to stay.
+// need registers the dependencies under `needs` in type.yaml. A source is a path that also must not be removed.
 func (r *resource) need(b *model.Body) {
 	r.Needs = slices.Clone(r.Needs)
 	for i, o := range r.Needs {
@@ -27,8 +27,8 @@ func (r *resource) need(b *model.Body) {
 	r.addFootprint(b)
 }
 
-// addFootprint leaves out a relative path, so that a type can name a property that may also be
-// a URL or a device such as tmpfs.
+// addFootprint adds r.Needs to b.Footprint. It skips relative paths, so that `needs` can refer to a property that may also
+// be a URL or a device such as tmpfs.
 func (r *resource) addFootprint(b *model.Body) {
 	for _, o := range r.Needs {
 		switch isPath := o.Kind == model.ObjectPath || o.Kind == model.ObjectProgram && strings.Contains(o.Name, "/"); {
@@ -42,13 +42,13 @@ func (r *resource) addFootprint(b *model.Body) {
 			b.Footprint.Uses = append(b.Footprint.Uses, o.Name)
 		}
 	}
-	b.Footprint.KeepsOrder = r.Dir == "" && !model.OrdersByShippedNeeds.In(r.Edition) // a release has run the shipped types in the written order
+	b.Footprint.KeepsOrder = r.Dir == "" && !model.OrdersByShippedNeeds.In(r.Edition) // older editions run built-in types in manifest order
 	if !b.Off && !r.Absent && slices.ContainsFunc(r.Needs, func(o model.Object) bool { return o.Kind == model.ObjectProgram }) {
 		r.needing = append(r.needing, r)
 	}
 }
 
-// needsDuePath reports whether an earlier resource of a plan changes a path that the resource needs.
+// needsDuePath reports whether an earlier resource in the plan changes a path that r needs.
 func (r *resource) needsDuePath(ask model.Ask) bool {
 	for _, o := range r.Needs {
 		if o.Kind == model.ObjectPath && path.IsAbs(o.Name) {
@@ -61,7 +61,7 @@ func (r *resource) needsDuePath(ask model.Ask) bool {
 	return ask.Ahead.Doubt() != ""
 }
 
-// findPrograms returns the paths of the programs that the resource needs, and those that are missing.
+// findPrograms looks up the executables that the resource needs.
 func (r *resource) findPrograms() (found []string, missing []model.Object) {
 	for _, o := range r.Needs {
 		if o.Kind != model.ObjectProgram || strings.Contains(o.Name, "/") && !path.IsAbs(o.Name) {
@@ -77,7 +77,7 @@ func (r *resource) findPrograms() (found []string, missing []model.Object) {
 	return found, missing
 }
 
-// listPrograms is Usage.Needs. Pruning keeps these files, and the packages that have them.
+// listPrograms implements Usage.Needs. Pruning keeps the returned executables and their packages.
 func (k *kind) listPrograms(context.Context, int) (map[model.Object]string, error) {
 	users := map[model.Object]string{}
 	for _, r := range slices.Backward(k.needing) {
@@ -89,7 +89,7 @@ func (k *kind) listPrograms(context.Context, int) (map[model.Object]string, erro
 	return users, nil
 }
 
-// refuse returns the error for @refuse, with the objects of @waits.
+// refuse converts `@refuse` lines into an error, which includes any objects named by `@waits`.
 func (r *resource) refuse(have state) error {
 	waiting := model.WaitError{Err: errors.New(r.join(have[saysRefuse]))}
 	for _, text := range have[saysWaits] {

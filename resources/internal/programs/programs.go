@@ -1,6 +1,10 @@
-// Package programs makes a resource type of a program in any language. The program reads one
-// object and changes it. This package compares, so that each such type has a plan, causes,
-// saved plans, hidden secrets and pruning.
+// Package programs implements script types: resource types backed by a script in any language. The script only reads and
+// changes one object. This package does the comparison, and so provides plans, secret redaction, pruning and undo. Package
+// resources calls it. Start at Runner.Build, then read compare.go.
+//
+// The script's argument is a verb, such as `get`, `set` or `remove`. `get` prints the object's properties as NAME=VALUE,
+// and directives such as `@drift`; cmd/settle/docs/types.md documents them. In identifiers, "program" is the script, and a
+// "leftover" is an orphaned object: no longer declared, but still on the host.
 package programs
 
 import (
@@ -25,49 +29,49 @@ import (
 	"github.com/settle-cm/settle/resources/internal/user"
 )
 
-// The properties that every such type has.
+// The properties that every script type has.
 const (
 	propertyName   = "name"
 	propertyEnsure = "ensure"
 )
 
-// Runner runs the programs of all types for one run.
+// Runner runs the scripts of all script types during one run.
 type Runner struct {
-	Logins user.SingleKeys // for authorized_key
+	Logins user.SingleKeys // lockout checks for the authorized_key type
 
 	env     *kit.Env
-	environ []string // settle's own
-	writers sync.Map // by path: []writer
-	kinds   sync.Map // for undo: each *kind by the name of its copy
+	environ []string // settle's own environment
+	writers sync.Map // path → []writer
+	kinds   sync.Map // for undo: folderName → *kind
 
-	evaluating sync.Mutex // types list at the same time, and their Defaults share one evaluator
+	evaluating sync.Mutex // serializes calls of Defaults, which share one evaluator
 }
 
-// New returns the runner of a run.
+// New returns a Runner for one run.
 func New(env *kit.Env, environ []string) *Runner { return &Runner{env: env, environ: environ} }
 
-// kind is one type in a run.
+// kind is a script type, with its state during one run.
 type kind struct {
 	*Runner
 	*program.Type
-	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
+	turn sync.Mutex // serializes changes: system tools often fail if their lock is taken
 
-	declared sync.Map             // by each @object of a present resource: that *resource
-	created  sync.Map             // has each @object of the leftovers that settle has created
-	needing  []*resource          // the declared resources that need programs
-	watched  map[string]*resource // by id: the declared resources whose get may print @lockout
-	judged   map[string]*resource // by id: the declared resources whose program answers for their health
-	decoded  map[string]*resource // by id: the declared resources of a type that lists
-	keyed    map[string]*resource // by id: the declared resources of a type with ssh keys
+	declared sync.Map             // `@object` name → the present *resource that printed it
+	created  sync.Map             // set of `@object` names of orphans that settle created
+	needing  []*resource          // resources that require executables
+	watched  map[string]*resource // by id: resources whose `get` may print `@lockout`
+	judged   map[string]*resource // by id: resources with a `health` verb
+	decoded  map[string]*resource // by id: all resources, if the type has a `list` verb
+	keyed    map[string]*resource // by id: all resources, if the type manages ssh keys
 	ahead    ahead
 
-	misnumbers atomic.Bool // a call of get_many has ended with errNumbering
+	misnumbers atomic.Bool // a `get_many` call failed with errNumbering
 
 	naming sync.Once
 	folder string // see folderName
 }
 
-// Build is a program.Builder, without the guards.
+// Build implements program.Builder, except for the `onlyif` and `unless` guards.
 func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}, decoded: map[string]*resource{}, keyed: map[string]*resource{}}
 	built := model.Type{
@@ -78,7 +82,7 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 
 		ReadLockOut: k.readLockOut,
 	}
-	if len(t.Identity) > 0 { // else its one object is a setting of the machine
+	if len(t.Identity) > 0 { // otherwise the type manages a machine-wide setting
 		built.DeclareAbsent = k.declareAbsent
 	}
 	if t.Lister != nil {
@@ -91,15 +95,15 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 	return built
 }
 
-// readLockOut is model.Type.ReadLockOut.
+// readLockOut implements model.Type.ReadLockOut: it collects the `@lockout` lines from `get`.
 func (k *kind) readLockOut(ctx context.Context, reached []string) (found model.LockOut) {
 	watched := k.watched
-	if len(watched) == 0 && k.TellsLockOut { // the object may be there all the same
+	if len(watched) == 0 && k.TellsLockOut { // an undeclared object can cause a lockout too
 		watched = map[string]*resource{"": {kind: k}}
 	}
 	for _, id := range slices.Sorted(maps.Keys(watched)) {
 		r := watched[id]
-		have, _ := r.get(ctx, model.Ask{IsSecondLook: true, Reached: reached}) // without an answer, nothing is known to be wrong
+		have, _ := r.get(ctx, model.Ask{IsSecondLook: true, Reached: reached}) // a failed `get` counts as no lockout
 		found.Reached = append(found.Reached, have[saysReached]...)
 		if len(have[saysLockOut]) > 0 {
 			found.Now = errors.New(r.join(have[saysLockOut]))
@@ -111,27 +115,27 @@ func (k *kind) readLockOut(ctx context.Context, reached []string) (found model.L
 	return found
 }
 
-// resource is one object as declared.
+// resource is the declared state of one object of a script type.
 type resource struct {
 	*kind
 	program.Instance
 	object    model.Object
 	timeout   time.Duration
 	sensitive bool
-	id        string // "" for an object that has left the manifest
+	id        string // "" for an object that is no longer declared
 
-	failed     bool     // an attempt of this run has begun to set it, and did not finish
-	wasSet     bool     // its program has been called to change it
-	objects    []string // its @object
-	hasFound   bool     // its program has printed @found
-	foreign    []string // those of its @object that were there before settle created the others
-	spared     []string // in pruning: the foreign ones, and those that declared resources have too
-	isOfUndo   bool     // it comes from the record of an undo
-	onceSecret []string // properties whose value had a secret after the last run
+	failed     bool     // an attempt in this run started a change and failed
+	wasSet     bool     // `set` or `remove` was called
+	objects    []string // the `@object` lines from `get`
+	hasFound   bool     // `get` printed `@found`
+	foreign    []string // `@object` names that existed before settle created the rest
+	spared     []string // `@object` names that pruning keeps: foreign or still declared
+	isOfUndo   bool     // decoded from an undo record
+	onceSecret []string // properties that contained a secret after the last run
 
 	keys keyState
 
-	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared
+	formerSecrets *secret.Redactor // for undo and pruning: secrets unknown to the run's redactor
 }
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
@@ -139,7 +143,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r.Values = slices.Clone(in.Values)
 	for i, e := range r.Values {
 		p := findProperty(k.Properties, e.Key)
-		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // it may be written yes or True
+		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // normalize spellings such as yes or True
 			r.Values[i].Value = truth
 		}
 		if k.MapLines {
@@ -178,8 +182,8 @@ func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, 
 	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: r.guardKeys(compare)}
 }
 
-// claim declares the object, its paths and its user. Of a path it owns only the content, so that
-// a file resource may still declare the owner and the mode.
+// claim registers the object and the paths that the resource manages, and the user that it needs. It claims only the
+// content of a path, so that a `file` resource can still manage the owner and mode.
 func (r *resource) claim(b *model.Body) {
 	property := ""
 	if len(r.Identity) > 0 && r.Identity[0] != propertyName {
@@ -198,13 +202,13 @@ func (r *resource) claim(b *model.Body) {
 			b.Makes = append(b.Makes, name)
 		}
 	}
-	if r.RunAs != "" && r.Keys == "" { // root may have to wait for the keys of another admin
+	if r.RunAs != "" && r.Keys == "" { // not for ssh keys: root may have to wait for another admin's keys
 		b.Needs(model.UserObject(r.RunAs))
 	}
 	r.need(b)
 }
 
-// identify returns the object that the identity names, such as "mysql_user shop host=localhost".
+// identify returns the object named by the identity properties, such as "mysql_user shop host=localhost".
 func (r *resource) identify() model.Object {
 	if r.Keys != "" {
 		return model.Object{Kind: program.KindOf(r.Type.Name), Name: r.nameKeys()}
@@ -227,7 +231,7 @@ func (r *resource) identify() model.Object {
 	return model.Object{Kind: program.KindOf(r.Type.Name), Name: cmp.Or(strings.Join(words, " "), "of this machine")}
 }
 
-// valueOf returns the declared value of a property, or the name.
+// valueOf returns the declared value of a property, including `name`.
 func (r *resource) valueOf(property string) (any, bool) {
 	if property == propertyName {
 		return r.Name, true
@@ -235,18 +239,18 @@ func (r *resource) valueOf(property string) (any, bool) {
 	return r.Values.At(property)
 }
 
-// listProperties returns the properties that get may print, the name included.
+// listProperties returns the properties that `get` may print, including `name`.
 func (k *kind) listProperties() []program.Property {
 	name := program.Property{Name: propertyName, Type: value.String, Uncompared: len(k.Identity) > 0}
 	return slices.Concat([]program.Property{name}, k.Properties)
 }
 
-// isCompared reports whether a declared value of the property has to be on the machine.
+// isCompared reports whether the declared value of p is compared with the machine.
 func (k *kind) isCompared(p program.Property) bool {
 	return !p.Uncompared && !slices.Contains(k.Identity, p.Name)
 }
 
-// toText returns the text of a scalar, and JSON for other values.
+// toText formats a scalar as a string, and any other value as JSON.
 func toText(v any) string {
 	if v == nil {
 		return ""
@@ -257,7 +261,7 @@ func toText(v any) string {
 	return value.JSON(v)
 }
 
-// fault returns the error for a mistake of the program itself, with the file to correct.
+// fault wraps an error caused by a bug in the script with the script's path and verb.
 func (k *kind) fault(verb string, err error) error {
 	return fmt.Errorf("%s %s: %w", path.Join(cmp.Or(k.Dir, k.Name), k.File), verb, err)
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// This file handles the properties with type: file. Values and all records have such a path as
-// written. Only a call of the program gets the absolute path, which depends on the checkout.
+// This file handles properties with `type: file`. Values and stored records keep the path as written in the manifest. Only
+// the script gets the absolute path, which depends on the checkout.
 
-// decodeFiles refuses a path that only a shell would expand, and orders the resource after those that create its files.
+// decodeFiles rejects paths that need shell expansion, and orders the resource after the resources that create its files.
 func (r *resource) decodeFiles(b *model.Body) {
 	for _, property := range slices.Sorted(maps.Keys(r.ProjectFiles)) {
 		if b.CheckExpanded(property, b.Values[property]) {
@@ -20,7 +20,8 @@ func (r *resource) decodeFiles(b *model.Body) {
 	}
 }
 
-// addFiles lists the files as sources. They are then sent over ssh, and saved plans and holds cover their content.
+// addFiles registers the resource's project files as sources, so that they are sent over ssh, and saved plans and undo
+// holds cover their content.
 func (r *resource) addFiles(about *model.About) {
 	if len(r.ProjectFiles) == 0 {
 		return
@@ -34,8 +35,8 @@ func (r *resource) addFiles(about *model.About) {
 	about.Inputs = append(about.Inputs, about.Sources...)
 }
 
-// resolveFiles returns the values with the absolute path of each file. A removal and an undo
-// get "" instead: they may run without the project, and the file no longer has its former content.
+// resolveFiles returns the property values with absolute paths for project files. Removals and undos get "" instead: they
+// may run without the project, and the file may have changed.
 func (r *resource) resolveFiles() value.Map {
 	values := slices.Clone(r.Values)
 	for i, e := range values {
@@ -46,7 +47,7 @@ func (r *resource) resolveFiles() value.Map {
 	return values
 }
 
-// listWrittenPaths returns the variables that give the program each path as written, for its messages.
+// listWrittenPaths returns SETTLE_WRITTEN_* variables with each path as written in the manifest, for the script's messages.
 func (r *resource) listWrittenPaths() (env []string) {
 	for _, e := range r.Values {
 		if findProperty(r.Properties, e.Key).IsFile {

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listQuestions is model.Type.ListQuestions.
+// listQuestions implements model.Type.ListQuestions: it returns the health checks to store for `settle check`.
 func (k *kind) listQuestions() (questions []model.Question) {
 	if len(k.judged) == 0 {
 		return nil
@@ -24,7 +24,7 @@ func (k *kind) listQuestions() (questions []model.Question) {
 	return questions
 }
 
-// AskHealth returns why the object of a question is down, or why its program does not say.
+// AskHealth runs a stored health check. It returns an error if the object is down or the script fails.
 func (r *Runner) AskHealth(ctx context.Context, q model.Question) error {
 	var c call
 	if err := json.Unmarshal(q.Form, &c); err != nil {

@@ -11,22 +11,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The words of a last state that are no names of properties. An empty state would keep the former one,
-// so the end of an alert has a word too.
+// Markers that LastState contains besides property names. stateCalm records the end of an alert, because an empty LastState
+// would leave the previous value in place.
 const (
 	stateAlerted = "@alerted"
 	stateCalm    = "@calm"
 )
 
-// listOnceSecret returns the properties that a last state names; see listSecrets.
+// listOnceSecret returns the property names that listSecrets stored in lastState.
 func listOnceSecret(lastState string) []string {
 	return slices.DeleteFunc(strings.Fields(lastState), func(word string) bool { return word == stateAlerted || word == stateCalm })
 }
 
-// addReadings adds @metric to a change, and @alert unless the last apply had an alert too.
+// addReadings adds the `@metric` values to c, and the `@alert` lines unless the previous apply also had an alert.
 func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 	if !r.sensitive {
-		c.Gauges, _ = parseGauges(have[saysMetric]) // parseState has read them
+		c.Gauges, _ = parseGauges(have[saysMetric]) // parseState validated them
 	}
 	alerts := r.addNotes(nil, nil, have[saysAlert]...)
 	wasAlerted := slices.Contains(strings.Fields(ask.LastState), stateAlerted)
@@ -34,7 +34,7 @@ func (r *resource) addReadings(c *change, have state, ask model.Ask) {
 		c.Alerts = alerts
 	}
 	secrets := c.LastState
-	if c.Action == model.NoAction { // the object keeps its former secrets
+	if c.Action == model.NoAction { // an unchanged object still has its previous secrets
 		secrets = cmp.Or(secrets, strings.Join(r.onceSecret, " "))
 	}
 	switch {
@@ -50,13 +50,13 @@ var (
 	errMetric = errors.New("it printed @metric in a wrong form: print @metric=NAME=NUMBER, with lower-case letters, digits and _ in the name")
 )
 
-// parseGauges reads the lines of @metric.
+// parseGauges parses `@metric` lines.
 func parseGauges(lines []string) (map[string]float64, error) {
 	gauges := map[string]float64{}
 	for _, line := range lines {
 		name, text, _ := strings.Cut(line, "=")
 		number, err := strconv.ParseFloat(strings.TrimSpace(text), 64)
-		isFinite := !math.IsNaN(number) && !math.IsInf(number, 0) // JSON has no other numbers
+		isFinite := !math.IsNaN(number) && !math.IsInf(number, 0) // JSON cannot encode NaN or Inf
 		if err != nil || !isFinite || !gaugeName().MatchString(name) {
 			return nil, errMetric
 		}

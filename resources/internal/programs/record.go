@@ -14,26 +14,26 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// record is the proof of a creation: what the program needs to remove the object later. Its
-// keys are stored in journals, so they stay as they are.
+// record is the ownership record of an object: what the script needs to remove it later. Journals store it, so its JSON
+// keys must not change.
 type record struct {
 	Name       string          `json:"name"`
 	Properties json.RawMessage `json:"properties"`
-	Identity   []string        `json:"identity"` // of the type at that time
+	Identity   []string        `json:"identity"` // the type's identity properties when recorded
 	RunAs      string          `json:"run_as,omitempty"`
 	Owns       []string        `json:"owns,omitempty"`
 	Sensitive  bool            `json:"sensitive,omitempty"`
 	Foreign    []string        `json:"foreign,omitempty"`
-	Inherited  []string        `json:"inherited,omitempty"` // those of Instance.Inherited that Properties leaves out
+	Inherited  []string        `json:"inherited,omitempty"` // names from Instance.Inherited that Properties omits
 }
 
-// prove returns the record of the object. It leaves out every secret, and of a
-// sensitive resource all but the identity and backup.
+// prove returns the object's ownership record as JSON. It omits secrets, and for a `sensitive` resource all properties
+// except the identity and `backup`.
 func (r *resource) prove() string {
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
 		return findProperty(r.Properties, e.Key).Secret || r.isPrivate(e) || r.hasSecret(e.Value)
 	})
-	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
+	proof, _ := json.Marshal(record{ // all fields can be marshaled
 		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
 		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
 		Identity: r.Identity, Foreign: slices.DeleteFunc(slices.Clone(r.foreign), func(object string) bool { return r.isCreated(object) || r.hasSecret(object) }),
@@ -45,7 +45,7 @@ func (r *resource) prove() string {
 	return string(proof)
 }
 
-// trace returns the traces of an action.
+// trace returns the ownership record updates for an action.
 func (r *resource) trace(action model.Action) []model.Trace {
 	if r.Keys != "" {
 		return r.traceKeys()
@@ -60,23 +60,24 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	if action == model.ActionCreate || len(r.Identity) == 0 {
 		return []model.Trace{trace}
 	}
-	found := trace // counts only without a record of a creation; a later run can then name the former object
+	found := trace // used only if settle did not create the object, to report it as orphaned later
 	found.How = model.TraceFound
 	return []model.Trace{trace, found}
 }
 
-// traceUncreated drops the records of a creation that has failed, so that settle does not remove what someone else creates later.
+// traceUncreated drops the ownership records after a failed creation, so that settle never prunes an object that someone
+// else creates later.
 func (r *resource) traceUncreated(c *change) []model.Trace {
 	traces := []model.Trace{{Object: r.object, How: model.TraceGone}}
 	for _, t := range c.Traces {
-		if t.How == model.TraceCreated && t.Object != r.object { // one of several keys
+		if t.How == model.TraceCreated && t.Object != r.object { // one of several ssh keys
 			traces = append(traces, model.Trace{Object: t.Object, How: model.TraceGone})
 		}
 	}
 	return traces
 }
 
-// listForeign returns the parts that exist, and that are not known as the work of settle.
+// listForeign returns the existing `@object` names that settle is not known to have created.
 func (r *resource) listForeign(ask model.Ask, have state) []string {
 	var stored record
 	if len(have[saysFound]) == 0 || ask.Proof == nil || json.Unmarshal([]byte(ask.Proof(r.object)), &stored) != nil {
@@ -85,7 +86,7 @@ func (r *resource) listForeign(ask model.Ask, have state) []string {
 	return slices.DeleteFunc(stored.Foreign, func(object string) bool { return !slices.Contains(have[saysFound], object) })
 }
 
-// remove returns the step for an object that settle has created, and that has left the manifest.
+// remove returns the step that prunes an object that is no longer declared.
 func (k *kind) remove(left model.Leftover) model.Spec {
 	stored, values, ok := readRecord(left)
 	if !ok {
@@ -107,7 +108,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	})
 }
 
-// readRecord returns the newest proof of a leftover, and its properties.
+// readRecord decodes the newest ownership record of an orphaned object.
 func readRecord(left model.Leftover) (stored record, values value.Map, ok bool) {
 	if len(left.Proofs) == 0 || json.Unmarshal([]byte(left.Proofs[len(left.Proofs)-1]), &stored) != nil {
 		return stored, nil, false
@@ -116,7 +117,7 @@ func readRecord(left model.Leftover) (stored record, values value.Map, ok bool) 
 	return stored, values, err == nil
 }
 
-// declareAbsent is model.Type.DeclareAbsent.
+// declareAbsent implements model.Type.DeclareAbsent.
 func (k *kind) declareAbsent(left model.Leftover) (name string, properties []string) {
 	stored, values, _ := readRecord(left)
 	for _, e := range values {
@@ -130,14 +131,15 @@ func (k *kind) declareAbsent(left model.Leftover) (name string, properties []str
 	return stored.Name, append(properties, "ensure: absent")
 }
 
-// addDefaults gives a leftover the values that its record lacks, such as the password with which its program logs in.
+// addDefaults fills in values that an orphan's ownership record omits, such as the script's login password, from the
+// manifest's `defaults`.
 func (r *resource) addDefaults(defaults value.Map) {
-	var unknown []string // the redactor of the run knows them only if a declared resource has them too
+	var unknown []string // secrets that the run's redactor may lack
 	wasSensitive := r.sensitive
 	for _, p := range r.Properties {
 		v, isGiven := defaults.At(p.Name)
 		_, isRecorded := r.Values.At(p.Name)
-		// Another value that the record lacks was unset or the resource's own, so the default may name another object.
+		// Any other missing value was unset or specific to the resource, so the default could select a different object.
 		applies := p.Secret || slices.Contains(r.Inherited, p.Name)
 		if isGiven && !isRecorded && applies && !slices.Contains(r.Identity, p.Name) {
 			r.Values = append(r.Values, value.Entry{Key: p.Name, Value: v})
@@ -150,7 +152,7 @@ func (r *resource) addDefaults(defaults value.Map) {
 	r.formerSecrets, _ = secret.New(unknown)
 }
 
-// readValues returns the map of a JSON object.
+// readValues decodes a JSON object.
 func readValues(text []byte) (value.Map, error) {
 	var properties map[string]any
 	d := json.NewDecoder(bytes.NewReader(text))
@@ -160,7 +162,7 @@ func readValues(text []byte) (value.Map, error) {
 	return values, err
 }
 
-// readNumbers returns decoded JSON with the numbers of package value.
+// readNumbers replaces each json.Number in v with the number type that package value uses.
 func readNumbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:
@@ -177,7 +179,8 @@ func readNumbers(v any) any {
 	return v
 }
 
-// compareLeftover returns the removal of an object that was recorded under an identity.
+// compareLeftover returns the change that prunes an orphaned object. identity is the type's identity when the object was
+// recorded.
 func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover, identity []string) (*kit.Change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
 	if !slices.Equal(identity, r.Identity) { // the same object may still be declared, under its new identity
@@ -189,7 +192,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	isGone := err == nil && !have.isPresent() && len(have[saysRefuse]) == 0
 	switch {
-	case isGone && !left.IsStep && !left.Found && len(r.spared) > 0: // only a removal passes the record on
+	case isGone && !left.IsStep && !left.Found && len(r.spared) > 0: // ownership is transferred only by a real removal step
 		c.Keep = r.findUser(ask, left, state{saysObject: r.spared})
 	case isGone, left.Found && r.isRespelled(have):
 	case !r.Prune || left.Found:
@@ -212,7 +215,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	return &c.Change, nil
 }
 
-// removeUnused makes a change the removal of a leftover, unless a declared resource uses that.
+// removeUnused marks c as a removal, unless a declared resource still uses the orphaned object.
 func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, have state) {
 	c.Keep = r.findUser(ask, left, have)
 	if c.Keep != "" {
@@ -227,14 +230,13 @@ func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, h
 	}
 }
 
-// isRespelled reports whether declared resources have all of an object, in another spelling.
+// isRespelled reports whether every `@object` in have is still declared, under another spelling.
 func (r *resource) isRespelled(have state) bool {
 	return len(have[saysObject]) > 0 && !slices.ContainsFunc(have[saysObject], func(object string) bool { return r.findDeclarer(object) == nil })
 }
 
-// getUnshared asks get about a leftover. If declared resources have some of its @object too, it asks
-// again and tells the program to spare them. These resources then take over what settle has created.
-// The exception is a resource that needed no set, has further parts, and prints no @found.
+// getUnshared runs `get` for an orphan. If declared resources share some of its `@object` names, it runs `get` again with
+// those names in SETTLE_SPARE. passed transfers ownership to those resources, if mayInherit allows it.
 func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Leftover) (have state, passed []model.Trace, err error) {
 	r.spared = slices.Clone(r.foreign)
 	have, err = r.get(ctx, ask)
@@ -260,27 +262,27 @@ func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Le
 	return have, passed, err
 }
 
-// mayInherit reports whether an object can count as created. One that needed no set, and has a
-// part that no leftover had, is in part the work of someone else. With @found, its record names that part.
+// mayInherit reports whether r may take over ownership from an orphan. It may not if r needed no `set` and has an `@object`
+// that no orphan had, because someone else created that part. With `@found`, r's record lists such parts, so it may.
 func (r *resource) mayInherit() bool {
 	return r.wasSet || r.hasFound || !slices.ContainsFunc(r.objects, func(object string) bool { return !r.isCreated(object) })
 }
 
-// isCreated reports whether a leftover that settle has created had an @object.
+// isCreated reports whether object is an `@object` of an orphan that settle created.
 func (k *kind) isCreated(object string) bool {
 	_, ok := k.created.Load(object)
 	return ok
 }
 
-// findDeclarer returns the present resource that has printed an @object, or nil.
+// findDeclarer returns the present resource whose `get` printed the `@object` name, or nil.
 func (k *kind) findDeclarer(object string) *resource {
 	found, _ := k.declared.Load(object)
 	declarer, _ := found.(*resource)
 	return declarer
 }
 
-// findUser says which other resource declares the object in another spelling by now, or one of
-// its paths. It returns "" when none does.
+// findUser returns a reason to keep an orphan if another resource now declares it under another spelling, or declares one
+// of its paths. Otherwise it returns "".
 func (r *resource) findUser(ask model.Ask, left model.Leftover, have state) string {
 	for _, object := range have[saysObject] {
 		if other := r.findDeclarer(object); other != nil {

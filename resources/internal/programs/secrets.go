@@ -9,38 +9,38 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// hasText reports whether the text of some scalar in a value passes a test.
+// hasText reports whether test is true for any scalar in v.
 func hasText(v any, test func(string) bool) (found bool) {
 	value.EachScalar(v, func(scalar any) { found = found || test(toText(scalar)) })
 	return found
 }
 
-// hasSecret reports whether a value has to stay out of the record.
+// hasSecret reports whether v contains a secret, and so must be omitted from the ownership record.
 func (r *resource) hasSecret(v any) bool {
 	if !r.recordsCredentials() {
 		return hasText(v, r.isRedacted)
 	}
-	return r.hasOtherSecret(v) || hasText(v, func(text string) bool { // the password may be a secret by itself
+	return r.hasOtherSecret(v) || hasText(v, func(text string) bool { // the URL's password may be a declared secret itself
 		return slices.ContainsFunc(secret.ListCredentials(text), func(found string) bool { return r.isRedacted(strings.TrimPrefix(found, ":")) })
 	})
 }
 
 func (r *resource) isRedacted(text string) bool { return r.env.Redact.Redact(text) != text }
 
-// hasOtherSecret reports whether a value has a secret outside of the credentials of its URLs.
+// hasOtherSecret reports whether v contains a secret other than URL credentials.
 func (r *resource) hasOtherSecret(v any) bool {
 	return hasText(v, func(text string) bool {
 		return secret.HideCredentials(r.env.Redact.Redact(text)) != secret.HideCredentials(text)
 	})
 }
 
-// recordsCredentials reports whether records keep the credentials of URLs. Before edition 3, the
-// program of a project may rely on them to remove its object.
+// recordsCredentials reports whether ownership records keep URL credentials. Before edition 3, a project's own script may
+// need them to remove its object.
 func (k *kind) recordsCredentials() bool {
 	return k.Dir != "" && k.Prune && !model.HidesURLCredentials.In(k.Edition)
 }
 
-// hasCredentials reports whether a property that is recorded has a URL with credentials.
+// hasCredentials reports whether a recorded property contains a URL with credentials.
 func (r *resource) hasCredentials() bool {
 	return !r.sensitive && slices.ContainsFunc(r.Values, func(e value.Entry) bool {
 		return hasText(e.Value, func(text string) bool { return secret.ListCredentials(text) != nil }) && !r.hasSecret(e.Value)
@@ -57,13 +57,13 @@ func (r *resource) listSecretValues() (texts []string) {
 	return texts
 }
 
-// hide returns a text of the program without the secrets that the redactor does not know: the
-// credentials of URLs, and what @former has given to a secret property, such as a hash.
+// hide removes secrets that the run's redactor lacks from script output: URL credentials, and previous values of secret
+// properties, such as a password hash.
 func (r *resource) hide(text string) string {
 	return secret.HideCredentials(r.formerSecrets.Redact(text))
 }
 
-// hideCredentials returns texts without the credentials of their URLs. The redactor does not know those of the machine.
+// hideCredentials returns texts without URL credentials. The redactor misses credentials that exist only on the machine.
 func hideCredentials(texts []string) []string {
 	texts = slices.Clone(texts)
 	for i := range texts {

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The names by which get says more than values. Each may be given several times.
+// The directives that `get` may print besides property values. Each may be repeated. See cmd/settle/docs/types.md.
 const (
 	saysSame    = "@same"
 	saysDiffers = "@differs"
@@ -38,7 +38,7 @@ const (
 	saysChosen  = "@chosen"
 	saysStays   = "@stays"
 
-	// These are notes too.
+	// These lines are also shown as notes.
 	saysAlert        = "@alert"
 	saysLockOut      = "@lockout"
 	saysLockOutLater = "@lockout_later"
@@ -51,20 +51,20 @@ var sayings = []string{
 	saysAlert, saysMetric, saysUnknown, saysDump, saysChosen, saysStays,
 }
 
-// The names by which a set that fails says what follows.
+// The directives that a failing `set` may print: nothing was changed, or the change must not be retried.
 const (
 	saysUnchanged = "@unchanged"
 	saysHold      = "@hold"
 )
 
-// state is the answer of get: by name, the items of a list or of a saying, or else one text.
-// The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
-// machine's own secrets are unknown to the redactor.
+// state is the parsed output of `get`, by property or directive name. Lists and directives have several items, other
+// properties one. A map is JSON with sorted keys. Errors in this file never quote values, because the redactor lacks the
+// machine's own secrets.
 type state map[string][]string
 
 func (s state) isPresent() bool { return slices.Equal(s[propertyEnsure], []string{"present"}) }
 
-// parseState reads the output of get, as one JSON object or as NAME=VALUE lines.
+// parseState parses the output of `get`: one JSON object, or NAME=VALUE lines.
 func parseState(output []byte, properties []program.Property) (s state, err error) {
 	output = bytes.TrimPrefix(output, []byte("\ufeff"))
 	switch trimmed := bytes.TrimSpace(output); {
@@ -128,7 +128,7 @@ func parseJSON(output []byte, properties []program.Property) (state, error) {
 		}
 		s[name] = []string{}
 		for _, item := range items {
-			var text string // also of null
+			var text string // null becomes ""
 			if json.Unmarshal(item, &text) != nil {
 				text = sortJSON(string(item))
 			}
@@ -138,7 +138,7 @@ func parseJSON(output []byte, properties []program.Property) (state, error) {
 	return s, nil
 }
 
-// sortJSON returns valid JSON in the one form in which it is compared, and "" for other texts.
+// sortJSON returns text as canonical JSON with sorted keys, or "" if it is not valid JSON.
 func sortJSON(text string) string {
 	var v any
 	d := json.NewDecoder(strings.NewReader(text))
@@ -153,7 +153,7 @@ func sortJSON(text string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// findProperty returns the property of a name, or the zero value.
+// findProperty returns the named property, or the zero value.
 func findProperty(properties []program.Property, name string) program.Property {
 	if at := slices.IndexFunc(properties, func(p program.Property) bool { return p.Name == name }); at >= 0 {
 		return properties[at]
@@ -161,7 +161,7 @@ func findProperty(properties []program.Property, name string) program.Property {
 	return program.Property{}
 }
 
-// readItems returns the texts that were printed for a name, in the form of its property.
+// readItems validates the values that `get` printed for name, and normalizes them for comparison.
 func readItems(name string, items []string, properties []program.Property) ([]string, error) {
 	p := findProperty(properties, name)
 	switch {
@@ -197,7 +197,7 @@ func readItems(name string, items []string, properties []program.Property) ([]st
 	return []string{text}, nil
 }
 
-// readScalar returns a text as a value of the type is written. "" is no value, in every type.
+// readScalar normalizes text as a value of type t, and reports whether it is valid. "" means unset for every type.
 func readScalar(text string, t value.Type) (string, bool) {
 	switch {
 	case text == "":
@@ -224,7 +224,7 @@ func toSet(items []string) []string {
 	return slices.Compact(items)
 }
 
-// toItems returns a declared value in the form of a state.
+// toItems converts a declared value to the normalized form that state uses.
 func toItems(v any, p program.Property) []string {
 	if entries, isMap := v.(value.Map); isMap && p.IsLines {
 		return toSet(toLines(entries))

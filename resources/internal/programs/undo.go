@@ -22,31 +22,31 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// storedFolder is the copy of a type in a record of undo.
+// storedFolder is a script type with its files, as stored in an undo record.
 type storedFolder struct {
 	Type  *program.Type     `json:"type"`
 	Files map[string][]byte `json:"files"`
 }
 
-// named has each *program.Type that this process has named in a subject, by the name of its copy.
-// The reverser belongs to another table than the resource.
+// named maps each folderName computed in this process to its *program.Type. It is global, because undo uses a different
+// Runner than the resources do.
 var named sync.Map
 
-// pack returns the type with its files, and a name for that text.
+// pack serializes the type with its files, and returns a file name that contains a digest of the result.
 func (k *kind) pack() (name string, text []byte) {
 	stored := storedFolder{k.Type, map[string][]byte{}}
-	_ = fs.WalkDir(k.Files, ".", func(name string, d fs.DirEntry, err error) error { // the loader has read them into memory
+	_ = fs.WalkDir(k.Files, ".", func(name string, d fs.DirEntry, err error) error { // cannot fail: the files are in memory
 		if err == nil && !d.IsDir() {
 			stored.Files[name], err = fs.ReadFile(k.Files, name)
 		}
 		return err
 	})
-	text, _ = json.Marshal(stored) // it has no value that JSON lacks
+	text, _ = json.Marshal(stored) // all fields can be marshaled
 	sum := sha256.Sum256(text)
 	return fmt.Sprintf("type-%s-%x.json", k.Name, sum[:8]), text
 }
 
-// folderName returns the name of the type's copy in a record, and makes the type known under it.
+// folderName returns the file name of the type's copy in an undo record, and registers the type in named.
 func (k *kind) folderName() string {
 	k.naming.Do(func() {
 		k.folder, _ = k.pack()
@@ -55,7 +55,7 @@ func (k *kind) folderName() string {
 	return k.folder
 }
 
-// store copies the type into the directory of a record, unless that has it.
+// store writes a copy of the type into the undo record's directory, unless it is already there.
 func (k *kind) store(dir string) error {
 	target := filepath.Join(dir, k.folderName())
 	if _, err := os.Lstat(target); err == nil {
@@ -76,7 +76,7 @@ func (k *kind) store(dir string) error {
 	return syncDirectories(dir)
 }
 
-// openKind returns a type that knows nothing of what the manifest declares.
+// openKind returns the stored type named folder, without any declared resources.
 func (r *Runner) openKind(folder, dir string) (*kind, error) {
 	known, ok := r.kinds.Load(folder)
 	if !ok {
@@ -92,7 +92,8 @@ func (r *Runner) openKind(folder, dir string) (*kind, error) {
 	return k, nil
 }
 
-// findType returns a type of this process, or else its copy. Without dir any record serves, because the name has a sum of the content.
+// findType returns the type from named, or else loads its copy from dir. If dir is "", any undo record will do, because the
+// file name contains a digest of the content.
 func (r *Runner) findType(folder, dir string) (*program.Type, error) {
 	known, _ := named.Load(folder)
 	if t, ok := known.(*program.Type); ok {
@@ -131,19 +132,19 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 		return nil, "", fmt.Errorf("read its undo snapshot: %w", err)
 	}
 	k, err := r.openKind(c.Folder, dir)
-	values, _ := readValues(c.Values) // encode has written them
+	values, _ := readValues(c.Values) // encode wrote them, so they are valid
 	return &resource{
 		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, onceSecret: c.Held, isOfUndo: true,
 		Instance: program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
 	}, c.Proof, err
 }
 
-// NewReverser returns the reverser for the objects of all programs.
+// NewReverser returns the functions that snapshot and restore the objects of all script types.
 func (r *Runner) NewReverser() model.Reverser {
 	return model.Reverser{Describe: r.describe, Return: r.giveBack}
 }
 
-// describe asks get as for the second look, which spares it the network.
+// describe takes an undo snapshot. It runs `get` with SETTLE_SECOND_LOOK, so that the script can skip network access.
 func (r *Runner) describe(ctx context.Context, s model.Subject, dir string) (model.Description, error) {
 	declared, proof, err := r.decodeCall([]byte(s.Detail), s.Object, dir)
 	if err == nil && dir != "" {
@@ -153,7 +154,7 @@ func (r *Runner) describe(ctx context.Context, s model.Subject, dir string) (mod
 		return model.Description{State: []byte(s.Detail)}, err
 	}
 	have, err := declared.get(ctx, model.Ask{IsSecondLook: true})
-	if err == nil && !have.isPresent() && len(have[saysRefuse]) > 0 { // such an answer does not prove that it is absent
+	if err == nil && !have.isPresent() && len(have[saysRefuse]) > 0 { // after `@refuse`, the object may exist anyway
 		err = declared.refuse(have)
 	}
 	if err != nil {
@@ -161,13 +162,13 @@ func (r *Runner) describe(ctx context.Context, s model.Subject, dir string) (mod
 	}
 	former, lasting := declared.findFormer(have, proof)
 	d := model.Description{IsAbsent: former.Absent, State: []byte(former.encode("")), Lasting: lasting}
-	if _, recalled := splitFormer(have[saysFormer]); len(recalled) == 0 { // else the answer does not tell the state
+	if _, recalled := splitFormer(have[saysFormer]); len(recalled) == 0 { // otherwise `get` cannot report the full state
 		d.Sum = r.env.Sum(former.ensure(), former.Name, sortJSON(value.JSON(former.Values)))
 	}
 	return d, nil
 }
 
-// giveBack returns the step that makes an object as it was.
+// giveBack returns the undo step that restores an object from its snapshot.
 func (r *Runner) giveBack(ret model.Return) model.Spec {
 	former, _, err := r.decodeCall(ret.Former.State, ret.Object, ret.Dir)
 	if err != nil {
@@ -190,7 +191,8 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 	return former.drive(compare)
 }
 
-// compareFormer is compareObject for a step of an undo. The object stays where its program refuses, or would destroy files.
+// compareFormer is like compareObject, for an undo step. The object is not rolled back if the script refuses, or if that
+// would destroy files.
 func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	if err != nil {
@@ -204,7 +206,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if err != nil {
 		return nil, err
 	}
-	ask.Refresh = model.No // that is a step of its own
+	ask.Refresh = model.No // undo runs refreshes as a separate step
 	if _, err := r.complete(c, have, ask); err != nil {
 		return nil, err
 	}
@@ -215,7 +217,8 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	return &c.Change, nil
 }
 
-// compareRefreshed returns the refresh of an object whose publishers have returned.
+// compareRefreshed returns the undo step that refreshes an object after the resources that it subscribes to were rolled
+// back.
 func (r *resource) compareRefreshed(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
 	c.LastState = ask.LastState
