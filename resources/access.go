@@ -9,26 +9,26 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// TestAccess asks this machine whether each admin can log in from each address, and become root. It needs root.
+// TestAccess tests whether each admin can log in to this machine from each address, and become root. It needs root.
 func TestAccess(ctx context.Context, w World, list *model.Access) model.AccessRows {
 	return probe.Test(ctx, newReadingEnv(w), list)
 }
 
-// SurveyAccess reads the keys of some admins, and the narrow rules of the firewall for ssh. It needs root.
+// SurveyAccess reads the admins' ssh keys, and the firewall rules that open ssh to specific addresses. It needs root.
 func SurveyAccess(ctx context.Context, w World, admins []string) model.AccessSurvey {
 	return probe.Survey(ctx, newReadingEnv(w), admins)
 }
 
-// FindOpenings asks this machine who else can become root over ssh, and which addresses reach sshd. It needs root.
+// FindOpenings finds who else can become root over ssh, and which addresses can reach sshd. It needs root.
 func FindOpenings(ctx context.Context, w World, q model.OpeningQuery) model.Openings {
 	return probe.FindOpenings(ctx, newReadingEnv(w), q)
 }
 
-// LacksUser reports whether neither this machine nor its directory service knows a user.
+// LacksUser reports whether the user exists neither locally nor in a directory service.
 func LacksUser(ctx context.Context, w World, name string) bool {
 	table, err := passwd.New(newReadingEnv(w)).Read(ctx, model.Ask{}, passwd.Names{Users: []string{name}})
 	return err == nil && table.User(name) == nil
 }
 
-// HasConnection reports whether settle was started from a login over ssh.
+// HasConnection reports whether settle was started from an ssh session.
 func HasConnection() bool { return guess.HasClient() }

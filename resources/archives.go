@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// archives gives the archive type the functions that download and unpack.
+// archives returns the download and unpack functions for the `archive` type.
 func archives(w World, purged, copies *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,

@@ -15,7 +15,7 @@ import (
 	pkg "github.com/settle-cm/settle/resources/package"
 )
 
-// packageManagers joins the package type to the package managers.
+// packageManagers connects the `package` type to apt and dnf.
 func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 	a := newApt(env)
 	d := dnf.Manager{
@@ -69,7 +69,6 @@ func bindDnf(d dnf.Manager) pkg.Manager {
 	}
 }
 
-// repositories returns the repository type.
 func repositories(env *kit.Env) model.Type {
 	return repository.Type(env, repository.Options{Detect: detectPackageManager, Codename: facts.Codename, CheckSource: newApt(env).CheckSource})
 }

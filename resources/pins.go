@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// pins are the versions that the package resources of a manifest declare. The programs of types get
-// them in SETTLE_PINS, so that an upgrade of the system and a package do not undo each other.
+// pins are the package versions that the manifest declares. Scripts of resource types get them in SETTLE_PINS, so that a
+// system upgrade and a `package` resource do not revert each other.
 type pins struct {
 	mu    sync.Mutex
 	lines map[string]bool
@@ -29,7 +29,7 @@ func (p *pins) formatVariable() string {
 	return "SETTLE_PINS=" + strings.Join(slices.Sorted(maps.Keys(p.lines)), "\n")
 }
 
-// export returns a copy of env whose system commands get the pins.
+// export returns a copy of env that adds SETTLE_PINS to system commands.
 func (p *pins) export(env *kit.Env) *kit.Env {
 	exporting := *env
 	exporting.System = func(argv []string, extra ...string) model.Command {

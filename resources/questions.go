@@ -10,14 +10,14 @@ import (
 	"github.com/settle-cm/settle/resources/service"
 )
 
-// Asker answers the questions that an apply has stored.
+// Asker runs the health checks that an apply stored for `settle check`.
 type Asker struct {
 	checks   *check.Options
 	runner   *programs.Runner
 	services service.Options
 }
 
-// Restore returns what asks a question that is not about a service.
+// Restore turns a stored health check into a runnable one. For services, use AskServices.
 func (a Asker) Restore(q model.Question) (model.FactReader, error) {
 	switch q.Kind {
 	case model.AskCheck:
@@ -29,7 +29,8 @@ func (a Asker) Restore(q model.Question) (model.FactReader, error) {
 	return nil, fmt.Errorf("this settle cannot ask a question of the kind %q", q.Kind)
 }
 
-// AskServices returns why each of the services of some questions is down or disabled, by the id of the fault.
+// AskServices runs stored health checks of services. It returns an error for each service that is down or disabled, keyed
+// by fault id.
 func (a Asker) AskServices(ctx context.Context, questions []model.Question) map[string]error {
 	return service.Ask(ctx, a.services, questions)
 }

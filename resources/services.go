@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/resources/service"
 )
 
-// services joins the service type to the service managers.
+// services connects the `service` type to systemd and OpenRC.
 func services(run string, command func(argv []string, extra ...string) model.Command) service.Options {
 	sd := systemd.Manager{Run: proc.Run, Command: command, Clock: system.Clock}
 	rc := openrc.Manager{Run: proc.Run, Command: command}

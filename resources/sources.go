@@ -8,11 +8,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// declaredSources are the paths that the resources of a manifest write among the sources of packages.
-// The loader decodes one resource after the other, and a run only reads them.
+// declaredSources lists the apt and dnf configuration paths that the manifest writes. It needs no lock: resources are
+// decoded sequentially, and a run only reads it.
 type declaredSources struct{ paths []string }
 
-// watch returns a type that notes such paths while it decodes.
+// watch wraps t to record such paths in d when its resources are decoded.
 func (d *declaredSources) watch(t model.Type) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
@@ -42,7 +42,7 @@ func (d *declaredSources) add(name string) {
 	}
 }
 
-// has reports whether the manifest writes a file, or fills its directory.
+// has reports whether the manifest writes file, or fills its parent directory.
 func (d *declaredSources) has(file string) bool {
 	return slices.Contains(d.paths, file) || slices.Contains(d.paths, path.Dir(file))
 }

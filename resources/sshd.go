@@ -18,10 +18,11 @@ import (
 	"github.com/settle-cm/settle/resources/service"
 )
 
-// formerAddresses has the addresses of sshd before each run, by its id. A run that reads facts has several tables.
+// formerAddresses maps a run id to sshd's listen addresses before that run. It is global, because a run that reads facts
+// builds several type tables.
 var formerAddresses sync.Map
 
-// sshServer joins the service type to the configuration of sshd.
+// sshServer returns the functions with which the `service` type inspects sshd.
 func sshServer(run string, env *kit.Env) service.SSHD {
 	present := func() []netip.AddrPort { return sshd.ListAddresses(sshd.Dir) }
 	former := func() []netip.AddrPort {
@@ -33,17 +34,19 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost, KeepsSocket: isSSHDOfUbuntu}
 }
 
-// isSSHDOfUbuntu goes by the version in the program, because Ubuntu's patch for the socket also reaches its derivatives.
+// isSSHDOfUbuntu reports whether sshd is Ubuntu's build. It inspects the binary, because derived distributions also have
+// Ubuntu's socket activation patch.
 func isSSHDOfUbuntu() bool {
-	program, _ := os.ReadFile("/usr/sbin/sshd") // any other is restarted, which is safe
+	program, _ := os.ReadFile("/usr/sbin/sshd") // on error, sshd gets a restart, which is safe
 	return bytes.Contains(program, []byte(" Ubuntu-"))
 }
 
 var ufwIsOn = model.Pattern(`(?im)^ENABLED=\W*yes`)
 
-// ListFirewalls returns the types of the library whose firewall may be on. Ubuntu installs ufw, and leaves it off.
+// ListFirewalls returns the names of the built-in firewall types whose firewall may be active. ufw must be enabled, because
+// Ubuntu installs it disabled.
 func ListFirewalls() (types []string) {
-	settings, _ := os.ReadFile("/etc/ufw/ufw.conf") // without it, ufw is off
+	settings, _ := os.ReadFile("/etc/ufw/ufw.conf") // if the file is missing, ufw is off
 	if ufwIsOn().Match(settings) {
 		types = append(types, "ufw")
 	}
@@ -53,7 +56,7 @@ func ListFirewalls() (types []string) {
 	return types
 }
 
-// findLostPort returns an error for the first of some ports on which nothing listens, if sshd starts by its socket.
+// findLostPort returns an error if sshd is socket-activated and nothing listens on one of the ports.
 func findLostPort(ports []uint16) error {
 	for _, port := range ports {
 		if startsBySocket() && !system.ListPorts()[fmt.Sprintf("tcp/%04X", port)] {
@@ -67,11 +70,11 @@ func startsBySocket() bool {
 	return systemd.IsBooted() && systemd.HasLink("sockets.target.wants/ssh.socket")
 }
 
-// listNewPorts returns the ports to which a change of its configuration moves sshd. The default counts
-// only with a generator for the socket, because elsewhere a Port that goes has had no effect either.
+// listNewPorts returns the ports that sshd's configuration gained. A return to the default port counts only if a systemd
+// generator configures the socket, because otherwise the removed Port line had no effect either.
 func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
 	if former == nil && present == nil {
-		return nil // the search below reads every directory at the top, and each verdict asks
+		return nil // skip the slow glob below, since every verification calls this
 	}
 	generators, _ := filepath.Glob("/*/systemd/system-generators/sshd*") // the pattern is valid
 	if former == nil {
@@ -86,8 +89,8 @@ func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
 	return ports
 }
 
-// watchSSHD returns a type whose resources tell which of their settings of sshd have no effect.
-// It also has the addresses of sshd read before one of them acts.
+// watchSSHD wraps t so that resources that configure sshd report settings that have no effect. It also records sshd's
+// listen addresses before any such resource runs.
 func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
@@ -113,7 +116,7 @@ func watchSSHD(t model.Type, server service.SSHD, adviser sshdAdviser) model.Typ
 	return t
 }
 
-// reviewSSHD is model.Footprint.Review for a file of sshd, or for a text in it.
+// reviewSSHD implements model.Footprint.Review for an sshd configuration file, or for the part of it in text.
 func reviewSSHD(file string, text *string, ahead *model.Foresight) []string {
 	findings := sshd.FindOverrides(file, text, ahead)
 	if ahead != nil || !startsBySocket() {

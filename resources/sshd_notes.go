@@ -15,13 +15,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// sshdAdviser gives the notes of the resources that configure sshd.
+// sshdAdviser produces the notes for resources that configure sshd.
 type sshdAdviser struct {
 	env      *kit.Env
 	accounts *passwd.Database
 }
 
-// watch sets model.Footprint.Advise for a file of sshd, or for a text in it.
+// watch sets b.Footprint.Advise for an sshd configuration file, or for the part of it in text.
 func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 	d := sshd.Declaration{File: file, Text: text}
 	if !d.IsOfThisMachine() {
@@ -36,14 +36,15 @@ func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
 	}
 }
 
-// compareWithSocket names the declared addresses that ssh.socket lacks. sshd -T prints them all the same.
+// compareWithSocket returns a note for each declared address that ssh.socket does not listen on. `sshd -T` would still list
+// those addresses.
 func (a sshdAdviser) compareWithSocket(ctx context.Context, declared []netip.AddrPort) (notes []string) {
 	if len(declared) == 0 || !startsBySocket() {
 		return nil
 	}
 	cmd := a.env.System([]string{"systemctl", "show", "--property=Listen", "--value", "ssh.socket"})
 	cmd.Reply, cmd.Timeout = model.MaxReply, time.Minute
-	exit, _ := a.env.Run(ctx, cmd) // without an answer, nothing is known to be wrong
+	exit, _ := a.env.Run(ctx, cmd) // if systemctl fails, report nothing
 	listen := strings.Fields(strings.ReplaceAll(string(exit.Reply), "(Stream)", ""))
 	for _, want := range declared {
 		if len(listen) > 0 && !slices.ContainsFunc(listen, func(have string) bool { return isSameListener(want, have) }) {
@@ -55,7 +56,7 @@ func (a sshdAdviser) compareWithSocket(ctx context.Context, declared []netip.Add
 	return notes
 }
 
-// isSameListener compares a ListenAddress with an address of a socket. A socket on :: also serves 0.0.0.0.
+// isSameListener reports whether a socket address serves the ListenAddress want. A socket on :: also serves 0.0.0.0.
 func isSameListener(want netip.AddrPort, ofSocket string) bool {
 	ofSocket, _, _ = strings.Cut(ofSocket, "%") // systemd writes the interface after the port
 	have, err := netip.ParseAddrPort(ofSocket)

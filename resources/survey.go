@@ -12,12 +12,13 @@ import (
 	"github.com/settle-cm/settle/resources/internal/survey"
 )
 
-// Survey finds what an admin has made on this machine beside a manifest. It needs root, and only reads.
+// Survey finds what admins set up on this machine outside the manifest, for `settle capture`. It needs root, and changes
+// nothing.
 func Survey(ctx context.Context, w World, ask model.SurveyAsk) (model.Capture, error) {
 	found, err := survey.Run(ctx, newReadingEnv(w), ask)
-	if ask.Manifest == nil && len(found.Drafts) > 0 { // only a new manifest names them
+	if ask.Manifest == nil && len(found.Drafts) > 0 { // only a new manifest lists the admins
 		found.Admins = listAdmins(ctx, ask.Types)
-		if ask.All { // a project of a few files does not make the sites
+		if ask.All { // a partial capture would not recreate the websites
 			found.Sites = survey.ListSites(ctx, newReadingEnv(w))
 		}
 	}
@@ -38,7 +39,7 @@ func listAdmins(ctx context.Context, types []model.Type) (names []string) {
 	return names
 }
 
-// newReadingEnv returns the environment for work that only asks the machine, outside of any resource.
+// newReadingEnv returns a kit.Env for read-only queries outside any resource.
 func newReadingEnv(w World) *kit.Env {
 	commands := newCommands(w)
 	child := func(argv []string) model.Command { return commands.New(model.Base{Dir: "/"}, argv) }

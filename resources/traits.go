@@ -6,11 +6,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// traits say how a type stands to the others: see the fields of model.Type.
+// traits are extra settings for a built-in type. withTraits copies them into its model.Type.
 type traits struct {
-	named     string // the property that is model.ForName
+	named     string // the property that defaults to the resource's name
 	suffix    string
-	identity  []string // default: named
+	identity  []string // defaults to named
 	overlaps  bool
 	refreshed bool
 	verbs     model.Verbs
@@ -24,7 +24,7 @@ var traitsOf = map[string]traits{
 	"line":       {named: "path", identity: []string{"path", "line", "match", "section"}},
 	"block":      {named: "path", identity: []string{"path", "name"}},
 	"archive":    {named: "path", identity: []string{"path", "url", "extract_parent"}, overlaps: true},
-	"provision":  {named: "identity", identity: []string{}}, // it runs a helper, so it counts as a command
+	"provision":  {named: "identity", identity: []string{}}, // no identity, so never merged, like a command
 	"package": {
 		named: "package", overlaps: true,
 		verbs: model.Verbs{model.ActionCreate: {Future: "install", Past: "installed"}},
@@ -35,7 +35,6 @@ var traitsOf = map[string]traits{
 	},
 }
 
-// withTraits returns a type with its traits.
 func withTraits(t model.Type) model.Type {
 	traits, ok := traitsOf[t.Name]
 	if !ok {
@@ -52,10 +51,10 @@ func withTraits(t model.Type) model.Type {
 	return t
 }
 
-// declareAbsent is model.Type.DeclareAbsent for the types that are written in Go.
+// declareAbsent implements model.Type.DeclareAbsent for the types written in Go.
 func declareAbsent(left model.Leftover) (name string, properties []string) {
 	switch {
-	case model.IsPiece(left.Part), left.Kind == model.ObjectMembership: // the record lacks the text, or the other groups
+	case model.IsPiece(left.Part), left.Kind == model.ObjectMembership: // the ownership record lacks the text or other groups
 		return "", nil
 	case left.Kind == model.ObjectUnit:
 		return left.Name, []string{"ensure: stopped", "enable: false"}

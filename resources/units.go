@@ -17,21 +17,21 @@ import (
 	"github.com/settle-cm/settle/resources/exec"
 )
 
-// unitLoader has systemd load the unit files that any type changes, at once: a command may come
-// next that starts the unit, and the next run would find the file unchanged and load nothing.
+// unitLoader runs `systemctl daemon-reload` right after any resource changes a unit file. It cannot wait: the next command
+// may start the unit, and a later run would find the file unchanged and not reload.
 type unitLoader struct {
 	command func(argv []string, extra ...string) model.Command
 }
 
-// owedReloads has a file for each change of a unit file, from before the change until systemd has
-// loaded it. So a later run makes up for a killed one. A boot loads all units, and empties /run.
+// owedReloads is a directory with a marker for each unit file change that systemd has not loaded yet, so that the next run
+// can reload after a killed one. A reboot loads all units and clears /run.
 const owedReloads = "/run/settle-reload"
 
 func newUnitLoader(commands *exec.Commands) unitLoader {
 	return unitLoader{system.Commands(func(argv []string) model.Command { return commands.New(model.Base{Dir: "/"}, argv) })}
 }
 
-// watch returns functions that load a unit file after they have changed it.
+// watch wraps plain so that writing or removing a unit file reloads systemd.
 func (l unitLoader) watch(plain disk.Functions) disk.Functions {
 	watched := plain
 	watched.Put = func(path string, n disk.NewFile) (done bool, lost []string, err error) {
@@ -47,7 +47,7 @@ func (l unitLoader) watch(plain disk.Functions) disk.Functions {
 	return watched
 }
 
-// change makes a change of a path, and has systemd load it if it is about units.
+// change calls act, and then reloads systemd if isUnit is set and act changed something.
 func (l unitLoader) change(path string, isUnit bool, act func() (done bool, err error)) (bool, error) {
 	if !isUnit || !canReload() {
 		return act()
@@ -63,26 +63,27 @@ func (l unitLoader) change(path string, isUnit bool, act func() (done bool, err 
 	return done, err
 }
 
-// canReload reports whether systemd runs, and takes that order from this user.
+// canReload reports whether systemd is running and settle is root.
 func canReload() bool { return os.Geteuid() == 0 && systemd.IsBooted() }
 
-// reload is not interrupted with the run, because the file has changed already.
+// reload ignores cancellation of the run, because the unit file has already changed.
 func (l unitLoader) reload() error {
 	return systemd.Manager{Run: proc.Run, Command: l.command}.Reload(context.TODO())
 }
 
-// oweReload returns the note that it has written. A full /run must not prevent the change.
+// oweReload creates a marker for a pending reload, and returns its path. It ignores errors, because a full /run must not
+// block the change.
 func oweReload(path string) string {
 	note := filepath.Join(owedReloads, rand.Text())
 	_ = os.MkdirAll(owedReloads, 0o700)
-	_ = os.Symlink(path, note) // one step, unlike a file with a content
+	_ = os.Symlink(path, note) // atomic, unlike writing a file
 	return note
 }
 
-// LoadOwedUnits has systemd load the unit files that an earlier run changed and did not load, because
-// it was killed or the reload failed. A preview only says so. It returns nothing when no reload is owed.
+// LoadOwedUnits reloads systemd if an earlier run changed unit files, but was killed or failed to reload. With preview, it
+// only returns a note. It returns nil if no reload is pending.
 func LoadOwedUnits(w World, preview bool) []model.Problem {
-	notes, _ := os.ReadDir(owedReloads) // it is missing on most machines
+	notes, _ := os.ReadDir(owedReloads) // the directory usually does not exist
 	if len(notes) == 0 || !canReload() {
 		return nil
 	}
@@ -102,7 +103,7 @@ func LoadOwedUnits(w World, preview bool) []model.Problem {
 	return say("systemd has now loaded its units", true)
 }
 
-// hasUnits reports whether the tree in a staging directory brings unit files when it moves to a path.
+// hasUnits reports whether moving tree from the staging directory to path would install systemd unit files.
 func hasUnits(staging *os.Root, tree, path string) bool {
 	return slices.ContainsFunc(systemd.Directories(), func(dir string) bool {
 		if !disk.IsWithin(dir, path) {
