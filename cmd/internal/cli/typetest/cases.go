@@ -1,5 +1,8 @@
-// Package typetest holds a resource type to the promises that all types make. It reads the cases
-// of the type, and runs settle as a program on each of them.
+// Package typetest tests that a resource type behaves as all types must: an apply matches its plan, a second apply changes
+// nothing, and so on. It reads test cases from the type's cases.yaml, and runs the settle binary on each. `settle type
+// test` and the tests in cmd/settle/contract call it.
+//
+// Start with Case, then read listChecks. A Place is the directory in which a case runs, and a check is one test of a case.
 package typetest
 
 import (
@@ -21,65 +24,65 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Case is one manifest with the facts that settle cannot know. Scripts run with sh -e in the
-// directory of the manifest. @DIR@ stands for that directory.
+// Case is one test case: a manifest and the expected behaviour. Its scripts run with `sh -e` in the manifest's directory,
+// and @DIR@ expands to that directory.
 type Case struct {
 	Name    string
 	At      model.Pos
-	Edition int    // of its manifests; 0 leaves the key out
-	As      string // the host of hosts.yaml that it runs as, or ""
+	Edition int    // manifest edition; 0 omits the key
+	As      string // the host in hosts.yaml to run as, or ""
 
-	Machine  bool   // it changes more than its directory, so it needs a disposable machine
-	Offline  bool   // it needs a disposable machine with a network of its own
-	Packages string // of Debian, separated by blanks, that a disposable machine needs
-	Program  string // without it on PATH the case is skipped
-	Shares   string // cases with the same word may use one machine, so they must use different objects
+	Machine  bool   // changes more than its directory, so needs a disposable machine
+	Offline  bool   // needs a disposable machine with its own network
+	Packages string // space-separated Debian packages to install on a disposable machine
+	Program  string // the case is skipped unless this executable is on PATH
+	Shares   string // cases with the same value may share a machine, so must use different objects
 
-	Files     map[string]string // by their paths beside the manifest
+	Files     map[string]string // file contents by path, relative to the manifest
 	Setup     string            // script that prepares the machine
 	Resources Resources
 
-	Conflict []string // ids of two resources: the manifest is refused, with the places of both
-	ByHand   string   // script that makes the objects without settle, in place of the first apply
-	MayRun   []string // the only ids of which the first plan may be uncertain
-	Shows    []string // strings in the first plan
-	Secret   string   // a string that no output and no file of the state has
-	Rights   string   // a string in the output when a user without rights applies it
-	Edit     string   // script that changes a source: the saved first plan is refused
-	Verify   string   // script that succeeds after an apply
-	Undone   string   // script that succeeds after the first apply was undone
-	Drift    string   // script that undoes something: a saved plan is refused, and an apply repairs it
-	Then     []Step   // what happens after the first apply and the drift
-	Pruned   string   // script that succeeds after all resources have left the manifest, with --prune
-	Kept     []string // ids of the resources whose objects are then left behind
+	Conflict []string // two resource ids that settle must report as conflicting
+	ByHand   string   // script that creates the objects, replacing the first apply
+	MayRun   []string // the only ids that the first plan may show as "may run"
+	Shows    []string // strings that the first plan must contain
+	Secret   string   // string that must not appear in any output or state file
+	Rights   string   // string expected in the output of an unprivileged apply
+	Edit     string   // script that edits a source file, which must invalidate a saved plan
+	Verify   string   // script that must succeed after an apply
+	Undone   string   // script that must succeed after the first apply is rolled back
+	Drift    string   // script that causes drift, which must invalidate a saved plan and be corrected
+	Then     []Step   // further steps after the first apply and Drift
+	Pruned   string   // script that must succeed after all resources are pruned
+	Kept     []string // ids of the resources whose objects pruning must keep
 
-	Waives map[string]string // checks that no case of this file can have, each with the reason
+	Waives map[string]string // tests that no case in this file can have, with the reason for each
 }
 
 // Resources is the list of resources of a manifest, as YAML.
 type Resources struct {
 	Text string
-	At   model.Pos // of its first character
+	At   model.Pos // position of the first character of Text
 }
 
-// Step is a change of the manifest or of the machine, with what settle then has to do.
-// Unless it is refused or stable, or has faults, one apply does as its plan says, and the next one nothing.
+// Step is a change to the manifest or the machine, with the expected result. Unless Refused, Stable or Faults is set, the
+// next apply must match its plan, and a second apply must change nothing.
 type Step struct {
 	At        model.Pos
-	Resources Resources // replaces those of the case
-	Do        string    // script
-	Shows     []string  // strings in the plan
-	Refused   string    // a string with which both plan and apply fail
-	Stable    bool      // there is nothing to do
-	Verify    string    // script that succeeds afterwards, and replaces that of the case
-	Undone    string    // script that succeeds after the apply was undone
-	Faults    []string  // the ids that settle check finds without an apply; nil without the key
+	Resources Resources // replaces Case.Resources
+	Do        string    // script to run first
+	Shows     []string  // strings that the plan must contain
+	Refused   string    // plan and apply must both fail with this string
+	Stable    bool      // the apply must change nothing
+	Verify    string    // script that must succeed afterwards; replaces Case.Verify
+	Undone    string    // script that must succeed after the apply is rolled back
+	Faults    []string  // ids that `settle check` must report, without an apply; nil if unset
 }
 
 // NeedsMachine reports whether the case may only run on a disposable machine.
 func (c *Case) NeedsMachine() bool { return c.Machine || c.Offline || c.Packages != "" }
 
-// ListChecks returns for each check that can be waived whether the case has it.
+// ListChecks maps the name of each optional test to whether the case includes it.
 func (c *Case) ListChecks() map[string]bool {
 	return map[string]bool{
 		"verify": c.Verify != "", "drift": c.Drift != "", "then": len(c.Then) > 0, "pruned": c.Pruned != "" || len(c.Kept) > 0,
@@ -88,7 +91,7 @@ func (c *Case) ListChecks() map[string]bool {
 	}
 }
 
-// excluded has the keys that would have no effect beside another key.
+// excluded pairs a key of cases.yaml with the keys that have no effect when it is set.
 var excluded = [][2]string{
 	{"conflict", "by_hand may_run shows secret rights edit verify drift then pruned kept undone"},
 	{"by_hand", "may_run shows rights edit undone"},
@@ -97,10 +100,10 @@ var excluded = [][2]string{
 	{"faults", "resources shows refused stable undone"},
 }
 
-// reader reads one file of cases.
+// reader parses one cases.yaml.
 type reader struct{ shape.Reader }
 
-// ReadCases returns the cases of a file, or every mistake in it.
+// ReadCases parses a cases.yaml, and returns its cases and all validation errors.
 func ReadCases(path string, data []byte) ([]Case, model.Problems) {
 	sink := entry.NewSink(path)
 	r := reader{shape.Reader{File: parse.Parse(path, data, sink), Sink: sink}}
@@ -127,7 +130,7 @@ func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 		"drift": &c.Drift, "then": &c.Then, "pruned": &c.Pruned, "kept": &c.Kept, "waives": &c.Waives, "undone": &c.Undone,
 	})
 	switch {
-	case r.Sink.Count() > before: // a misspelled key is not also a missing one
+	case r.Sink.Count() > before: // do not also report a misspelled key as missing
 		return c
 	case c.Name == "":
 		r.Refuse(c.At, "the case has no name", "add name")
@@ -151,7 +154,7 @@ func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 	return c
 }
 
-// readKeys reads the values of a map into the fields that its keys name.
+// readKeys decodes each value of the YAML map n into the pointer that fields has for its key.
 func (r reader) readKeys(n *yaml.Node, fields map[string]any) {
 	for key, value := range r.listPairs(n) {
 		r.Property = key.Value
@@ -177,10 +180,10 @@ func (r reader) readValue(n *yaml.Node, field any) {
 	case *string:
 		*to = r.readString(n)
 	case *bool:
-		v, _ := r.ReadBool(n) // it has reported a mistake
+		v, _ := r.ReadBool(n) // errors go to r.Sink
 		*to = v.Bool
 	case *int:
-		v, _ := r.Read(&model.Property{Kind: model.Count}, n) // as above
+		v, _ := r.Read(&model.Property{Kind: model.Count}, n) // errors go to r.Sink
 		*to = v.Int
 	case *Resources:
 		*to = r.readResources(n)
@@ -207,11 +210,11 @@ func (r reader) readValue(n *yaml.Node, field any) {
 }
 
 func (r reader) readString(n *yaml.Node) string {
-	v, _ := r.ReadText(n, "a string") // it has reported a mistake
+	v, _ := r.ReadText(n, "a string") // errors go to r.Sink
 	return v.Text
 }
 
-// readResources wants a string, because scripts edit the manifest as it is written.
+// readResources reads `resources`. It must be a YAML string, because test scripts edit the manifest's exact text.
 func (r reader) readResources(n *yaml.Node) Resources {
 	if n.Kind != yaml.ScalarNode {
 		r.RefuseForm(n, "the list as a string", `write "resources: |", and indent the list below it`)
@@ -222,7 +225,7 @@ func (r reader) readResources(n *yaml.Node) Resources {
 		at.Line++
 		at.Column = 1 + max(0, len(r.File.Text.Line(at.Line))-len(first))
 	} else if n.Style != 0 {
-		at.Column++ // the quote
+		at.Column++ // skip the opening quote
 	}
 	return Resources{n.Value, at}
 }

@@ -15,26 +15,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// AnyID allows a plan to be uncertain of every resource.
+// AnyID in a mayRun list allows the plan to show any resource as "may run".
 const AnyID = "*"
 
 const guardedManifest = "guarded.yaml"
 
-// Skipped is the error of a check or a case that cannot run here. It holds the reason.
+// Skipped is the error for a test or case that cannot run here. Its value is the reason.
 type Skipped string
 
 func (s Skipped) Error() string { return string(s) }
 
-// check is one promise that a case holds its type to.
+// check is one test that is run on a case.
 type check struct {
 	name    string
 	applies bool
 	run     func()
-	at      model.Pos // the zero value stands for the place of the case
+	at      model.Pos // zero means the position of the case
 }
 
-// RunChecks prepares the place, and runs the checks of its case until one fails. It reports each
-// result: nil, a Skipped, or the failure with its place.
+// RunChecks sets up the case, and runs its tests until one fails. It calls report for each test with nil, a Skipped, or the
+// failure and its source position.
 func (p *Place) RunChecks(report func(check string, err error)) {
 	for _, c := range p.listChecks() {
 		if !c.applies {
@@ -75,8 +75,8 @@ func (p *Place) listChecks() []check {
 		check{name: "secret", applies: has["secret"], run: p.CheckSecret})
 }
 
-// checkConflict wants one problem, at one of the resources, that names the place of the other.
-// It only plans: if the type accepted the manifest, an apply would change the machine.
+// checkConflict expects exactly one validation error, at one resource, that gives the position of the other. It only plans,
+// because an apply would change the machine if the conflict went undetected.
 func (p *Place) checkConflict() {
 	problems, ids := p.Settle(exit.Invalid, "plan").Problems, p.expandAll(p.Conflict)
 	if len(problems) == 1 && problems[0].Line > 0 {
@@ -88,7 +88,7 @@ func (p *Place) checkConflict() {
 	p.fail("want one problem with the places of %s and %s, got:\n%w", ids[0], ids[1], p.locate(problems))
 }
 
-// checkHandMade wants objects that fit to be accepted as they are. No change means no refresh.
+// checkHandMade creates the objects without settle, and expects plan and apply to change and refresh nothing.
 func (p *Place) checkHandMade() {
 	p.Script("by_hand", p.ByHand)
 	plan := p.Settle(exit.OK, "plan --detailed-exitcode --out saved")
@@ -96,7 +96,7 @@ func (p *Place) checkHandMade() {
 	p.Script("verify", p.Verify)
 }
 
-// checkGuards gives every resource a guard that says no.
+// checkGuards gives every resource a failing `onlyif`, and expects no changes.
 func (p *Place) checkGuards() {
 	p.writeManifest(guardedManifest, p.Resources, p.formatDefaults(`onlyif: "false"`))
 	for _, r := range p.Settle(exit.OK, "apply --no-state "+guardedManifest).Resources {
@@ -106,7 +106,7 @@ func (p *Place) checkGuards() {
 	}
 }
 
-// formatDefaults returns the defaults that give properties to every resource of the case.
+// formatDefaults returns a `defaults` section that sets properties on every resource of the case.
 func (p *Place) formatDefaults(properties string) string {
 	defaults := "defaults:\n"
 	for _, name := range p.listTypes() {
@@ -115,7 +115,7 @@ func (p *Place) formatDefaults(properties string) string {
 	return defaults
 }
 
-// listTypes returns the names of the types in the resources. settle reports their mistakes.
+// listTypes returns the type names used in the case's resources. It ignores YAML errors, which settle reports later.
 func (p *Place) listTypes() (names []string) {
 	sink := entry.NewSink("")
 	f := parse.Parse("", []byte(p.expand(p.Resources.Text)), sink)
@@ -134,7 +134,7 @@ func (p *Place) listTypes() (names []string) {
 	return slices.Compact(names)
 }
 
-// checkRights applies the manifest as nobody.
+// checkRights applies the manifest as the user nobody, and expects a permission error.
 func (p *Place) checkRights() {
 	if os.Geteuid() != 0 {
 		p.Err = Skipped("only root can run settle as nobody")
@@ -159,7 +159,7 @@ func (p *Place) checkSourcesAreBound() {
 	}
 }
 
-// ApplyAsPlanned saves a plan, applies it with several jobs, and verifies the result.
+// ApplyAsPlanned saves a plan, applies it with --parallel, and verifies that the result matches the plan.
 func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
 	plan := p.planBothWays(exit.Pending, " --out saved"+p.formatRecording())
 	if len(shows) > 0 {
@@ -176,20 +176,20 @@ func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
 	p.Script("verify", p.Verify)
 }
 
-// planBothWays makes a plan in which a resource fails if get_many and get answer differently.
+// planBothWays runs a plan in which a resource fails if its script's `get_many` and `get` disagree.
 func (p *Place) planBothWays(want int, flags string) model.Report {
 	defer func(plain string) { p.Command = plain }(p.Command)
 	p.Command = "SETTLE_GET_MANY=compare " + p.Command
 	return p.Settle(want, "plan --detailed-exitcode"+flags)
 }
 
-// CheckConverged wants a plan and an apply to find nothing to do.
+// CheckConverged verifies that a plan and an apply find nothing to change.
 func (p *Place) CheckConverged() {
 	p.planBothWays(exit.OK, "")
 	p.Settle(exit.OK, "apply --detailed-exitcode")
 }
 
-// Compare compares a plan with its apply. The plan may be uncertain of the ids in mayRun.
+// Compare verifies that an apply matched its plan. Only the ids in mayRun may be planned as "may run".
 func (p *Place) Compare(plan, applied *model.Report, mayRun []string) {
 	if len(applied.Resources) < len(plan.Resources) {
 		p.fail("the plan has %d resources, and its apply %d", len(plan.Resources), len(applied.Resources))
@@ -213,7 +213,7 @@ func (p *Place) compareResource(planned, applied *model.ResourceReport, mayRun [
 		}
 	case model.WouldRun, model.WouldRefresh:
 		ends := model.Changed
-		if planned.Action == model.ActionCheck { // it runs, and changes nothing
+		if planned.Action == model.ActionCheck { // such a resource runs, but changes nothing
 			ends = model.Stable
 		}
 		if applied.Status != ends || applied.Action != planned.Action || planned.Diff != "" && applied.Diff != planned.Diff {
@@ -242,7 +242,7 @@ func (p *Place) checkStep(step *Step, isLast bool) {
 		p.writeManifest("settle.yaml", step.Resources, "")
 	}
 	p.Script("do", step.Do)
-	if step.Faults != nil { // the verify of the case need not hold while something is broken
+	if step.Faults != nil { // skip Case.Verify, which may fail while something is broken
 		p.checkFaults(step.Faults)
 		p.Script("verify", step.Verify)
 		return
@@ -269,13 +269,14 @@ func (p *Place) checkRefusal(text string) {
 	}
 }
 
-// checkPrune empties the manifest. Nothing goes without --prune, and a second run finds no work.
+// checkPrune empties the manifest, and verifies that objects are removed only with --prune, and that a second run changes
+// nothing.
 func (p *Place) checkPrune() {
 	p.writeManifest("settle.yaml", Resources{Text: "  []"}, "")
 	p.Settle(exit.OK, "apply --detailed-exitcode")
 	p.Script("verify", p.Verify)
 	want, key, script := exit.Pending, "pruned", p.Pruned
-	if p.Pruned == "" { // everything stays
+	if p.Pruned == "" { // pruning must keep everything
 		want, key, script = exit.OK, "verify", p.Verify
 	}
 	p.records = true
@@ -292,8 +293,8 @@ func (p *Place) checkPrune() {
 	}
 }
 
-// CheckSecret looks for the secret in all output so far, in the state and in the saved plan. Only the
-// records of undo and the questions of settle check may have it.
+// CheckSecret verifies that the secret is not in any output so far, the state or the saved plan. Undo records and stored
+// health checks are exempt.
 func (p *Place) CheckSecret() {
 	if at := strings.Index(p.Output.String(), p.Secret); at >= 0 {
 		before := p.Output.String()[:at]

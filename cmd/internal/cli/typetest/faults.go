@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
-// checkFaults wants settle check to find exactly some faults. An alert counts before its time is up.
+// checkFaults verifies that `settle check` reports exactly the ids in want. A failing alert counts even before its `for`
+// duration has passed.
 func (p *Place) checkFaults(want []string) {
 	out, _ := p.Run(p.Command + " check -o json 2>/dev/null")
 	var found struct {

@@ -18,11 +18,11 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Shell runs a script with sh -e, and returns both of its streams and its exit code.
+// Shell runs a script with `sh -e`, and returns its combined output and exit code.
 type Shell func(script string) (out string, code int, err error)
 
-// LocalShell returns the shell of this machine. Its scripts get an environment without the
-// variables that would tie them to the state, the values or the pipeline of the caller.
+// LocalShell returns a Shell for this machine. It removes the environment variables that would expose the caller's state,
+// manifest variables or CI pipeline to the scripts.
 func LocalShell(ctx context.Context) Shell {
 	environ := slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		prefixes := []string{"SETTLE_", "XDG_", "GIT_", "GITHUB_", "GITLAB_", "CLICOLOR", "LC_ALL="}
@@ -38,21 +38,21 @@ func LocalShell(ctx context.Context) Shell {
 	}
 }
 
-// Place is where a case runs: a directory with its manifest and its state. After the first
-// failure its methods do nothing, so a check needs no test after each of its steps.
+// Place is the directory in which a case runs, with its manifest and state. After the first failure its methods do nothing,
+// so callers need not check Err after each step.
 type Place struct {
 	Case
 	Shell     Shell
-	Dir       string   // as scripts see it
-	Outside   string   // the same directory, as this process sees it
-	Command   string   // starts settle in a script
-	TypesFrom []string // the project's directories of types
+	Dir       string   // the directory's path for scripts
+	Outside   string   // the same directory's path for this process
+	Command   string   // shell command that runs settle
+	TypesFrom []string // the project's type directories
 
-	Output strings.Builder // of all commands
+	Output strings.Builder // accumulated output of all commands
 	Err    error           // the first failure
 
-	written Resources // those in the manifest
-	records bool      // the next apply is one that a check takes back
+	written Resources // the resources last written to a manifest
+	records bool      // the next apply must record undo snapshots
 	last    *change
 }
 
@@ -86,15 +86,15 @@ func (p *Place) Write(name, text string) {
 	}
 }
 
-// writeManifest writes a manifest with the resources. The rest follows them, so that they begin
-// in the same line of every manifest.
+// writeManifest writes a manifest with resources, followed by rest. That order keeps the resources at the same line in
+// every manifest.
 func (p *Place) writeManifest(name string, resources Resources, rest string) {
 	p.Write(name, p.formatManifest(resources, rest))
 }
 
-// formatManifest returns the text of writeManifest, and notes the resources for locate.
+// formatManifest returns the manifest's text, and remembers resources for locate.
 func (p *Place) formatManifest(resources Resources, rest string) string {
-	if strings.HasPrefix(resources.Text, "[") { // only a list with dashes may begin in the column of its key
+	if strings.HasPrefix(resources.Text, "[") { // unlike a dash list, a flow list must be indented under its key
 		resources.Text = " " + resources.Text
 		resources.At.Column--
 	}
@@ -117,7 +117,7 @@ func (p *Place) formatHead() string {
 	return head + "resources:\n"
 }
 
-// Run runs a script in the directory, and returns both of its streams and its exit code.
+// Run runs a script in the case's directory, and returns its combined output and exit code.
 func (p *Place) Run(script string) (out string, code int) {
 	if p.Err != nil {
 		return "", 0
@@ -134,7 +134,7 @@ func (p *Place) Run(script string) (out string, code int) {
 	return out, code
 }
 
-// Script runs the script of a key, which has to succeed.
+// Script runs a script, and fails the case on a non-zero exit. key names the script in the message.
 func (p *Place) Script(key, script string) {
 	if script == "" {
 		return
@@ -144,7 +144,7 @@ func (p *Place) Script(key, script string) {
 	}
 }
 
-// surprises says what it means when settle exits with the second code instead of the first.
+// surprises maps {expected, actual} exit codes to an explanation.
 var surprises = map[[2]int]string{
 	{exit.Pending, exit.OK}: "settle finds nothing to do",
 	{exit.OK, exit.Pending}: "settle finds a difference where there should be none",
@@ -152,7 +152,7 @@ var surprises = map[[2]int]string{
 	{exit.Invalid, exit.OK}: "settle accepts the manifest",
 }
 
-// Settle runs settle, wants an exit code, and returns the report.
+// Settle runs settle, fails the case unless the exit code is want, and returns the JSON report.
 func (p *Place) Settle(want int, arguments string) (report model.Report) {
 	out, code := p.Run(p.Command + " " + arguments + " -v --report json=report.json")
 	text, err := os.ReadFile(filepath.Join(p.Outside, "report.json"))
@@ -172,8 +172,8 @@ func (p *Place) Settle(want int, arguments string) (report model.Report) {
 	return report
 }
 
-// locate moves the problems of the resources to their places in the file of cases. It drops those
-// of the lines that a check has added, because they follow from the others.
+// locate translates error positions from the generated manifest to cases.yaml. It drops follow-up errors in lines that a
+// test appended.
 func (p *Place) locate(problems model.Problems) (located model.Problems) {
 	first, at := strings.Count(p.formatHead(), "\n")+1, p.written.At
 	last := first + strings.Count(strings.TrimSuffix(p.written.Text, "\n"), "\n")

@@ -9,11 +9,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// gateID is the command that refreshes every resource of a case, and lets its guard pass.
+// gateID is the gate: an added exec resource that refreshes every resource of a case, and makes their `onlyif` guards pass.
 const gateID = "exec#contract-gate"
 
-// checkGuardedRefresh repairs the drift of a case with a guard, a refresh and a saved plan together.
-// The guards fail when the plan is made, and pass after the gate has run.
+// checkGuardedRefresh tests drift correction with `onlyif` guards, a refresh and a saved plan combined. The guards fail at
+// plan time, and pass after the gateID resource has run.
 func (p *Place) checkGuardedRefresh() {
 	entries := firstEntry().FindStringSubmatch(p.Resources.Text)
 	if entries == nil {
@@ -32,9 +32,9 @@ func (p *Place) checkGuardedRefresh() {
 	p.checkShowsFirstChange(&bare, &plan)
 	p.Script("verify", p.Verify)
 
-	// Now that all is as declared, a guard that passes must not change what the refresh does.
+	// With the drift corrected, a passing guard must not affect the result of a refresh.
 	if slices.ContainsFunc(bare.Resources, func(r model.ResourceReport) bool { return r.Type == "exec" || r.Type == "provision" }) {
-		return // for commands, creates decides too
+		return // for commands, the result also depends on `creates`
 	}
 	_, want := p.applyBehindGate(gate)
 	_, got := p.applyBehindGate(gate + guards)
@@ -45,10 +45,10 @@ func (p *Place) checkGuardedRefresh() {
 	}
 }
 
-// firstEntry finds the indentation of a list.
+// firstEntry captures the indentation of a YAML list item.
 var firstEntry = model.Pattern(`(?m)^( *)-\s`)
 
-// applyBehindGate saves and applies the plan of the case, with the gate after its resources.
+// applyBehindGate appends the YAML in gate to the manifest, saves a plan and applies it.
 func (p *Place) applyBehindGate(gate string) (plan, applied model.Report) {
 	p.writeManifest("settle.yaml", p.Resources, gate)
 	plan = p.Settle(exit.OK, "plan --out saved")
@@ -65,8 +65,8 @@ func (p *Place) applyBehindGate(gate string) (plan, applied model.Report) {
 	return plan, applied
 }
 
-// checkShowsFirstChange wants the action and a diff of a plan without guards also behind them.
-// Later changes may depend on the first one, which is no longer certain.
+// checkShowsFirstChange verifies that the guarded plan still shows the action and a diff for the first change of the bare
+// plan. Later changes are ignored, because they may depend on the first, which is now uncertain.
 func (p *Place) checkShowsFirstChange(bare, guarded *model.Report) {
 	at := slices.IndexFunc(bare.Resources, func(o model.ResourceReport) bool { return o.Status == model.WouldRun })
 	if at < 0 {

@@ -13,15 +13,14 @@ import (
 	"github.com/settle-cm/settle/model/shelltext"
 )
 
-// Options say how a suite runs.
+// Options configures Suite.Run.
 type Options struct {
 	IsDisposable bool // cases may change this machine
 	IsQuiet      bool // print only the cases that fail
 	Print        func(text []byte)
 }
 
-// Run runs the cases in their order, prints their results, and returns how many have failed.
-// It stops when ctx ends.
+// Run runs the cases in order, prints their results, and returns the number of failures. It stops when ctx is done.
 func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 	skipped, held := 0, ""
 	hasRun := false
@@ -68,7 +67,7 @@ func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
 	return failed
 }
 
-// explainSkip says why a case cannot run here, else "".
+// explainSkip returns why a case cannot run here, or "".
 func explainSkip(c *Case, isDisposable bool) string {
 	switch {
 	case c.Offline && !isDisposable:
@@ -83,7 +82,7 @@ func explainSkip(c *Case, isDisposable bool) string {
 	return ""
 }
 
-// runCase runs a case in a temporary directory, which stays after a failure.
+// runCase runs a case in a temporary directory, which is kept after a failure.
 func (s *Suite) runCase(ctx context.Context, c *Case, report func(check string, err error)) {
 	top, err := makeDirs()
 	if err != nil {
@@ -108,12 +107,12 @@ func (s *Suite) runCase(ctx context.Context, c *Case, report func(check string, 
 		report(check, err)
 	})
 	if p.Err == nil || ctx.Err() != nil {
-		_ = os.RemoveAll(top) // what a case has made read-only stays below TMPDIR
+		_ = os.RemoveAll(top) // best effort: a case may have made directories read-only
 	}
 }
 
-// makeDirs returns a temporary directory with this program in bin/, and an empty case/. Other
-// users can read it, because a type may run as one of them.
+// makeDirs creates a temporary directory with bin/settle and an empty case/. It is world-readable, because a type's script
+// may run as another user.
 func makeDirs() (string, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -133,7 +132,7 @@ func makeDirs() (string, error) {
 	return top, errors.Join(err, os.Chmod(top, 0o755), os.Symlink(program, filepath.Join(top, "bin", "settle")))
 }
 
-// indent returns the lines of a failure as they stand below the name of its check.
+// indent indents a failure message for display below the name of its test.
 func indent(text string) (lines string) {
 	for line := range strings.SplitSeq(strings.TrimSpace(text), "\n") {
 		lines += strings.TrimRight("        "+escape.Line(line), " ") + "\n"

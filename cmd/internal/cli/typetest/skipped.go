@@ -21,19 +21,19 @@ import (
 
 const (
 	caseManifest = "settle.yaml"
-	unmadeDir    = "/tmp/settle-test/case" // stands for the directory of a case that does not run
+	unmadeDir    = "/tmp/settle-test/case" // placeholder directory for a skipped case
 )
 
-// errUnknown answers for a file that the machine or the setup may have.
+// errUnknown is returned for a file that may exist only on the machine or after the `setup` script.
 var errUnknown = errors.New("only a run of the case can tell")
 
-// changesProject matches a setup that may edit the manifest or add a type.
+// changesProject matches a `setup` script that may edit the manifest or add a type.
 var changesProject = model.Pattern(`settle\.yaml|\btypes\b|settle type`)
 
-// validateSkipped returns the problems that the manifest of a case has on every machine, whatever its setup does.
-// It runs nothing and writes nothing.
+// validateSkipped validates the manifest of a skipped case. It returns only errors that would occur on every machine,
+// regardless of `setup`. It runs and writes nothing.
 func (s *Suite) validateSkipped(ctx context.Context, c *Case) error {
-	scripts := append(slices.Collect(maps.Values(c.Files)), c.Setup) // the setup may call the files
+	scripts := append(slices.Collect(maps.Values(c.Files)), c.Setup) // `setup` may run these files
 	if c.Setup != "" && slices.ContainsFunc(scripts, changesProject().MatchString) {
 		return nil
 	}
@@ -42,8 +42,8 @@ func (s *Suite) validateSkipped(ctx context.Context, c *Case) error {
 	problems, err := u.load(ctx, "")
 	isDoubtful := u.hasMissed || c.As != "" || len(c.Conflict) > 0
 	if len(problems) > 0 && isDoubtful {
-		// The problems may come from a file of the setup, from the lack of hosts, or from the conflict that the case wants.
-		// An instance that is off still shows the mistakes of its type.
+		// The errors may be due to a file that `setup` creates, missing hosts, or an expected conflict. Load again with all
+		// resources disabled, which still reveals errors in the type itself.
 		problems, err = u.load(ctx, u.formatDefaults("when: false"))
 		problems = slices.DeleteFunc(problems, func(p model.Problem) bool {
 			return p.File == caseManifest || strings.Contains(p.Message, errUnknown.Error())
@@ -55,11 +55,11 @@ func (s *Suite) validateSkipped(ctx context.Context, c *Case) error {
 	return err
 }
 
-// unmadeFiles are the files that a case would find, as far as they are known before its setup.
+// unmadeFiles simulates the files of a skipped case, as far as they are known without running `setup`.
 type unmadeFiles struct {
 	*Place
 	disk      manifests.Inputs
-	hasMissed bool // a load has asked for a file that is not known
+	hasMissed bool // the loader requested a file whose existence is unknown
 }
 
 // load loads the resources of the case, followed by rest, without the facts and the environment of this machine.
@@ -116,7 +116,7 @@ func (u *unmadeFiles) isOfTypes(path string) bool {
 	return slices.ContainsFunc(u.TypesFrom, func(dir string) bool { return disk.IsWithin(path, dir) })
 }
 
-// isKnown reports whether a path is in the directory of the case, where no setup changes it.
+// isKnown reports whether path is in a part of the case's directory that `setup` cannot have changed.
 func (u *unmadeFiles) isKnown(path string) bool {
 	if u.Setup == "" {
 		return disk.IsWithin(path, u.Dir)

@@ -21,14 +21,14 @@ import (
 
 const casesFile = "cases.yaml"
 
-// Suite is the cases of one type, to be run on this machine.
+// Suite is the set of test cases for one type, to be run on this machine.
 type Suite struct {
 	cases     []Case
-	typesFrom []string // absolute
+	typesFrom []string // absolute paths
 }
 
-// Open reads the cases of the type that a name means in a manifest; "" is the default manifest.
-// The Err of a refusal is a model.Problems for mistakes in the type or in its cases.
+// Open reads the test cases of the named type, as found from manifest ("" for the default manifest). If the type or its
+// cases are invalid, Refusal.Err is a model.Problems.
 func Open(ctx context.Context, name, manifest string) (*Suite, *exit.Refusal) {
 	types, problems, err := typetable.ReadTypes(ctx, manifest)
 	if err != nil {
@@ -51,17 +51,17 @@ func Open(ctx context.Context, name, manifest string) (*Suite, *exit.Refusal) {
 	if len(problems) > 0 {
 		return nil, &exit.Refusal{Code: exit.Invalid, Err: problems}
 	}
-	if !slices.ContainsFunc(s.cases, func(c Case) bool { return strings.Contains(c.Resources.Text, name) }) { // as after a copy of the folder
+	if !slices.ContainsFunc(s.cases, func(c Case) bool { return strings.Contains(c.Resources.Text, name) }) { // happens after a type's folder is copied
 		return nil, exit.Refuse(exit.Invalid, `%s: no case uses the type %s: write "- %s:" under resources`, path, name, name)
 	}
 	for _, dir := range dirs {
-		abs, _ := filepath.Abs(dir) // the working directory is there: files were read in it
+		abs, _ := filepath.Abs(dir) // cannot fail: the working directory was just used
 		s.typesFrom = append(s.typesFrom, abs)
 	}
 	return s, nil
 }
 
-// ListFolders returns the names of the types that are folders.
+// ListFolders returns the names of the types that are defined by a folder, rather than in Go.
 func ListFolders(types []model.Type) (names []string) {
 	builtIn := resources.Types(resources.World{})
 	for _, t := range types {
@@ -82,12 +82,12 @@ func refuseName(name string, folders []string, types []model.Type) *exit.Refusal
 	return exit.Refuse(exit.Usage, "unknown type %q: run this in the directory that has types/, or give --manifest; settle explain lists the types", name)
 }
 
-// listTypeDirs returns the directories of types that a manifest has, in the order of the search.
+// listTypeDirs returns the manifest's type directories in search order.
 func listTypeDirs(ctx context.Context, manifest string) (dirs []string) {
 	if manifest == "" {
 		manifest = argfiles.DefaultManifest
 	}
-	data, _ := argfiles.ReadFile(ctx, manifest, strings.NewReader("")) // a project needs no manifest yet
+	data, _ := argfiles.ReadFile(ctx, manifest, strings.NewReader("")) // the manifest need not exist yet
 	for _, dir := range append([]string{"types"}, project.ReadHead(manifests.Source{Bytes: data}).Types...) {
 		if !filepath.IsAbs(dir) {
 			dir = filepath.Join(filepath.Dir(manifest), dir)
@@ -111,7 +111,7 @@ func readCasesFile(ctx context.Context, name string, dirs []string) (path string
 	return filepath.Join("(settle)/types", name, casesFile), data, err
 }
 
-// Select drops the cases that have none of the names. Without names it keeps all.
+// Select keeps only the named cases, or all cases if names is empty.
 func (s *Suite) Select(names []string) error {
 	var known []string
 	for _, c := range s.cases {

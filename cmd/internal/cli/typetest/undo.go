@@ -13,14 +13,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// change is an apply that has a record for undo.
+// change is an apply that can be rolled back.
 type change struct {
 	manifest      string
-	flags         string // of its plan
+	flags         string // extra flags of the plan
 	plan, applied model.Report
 }
 
-// endsWithChange reports whether the last apply of the case changes something, so that an undo disturbs no later step.
+// endsWithChange reports whether the case's last apply changes something, so that undo can be tested without disturbing
+// later steps.
 func (c *Case) endsWithChange() bool {
 	if c.Pruned != "" || len(c.Then) == 0 {
 		return c.Pruned != "" || len(c.Conflict) == 0 && c.ByHand == ""
@@ -33,7 +34,7 @@ func (c *Case) hasUndo() bool {
 	return c.endsWithChange() || c.Undone != "" || slices.ContainsFunc(c.Then, func(s Step) bool { return s.Undone != "" })
 }
 
-// formatRecording returns the flag that makes a run record, if its change is to be undone.
+// formatRecording returns the flag that records undo snapshots if p.records is set, and otherwise "".
 func (p *Place) formatRecording() string {
 	if p.records {
 		return " --undo manual"
@@ -41,7 +42,7 @@ func (p *Place) formatRecording() string {
 	return ""
 }
 
-// keepChange notes an apply for the next undo.
+// keepChange remembers an apply for the next undo test.
 func (p *Place) keepChange(flags string, plan, applied *model.Report) {
 	if p.records && applied.Summary.Count[model.Changed] > 0 {
 		manifest, _ := os.ReadFile(filepath.Join(p.Outside, "settle.yaml")) // settle has just read it
@@ -49,7 +50,7 @@ func (p *Place) keepChange(flags string, plan, applied *model.Report) {
 	}
 }
 
-// applyAndUndo is ApplyAsPlanned. With a script, it also checks the undo of that change.
+// applyAndUndo calls ApplyAsPlanned. If the script undone is not empty, it also tests rolling the change back.
 func (p *Place) applyAndUndo(mayRun, shows []string, undone string, isLast bool) {
 	p.records = undone != "" || isLast
 	p.ApplyAsPlanned(mayRun, shows)
@@ -59,7 +60,7 @@ func (p *Place) applyAndUndo(mayRun, shows []string, undone string, isLast bool)
 	}
 }
 
-// checkUndo takes back the last change of the case.
+// checkUndo tests rolling back the case's last change.
 func (p *Place) checkUndo() {
 	if p.last == nil && p.Drift != "" && len(p.Then) == 0 {
 		p.Script("drift", p.Drift)
@@ -68,8 +69,8 @@ func (p *Place) checkUndo() {
 	p.undo("")
 }
 
-// undo wants each object to be as before the last change, unless the report says that it has stayed.
-// An object is as before when the plan of that change is the same again. In the end it makes the change again.
+// undo rolls back the last change, and verifies that each object is restored or reported as not undone. An object counts as
+// restored if a new plan matches the original plan. Finally it reapplies the change.
 func (p *Place) undo(script string) {
 	last := p.last
 	if last == nil {
@@ -83,7 +84,7 @@ func (p *Place) undo(script string) {
 	plan := p.Settle(exit.OK, "plan --again --undo manual"+last.flags)
 	for i := range last.applied.Resources {
 		applied := &last.applied.Resources[i]
-		// What a command has done is known only to its own undo.
+		// Skip exec resources: a plan cannot show whether a command was rolled back.
 		if applied.Status == model.Changed && applied.Type != "exec" && !slices.ContainsFunc(stayed, func(s model.Stayed) bool { return s.ID == applied.ID }) {
 			p.compareUndone(applied, findResource(&last.plan, applied), findResource(&plan, applied), len(stayed) == 0)
 		}
@@ -91,10 +92,11 @@ func (p *Place) undo(script string) {
 	p.Settle(exit.OK, "apply --again --undo manual"+last.flags)
 }
 
-// runUndo returns what an undo has left. It exits 1 when that includes the company of a lasting change.
+// runUndo runs `settle undo`, and returns the changes that were not rolled back. It ignores the exit code, which is 1 if an
+// irreversible change blocked the rollback of others.
 func (p *Place) runUndo() []model.Stayed {
 	out, code := p.Run(p.Command + " undo --yes --output json >report.json")
-	text, _ := os.ReadFile(filepath.Join(p.Outside, "report.json")) // an empty one is no JSON
+	text, _ := os.ReadFile(filepath.Join(p.Outside, "report.json")) // a missing file fails as invalid JSON below
 	p.Output.Write(text)
 	var report model.Report
 	if err := json.Unmarshal(text, &report); err != nil || report.Undo == nil {
@@ -109,8 +111,8 @@ func (p *Place) runUndo() []model.Stayed {
 	return report.Undo.Stayed
 }
 
-// compareUndone compares the plans of a resource before its change and after the undo. They can be
-// equal only when all else has returned too.
+// compareUndone compares a resource's plan before the change with its plan after the undo. They must be equal only if
+// isWhole is set, which means that everything was rolled back.
 func (p *Place) compareUndone(applied, before, after *model.ResourceReport, isWhole bool) {
 	isOnlyRefreshed := before.Status != model.WouldRun && applied.Action != model.ActionCreate && applied.Action != model.ActionRemove
 	switch {
@@ -122,7 +124,7 @@ func (p *Place) compareUndone(applied, before, after *model.ResourceReport, isWh
 	}
 }
 
-// formatChange shows all that isSameChange compares.
+// formatChange formats the fields that isSameChange compares.
 func formatChange(r *model.ResourceReport) string {
 	lines := []string{fmt.Sprintf("%s (%s)", r.Action, r.Reason)}
 	for _, c := range r.Causes {
@@ -133,16 +135,18 @@ func formatChange(r *model.ResourceReport) string {
 	return strings.Join(append(lines, cmp.Or(r.Diff, "no diff")), "\n")
 }
 
-// isSameChange compares two plans of a resource. Removals may come in another order, which changes their diffs.
+// isSameChange reports whether two plans of a resource match. It ignores the diffs of removals, which depend on their
+// order.
 func isSameChange(a, b *model.ResourceReport) bool {
-	if a.Type == "user" && a.Action == model.ActionCreate { // an undo keeps the home, so the next plan finds its keys and its uid
+	if a.Type == "user" && a.Action == model.ActionCreate { // undo keeps the home, so the next plan finds its keys and uid
 		return b.Action == a.Action
 	}
 	hasSameValues := func(a, b model.Cause) bool { return a.Property == b.Property && a.From == b.From && a.To == b.To }
 	return a.Action == b.Action && (a.Action == model.ActionRemove || a.Diff == b.Diff && (a.Diff != "" || slices.EqualFunc(a.Causes, b.Causes, hasSameValues)))
 }
 
-// findResource returns the plan for a resource that has acted. Its former objects have the same id. One that is missing has nothing to do.
+// findResource returns the plan entry that matches applied. It prefers the same action, because removals of the resource's
+// previous objects share its id. If there is no entry, it returns an unchanged one.
 func findResource(plan *model.Report, applied *model.ResourceReport) *model.ResourceReport {
 	found := &model.ResourceReport{Status: model.Stable}
 	for i := range plan.Resources {
@@ -157,7 +161,7 @@ func findResource(plan *model.Report, applied *model.ResourceReport) *model.Reso
 	return found
 }
 
-// trimObject returns the id of a removal without its object, which all but the first removal of a resource have.
+// trimObject strips the " (object)" suffix from an id. A resource's second and later removals have that suffix.
 func trimObject(id string) string {
 	id, _, _ = strings.Cut(id, " (")
 	return id
