@@ -16,7 +16,7 @@ import (
 
 const accessExample = "write access: {admins: [NAME], from: [ADDRESS]}"
 
-// readAccess reads the key access.
+// readAccess reads the top-level key `access`.
 func (r keyReader) readAccess(k *keys, key, n *yaml.Node) {
 	if n.Kind != yaml.MappingNode {
 		r.file.Refuse(r.sink, key, "want a map under access, got "+parse.Describe(n), accessExample)
@@ -33,7 +33,7 @@ func (r keyReader) readAccess(k *keys, key, n *yaml.Node) {
 		v, isKnown := r.readValue(&model.Property{Name: "access." + p.Name, Kind: p.Kind}, name, under)
 		if !isKnown {
 			k.access.IsUnknown = true
-		} else if v.Pos != (model.Pos{}) { // else its expression has left the key out
+		} else if v.Pos != (model.Pos{}) { // a zero Pos means that an expression omitted the key
 			r.setAccess(k.access, p.Name, v)
 			rendered.Pairs = append(rendered.Pairs, model.Pair{Pos: r.file.Pos(name), Key: p.Name, Value: v})
 		}
@@ -91,7 +91,8 @@ func (r keyReader) setAccess(a *model.Access, key string, v model.Value) {
 	}
 }
 
-// adminName admits the names of directory services, and none that sudo or sshd would read as something else.
+// adminName matches user names, including names from directory services, but nothing that sudo or sshd would parse as a
+// group or pattern.
 var adminName = model.Pattern(`^[^-%#+@!\s,:/*][^\s,:/*]*$`)
 
 func readAdmin(text string) (string, *model.Advice) {
@@ -120,7 +121,7 @@ func readAddress(text string) (string, *model.Advice) {
 	return canonical, nil
 }
 
-// checkAccessEdition refuses the key access in an earlier edition.
+// checkAccessEdition rejects `access` before edition 3.
 func (r keyReader) checkAccessEdition(k keys) {
 	if k.access != nil && !model.TestsAccess.In(k.values["edition"].Int) {
 		r.sink.Refuse(entry.Subject{Property: "access"}.Problem(k.access.Pos, "the key needs edition 3", "begin the manifest with edition: 3"))

@@ -8,8 +8,9 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// listCredentials returns the secrets for the URLs in the properties of types. Before edition 3 it
-// leaves out those that also name something: a secret there is a warning, and its object gets no record.
+// listCredentials returns the URL credentials in resource properties, for redaction. Before edition 3 it omits credentials
+// that also appear in a resource's name or identity: a secret there would cause a warning, and the object would get no
+// ownership record.
 func (l *loaded) listCredentials() []string {
 	all := slices.Clone(l.env.Credentials())
 	if model.HidesURLCredentials.In(l.manifest.Edition) || len(all) == 0 {
@@ -23,7 +24,7 @@ func (l *loaded) listCredentials() []string {
 		r := &l.entries.Resources[i]
 		names := append([]string{r.Name, r.Alias}, r.Tags...)
 		for _, c := range r.Objects {
-			if c.Role != model.RoleNeeds { // a line needs its text, which has no record
+			if c.Role != model.RoleNeeds { // skip dependencies, such as a `line`'s text: they are not recorded
 				names = append(names, c.Name)
 			}
 		}
@@ -32,7 +33,7 @@ func (l *loaded) listCredentials() []string {
 				continue
 			}
 			for _, credentials := range all {
-				if !shown[credentials] && strings.Contains(name, credentials) { // as the redactor matches: after any scheme
+				if !shown[credentials] && strings.Contains(name, credentials) { // match after any URL scheme, like the redactor
 					l.sink.Note(model.Problem{Pos: r.Pos, Advice: model.Advice{
 						Message:    "the credentials of a URL are in the name or the identity of this resource, so they are not hidden",
 						Suggestion: "give them in another property",

@@ -10,15 +10,14 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// The editions that this release knows. model.EditionRule names their differences.
+// The range of editions that this release supports. model.EditionRule lists their differences.
 const (
 	firstEdition  = 1
 	newestEdition = 3
 )
 
-// readEdition sets the edition of a file before anything else is read: its own for a manifest, and
-// otherwise that of the file that includes it. A file of an unknown edition is not read any further,
-// because its other keys would only cause misleading problems.
+// readEdition sets f.Edition before anything else is read. An included file inherits the edition of the including file. If
+// the edition is invalid, the rest of the file is skipped, because its keys would only cause misleading errors.
 func (g *gatherer) readEdition(f *file) {
 	f.Edition = firstEdition
 	if f.by != nil {
@@ -44,16 +43,17 @@ func (g *gatherer) readEdition(f *file) {
 	f.Root, g.partial = nil, true
 }
 
-// readOwnEdition returns the edition that a file names. It is 1 without the key, and after reporting a wrong one.
+// readOwnEdition returns the value of a file's `edition` key. It returns 1 if the key is missing or invalid, and reports an
+// invalid key.
 func readOwnEdition(f parse.File, sink *entry.Sink) (edition int, ok bool) {
 	g := gatherer{sink: sink}
 	g.readEdition(&file{File: &f})
 	return f.Edition, !g.partial
 }
 
-// readTypeEdition sets the edition in which the file of a type is read. That is 1 if the file says
-// so, and otherwise the edition of the manifest, but at least 2. So a type cannot turn on the rules
-// of edition 3 in an older manifest. It returns false after reporting a wrong edition.
+// readTypeEdition sets the edition for a type's file: 1 if the file has `edition: 1`, and otherwise the manifest's edition,
+// but at least 2. So a type cannot enable edition 3 rules in an older manifest. It returns false after reporting an invalid
+// edition.
 func readTypeEdition(f *parse.File, ofManifest int, sink *entry.Sink) bool {
 	own, ok := readOwnEdition(*f, sink)
 	f.Edition = max(2, ofManifest)

@@ -9,16 +9,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// takeOutFacts removes the facts from the resources, and lists those that the manifest needs and has no
-// value for. A resource that waits for a fact then waits for the resources that the fact requires. A fact
-// that generates its file stays a resource while it is used.
+// takeOutFacts removes the declared facts from the resource list, and stores the needed but unread ones in l.facts. A
+// resource that depended on a fact inherits the fact's dependencies. A fact with `generate` remains a resource while it is
+// used.
 func (l *loaded) takeOutFacts() {
 	if l.env.RefuseUnknownGiven(l.entries.IDs); !l.env.HasOwnFacts() || l.sink.Count() > 0 {
 		return
 	}
 	m := l.manifest
 	all, needed := m.Resources, l.markNeeded()
-	index := make([]int, len(all)) // -1 for a resource that is taken out
+	index := make([]int, len(all)) // new index by old index; -1 if removed
 	m.Resources = nil
 	for n := range all {
 		_, isRead := l.src.Readings[all[n].ID()]
@@ -45,7 +45,7 @@ func (l *loaded) takeOutFacts() {
 	}
 }
 
-// markNeeded marks the facts that a resource or a key of the manifest waits for, by index.
+// markNeeded reports, by resource index, which facts must still be read for a resource or a top-level key.
 func (l *loaded) markNeeded() []bool {
 	all := l.manifest.Resources
 	needed := make([]bool, len(all))
@@ -61,7 +61,7 @@ func (l *loaded) markNeeded() []bool {
 				continue
 			}
 			_, isRead := l.src.Readings[on.ID()]
-			isRequired := on.Keep && e.By <= model.BySubscribe && on.Instances == nil // its file, whatever the value is
+			isRequired := on.Keep && e.By <= model.BySubscribe && on.Instances == nil // needs the generated file, not the value
 			needed[e.On] = needed[e.On] || waitsFor(r, on) || (isRequired || declaresFileOf(r, on)) && !isRead
 		}
 	}
@@ -81,8 +81,8 @@ func waitsFor(r, fact *model.Resource) bool {
 	return ok && slices.Contains(w.Facts, fact.ID())
 }
 
-// inheritFromFacts replaces the edges of a resource on facts that are taken out by the edges of those
-// facts. These come earlier in the order, so their own edges are replaced already.
+// inheritFromFacts replaces r's dependencies on removed facts with the dependencies of those facts. The facts come earlier
+// in topological order, so their own dependencies are already replaced.
 func inheritFromFacts(all []model.Resource, index []int, r *model.Resource) {
 	var edges []model.Edge
 	for _, e := range r.Upstream {
@@ -117,7 +117,8 @@ func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fac
 	return fact
 }
 
-// noteUnrendered says which resources a rendered manifest lacks.
+// noteUnrendered adds a note for each resource or health check that the rendered manifest omits because it depends on an
+// unread fact.
 func (l *loaded) noteUnrendered() {
 	for _, c := range l.manifest.ListChecksAndAlerts() {
 		if c.Spec == nil && len(l.facts) > 0 {
@@ -138,7 +139,7 @@ func (l *loaded) noteUnrendered() {
 	}
 }
 
-// listWaiting returns the managed paths that the resources of a rendered manifest lack.
+// listWaiting returns the managed paths of the resources that cannot be rendered because they depend on an unread fact.
 func (l *loaded) listWaiting() (list []render.Waiting) {
 	for _, p := range l.entries.Unrendered {
 		list = append(list, render.Waiting{Ref: l.entries.Resources[p.Resource].Ref, Path: p.Path})

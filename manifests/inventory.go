@@ -7,26 +7,26 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 )
 
-// Inventory is the hosts of a run, as one of them sees them.
+// Inventory describes all hosts of a run, from the viewpoint of one host.
 type Inventory = inventory.Inventory
 
-// InventoryGroup is a group of an Inventory.
+// InventoryGroup is a host group in an Inventory.
 type InventoryGroup = inventory.Group
 
 // InventoryValue is a variable of one host of an Inventory.
 type InventoryValue = inventory.Value
 
-// InventoryAddress is the variable of an Inventory for the name by which ssh reaches a host.
+// InventoryAddress is the name of the inventory variable that contains a host's ssh address.
 const InventoryAddress = inventory.Address
 
-// SingleInventory returns the inventory of a machine that knows its own groups, and no other machine.
+// SingleInventory returns an inventory with a single host, which is in the given groups.
 func SingleInventory(name string, groups []string) *Inventory {
 	inv := inventory.Single(name, groups)
 	inv.IsListed = true
 	return inv
 }
 
-// InventoryUndefined is the error of RenderInventoryValue for a name that no variable has.
+// InventoryUndefined is the error that RenderInventoryValue returns for an undefined variable.
 type InventoryUndefined = inventory.Undefined
 
 // RenderInventoryValue returns a variable of an Ansible inventory as YAML, with its {{ … }} rendered.
@@ -35,7 +35,8 @@ func RenderInventoryValue(n *yaml.Node, inv *Inventory) (string, error) {
 	return v.YAML, err
 }
 
-// RenderInventoryValueAs is RenderInventoryValue for a value of the manifest's key ansible.
+// RenderInventoryValueAs is like RenderInventoryValue, but follows the given Ansible version, from the manifest's `ansible`
+// key.
 func RenderInventoryValueAs(version outside.Ansible, n *yaml.Node, inv *Inventory) (InventoryValue, error) {
 	return inventory.Render(n, inv, version)
 }

@@ -18,31 +18,33 @@ import (
 // PeerFact names a fact of another host.
 type PeerFact = outside.PeerFact
 
-// Peers says what a manifest reads of other hosts.
+// Peers describes which facts of other hosts a manifest uses.
 type Peers struct {
 	Reads    []PeerFact
-	Missing  []PeerFact     // those without a value that this host needs; they are failed facts in Result.Facts
-	Problems model.Problems // one for each of Missing, for the commands that run nothing
+	Missing  []PeerFact     // needed, but not gathered; also listed as failed in Result.Facts
+	Problems model.Problems // one error per Missing entry, for commands that only load
 
-	FirstUse    model.Pos // a place that names such a fact, also if this load has not come to it; zero for none
-	HostVars    model.Pos // a template that names hostvars for another host; zero for none
+	FirstUse    model.Pos // position of a use of another host's fact, even if not evaluated; zero if none
+	HostVars    model.Pos // a template that uses `hostvars` for another host; zero if none
 	ReadsGroups bool
 }
 
-// RefuseWithoutHosts returns the problem of a manifest that reads facts of other hosts at a place, in a run without a file of hosts.
+// RefuseWithoutHosts returns the validation error for a manifest that uses facts of other hosts in a run without an
+// inventory file.
 func RefuseWithoutHosts(at model.Pos) model.Problem {
 	return entry.Subject{}.Problem(at, "the manifest reads facts of other hosts, so the run has to know which host of a file of hosts it is for",
 		"on one of the hosts give --as NAME, or for the timer SETTLE_AS=NAME in /etc/default/settle; over ssh select hosts with --limit, not with --ssh")
 }
 
-// SharedFact is a declared fact with share: true.
+// SharedFact is a declared fact with `share: true`, which other hosts can read.
 type SharedFact struct {
 	ID     string
-	Reader model.FactReader                 // nil while its declaration waits for another fact
-	Parse  func(model.Reading) (any, error) // applies its format and its default
+	Reader model.FactReader                 // nil while it depends on an unread fact
+	Parse  func(model.Reading) (any, error) // applies the fact's `format` and `default`
 }
 
-// ReadBuiltInFact returns a built-in fact of this machine by its name in a PeerFact, and nil if the machine has no such fact.
+// ReadBuiltInFact returns this machine's value of a built-in fact, or nil if there is no such fact. name is spelled as in a
+// PeerFact.
 func ReadBuiltInFact(in Inputs, name string) (any, error) {
 	own := outside.Facts{Host: in.Host}
 	if err := own.Gather(); err != nil {
@@ -58,7 +60,7 @@ func ReadBuiltInFact(in Inputs, name string) (any, error) {
 	return nil, nil
 }
 
-// findShared finds the facts that Source.Shared names, while the facts are still among the resources.
+// findShared looks up the facts named in Source.Shared. It must run before takeOutFacts.
 func (l *loaded) findShared() {
 	for _, name := range l.src.Shared {
 		var fact SharedFact
@@ -75,19 +77,19 @@ func (l *loaded) findShared() {
 	}
 }
 
-// bindPeers makes the values of other hosts a part of the manifest's hash, and so of a saved plan.
+// bindPeers adds the facts read from other hosts to the manifest's hash, so that a change in them invalidates a saved plan.
 func (l *loaded) bindPeers() {
 	for _, read := range l.env.Peers().Reads {
 		l.env.Bind(read.Fact.ID(), read.JSON)
 	}
 }
 
-// describePeers returns Result.Peers, and a failed fact for each missing value that something waits for.
+// describePeers returns Result.Peers, and a failed fact for each value of another host that is needed but missing.
 func (l *loaded) describePeers() (p Peers, failed []model.Fact) {
 	found := l.env.Peers()
 	p.FirstUse, p.ReadsGroups = cmp.Or(found.FirstUse, l.findNamedFact()), found.ReadsGroups
 	var sharesFact bool
-	if p.HostVars, sharesFact = l.env.FindHostVars(); sharesFact { // else the template may be right on a machine on its own
+	if p.HostVars, sharesFact = l.env.FindHostVars(); sharesFact { // without shared facts, the template may work on a single host
 		p.FirstUse = cmp.Or(p.FirstUse, p.HostVars)
 	}
 	var awaited map[string]bool
@@ -106,7 +108,7 @@ func (l *loaded) describePeers() (p Peers, failed []model.Fact) {
 	return p, failed
 }
 
-// listAwaited returns the ids of the facts that a resource, a check or a key waits for.
+// listAwaited returns the ids of the unread facts that a resource, health check or top-level key depends on.
 func (l *loaded) listAwaited() map[string]bool {
 	awaited := map[string]bool{}
 	add := func(ids []string) {
@@ -128,7 +130,8 @@ var (
 	codeInText = model.Pattern(`\$\{([^{}]|\{[^{}]*\})*\}`)
 )
 
-// findNamedFact searches the text, because a loop over a group evaluates nothing in a run that knows no groups.
+// findNamedFact returns the position of a reference to another host's facts. It searches the source text, because a loop
+// over a group is never evaluated in a run without groups.
 func (l *loaded) findNamedFact() model.Pos {
 	for _, f := range append(l.sources.parsed(), l.typeFiles...) {
 		if f.Root == nil || !strings.Contains(f.Text.All, ".facts") || !model.ShowsInventory.In(cmp.Or(f.Edition, l.manifest.Edition)) {
@@ -141,7 +144,7 @@ func (l *loaded) findNamedFact() model.Pos {
 	return model.Pos{}
 }
 
-// findFactInCode returns the first expression or condition below a node that names a fact of a host, or nil.
+// findFactInCode returns the first expression or `when` condition under n that refers to an inventory host's facts, or nil.
 func findFactInCode(n *yaml.Node, isCondition bool) *yaml.Node {
 	code := []string{n.Value}
 	if !isCondition {

@@ -12,11 +12,11 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// An include with when or for_each needs values, and the values need the files that declare them.
-// So the files are gathered with the choices that are known, at first none, and the choices are
-// made again with the values of those files, until they stay the same.
+// An include with `when` or `for_each` depends on variables, which included files may in turn declare. So the loader
+// iterates to a fixed point: it loads the files chosen so far, evaluates the includes with their variables, and repeats
+// until the choices stop changing.
 
-// choose evaluates when and for_each of all includes. It reports their mistakes.
+// choose evaluates `when` and `for_each` for all includes, and reports any errors.
 func (l *loaded) choose() choices {
 	chosen := choices{}
 	for _, c := range l.sources.conditionals {
@@ -76,8 +76,7 @@ func (l *loaded) chooseCopies(c conditional) choice {
 	return made
 }
 
-// open gathers the files of a manifest, gives its variables their values, and makes a manifest
-// without content.
+// open loads a manifest's files and evaluates its variables. The resulting manifest has no resources yet.
 func open(src Source) loaded {
 	before := choices{}
 	for round := 0; ; round++ {
@@ -98,7 +97,8 @@ func open(src Source) loaded {
 	}
 }
 
-// refuseUnsteady refuses the includes whose choice changes the values that it depends on.
+// refuseUnsteady reports an include that never stabilizes, because it changes the variables that decide whether it is
+// included.
 func (l *loaded) refuseUnsteady(before, chosen choices) {
 	l.isIncomplete = true
 	at := model.Pos{File: l.src.Path, Line: 1, Column: 1}

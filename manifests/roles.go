@@ -14,13 +14,13 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 )
 
-// newEnvOfTypes returns an environment in which types are only read, for no machine.
+// newEnvOfTypes returns an evaluation environment for reading type definitions, without access to any machine's facts.
 func (src *Source) newEnvOfTypes(main *parse.File, sink *entry.Sink) *eval.Env {
 	return eval.New(outside.Inputs{ReadFile: src.readFile(), List: src.List, Edition: main.Edition, Foreign: true}, nil, false, sink)
 }
 
-// findInRoles returns functions that test for and list the names that the types of the project have among a role's defaults.
-// Values are given before types are read, so the first call reads all types. Only an undeclared name causes one.
+// findInRoles returns functions that look up and list the variable names in the defaults of the project's roles. Variables
+// are set before types are loaded, so the first call loads all types. It is called only for an undeclared variable.
 func (src *Source) findInRoles(main *parse.File) (has func(name string) bool, list func() []string) {
 	list = sync.OnceValue(func() []string {
 		ignored, types := entry.NewSink(src.Path), schema.NewTypes(nil)
@@ -38,7 +38,8 @@ func (src *Source) findInRoles(main *parse.File) (has func(name string) bool, li
 	}, list
 }
 
-// listPlay returns the entries whose roles see each other. An include that is off is another play.
+// listPlay returns the resource lists whose roles share variables, as in one Ansible play. A disabled include counts as a
+// separate play.
 func listPlay(sections []decode.Section) (entries []*yaml.Node) {
 	for _, s := range sections {
 		if s.Off == "" || len(s.Waits) > 0 {

@@ -20,14 +20,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Folders holds what the loader needs for the types that are folders. Each field may be nil.
+// Folders contains what the loader needs for resource types that are defined by a folder with a type.yaml. Each field may
+// be nil.
 type Folders struct {
 	Library fs.FS           // the folders of the types that settle ships
-	Program program.Builder // makes the types that have a program
-	// Guards decodes onlyif and unless of an instance.
+	Program program.Builder // builds the types that are implemented by a script
+	// Guards decodes `onlyif` and `unless` on a resource of such a type.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
-	// AdviseUnknown says how to get a type that none of the project's directories has, or returns "".
-	// The paths start at the working directory, and the first is types/ beside the manifest.
+	// AdviseUnknown returns a hint on how to get a type that is in none of dirs, or "". dirs are relative to the working
+	// directory, and the first is types/ next to the manifest.
 	AdviseUnknown func(name string, dirs []string) string
 }
 
@@ -35,7 +36,7 @@ func (src *Source) files() folders.Files {
 	return folders.Files{ReadProject: src.Include, ListProject: src.List, Library: src.Folders.Library}
 }
 
-// readFile returns the function that reads a file of the manifest or of a type, nil where that is not possible.
+// readFile returns the function that reads files of the manifest or its types, or nil if files cannot be read.
 func (src *Source) readFile() func(path string) ([]byte, error) {
 	if src.Folders.Library == nil {
 		return src.Include
@@ -43,7 +44,8 @@ func (src *Source) readFile() func(path string) ([]byte, error) {
 	return src.files().Read
 }
 
-// newCatalog returns the types that the manifest in a file can use. It adds those that it reads to types.
+// newCatalog returns the catalog of folder-defined types available to the manifest main. The catalog adds each type that it
+// loads to types.
 func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.Env, sink *entry.Sink) *folders.Catalog {
 	c := &folders.Catalog{Files: src.files(), Types: types, Program: src.Folders.Program, Env: env, Sink: sink, Edition: main.Edition}
 	c.AdviseUnknown, c.RefusesDecisions = src.Folders.AdviseUnknown, src.RefusesDecisions
@@ -81,7 +83,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 		c.OpenAll(s.File, s.Entries, s.Defaults)
 	}
 	c.JoinRoles(listPlay(sections))
-	defer func() { // at the end, because a problem keeps later stages from looking for theirs
+	defer func() { // report these last, because an error makes later stages skip their validation
 		for _, p := range c.ListDecisions() {
 			l.sink.Refuse(p)
 		}
@@ -105,7 +107,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 	return lower.Lower(sections, l.env, lower.Options{Options: opts, Folders: c.Used, Guards: l.src.Folders.Guards}, l.sink)
 }
 
-// refuseDefinition returns the problem of a type's file that was read as a manifest.
+// refuseDefinition returns the error for a type definition that was passed as a manifest.
 func refuseDefinition(path, name string) model.Problems {
 	return model.Problems{{Pos: model.Pos{File: path, Line: 1, Column: 1}, Advice: model.Advice{
 		Message:    "this file describes the type " + name + ", and is no manifest",
@@ -113,9 +115,9 @@ func refuseDefinition(path, name string) model.Problems {
 	}}}
 }
 
-// ReadTypes returns the given types, followed by the folders of the manifest's project and of the
-// library: those with the given names, and without names all. It leaves out a folder with problems,
-// and works when the manifest is invalid or empty. Only Remove of such a type can be called.
+// ReadTypes returns types, followed by the named folder-defined types of the project and the built-in library, or all of
+// them if names is empty. It skips invalid folders, and works even if the manifest is invalid or empty. On the added types,
+// only Remove may be called.
 func ReadTypes(src Source, types []model.Type, names ...string) ([]model.Type, model.Problems) {
 	ignored, sink := entry.NewSink(src.Path), entry.NewSink(src.Path)
 	main := parse.Parse(src.Path, src.Bytes, ignored)
