@@ -1,23 +1,24 @@
-// Package supervisor is the part of a run that records its changes, gives the verdict, and undoes a run that has
-// made the machine worse. It also keeps a run from repeating what was undone.
+// Package supervisor verifies a run's changes with health checks, and rolls the run back after a regression: a check that
+// passed before the run and fails now. It also enforces holds. A hold blocks later runs from reapplying a rolled-back
+// change. Package run creates one Supervisor per run; start reading at [Supervisor.JudgeAndUndo].
 //
-// Take a manifest with check:site, and an edit that breaks file#conf:
+// For example, an edit of file#conf breaks the health check check:site:
 //
-//  1. [Supervisor.Start] continues an undo that was killed, opens the record of this run, and looks for a hold.
-//  2. The walk calls [Supervisor.BeforeChange] before the file is written. The judge finds that check:site passes.
-//  3. After the last pass, [Supervisor.JudgeAndUndo] asks again. check:site is worse, so the verdict is an order for
-//     an undo. Package undo brings the file back and saves a hold, and the checks are asked once more for the report.
-//  4. In the next run, Start plans file#conf. It would make the same change, so [Supervisor.Hold] has the walk skip it.
-//  5. After a correction the plan shows another change. The hold is lifted, and JudgeAndUndo deletes it.
+//  1. [Supervisor.Start] resumes any interrupted rollback, opens the run's undo record, and loads the holds.
+//  2. Package walk calls [Supervisor.BeforeChange] before the file is written. check:site is run, and passes.
+//  3. After the last change, [Supervisor.JudgeAndUndo] reruns check:site, which now fails. Package undo restores the file
+//     and saves a hold, and the checks run once more for the report.
+//  4. In the next run, Start plans file#conf. The change would be the same, so [Supervisor.Hold] makes the run skip it.
+//  5. Once the manifest is fixed, the plan shows a different change. The hold ends, and JudgeAndUndo deletes it.
 //
-// The answers to these questions are in one file each:
+// Where to look:
 //
-//	Which answers cause an undo, and of which resources?     verdict.go
-//	What follows an undo that has made something worse?      followups.go
-//	What does a hold skip, and when is it deleted?           hold.go, and holds.go for all together; ../undo/lift.go says when it is lifted
-//	Which services does an apply start during a hold?        stopped.go
-//	When does a removal or a reboot wait for the checks?     objection.go
-//	How does a lock-out go back, layer by layer?             lockout.go
+//	Which failures roll back which resources?                 verdict.go
+//	What if the rollback itself causes a regression?          followups.go
+//	What does a hold skip, and when is it deleted?            hold.go (one hold), holds.go (all), ../undo/lift.go
+//	Which services does an apply start during a hold?         stopped.go
+//	When do health checks delay a removal or a reboot?        objection.go
+//	How is a lockout rolled back in stages?                   lockout.go
 //
-// Package verdict asks the checks. All that concerns logins is asked of one [lockout.Policy].
+// Package verdict runs the health checks. All decisions about logins are delegated to [lockout.Policy].
 package supervisor

@@ -10,22 +10,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An undo is judged too. As long as it has made something worse, more goes back, by these rules in their order.
+// followUps run in order after a rollback. Each rolls back more if the rollback itself caused a regression.
 var followUps = []func(*Supervisor, context.Context, *undoneRun){
-	(*Supervisor).undoRestIfBroken,   // what has stayed needed what has gone back
-	(*Supervisor).undoAllIfLockedOut, // the undo itself has closed the login
-	(*Supervisor).readmitNextAdmin,   // no admin is left; repeated until one gets in
+	(*Supervisor).undoRestIfBroken,   // kept changes depended on rolled-back ones
+	(*Supervisor).undoAllIfLockedOut, // the rollback itself caused a lockout
+	(*Supervisor).readmitNextAdmin,   // no admin can log in; repeats until one can
 }
 
-// undoneRun is the undo of this run, with its follow-ups.
+// undoneRun tracks an automatic rollback and its followUps.
 type undoneRun struct {
-	order   undo.Order       // the first
-	atEnd   []verdict.Answer // at the end of the run
-	answers []verdict.Answer // after the last undo
+	order   undo.Order       // the initial rollback request
+	atEnd   []verdict.Answer // health check results before any rollback
+	answers []verdict.Answer // health check results after the latest rollback
 	err     error
 }
 
-// undoRun takes back what an order names, and what the follow-ups add. atEnd are the answers at the end of the run.
+// undoRun rolls back what order selects, and then runs followUps. atEnd is the health check results before the rollback.
 func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verdict.Answer) error {
 	s.logins.CompleteOrder(&order, atEnd)
 	u := &undoneRun{order: order, atEnd: atEnd}
@@ -54,7 +54,7 @@ func (s *Supervisor) undoRestIfBroken(ctx context.Context, u *undoneRun) {
 	steps := len(s.run.Report().Undo.Resources)
 	s.undoAndAsk(ctx, u, rest)
 	hasActed := func(step model.ResourceReport) bool { return step.Status != model.Stable }
-	if report := s.run.Report().Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // else the rest is pinned
+	if report := s.run.Report().Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // otherwise nothing more could be rolled back
 		report.Broken = broken
 	}
 }
@@ -82,8 +82,8 @@ func (s *Supervisor) readmitNextAdmin(ctx context.Context, u *undoneRun) {
 	}
 }
 
-// listBroken returns the ids of the checks and services that were not worse at the end of the run, and are after
-// its undo. It returns none after a lock-out, whose order takes back more.
+// listBroken returns the ids of the health checks and services that the rollback itself broke. It returns nil after a
+// lockout, which undoAllIfLockedOut handles.
 func (s *Supervisor) listBroken(atEnd, afterUndo []verdict.Answer) (ids []string) {
 	if s.findLockOut(afterUndo) != nil {
 		return nil
@@ -100,7 +100,7 @@ func (s *Supervisor) listBroken(atEnd, afterUndo []verdict.Answer) (ids []string
 	return ids
 }
 
-// findLockOut returns the first answer that tells of a lock-out, or nil.
+// findLockOut returns the first regressed health check that indicates a lockout, or nil.
 func (s *Supervisor) findLockOut(answers []verdict.Answer) *verdict.Answer {
 	for _, a := range s.judge.ListWorse(answers) {
 		if a.IsOfAccess() {

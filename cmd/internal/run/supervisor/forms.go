@@ -7,16 +7,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// With undo: auto, the state has the form in which each check has last passed. The judge asks it after an edit.
+// A health check's "form" is its serialized definition. With `undo: auto`, the state stores the last form that passed, so
+// that this version can still be run after the check is edited.
 
-// readForms returns these forms, by id.
+// readForms returns the stored health check definitions, by id.
 func (s *Supervisor) readForms() map[string][]byte {
 	forms := map[string][]byte{}
-	_ = json.Unmarshal(s.run.State().ReadCheckForms(), &forms) // without them, an edited check counts as new
+	_ = json.Unmarshal(s.run.State().ReadCheckForms(), &forms) // on error, an edited check counts as new
 	return forms
 }
 
-// findForm returns nil for a check that is sensitive or has a secret, which the state must not hold.
+// findForm serializes a health check's definition. It returns nil if the check is sensitive or contains a secret, which
+// must not be stored.
 func (s *Supervisor) findForm(c model.Check) []byte {
 	storable, ok := c.Spec.(model.StorableCheck)
 	if !ok {
@@ -29,20 +31,20 @@ func (s *Supervisor) findForm(c model.Check) []byte {
 	return form
 }
 
-// findFormer returns the former form of a check that has been edited, or nil.
+// findFormer returns the previous version of an edited health check, or nil.
 func (s *Supervisor) findFormer(c model.Check) model.FactReader {
 	stored := s.readForms()[c.ID]
 	if stored == nil || bytes.Equal(stored, s.findForm(c)) {
 		return nil
 	}
 	former, err := s.run.NewTable(s.run.Project.Redactor).RestoreCheck(stored)
-	if err != nil { // a later version of settle has stored it
+	if err != nil { // stored by a newer version of settle
 		return nil
 	}
 	return former
 }
 
-// saveForms replaces the form of each check that passes, and drops those that have left the manifest.
+// saveForms stores the definition of each passing health check, and drops the checks that are no longer declared.
 func (s *Supervisor) saveForms() error {
 	if !s.run.Undoes() {
 		return nil
@@ -60,6 +62,6 @@ func (s *Supervisor) saveForms() error {
 	if len(forms) == 0 {
 		return s.run.Journal.SaveCheckForms(nil)
 	}
-	text, _ := json.Marshal(forms) // it has only bytes
+	text, _ := json.Marshal(forms) // cannot fail for byte slices
 	return s.run.Journal.SaveCheckForms(text)
 }

@@ -14,30 +14,30 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// A hold keeps a run from repeating what was undone. review decides before the walk whether it is in force or
-// lifted. skip tells the walk what to skip. After the walk, keep says whether later runs still need it.
+// A hold blocks a run from reapplying a rolled-back change. Before the run, review decides whether the hold still applies.
+// During the run, skip reports what it blocks. Afterwards, keep decides whether to store it for later runs.
 
-// holdState is one hold of the state, and what it means for this run.
+// holdState is a stored undo hold and its effect on the current run.
 type holdState struct {
-	found     *undo.Hold      // as the state has it
-	stored    *undo.Hold      // as this run has brought it up to date
-	isInForce bool            // else it is lifted for this run
-	ending    string          // why it is lifted, as a clause for a message
+	found     *undo.Hold      // as read from the state
+	stored    *undo.Hold      // a copy that this run updates
+	isInForce bool            // false if the hold does not apply to this run
+	ending    string          // message fragment: why the hold does not apply
 	isUnsure  bool            // see undo.Edits.IsUnknown
-	unseen    *guessed.Unseen // nil unless this run might not notice its lock-out; it also holds when that is lifted
+	unseen    *guessed.Unseen // extra rules if this run could not detect the lockout; independent of isInForce
 
 	mu       sync.Mutex
 	removals map[dueRemoval]bool
-	skipped  []string // the ids of the held resources and removals that the walk has come to
+	skipped  []string // ids of the held resources and removals skipped so far
 }
 
-// dueRemoval is what NoteRemoval has found. A purge is noted in each walk.
+// dueRemoval is a pending removal and how the hold treats it. A purge is classified again in each pass.
 type dueRemoval struct {
 	id   string
 	kind guessed.Removal
 }
 
-// review decides whether one of the holds of the state is in force.
+// review decides whether the stored hold found still applies to this run.
 func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Holds) *holdState {
 	stored := found.Clone()
 	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
@@ -64,7 +64,7 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 		h.isInForce = h.ending == ""
 	}
 	if len(outlook.Planned) > 0 {
-		_ = s.run.LoadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
+		_ = s.run.LoadAgain(ctx) // on error, the manifest that was already loaded is kept
 	}
 	return h
 }
@@ -76,7 +76,7 @@ func (h *holdState) listUnseenChanges(ctx context.Context, planned []model.Resul
 	return h.unseen.ListHeld(ctx, planned)
 }
 
-// planHeld plans the resources that tell whether the hold ends.
+// planHeld plans the held resources and those connected to them, as input for undo.Hold.Review.
 func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 	project, stored := s.run.Project, h.stored
 	var owners []string
@@ -85,11 +85,11 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 	}
 	edits := stored.FindEdits(project.Whole, s.digester())
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		mayCloseLogin := h.unseen != nil && len(t.Resource.Objects) > 0 // also after an update of a role
+		mayCloseLogin := h.unseen != nil && len(t.Resource.Objects) > 0 // even if only a role update changed it
 		if !mayCloseLogin && !stored.IsWorthPlanning(edits, t.Resource) {
 			return model.Result{ID: t.ID, Status: model.Stable}, nil
 		}
-		if schedule.Purges(t.Resource) { // a purge is held as a removal
+		if schedule.Purges(t.Resource) { // claim every path, so that nothing is purged; purges are held as removals
 			t.Ask.Owner = func(model.Object) string { return t.ID }
 		}
 		t.Ask.NeedsReversal = true
@@ -103,7 +103,8 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 	}
 }
 
-// noteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.
+// noteRemoval records how the hold treats a pending removal. The affected objects are known only from checked, the
+// removal's Check result.
 func (h *holdState) noteRemoval(ctx context.Context, left model.Object, checked *model.Result) {
 	kind := guessed.OtherRemoval
 	switch {
@@ -125,7 +126,7 @@ func (h *holdState) isNoted(id string, kind guessed.Removal) bool {
 	return h.removals[dueRemoval{id, kind}]
 }
 
-// skip returns why a resource or a removal is skipped, or "".
+// skip returns the reason why the hold blocks a resource or a removal, or "".
 func (h *holdState) skip(r *model.Resource) string {
 	if !h.isInForce && h.unseen == nil {
 		return ""
@@ -163,17 +164,17 @@ func (h *holdState) noteSkipped(id string) {
 	}
 }
 
-// delaysRemoval reports whether a removal that is not held itself has to wait.
+// delaysRemoval reports whether the hold postpones a removal that was not itself rolled back.
 func (h *holdState) delaysRemoval(r *model.Resource) bool {
-	if h.isInForce && len(h.stored.Changes) > 0 { // a skipped resource may be its successor
+	if h.isInForce && len(h.stored.Changes) > 0 { // a skipped resource may be the object's replacement
 		return true
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return schedule.Purges(r) && len(h.skipped) > 0 // a purge follows the removals in its directory
+	return schedule.Purges(r) && len(h.skipped) > 0 // a purge must run after the removals in its directory
 }
 
-// wasUndone reports whether a removal is held.
+// wasUndone reports whether the removal with this id would repeat a rolled-back change.
 func (h *holdState) wasUndone(id string) bool {
 	if h.unseen != nil {
 		return h.stored.HasRemoval(id) || h.isNoted(id, guessed.RepeatsRemoval)
@@ -181,10 +182,10 @@ func (h *holdState) wasUndone(id string) bool {
 	return h.isInForce && h.stored.HasRemoval(id)
 }
 
-// keep returns the hold for later runs, or nil when it has ended.
+// keep returns the hold to store for later runs, or nil if the hold has ended.
 func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	switch {
-	case h.unseen != nil: // only a run that would notice the lock-out may end it
+	case h.unseen != nil: // only a run that could detect the lockout may end the hold
 		return h.found
 	case s.isLiftedInVain(h):
 		return h.found
@@ -194,8 +195,8 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	return h.stored
 }
 
-// isLiftedInVain reports whether the hold of a lock-out is lifted, but the run has not come to all of it. It then
-// has to stay for the runs that see less.
+// isLiftedInVain reports whether a lockout hold was lifted, but this run did not apply all of the held changes. The hold is
+// then kept, to protect later runs that could not detect the lockout.
 func (s *Supervisor) isLiftedInVain(h *holdState) bool {
 	if h.isInForce || !h.stored.Escapes(undo.SeesFiles) {
 		return false
@@ -206,7 +207,7 @@ func (s *Supervisor) isLiftedInVain(h *holdState) bool {
 func (s *Supervisor) hasMissedChange(h *holdState) bool {
 	declared := s.run.Project.Whole.ListIDs()
 	return slices.ContainsFunc(h.stored.ListChanged(), func(id string) bool {
-		if !declared[id] { // its object may be left to prune
+		if !declared[id] { // no longer declared; a filtered run does not prune its object
 			return !s.run.Selection.SelectsAll()
 		}
 		o := s.run.FindResult(id)
@@ -214,7 +215,8 @@ func (s *Supervisor) hasMissedChange(h *holdState) bool {
 	})
 }
 
-// hasMissedRemoval also reports a change of a held object under another id that has not succeeded.
+// hasMissedRemoval reports whether a held removal may not have run: the run was filtered, or a change to a held object,
+// under any resource id, failed or was skipped.
 func (s *Supervisor) hasMissedRemoval(h *holdState) bool {
 	if len(h.stored.Removals) > 0 && !s.run.Selection.SelectsAll() {
 		return true
@@ -224,7 +226,8 @@ func (s *Supervisor) hasMissedRemoval(h *holdState) bool {
 	})
 }
 
-// hasNothingLeftToHold reports whether a whole apply has succeeded under a hold of removals, and none of them was due.
+// hasNothingLeftToHold reports whether the hold is obsolete: it blocks only removals, and an unfiltered apply succeeded
+// without needing any of them.
 func (s *Supervisor) hasNothingLeftToHold(h *holdState) bool {
 	if len(h.skipped) > 0 || len(h.stored.Changes) > 0 {
 		return false

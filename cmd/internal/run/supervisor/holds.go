@@ -10,14 +10,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// holdStates are the holds of the state. A whole apply with --again has none.
+// holdStates are all stored undo holds. The list is empty for an unfiltered apply with --again.
 type holdStates []*holdState
 
 func (hs *holdStates) isInForce() bool {
 	return slices.ContainsFunc(*hs, func(h *holdState) bool { return h.isInForce })
 }
 
-// findHolds reads the holds, and decides which are in force.
+// findHolds reads the stored undo holds, and decides which still apply.
 func (s *Supervisor) findHolds(ctx context.Context) {
 	if liftsAll := s.run.Again && s.run.Selection.SelectsAll(); liftsAll {
 		return
@@ -29,16 +29,16 @@ func (s *Supervisor) findHolds(ctx context.Context) {
 	}
 }
 
-// NoteRemoval remembers which holds concern a due removal.
+// NoteRemoval records how each undo hold treats a pending removal.
 func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked *model.Result) {
 	for _, h := range s.holds {
 		h.noteRemoval(ctx, left, checked)
 	}
 }
 
-// Hold returns why a resource or a removal is skipped, or "".
+// Hold returns the reason why an undo hold blocks a resource or a removal, or "".
 func (s *Supervisor) Hold(r *model.Resource) (reason string) {
-	for _, h := range s.holds { // each notes what it skips
+	for _, h := range s.holds { // no early exit: each hold records what it skips
 		if own := h.skip(r); own != "" && (reason == "" || h.isHeld(r)) {
 			reason = own
 		}
@@ -46,17 +46,18 @@ func (s *Supervisor) Hold(r *model.Resource) (reason string) {
 	return reason
 }
 
-// WasUndone reports whether a removal is held.
+// WasUndone reports whether the removal with this id would repeat a rolled-back change.
 func (s *Supervisor) WasUndone(id string) bool {
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.wasUndone(id) })
 }
 
-// AwaitsSight reports whether a resource is skipped until a run sees more.
+// AwaitsSight reports whether a resource is held after a lockout that this run could not detect. The resource is skipped
+// until a run can, such as an apply over ssh.
 func (s *Supervisor) AwaitsSight(id string) bool {
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.unseen != nil && h.isInForce && h.stored.HasChange(id) })
 }
 
-// reportHolds reports the holds that end, the skipped resources, and what ends a hold that this run cannot end.
+// reportHolds adds the ended holds and the skipped resources to the report, with advice for holds that this run cannot end.
 func (s *Supervisor) reportHolds() {
 	var held []model.SingleHold
 	isExplained := false
@@ -80,9 +81,9 @@ func (s *Supervisor) reportHolds() {
 	s.run.Report().Held = model.JoinHolds(held)
 }
 
-// saveHolds saves the holds that later runs still need, and those that this run has added.
+// saveHolds stores the undo holds that have not ended, followed by added.
 func (s *Supervisor) saveHolds(added undo.Holds) error {
-	if hasJustUndone := s.run.Report().Undo != nil; s.run.Journal == nil || hasJustUndone { // that undo has saved them
+	if hasJustUndone := s.run.Report().Undo != nil; s.run.Journal == nil || hasJustUndone { // the rollback already saved the holds
 		return nil
 	}
 	var kept undo.Holds
@@ -94,7 +95,7 @@ func (s *Supervisor) saveHolds(added undo.Holds) error {
 	return s.run.Journal.SaveHold(append(kept, added...).Encode())
 }
 
-// holdFailures adds a hold for each failed change whose type has asked for that.
+// holdFailures creates and stores a hold for each failed change that must not be retried, such as a migration.
 func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 	for n := range s.run.Project.Manifest.Resources {
 		if o := &s.run.Walked.Decisions[n]; o.Holds && s.run.Journal != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 )
 
-// undoLockOut lets an admin in again. Whatever is still worse after that gets the undo that it would get alone.
+// undoLockOut rolls back until an admin can log in again. Any remaining regression then gets an ordinary rollback.
 func (s *Supervisor) undoLockOut(ctx context.Context) error {
 	postponed := s.run.ListPostponed()
 	unsealed := s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
@@ -27,9 +27,9 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 	return errors.Join(unsealed, err, more)
 }
 
-// undoLayers takes a record back one layer at a time, until an admin gets in.
+// undoLayers rolls a record back in stages (network, sshd, accounts and so on), until an admin can log in.
 func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error {
-	ctx = context.WithoutCancel(ctx) // after a signal, nobody could log in to start the next run
+	ctx = context.WithoutCancel(ctx) // if a signal stopped this, nobody could log in to resume it
 	s.logins.SaveOpen(record.Run())
 	var errs []error
 	for _, order := range s.logins.ListLayers(record) {
@@ -42,7 +42,7 @@ func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error 
 	return errors.Join(errs...)
 }
 
-// continueLayers ends a lock-out that a killed undo has left, before the walk.
+// continueLayers resumes an interrupted lockout rollback before the run makes its own changes.
 func (s *Supervisor) continueLayers(ctx context.Context) error {
 	record := s.logins.FindUnfinished(ctx)
 	if record == nil {

@@ -9,11 +9,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An undo cannot take back each removal, and no reboot. So both wait for the checks.
+// Reboots and some removals cannot be rolled back, so health checks run before them. An "objection" is a failing check that
+// delays them.
 
-// objectionCache lets one answer serve many removals of plain files.
+// objectionCache reuses one health check result for consecutive removals of plain files.
 type objectionCache struct {
-	id atomic.Pointer[string] // nil when more than such removals has acted since the answer
+	id atomic.Pointer[string] // id of the failing check, or ""; nil after any other kind of change
 }
 
 func (c *objectionCache) noteChange(r *model.Resource, checked *model.Result) {
@@ -22,7 +23,8 @@ func (c *objectionCache) noteChange(r *model.Resource, checked *model.Result) {
 	}
 }
 
-// isPlain reports whether a removal takes only files, which any undo brings back. Without a record all count as plain.
+// isPlain reports whether a removal deletes only files that any rollback can restore. If undo is off, every removal counts
+// as plain.
 func isPlain(checked *model.Result) bool {
 	how := checked.Reversal
 	if how == nil {
@@ -32,7 +34,7 @@ func isPlain(checked *model.Result) bool {
 	return how.Lasting == "" && !slices.ContainsFunc(how.Subjects, isMore)
 }
 
-// FindObjection returns the id of a check that keeps a late removal from acting, or "".
+// FindObjection returns the id of a failing health check that should delay a removal at the end of the run, or "".
 func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) string {
 	if known := s.objection.id.Load(); known != nil && isPlain(checked) {
 		return *known
@@ -47,8 +49,8 @@ func (s *Supervisor) askForObjection(ctx context.Context) string {
 	return s.judge.FindObjection(ctx)
 }
 
-// BeforeReboot returns the id of a check that keeps a reboot from acting, or "". The run may end with the
-// reboot, so without an objection it gets its verdict here.
+// BeforeReboot returns the id of a failing health check that blocks a reboot, or "". If there is none, it marks the run as
+// verified now, because the reboot may end the run.
 func (s *Supervisor) BeforeReboot(ctx context.Context) (string, error) {
 	if id := s.findObjectionToReboot(ctx); id != "" {
 		return id, nil

@@ -12,11 +12,11 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// refreshLog has the refreshes that have failed in a run. A service whose refresh has failed may still run,
-// with its former configuration. Only a process that has started since has the new configuration.
+// refreshLog tracks the refreshes (restarts and reloads) that failed in a run. Such a service may look healthy while it
+// still uses its old configuration, unless its process has restarted since.
 type refreshLog struct {
 	mu     sync.Mutex
-	failed map[string]failedRefresh // by id; also those that a guard has refused
+	failed map[string]failedRefresh // by resource id; includes refreshes that a guard blocked
 }
 
 type failedRefresh struct {
@@ -24,10 +24,10 @@ type failedRefresh struct {
 	began time.Time
 }
 
-// precedes reports whether the process of a service is newer than its failed refresh.
+// precedes reports whether the service's current process started after the failed refresh began.
 func (f failedRefresh) precedes(a *verdict.Answer) bool { return a.Started.After(f.began) }
 
-// WatchRefreshes extends a watch so that the verdict learns of the refreshes.
+// WatchRefreshes wraps w to record which refreshes succeed and which fail, for post-apply verification.
 func (s *Supervisor) WatchRefreshes(w engine.Watch) engine.Watch {
 	if !s.run.Undoes() {
 		return w
@@ -58,8 +58,8 @@ func (l *refreshLog) note(o *model.Result) {
 	}
 }
 
-// addFailures lets the sign of a service fail that still has the process from before its failed refresh.
-// A refresh that only earlier runs have caused makes this run no worse.
+// addFailures fails a service's built-in health check if its refresh failed and its old process is still running. A refresh
+// that only earlier runs triggered is ignored, because it is not this run's regression.
 func (s *Supervisor) addFailures(answers []verdict.Answer) []verdict.Answer {
 	l := &s.refreshes
 	l.mu.Lock()
@@ -75,7 +75,7 @@ func (s *Supervisor) addFailures(answers []verdict.Answer) []verdict.Answer {
 	return answers
 }
 
-// noteRecovered names the services that run although their resource has failed.
+// noteRecovered adds a note for each service whose refresh failed, but that its service manager has since restarted.
 func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 	s.refreshes.mu.Lock()
 	defer s.refreshes.mu.Unlock()
@@ -87,7 +87,8 @@ func (s *Supervisor) noteRecovered(answers []verdict.Answer) {
 	}
 }
 
-// noteOwedRestarts names the changed objects that a service has not taken up, because a failure has kept it from its refresh.
+// noteOwedRestarts adds a note for each service whose refresh was skipped after another resource failed. The service will
+// load the changed files at its next start.
 func (s *Supervisor) noteOwedRestarts() {
 	if s.run.Journal == nil || !slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool { return o.Status == model.Failed }) {
 		return
@@ -112,7 +113,7 @@ func (s *Supervisor) noteOwedRestarts() {
 	}
 }
 
-// listChangedObjects returns the ids of the resources, other than commands, that the run has changed and not undone.
+// listChangedObjects returns the ids of the resources that the run changed and did not roll back, excluding commands.
 func (s *Supervisor) listChangedObjects() map[string]bool {
 	changed := map[string]bool{}
 	for n := range s.run.Project.Manifest.Resources {

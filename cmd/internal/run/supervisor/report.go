@@ -10,7 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// reportAnswers adds the checks to the report, and the signs that have become worse.
+// reportAnswers adds the results of the declared health checks to the report. Built-in checks appear only if they
+// regressed.
 func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 	for _, a := range answers {
 		switch {
@@ -18,7 +19,7 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 			s.reportCheck(a)
 		case !s.judge.IsWorse(a):
 			s.noteBadStart(a)
-		case !s.run.Undoes(): // such a run reads only the signs of a lock-out
+		case !s.run.Undoes(): // without automatic rollback, built-in checks only warn of a lockout
 			s.run.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
 		case s.run.NeedsVerdict():
 			s.reportCheck(a)
@@ -26,8 +27,8 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 	}
 }
 
-// noteBadStart tells of an object that its program has changed, and that is down without being worse.
-// A service needs no such note: it fails by its property steady.
+// noteBadStart adds a note if a script type changed an object that is now down, but was not healthy before either. A
+// service needs no note, because its `steady` property fails the resource.
 func (s *Supervisor) noteBadStart(a verdict.Answer) {
 	if a.Status() != model.CheckFailed {
 		return
@@ -64,7 +65,7 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	s.run.Report().Checks = append(s.run.Report().Checks, c)
 }
 
-// plansInstanceOf reports whether a plan would create a part of the instance that has a check.
+// plansInstanceOf reports whether the plan would create a resource in the role instance that defines the health check.
 func (s *Supervisor) plansInstanceOf(check string) bool {
 	w := s.run.Walked
 	hasCheck := func(instance string) bool { return strings.HasPrefix(check, model.CheckPrefix+instance+"/") }
@@ -84,7 +85,8 @@ func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {
 	})
 }
 
-// reportAfterUndo adds the last answers to the checks of the report, and the services that the undo has left down.
+// reportAfterUndo adds the health check results after a rollback to the report, including services that the rollback left
+// down.
 func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	report := s.run.Report()
 	for _, a := range s.judge.ListWorse(answers) {
@@ -97,7 +99,7 @@ func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 		at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID })
 		switch {
 		case at < 0:
-		case answers[at].Former == model.CheckPassed: // the former release is back
+		case answers[at].Former == model.CheckPassed: // an edited check: its previous version matches the restored release
 			c.AfterUndo = model.CheckPassed
 		default:
 			c.AfterUndo = answers[at].Status()
@@ -105,7 +107,7 @@ func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	}
 }
 
-// reportLasting tells a plan which of its changes could not be undone.
+// reportLasting adds a note to a plan that lists the changes which could not be rolled back.
 func (s *Supervisor) reportLasting() {
 	if s.run.IsPlan && s.run.NeedsReversal() {
 		notes := undo.NoteLasting(s.run.Walked.Manifest.Resources, s.run.Walked.Decisions, s.run.Redact)

@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// startStoppedServices starts the services that a hold has skipped, if they ran before the undone run and are down now.
-// It runs after the walk, which has started their databases. A start is not recorded, and delivers no owed refresh.
+// startStoppedServices starts the services that a hold skipped, if they were running before the rolled-back run and are
+// down now. It runs last, so that their databases are already up. A start is not recorded, and clears no pending refresh.
 func (s *Supervisor) startStoppedServices(ctx context.Context) {
 	if !s.holds.isInForce() || s.run.SkipGuards {
 		return
@@ -28,8 +28,8 @@ func (s *Supervisor) startStoppedServices(ctx context.Context) {
 	}
 }
 
-// mayStart reports whether a resource is a service that should run, and ran before an undone run.
-// A guard could forbid the start, and a hold does not evaluate guards.
+// mayStart reports whether r is a service that should be running, and was running before a rolled-back run. Services with
+// `onlyif` or `unless` are excluded, because guards are not evaluated during a hold.
 func (s *Supervisor) mayStart(r *model.Resource) bool {
 	shouldRun := r.Footprint.Switches != nil && r.Footprint.Refresh != nil
 	if !shouldRun || r.Spec.About().Guarded {
@@ -38,7 +38,7 @@ func (s *Supervisor) mayStart(r *model.Resource) bool {
 	wasRunning := false
 	for _, h := range s.holds {
 		isListed := slices.Contains(h.stored.Running, r.ID())
-		if h.isHeld(r) && !isListed { // its start may be the held change
+		if h.isHeld(r) && !isListed { // starting the service may itself be the held change
 			return false
 		}
 		wasRunning = wasRunning || h.isInForce && isListed
@@ -46,8 +46,8 @@ func (s *Supervisor) mayStart(r *model.Resource) bool {
 	return wasRunning
 }
 
-// listSkippedDependencies returns the dependencies of resource n that the walk has skipped.
-// isByHold is false if anything but a hold has kept the resource from running, such as a failure.
+// listSkippedDependencies returns the skipped dependencies of resource n, recursively. isByHold is false if anything other
+// than a hold, such as a failure, blocked the resource.
 func (s *Supervisor) listSkippedDependencies(n int) (skipped []*model.Resource, isByHold bool) {
 	m, results := s.run.Walked.Manifest, s.run.Walked.Decisions
 	seen := map[int]bool{}
@@ -71,7 +71,7 @@ func (s *Supervisor) listSkippedDependencies(n int) (skipped []*model.Resource, 
 	return skipped, true
 }
 
-// startIfStopped starts a service with the files that the host has. It uses the step by which an undo starts a unit.
+// startIfStopped starts a stopped service with the files now on the host, in the same way as a rollback starts a unit.
 func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource, skipped []*model.Resource) {
 	id, started := service.ID(), service.Footprint.Switches[0]
 	reverser := s.run.NewReversers()[started.Reverser]
@@ -102,8 +102,8 @@ func (s *Supervisor) startIfStopped(ctx context.Context, service *model.Resource
 	s.run.Alert(id+" was down, and was started with the version that the host has", "")
 }
 
-// findPendingWork describes the irreversible work that a skipped resource has to do before a service
-// may run, such as the migration of a restored database. It returns "" if there is none.
+// findPendingWork describes irreversible work that a skipped resource must do before a service may start, such as migrating
+// a restored database. It returns "" if there is none.
 func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resource) string {
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.IsHeld = true
@@ -122,10 +122,10 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 	return ""
 }
 
-// runAlone checks or applies one resource without a journal.
+// runAlone plans or applies a single resource without a journal.
 func runAlone(ctx context.Context, r model.Resource, act engine.Act) model.Result {
 	m := &model.Manifest{Resources: []model.Resource{r}, Order: []int{0}}
 	opts := engine.Options{Act: act, Journal: engine.NoJournal{}, Now: time.Now}
-	results, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: m}, opts) // only a journal or a saved plan causes an error
+	results, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: m}, opts) // Run fails only with a journal or a saved plan
 	return results[0]
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// Supervisor is the supervisor of one run. It is a walk.Supervisor.
+// Supervisor records, verifies and, if necessary, rolls back the changes of one run. It implements walk.Supervisor.
 type Supervisor struct {
 	run    *scope.Run
 	logins *lockout.Policy
@@ -27,7 +27,7 @@ type Supervisor struct {
 	objection objectionCache
 }
 
-// New returns the supervisor of a run whose state is open. Start has to be called next.
+// New returns the Supervisor for a run whose state is open. Call Start next.
 func New(run *scope.Run, logins *lockout.Policy) *Supervisor {
 	digester := sync.OnceValue(func() undo.Digester {
 		mayCreate := run.Journal != nil
@@ -36,8 +36,8 @@ func New(run *scope.Run, logins *lockout.Policy) *Supervisor {
 	return &Supervisor{run: run, logins: logins, digester: digester}
 }
 
-// Start finishes what earlier undos have left open, and prepares the record, the hold and the checks of this run.
-// After an error no resource may act, but the supervisor still serves the report.
+// Start finishes interrupted rollbacks, and prepares this run's undo record, holds and health checks. After an error the
+// run must make no changes, but can still use the Supervisor for its report.
 func (s *Supervisor) Start(ctx context.Context) error {
 	if s.run.State().Dir == "" {
 		s.startJudge(nil)
@@ -51,11 +51,12 @@ func (s *Supervisor) Start(ctx context.Context) error {
 	return cmp.Or(unopened, unrepeated)
 }
 
-// openRecord continues an undo that was killed, and makes the recorder. That inherits a record without a verdict.
+// openRecord resumes an interrupted rollback, and creates the run's undo.Recorder. If an earlier run was never verified,
+// the Recorder continues that run's record.
 func (s *Supervisor) openRecord(ctx context.Context) error {
 	records := undo.Locate(s.run.State())
 	open, err := records.FindOpen()
-	if s.run.Journal == nil { // a plan leaves err to the apply
+	if s.run.Journal == nil { // this is a plan; only an apply reports err
 		if open.Unfinished() != nil {
 			s.run.Warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
 		} else if id := s.logins.FindUndoing(); id != "" {
@@ -63,7 +64,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 		}
 		return nil
 	}
-	if err != nil { // it must not block the apply that repairs the machine
+	if err != nil { // an unreadable record must not block an apply that fixes the machine
 		s.run.Note(err.Error(), "")
 	}
 	if open.Unfinished() != nil {
@@ -77,7 +78,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 			return err
 		}
 	}
-	if s.run.Undo == model.UndoNever { // a later run must not take what this one changes for the work of that record
+	if s.run.Undo == model.UndoNever { // close the old record, or a later run would attribute this run's changes to it
 		return records.Close(open)
 	}
 	s.run.Recorder = &undo.Recorder{
@@ -93,7 +94,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	return s.run.Recorder.Inherit(open)
 }
 
-// startJudge makes the judge, which shares its questions about logins with the policy. last is from the last run.
+// startJudge creates the health checker, and connects it to the login policy. last is the previous run's stored results.
 func (s *Supervisor) startJudge(last []byte) {
 	opts := verdict.Options{Last: last, Access: s.logins, MayUndo: s.mayUndo, FindFormer: s.findFormer}
 	if inherited := s.run.Record(); inherited != nil {
@@ -103,10 +104,11 @@ func (s *Supervisor) startJudge(last []byte) {
 	s.logins.Consult(s.judge)
 }
 
-// ConfirmAccess reports whether the test of the key access would undo a lock-out. It may make that test.
+// ConfirmAccess reports whether the `access` login test would detect and roll back a lockout. It may run that test.
 func (s *Supervisor) ConfirmAccess(ctx context.Context) bool { return s.logins.ConfirmAccess(ctx) }
 
-// BeforeChange asks what passes before the first change, and has the host guard a change that can close the login.
+// BeforeChange is called before each change. The first call records which health checks pass. If the change can break the
+// ssh login, BeforeChange has the host roll back should nobody be able to log in.
 func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
 	s.objection.noteChange(r, checked)
 	s.logins.Begin(ctx)
@@ -114,7 +116,7 @@ func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checke
 	s.logins.Guard(ctx, checked)
 }
 
-// Close saves what later runs have to know.
+// Close saves the undo record and the health check results for later runs, and deletes expired records.
 func (s *Supervisor) Close() error {
 	if s.run.Journal == nil {
 		return nil

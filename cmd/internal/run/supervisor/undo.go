@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// followOrder takes back a part of this run. What has stayed may then lock the admins out.
+// followOrder rolls back the changes that order selects. If that locks the admins out, it continues with a lockout
+// rollback.
 func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
 	wasLockedOut := s.logins.IsLockOut()
 	s.logins.SaveOpen(s.run.Record().Run())
@@ -24,7 +25,7 @@ func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
 	return errors.Join(err, more)
 }
 
-// joinReports adds an earlier undo of the same run to a report.
+// joinReports merges the reports of two rollbacks of the same run. For different runs it returns last.
 func joinReports(earlier, last *model.UndoReport) *model.UndoReport {
 	if earlier == nil || earlier.Run != last.Run {
 		return last
@@ -38,19 +39,19 @@ func joinReports(earlier, last *model.UndoReport) *model.UndoReport {
 	return last
 }
 
-// askAfterUndo asks the login and the checks again.
+// askAfterUndo reruns the login test and the health checks after a rollback.
 func (s *Supervisor) askAfterUndo(ctx context.Context) []verdict.Answer {
 	answers := s.logins.AskAfterUndo(ctx)
 	return append(answers, s.judge.AskAgain(ctx)...)
 }
 
-// continueUndo finishes an undo that was killed, before the walk.
+// continueUndo finishes an interrupted rollback before the run makes its own changes.
 func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error {
 	if err := s.run.PassGate(ctx); err != nil {
 		return err
 	}
 	s.run.Progress.Inform("continuing the undo of run " + open.Run())
-	if open.Unfinished().Layer > 0 { // as in undoLayers
+	if open.Unfinished().Layer > 0 { // a lockout rollback ignores signals; see undoLayers
 		ctx = context.WithoutCancel(ctx)
 	}
 	err := s.takeBack(ctx, open, *open.Unfinished())
@@ -58,8 +59,8 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 	return err
 }
 
-// repeatRefreshes gives the refreshes that have failed in the undo of a hold, before the walk. Their
-// subscribers are skipped while the hold lasts.
+// repeatRefreshes retries the refreshes that failed during an earlier rollback. The run itself would not retry them,
+// because the hold skips those resources.
 func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	hasJustUndone := s.run.Report().Undo != nil
 	if s.run.HasSavedPlan || hasJustUndone {
@@ -79,7 +80,8 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	return err
 }
 
-// findOwing returns the record of a hold in force whose undo still owes a refresh, or nil.
+// findOwing returns the record of an active hold whose rollback left a refresh pending, and the Order that retries it. The
+// record is nil if there is none.
 func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
 	for _, h := range slices.Backward(s.holds) {
 		if record, order := undo.Locate(s.run.State()).FindOwing(h.stored, s.run.Memory.Owed); h.isInForce && record != nil {
@@ -89,7 +91,7 @@ func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
 	return nil, undo.Order{}
 }
 
-// takeBack runs one undo within an apply, and adds it to Report.Undo.
+// takeBack runs one rollback within an apply, and adds the result to Report.Undo.
 func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order undo.Order) error {
 	redactor, _ := secret.New(slices.Concat(record.Secrets, s.run.Project.Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
@@ -106,7 +108,7 @@ func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order un
 	return err
 }
 
-// listWaitingRemovals returns the ids of the removals that the run has skipped.
+// listWaitingRemovals returns the ids of the removals that the run skipped.
 func (s *Supervisor) listWaitingRemovals() (ids []string) {
 	for n := range s.run.Walked.Decisions {
 		if o := &s.run.Walked.Decisions[n]; s.run.Walked.Manifest.Resources[n].Removal && o.Status == model.Skipped {

@@ -13,10 +13,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
+// JudgeAndUndo runs the health checks after the last change, and rolls the run back if it caused a regression.
 func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) error {
 	s.run.Walked = walked
-	failures, unheld := s.holdFailures() // the checks can take minutes, in which the run may be killed
+	failures, unheld := s.holdFailures() // first, because the run may be killed during slow health checks
 	s.logins.GiveOwedRefresh(ctx)
 	s.startStoppedServices(ctx)
 	answers := s.askAtEnd(ctx)
@@ -24,7 +24,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) erro
 	s.reportAnswers(answers)
 	s.noteRecovered(answers)
 	s.logins.Judge(ctx, walked.Manifest.Resources, walked.Decisions, answers)
-	if s.run.Report().IsUndone() { // the run has continued an undo before its walk
+	if s.run.Report().IsUndone() { // the run began by resuming a rollback
 		s.reportAfterUndo(answers)
 	}
 	s.reportLasting()
@@ -36,7 +36,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) erro
 	return errors.Join(unsaved, err, unheld)
 }
 
-// askAtEnd returns the answers of the checks, the services and the login.
+// askAtEnd runs the declared and built-in health checks and the login test.
 func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
 	if s.run.Walked.WithFacts != nil {
 		s.judge.Expire()
@@ -45,12 +45,12 @@ func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
 	return append(answers, s.logins.AskLogin(ctx)...)
 }
 
-// giveVerdict lets the recorded changes stand, leaves them to a later run, or undoes them.
+// giveVerdict accepts the recorded changes, defers the decision to a later run, or rolls them back.
 func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) error {
 	if !s.run.NeedsVerdict() {
 		return nil
 	}
-	if ctx.Err() != nil { // the next run judges this one
+	if ctx.Err() != nil { // interrupted: the next run verifies this one
 		return s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
 	}
 	if s.run.Undoes() && s.logins.IsLockOut() {
@@ -79,26 +79,27 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
 }
 
-// weight is what follows from an answer that is worse.
+// weight is the consequence of a regressed health check.
 type weight int
 
 const (
-	onlyFails        weight = iota // the changes stay
-	coversNoChange                 // the same, because an undo of what it covers would do nothing
-	postponesVerdict               // the next run that changes something is judged together with this one
+	onlyFails        weight = iota // the run fails, but its changes are kept
+	coversNoChange                 // no rollback, because nothing that the check covers has changed
+	postponesVerdict               // the next run that changes something verifies both runs
 	causesUndo
 )
 
-// weigh decides what follows from an answer that is worse. postponed is the result of ListPostponed.
+// weigh decides the consequence of a regressed health check. postponed lists the resources whose pending refresh was not
+// attempted.
 func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 	switch {
 	case !s.run.Undoes() || !a.Undoes:
 		return onlyFails
-	case a.IsOfAccess() || a.ID == model.CheckPort: // after a lock-out there may be no next run
+	case a.IsOfAccess() || a.ID == model.CheckPort: // after a lockout there may be no next run
 		return causesUndo
-	case !s.run.Selection.SelectsAll(): // a part of the manifest need not work without the rest
+	case !s.run.Selection.SelectsAll(): // a filtered run may need the rest of the manifest to work
 		return postponesVerdict
-	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is not complete yet
+	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is incomplete until the refresh runs
 		return postponesVerdict
 	case !s.mayUndo(a.ListUndone()):
 		return coversNoChange
@@ -111,7 +112,7 @@ func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
 	return slices.ContainsFunc(postponed, func(id string) bool { return reach == nil || slices.Contains(reach, id) })
 }
 
-// mayUndo reports whether the run would take something back for a check that covers some resources.
+// mayUndo reports whether a regression of a health check that covers these resources would roll anything back.
 func (s *Supervisor) mayUndo(covers []string) bool {
 	if !s.run.NeedsVerdict() || !s.run.Selection.SelectsAll() {
 		return false
@@ -119,9 +120,10 @@ func (s *Supervisor) mayUndo(covers []string) bool {
 	return s.run.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
 }
 
-// listScope returns some resources with all that they require or subscribe to. nil stands for the run.
+// listScope returns the resources to roll back for a health check: those in covers and their dependencies. nil means the
+// whole run.
 func (s *Supervisor) listScope(covers []string) []string {
-	if s.holds.isInForce() { // the run may have done the other half of a held change
+	if s.holds.isInForce() { // any change of this run may depend on a held change
 		return nil
 	}
 	if len(covers) == 0 {
@@ -131,7 +133,7 @@ func (s *Supervisor) listScope(covers []string) []string {
 	return slices.AppendSeq(slices.Clone(covers), maps.Keys(upstream.ListIDs()))
 }
 
-// newOrder returns the order that takes back what some answers cover.
+// newOrder returns a request to roll back the resources that the regressed health checks cover.
 func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 	order := s.newOrderForRun(nil, "")
 	only, coversRun := []string{}, false
@@ -148,7 +150,7 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 	return order
 }
 
-// newOrderForRun returns the order that takes back the whole run. login is the account that is locked out, or "".
+// newOrderForRun returns a request to roll back the whole run. login is the locked-out account, or "".
 func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
 	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Sight: s.logins.Sight()}
 }
