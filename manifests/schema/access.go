@@ -2,7 +2,7 @@ package schema
 
 import "github.com/settle-cm/settle/model"
 
-// AccessProperties are the keys of the map under access.
+// AccessProperties are the keys allowed under `access`.
 var AccessProperties = []model.Property{
 	{Name: "admins", Kind: model.Lines, Meaning: "the users who must be able to log in over ssh and become root", Example: "[ana, ben]"},
 	{

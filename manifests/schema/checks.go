@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CheckProperties are the keys of a check under checks.
+// CheckProperties are the keys of a health check under `checks`.
 var CheckProperties = slices.Concat([]model.Property{
 	{Name: "command", Kind: model.CommandLine, Meaning: "a command that changes nothing, and exits 0 when all is well", Example: "pg_isready -q"},
 	{Name: "url", Kind: model.Line, Meaning: "in place of command: a URL that settle requests, following redirects", Example: "http://localhost/health"},
@@ -30,7 +30,8 @@ var CheckProperties = slices.Concat([]model.Property{
 	return !slices.Contains([]string{"user", "provider", "shell", "cwd", "environment"}, p.Name)
 }))
 
-// AlertProperties are the keys of an alert under alerts: those of a check that do not concern a run, and for.
+// AlertProperties are the keys of an entry under `alerts`: CheckProperties without the keys that only affect a run, plus
+// `for`.
 var AlertProperties = listAlertProperties()
 
 func listAlertProperties() (list []model.Property) {
@@ -49,40 +50,41 @@ func listAlertProperties() (list []model.Property) {
 	return append(list, model.Property{Name: "for", Kind: model.Duration, Default: "0s", Meaning: "how long the alert has to fail before that is a fault", Example: "30m"})
 }
 
-// QuestionKey is one of the two keys of a manifest whose entries are URLs and commands to ask.
+// QuestionKey describes one of the top-level keys `checks` and `alerts`, whose entries are health checks.
 type QuestionKey struct {
-	Name, Prefix string // Prefix begins the ids of its entries
-	Noun         string // for an entry, with its article
+	Name, Prefix string // the ids of the entries start with Prefix
+	Noun         string // what messages call an entry, such as "a check"
 	Properties   []model.Property
 }
 
-// QuestionKeys are the keys checks and alerts.
+// QuestionKeys describes `checks` and `alerts`.
 var QuestionKeys = []QuestionKey{
 	{model.CheckType, model.CheckPrefix, "a check", CheckProperties},
 	{model.AlertType, model.AlertPrefix, "an alert", AlertProperties},
 }
 
-// NewVocabulary returns the vocabulary of the entries. It has the name of their key, which explain knows.
+// NewVocabulary returns the allowed properties of k's entries. The vocabulary is named after the key, which `settle
+// explain` accepts.
 func (k QuestionKey) NewVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 	return newClosedVocabulary(&model.Type{Name: k.Name, Properties: k.Properties, Decode: decode})
 }
 
-// The properties that only one kind of check has.
+// The properties that are valid only for URL health checks, or only for command health checks.
 var (
 	PropertiesOfURLChecks     = []string{"status", "contains", "header", "ca", "address"}
 	PropertiesOfCommandChecks = []string{"returns", "user", "provider", "shell", "cwd", "environment"}
 )
 
-// NewCheckVocabulary returns the vocabulary of checks. It has the name of their key, which explain knows.
+// NewCheckVocabulary returns the allowed properties of an entry under `checks`.
 func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 	return QuestionKeys[0].NewVocabulary(decode)
 }
 
-// describeChecks returns the schema of the key checks or alerts.
+// describeChecks returns the JSON Schema for `checks` or `alerts`.
 func describeChecks(table []model.Property) object {
 	without := func(other string, its []string) object {
 		properties := describeKeys(table)
-		if Find(table, "undo") != nil { // an alert undoes nothing
+		if Find(table, "undo") != nil { // only `checks` has `undo` and accepts `covers: all`
 			properties["covers"] = withText(object{"anyOf": list(object{"const": "all"}, oneOrList("ref"))}, Find(table, "covers").Meaning)
 		}
 		for _, name := range append([]string{other}, its...) {

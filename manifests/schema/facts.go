@@ -2,7 +2,7 @@ package schema
 
 import "github.com/settle-cm/settle/model"
 
-// FactProperties are the keys of a fact under facts.
+// FactProperties are the keys of an entry under `facts`.
 var FactProperties = []model.Property{
 	{Name: "command", Kind: model.CommandLine, Meaning: "a command that prints the value, and changes nothing", Example: "uname -n"},
 	{Name: "file", Kind: model.Line, Path: true, Meaning: "a file of the machine that holds the value", Example: "/etc/machine-id"},
@@ -36,13 +36,12 @@ var FactProperties = []model.Property{
 	{Name: "returns", Kind: model.Codes, Default: "[0]", Meaning: "exit codes with which the output of the command is the value", Example: "[0, 1]"},
 }
 
-// NewFactVocabulary returns the vocabulary of facts. A fact has no property of every type but
-// those of its table.
+// NewFactVocabulary returns the allowed properties of an entry under `facts`, which are exactly FactProperties.
 func NewFactVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 	return newClosedVocabulary(&model.Type{Name: model.FactType, Properties: FactProperties, Decode: decode})
 }
 
-// newClosedVocabulary returns a vocabulary without the properties of every type.
+// newClosedVocabulary returns a Vocabulary with only t's own properties, without model.Common.
 func newClosedVocabulary(t *model.Type) *Vocabulary {
 	v := &Vocabulary{Type: t, ByName: make(map[string]*model.Property, len(t.Properties)), Environments: []string{"environment"}}
 	for i := range t.Properties {
@@ -54,7 +53,7 @@ func newClosedVocabulary(t *model.Type) *Vocabulary {
 // FactName is the pattern for the name of a fact.
 const FactName = `^[A-Za-z_][A-Za-z0-9_]*$`
 
-// describeFacts returns the schema of the key facts.
+// describeFacts returns the JSON Schema for `facts`.
 func describeFacts() object {
 	return object{
 		"type": list("object", "null"), "propertyNames": object{"pattern": FactName},

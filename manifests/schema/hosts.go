@@ -2,7 +2,8 @@ package schema
 
 import "github.com/settle-cm/settle/model"
 
-// HostsProperties are the keys of the map under hosts. They count before the manifest is loaded, so they take no expressions.
+// HostsProperties are the keys allowed under `hosts`. They are read before the manifest is loaded, so they allow no
+// expressions.
 var HostsProperties = []model.Property{
 	{Name: "file", Kind: model.Lines, Meaning: "files or directories that list the hosts; --hosts overrides it", Example: "inventory/"},
 	{Name: "limit", Kind: model.Lines, Default: "all", Meaning: "the hosts and groups of this manifest; --limit narrows it", Example: "db,web"},

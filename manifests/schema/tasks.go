@@ -7,18 +7,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The entries that a type with expressions: jinja has beside those of resources.
+// The Ansible-style entries that a type with `expressions: jinja` may use besides resources.
 const (
-	Fail     = "fail"           // refuses the run
-	Decision = "decision"       // the same, for a task that a person has yet to convert
-	Section  = "section"        // gives some entries their conditions and tags
-	Flush    = "flush_handlers" // the place of the handlers that were notified so far
+	Fail     = "fail"           // aborts the run
+	Decision = "decision"       // like Fail, for an imported task that needs manual conversion
+	Section  = "section"        // applies conditions and tags to a group of entries
+	Flush    = "flush_handlers" // runs the handlers notified so far
 )
 
-// TaskEntries lists these entries, and that of a fact.
+// TaskEntries lists the Ansible-style entries, including the entry that declares a fact.
 var TaskEntries = []string{Fail, Decision, Section, Flush, model.FactType}
 
-// WithTasks returns the types of a file with expressions: jinja. facts is the vocabulary of facts.
+// WithTasks returns a copy of t extended with TaskEntries, for a file with `expressions: jinja`. facts has the allowed
+// properties of a fact.
 func (t Types) WithTasks(facts *Vocabulary) Types {
 	all := Types{ByName: maps.Clone(t.ByName), Names: slices.Concat(t.Names, TaskEntries)}
 	message := []model.Property{{Name: "message", Kind: model.Text}}

@@ -45,7 +45,7 @@ var TypeKeys = []model.Property{
 	{Name: "list", Kind: model.Bool},
 }
 
-// UnknownTypeKey describes an unknown key of a type.yaml.
+// UnknownTypeKey returns the error message and suggestion for an unknown key in a type.yaml.
 func UnknownTypeKey(word string) model.Advice {
 	var words []string
 	for _, p := range TypeKeys {
@@ -61,7 +61,7 @@ func UnknownTypeKey(word string) model.Advice {
 	return model.Advice{Message: "unknown key " + quote(word), Suggestion: suggestion}
 }
 
-// Add adds a type that is a folder.
+// Add registers a type that is defined by a folder.
 func (t *Types) Add(v *Vocabulary) {
 	t.ByName[v.Name] = v
 	if !slices.Contains(t.Names, v.Name) {
@@ -69,23 +69,24 @@ func (t *Types) Add(v *Vocabulary) {
 	}
 }
 
-// For returns the first property of the type that has a purpose, nil for none.
+// For returns the type's first property with the given purpose, or nil.
 func (v *Vocabulary) For(purpose model.Purpose) *model.Property { return v.byPurpose[purpose] }
 
-// IsCommand reports whether the name of a resource can be its command.
+// IsCommand reports whether a resource's name can serve as its command, as with `exec`.
 func (v *Vocabulary) IsCommand() bool { return v.For(model.ForCommand) != nil }
 
-// Enforced returns the properties that are required, preset or secret. A folder enforces its variables itself.
+// Enforced returns the properties that are required, preset or secret. Types defined by a folder enforce their `vars`
+// themselves.
 func (v *Vocabulary) Enforced() []*model.Property { return v.enforced }
 
-// formerPurposes are those that the names of properties had before a type could state them.
+// formerPurposes maps property names to the Purpose that they implied in release 0.2, before a type could set one.
 var formerPurposes = map[string]model.Purpose{
 	"command": model.ForCommand, "content": model.ForContent, "template": model.ForContent, "source": model.ForContent,
 	"jinja": model.ForJinja, "with": model.ForValues,
 }
 
-// withPurposes returns a type that states no purpose at all with the purposes of release 0.2, for
-// programs that bring types of their own.
+// withPurposes returns t with formerPurposes applied if none of its properties sets a Purpose. This keeps Go programs that
+// define their own types working.
 func withPurposes(t *model.Type) *model.Type {
 	if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Purpose != model.ForType }) {
 		return t
