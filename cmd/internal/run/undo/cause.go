@@ -8,17 +8,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Cause is why checks or services have undone a run, as far as a later manifest can take that reason away.
-// The holds of settle undo and of a lock-out have none.
+// Cause records the failures that led to a hold, so that a later manifest edit which addresses them can end the hold. Holds
+// from `settle undo` or from a lockout have no Cause.
 type Cause struct {
 	Worse  []string          `json:"worse"`
-	Checks map[string]string `json:"checks,omitempty"` // the sums of the checks among them, by id
-	Again  int               `json:"again,omitempty"`  // of the manifest
-	// Connected are the ids of the resources that edges connect with the held ones. settle 0.7 has no digests, and reads these ids.
+	Checks map[string]string `json:"checks,omitempty"` // model.Check.Sum of each failed health check, by id
+	Again  int               `json:"again,omitempty"`  // the manifest's `again` value at the time
+	// Connected lists the resources that dependencies link to the held ones. It is stored for settle 0.7, which has no
+	// digests.
 	Connected []string `json:"connected,omitempty"`
 }
 
-// newCause returns the cause of an undo within an apply, or nil.
+// newCause returns the Cause of an automatic rollback, or nil for `settle undo` and after a lockout.
 func newCause(order *Order, whole *model.Manifest) *Cause {
 	if whole == nil || len(order.Worse) == 0 || order.endsLockOut() {
 		return nil
@@ -32,7 +33,7 @@ func newCause(order *Order, whole *model.Manifest) *Cause {
 	return c
 }
 
-// dropMissingChecks returns a copy of the cause without the checks that a manifest lacks, as after an update of a role.
+// dropMissingChecks returns a copy of c without the health checks that the manifest no longer has, as after a role update.
 func (c *Cause) dropMissingChecks(whole *model.Manifest) *Cause {
 	kept := *c
 	kept.Checks = maps.Clone(c.Checks)
@@ -40,7 +41,6 @@ func (c *Cause) dropMissingChecks(whole *model.Manifest) *Cause {
 	return &kept
 }
 
-// findCheck returns the check with an id, or nil.
 func findCheck(whole *model.Manifest, id string) *model.Check {
 	if at := slices.IndexFunc(whole.Checks, func(c model.Check) bool { return c.ID == id }); at >= 0 {
 		return &whole.Checks[at]
@@ -48,10 +48,12 @@ func findCheck(whole *model.Manifest, id string) *model.Check {
 	return nil
 }
 
-// isCheckOfRole reports whether the id of a check includes the id of an instance, as check:app#shop/answers does.
+// isCheckOfRole reports whether a health check's id names a role instance, as check:app#shop/answers does. It is for a
+// check that is gone from the manifest, where only the id is left. For a check that still exists, use isOfType, which
+// inspects the loaded check.
 func isCheckOfRole(id string) bool { return strings.Contains(id, "#") }
 
-// join returns the cause of the hold of two undos. It is nil unless both have one: the stricter rules win.
+// join returns the Cause for two merged holds. It is nil if either is nil, because fewer edits end a hold without a Cause.
 func (c *Cause) join(further *Cause) *Cause {
 	if c == nil || further == nil {
 		return nil

@@ -9,15 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// An undo takes back each object that a step of its order has changed, unless one of these rules
-// says why the object stays. The first rule that applies gives the reason in the report.
-// No rule is asked for an object without a description, such as a file that was too large (noteLasting).
-// And the step of a chosen object may still keep it at its turn, where it would destroy data (model.Reverser).
+// stayRules exclude objects from a rollback. The first matching rule gives the reason in the report. Objects without a
+// snapshot, such as oversized files, never reach these rules (see noteLasting). A model.Reverser may still refuse later, if
+// restoring an object would destroy data.
 var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepByRequest,
 	(*choice).keepUnknownKind,
 
-	// Only an automatic undo has these two.
+	// These two apply only to an automatic rollback.
 	(*choice).keepNewPackageOrAccount,
 	(*choice).keepForLogins,
 
@@ -26,39 +25,40 @@ var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepChangedSince,
 }
 
-// choice is what an undo brings back, and what it leaves. Numbers are indexes of items.
+// choice is the decision which snapshots a rollback restores and which changes it keeps. Integers are indexes into
+// Record.items.
 type choice struct {
 	record    *Record
 	order     Order
 	reversers map[string]model.Reverser
 
-	owners    map[int][]*step     // the steps that have changed each item
+	owners    map[int][]*step     // the steps that changed each item
 	pins      map[string]string   // see findPins
 	followers map[string][]string // see listFollowers
-	rulings   []Ruling            // of the login policy, for each item
+	rulings   []Ruling            // the login policy's decision for each item
 
-	chosen  []int        // without refreshes
-	foreign map[int]bool // those of chosen that something else may have changed since the run
+	chosen  []int        // items to restore, excluding refreshes
+	foreign map[int]bool // chosen items that may have been modified since the run
 	stayed  []model.Stayed
-	outside []string // as in model.UndoReport
+	outside []string // see model.UndoReport.Outside
 }
 
-// candidate is an item that goes back unless a rule keeps it.
+// candidate is an item that is restored unless one of stayRules keeps it.
 type candidate struct {
 	number int
 	item   *item
 	owners []*step
-	// presence reads the object, once. Most rules decide without that.
+	// presence reads the object lazily and once, because most rules do not need it.
 	presence func() presence
 }
 
-// presence is how an object compares with what the run has found and left.
+// presence is whether an object has been modified since the recorded run.
 type presence int
 
 const (
-	isAsKnown    presence = iota // as the run has found it or left it, or it is never compared
-	isForeign                    // something else has changed it
-	mayBeForeign                 // the record cannot tell
+	isAsKnown    presence = iota // same as before or after the run, or not comparable
+	isForeign                    // modified by something else
+	mayBeForeign                 // unknown
 )
 
 func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice {
@@ -87,7 +87,7 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	return c
 }
 
-// noteLasting lists a step among those that stay, if it has done something that no item brings back.
+// noteLasting reports a step as not rolled back if it made a change that no snapshot restores.
 func (c *choice) noteLasting(s *step) {
 	switch lasting := c.record.findLasting(s); {
 	case lasting != "":
@@ -101,7 +101,7 @@ func (c *choice) noteLasting(s *step) {
 
 func (c *choice) canReturn(n int) bool { return c.record.items[n].canReturn() }
 
-// leavesOutside reports whether an automatic undo leaves a change of a step that its order does not name.
+// leavesOutside reports whether a step outside the scope of an automatic rollback has a change that remains in place.
 func (c *choice) leavesOutside(s *step) bool {
 	if !c.order.IsAutomatic || c.order.OnlyRefreshes {
 		return false
@@ -110,7 +110,7 @@ func (c *choice) leavesOutside(s *step) bool {
 	return c.record.findLasting(s) != "" || slices.ContainsFunc(s.Items, isLeft)
 }
 
-// decide chooses an item, or lists it among those that stay.
+// decide selects item n for restoring, or records why it is kept.
 func (c *choice) decide(ctx context.Context, n int) {
 	cand := &candidate{number: n, item: c.record.items[n], owners: c.owners[n]}
 	cand.presence = sync.OnceValue(func() presence { return c.readPresence(ctx, n) })
@@ -124,7 +124,7 @@ func (c *choice) decide(ctx context.Context, n int) {
 	c.foreign[n] = cand.presence() != isAsKnown
 }
 
-// leave lists a change among those that stay. The items of one resource may have the same reason.
+// leave records a change as not rolled back. It skips a repeated entry, which several items of one resource can produce.
 func (c *choice) leave(s model.Stayed) {
 	if last := len(c.stayed) - 1; last < 0 || c.stayed[last] != s {
 		c.stayed = append(c.stayed, s)
@@ -137,7 +137,7 @@ func (cand *candidate) stay(reason string) *model.Stayed {
 
 const hasUndoFalse = "it has undo: false"
 
-// keepByRequest keeps an object when any resource that has changed it has undo: false.
+// keepByRequest keeps an object if any resource that changed it has `undo: false`.
 func (*choice) keepByRequest(cand *candidate) *model.Stayed {
 	for _, s := range cand.owners {
 		if s.Stays {
@@ -147,7 +147,7 @@ func (*choice) keepByRequest(cand *candidate) *model.Stayed {
 	return nil
 }
 
-// keepUnknownKind keeps an object that a later version of settle has described.
+// keepUnknownKind keeps an object whose snapshot only a newer version of settle can restore.
 func (c *choice) keepUnknownKind(cand *candidate) *model.Stayed {
 	if c.knows(cand.item) {
 		return nil
@@ -160,7 +160,8 @@ func (c *choice) knows(it *item) bool {
 	return isKnown
 }
 
-// keepNewPackageOrAccount keeps what seldom breaks a machine, and may have data by now.
+// keepNewPackageOrAccount keeps new packages, users and groups in an automatic rollback. They seldom break a machine, and
+// may have data by now.
 func (c *choice) keepNewPackageOrAccount(cand *candidate) *model.Stayed {
 	it := cand.item
 	isKept := slices.Contains([]string{model.ObjectPackage, model.ObjectUser, model.ObjectGroup}, it.Kind)
@@ -170,7 +171,7 @@ func (c *choice) keepNewPackageOrAccount(cand *candidate) *model.Stayed {
 	return cand.stay("an automatic undo removes no new " + it.Kind)
 }
 
-// keepForLogins keeps what the login policy does not let go back.
+// keepForLogins keeps an object that the login policy excludes from the rollback.
 func (c *choice) keepForLogins(cand *candidate) *model.Stayed {
 	if reason := c.rulings[cand.number].Stays; reason != "" {
 		return cand.stay(reason)
@@ -178,7 +179,7 @@ func (c *choice) keepForLogins(cand *candidate) *model.Stayed {
 	return nil
 }
 
-// keepPinned keeps what belongs with a change that cannot be undone.
+// keepPinned keeps an object that is related to an irreversible change.
 func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 	if c.order.Force || c.rulings[cand.number].EndsLockOut {
 		return nil
@@ -200,7 +201,7 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 	return stayed
 }
 
-// keepChangedSince keeps what someone else has written after the run.
+// keepChangedSince keeps an object that something else modified after the run.
 func (c *choice) keepChangedSince(cand *candidate) *model.Stayed {
 	if c.order.Force || cand.presence() != isForeign {
 		return nil
@@ -216,15 +217,15 @@ func (c *choice) readPresence(ctx context.Context, n int) presence {
 		return isAsKnown
 	}
 	sum, err := it.readSum(ctx, c.reversers)
-	after := cmp.Or(it.after, it.own) // a killed run has sealed nothing
+	after := cmp.Or(it.after, it.own) // it.after is empty if the run was killed
 	switch {
-	case err != nil: // an earlier step may end the error, as by starting a server
+	case err != nil: // the rollback may fix the error first, such as by starting a server
 		return mayBeForeign
 	case sum == after || sum == it.Former.Sum:
 		return isAsKnown
-	case after == "": // the run was killed while it changed the object
+	case after == "": // the run was killed while changing the object
 		return mayBeForeign
-	case slices.Contains(c.record.tried, n): // a killed undo may have left the object half way
+	case slices.Contains(c.record.tried, n): // an interrupted rollback may have partly restored the object
 		return mayBeForeign
 	}
 	return isForeign

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listDownstream returns the ids of the chosen resources, and of all resources that depend on them.
+// listDownstream returns the ids of the resources that match isChosen, and of all their direct and indirect dependents.
 func listDownstream(whole *model.Manifest, isChosen func(id string) bool) (ids []string) {
 	follows := make([]bool, len(whole.Resources))
 	for _, n := range whole.Order {
@@ -20,8 +20,8 @@ func listDownstream(whole *model.Manifest, isChosen func(id string) bool) (ids [
 	return ids
 }
 
-// Select returns the part of a manifest whose plan shows whether the hold ends: the held resources,
-// the resources that depend on them, the given others, and the dependencies of all of these.
+// Select returns the part of the manifest to plan in order to decide whether the hold ends: the held resources, their
+// dependents, the ids in others, and the dependencies of all these. Such resources are called "connected".
 func (h *Hold) Select(whole *model.Manifest, others ...string) *model.Manifest {
 	ids := append(listDownstream(whole, h.HasChange), others...)
 	if len(ids) == 0 {
@@ -30,8 +30,8 @@ func (h *Hold) Select(whole *model.Manifest, others ...string) *model.Manifest {
 	return model.Selection{Only: ids}.Select(whole)
 }
 
-// findConnectable returns the ids of all resources that Select can return for a hold of
-// the record. Each apply that changes something calls it, so it takes linear time, unlike a selection.
+// findConnectable returns the ids of all resources that Hold.Select could return if the record were rolled back. Unlike
+// Select it takes linear time, because every apply that makes a change calls it.
 func (r *Record) findConnectable(whole *model.Manifest) map[string]bool {
 	changed := map[string]bool{}
 	for _, s := range r.listSteps() {
@@ -57,7 +57,7 @@ func (r *Record) findConnectable(whole *model.Manifest) map[string]bool {
 	return ids
 }
 
-// noteConnected stores in a hold with a cause which resources are connected, and drops the digests of the others.
+// noteConnected sets h.Cause.Connected, and drops the digests of unconnected resources. h.Cause must not be nil.
 func (h *Hold) noteConnected(whole *model.Manifest) {
 	connected := h.Select(whole)
 	h.Cause.Connected = nil

@@ -8,9 +8,10 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// The records of what settle has created go back with their objects, so that a later pruning is right.
+// The journal's ownership records (model.Creation) are rolled back with their objects, so that later pruning is correct.
 
-// restoreCreations returns the lines of the journal that give the objects which are back their former records.
+// restoreCreations returns the journal records that reset the ownership records of the restored objects to their state
+// before the run.
 func (a *attempt) restoreCreations() (records []model.Record) {
 	objects := a.listObjectsBack()
 	isRestored, names := map[model.Object]bool{}, resolver{}
@@ -31,19 +32,20 @@ func (a *attempt) restoreCreations() (records []model.Record) {
 	return records
 }
 
-// listObjectsBack returns those objects of the steps that are as they were.
+// listObjectsBack returns the objects that the rollback has fully restored.
 func (a *attempt) listObjectsBack() (objects []model.Object) {
 	isSubject, isBack := a.judgeSubjects()
 	for _, s := range a.record.listSteps() {
 		returned, staying := a.countBack(s)
 		isRestored := func(o model.Object) bool {
 			switch {
-			case isBack[o]: // a unit is back also when its start has failed
+			case isBack[o]: // a unit counts as restored even if its start failed
 				return returned > 0 || o.Kind == model.ObjectUnit
 			case isSubject[o]:
 				return false
 			}
-			// An object that is no subject, such as a repository, is back when all subjects of its step are.
+			// An object without its own snapshot, such as a repository, counts as restored if all snapshots of its step
+			// were.
 			return returned > 0 && staying == 0
 		}
 		for _, o := range s.Objects {
@@ -56,7 +58,7 @@ func (a *attempt) listObjectsBack() (objects []model.Object) {
 	return objects
 }
 
-// judgeSubjects returns the objects that the run has changed as subjects, and which of them are back.
+// judgeSubjects returns the changed objects that have a snapshot, and which of them were restored.
 func (a *attempt) judgeSubjects() (isSubject, isBack map[model.Object]bool) {
 	isSubject, isBack = map[model.Object]bool{}, map[model.Object]bool{}
 	for n, it := range a.record.items {
@@ -64,7 +66,7 @@ func (a *attempt) judgeSubjects() (isSubject, isBack map[model.Object]bool) {
 			continue
 		}
 		o := it.Object
-		if it.Kind == model.ObjectUnit && !it.Former.IsAbsent { // a unit that fails to start is settle's all the same
+		if it.Kind == model.ObjectUnit && !it.Former.IsAbsent { // settle owns the unit again even if it fails to start
 			isBack[o] = isBack[o] || slices.Contains(a.choice.chosen, n)
 		} else {
 			isPartBack := a.isBack[n] || it.isBack
@@ -76,8 +78,8 @@ func (a *attempt) judgeSubjects() (isSubject, isBack map[model.Object]bool) {
 	return isSubject, isBack
 }
 
-// resolver names a path without the links on its way, as a subject does. A run moves a record of creation to
-// the name that its manifest uses. The resolver remembers the directories.
+// resolver resolves the symlinks in a path's parent directory, and caches the results. Snapshots use resolved paths,
+// whereas ownership records use the path from the manifest.
 type resolver map[string]string
 
 func (r resolver) resolve(o model.Object) model.Object {

@@ -14,30 +14,31 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Digests identify what a manifest declared, without the text of its types and roles. A record and a hold store them.
+// Digests fingerprint a manifest, so that an undo hold can detect later edits. The source code of types and roles is not
+// included.
 type Digests struct {
 	Manifest Digest            `json:"manifest,omitzero"`
-	ByID     map[string]Digest `json:"by_id,omitempty"` // of resources and of the checks of types
+	ByID     map[string]Digest `json:"by_id,omitempty"` // for resources, and for health checks defined in roles
 }
 
-// Digest has the keyed hashes of a resource, a check or the whole manifest. An empty hash is unknown.
+// Digest contains the HMACs of a resource, a health check or the whole manifest. An empty string means unknown.
 type Digest struct {
-	// Values covers the evaluated properties of a resource, the timing of a check, or the text of the manifest.
+	// Values covers a resource's evaluated properties, a health check's retry settings, or the manifest's text.
 	Values     string            `json:"values,omitempty"`
 	Inputs     string            `json:"inputs,omitempty"`     // see model.ResourceDigests
-	Sources    string            `json:"sources,omitempty"`    // covers the files of listSources
+	Sources    string            `json:"sources,omitempty"`    // content of the source files; see listSources
 	Properties map[string]string `json:"properties,omitempty"` // see model.CheckDigests
 }
 
-// A hash begins with a tag that identifies the key and digestFormat. Hashes with different
-// tags are not compared, so a replaced key or a new format does not look like an edit.
+// Each hash begins with a tag derived from the HMAC key and digestFormat. Hashes with different tags are not compared, so a
+// new key or format does not look like an edit.
 const (
 	digestFormat = "settle.digest/v1"
 	tagLength    = 4
 	hashLength   = 16
 )
 
-// differ reports whether two hashes are known to cover different things.
+// differ reports whether two hashes are comparable and different. It is false if either is unknown, or their tags differ.
 func differ(a, b string) bool {
 	if len(a) < tagLength || len(b) < tagLength {
 		return false
@@ -45,7 +46,7 @@ func differ(a, b string) bool {
 	return a[:tagLength] == b[:tagLength] && a != b
 }
 
-// fill returns the digest with its unknown hashes taken from another digest.
+// fill returns d with its empty hashes copied from other.
 func (d Digest) fill(other Digest) Digest {
 	if d.Values == "" {
 		d.Values = other.Values
@@ -59,7 +60,7 @@ func (d Digest) fill(other Digest) Digest {
 	return d
 }
 
-// overlay returns the digests of two runs. The later run wins. If a run has no digests by id, the result has none either.
+// overlay merges the digests of two runs, preferring later. If either lacks ByID, so does the result.
 func overlay(earlier, later Digests) Digests {
 	if earlier.ByID == nil || later.ByID == nil {
 		return Digests{Manifest: later.Manifest}
@@ -69,14 +70,14 @@ func overlay(earlier, later Digests) Digests {
 	return Digests{Manifest: later.Manifest, ByID: byID}
 }
 
-// Digester computes Digests. It hashes them with the key of the state, because they can cover secrets.
-// Without a key, all hashes are unknown.
+// Digester computes Digests. It uses an HMAC with the state directory's key, because the input may contain secrets. Without
+// a key, all hashes are empty.
 type Digester struct {
 	key []byte
 	tag string
 }
 
-// NewDigester returns a digester for a key, which may be nil.
+// NewDigester returns a Digester for an HMAC key, which may be nil.
 func NewDigester(key []byte) Digester {
 	d := Digester{key: key}
 	if key != nil {
@@ -101,8 +102,8 @@ func (d Digester) hashDigest(digest model.Digest) string {
 	return d.hash(string(digest[:]))
 }
 
-// digest returns the digests of a manifest, of the checks of its types, and of the resources with the given ids.
-// Only the hold of a lock-out needs withAllSources, which reads each source in the manifest's directory.
+// digest computes the digests of the manifest, of the health checks defined in roles, and of the resources in ids.
+// withAllSources also hashes every source file in the manifest's directory, which only a lockout hold needs.
 func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSources bool) Digests {
 	all := Digests{Manifest: d.digestManifest(whole), ByID: map[string]Digest{}}
 	var local []argfiles.Copied
@@ -114,11 +115,11 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 			}
 		}
 		if withAllSources {
-			// One missing file of the project would make the hash of all sources unknown.
+			// Skip `type: file` properties. Their files may be missing, which would make the combined hash unknown.
 			local = append(local, slices.DeleteFunc(listSources(whole, n), func(c argfiles.Copied) bool { return c.IsProjectFile })...)
 		}
 	}
-	if whole.Digests.Inputs != (model.Digest{}) { // else a resource waits for a fact, and its source may be missing
+	if whole.Digests.Inputs != (model.Digest{}) { // zero if a resource depends on an unread fact, so its source is unknown
 		all.Manifest.Sources = d.hashSources(local)
 	}
 	for i := range whole.Checks {
@@ -133,7 +134,7 @@ func (d Digester) digestManifest(whole *model.Manifest) Digest {
 	return Digest{Values: d.hashDigest(whole.Digests.Text), Inputs: d.hashDigest(whole.Digests.Inputs)}
 }
 
-// listInstanceInputs returns the set of Digest.Inputs of the resources and checks that belong to role instances.
+// listInstanceInputs returns the set of Digest.Inputs of all resources and health checks that belong to role instances.
 func (d Digester) listInstanceInputs(whole *model.Manifest) map[string]bool {
 	inputs := map[string]bool{}
 	for i := range whole.Resources {
@@ -156,15 +157,15 @@ func (d Digester) digestCheck(c *model.Check) Digest {
 	for name, written := range c.Digests.Properties {
 		digest.Properties[name] = d.hashDigest(written)
 	}
-	if c.Sum != "" { // else it waits for a fact
+	if c.Sum != "" { // empty while the check depends on an unread fact
 		digest.Values = d.hash(fmt.Sprint(c.Patience, c.Tries, c.TrySleep, c.Passes))
 		digest.Inputs = d.hashDigest(c.Digests.Inputs)
 	}
 	return digest
 }
 
-// hashSources hashes the content of some sources, but not their paths, which depend on the checkout.
-// The hash is unknown if a source cannot be read.
+// hashSources hashes the content of source files, but not their paths, which vary between checkouts. It returns "" if there
+// are none, or one cannot be read.
 func (d Digester) hashSources(sources []argfiles.Copied) string {
 	sums := argfiles.SumCopied(sources, func(sum string) string { return sum })
 	isUnread := func(c argfiles.Copied) bool { return sums[c.Name] == "" }
@@ -174,8 +175,11 @@ func (d Digester) hashSources(sources []argfiles.Copied) string {
 	return d.hash(strings.Join(slices.Sorted(maps.Values(sums)), " "))
 }
 
-// listSources returns the files in the manifest's directory that resource n copies. Any program may rewrite a file elsewhere.
-// A property with type: file counts wherever it leads. It omits the files of a type, and a source that another resource writes.
+// listSources returns the source files of resource n whose modification counts as a manifest edit: files that it copies
+// from the manifest's directory, and files named by a `type: file` property, wherever they are.
+//
+// Other files are omitted, because they can change without an edit: files outside that directory, and files in a type's
+// folder. If another resource writes one of the sources, the result is nil.
 func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	r := &whole.Resources[n]
 	if slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.By == model.BySource }) {
@@ -189,9 +193,10 @@ func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	})
 }
 
-// digestRun returns the digests that a hold of the recorded run needs.
+// digestRun fingerprints the current manifest for the undo record. If the run is rolled back, now or by a later `settle
+// undo`, its hold uses these digests to detect edits. They cover the changed resources and the resources connected to them.
 func (c *Recorder) digestRun(verdict Verdict) Digests {
 	whole, _ := c.Current()
-	mayLockOut := verdict == VerdictNone // settle does not undo a run as a lock-out once it has a verdict
+	mayLockOut := verdict == VerdictNone // only an unverified run can be rolled back for a lockout
 	return c.Digester().digest(whole, c.record.findConnectable(whole), mayLockOut)
 }

@@ -1,30 +1,38 @@
-// Package undo records the objects that a run changes as they were, and has the engine bring them back.
+// Package undo takes snapshots of the objects that a run changes, and restores them in a rollback. Package walk takes the
+// snapshots. Package supervisor and the command `settle undo` start rollbacks. Start reading at [Recorder.Intend] and
+// [Run].
 //
-// Take a run that changes file#conf, refreshes service#web for it, changes file#schema, and runs
-// exec#migrate, which subscribes to the schema and has no undo:
+// Terms:
+//   - A [Record] is the undo log of a run. It has a step for each resource that made a change, and an item for each
+//     snapshot.
+//   - An [Order] is a rollback request.
+//   - An irreversible change "pins" its dependencies and dependents, which blocks their rollback.
+//   - A [Hold] blocks later runs from reapplying a rolled-back change.
 //
-//  1. Before each resource acts, the [Recorder] adds a step to the [Record] of the run. The step has an item for each
-//     object that it changes, with a description of that object as it is. The record also gets the edges of the resource.
-//  2. A check fails, and the supervisor gives an [Order] for the whole run.
-//  3. [Run] chooses the items that return. exec#migrate cannot be undone, so it pins the schema, and both stay. The
-//     configuration is chosen, and its return brings the refresh of service#web along.
-//  4. Each chosen item becomes a resource whose Spec comes from the [model.Reverser] of its kind. The engine walks these.
-//  5. The records of creation go back with their objects, and a [Hold] is saved for file#conf.
-//  6. The next apply plans file#conf. While that would make the same change, the hold lasts, and the apply skips the file.
+// For example, a run changes file#conf and refreshes service#web. It also changes file#schema, which triggers exec#migrate,
+// a command without `undo`:
 //
-// The answers to these questions are in one file each:
+//  1. Before each change, the [Recorder] adds a step to the record, with the snapshots and the resource's dependencies.
+//  2. A health check fails, and the supervisor requests a rollback of the whole run.
+//  3. [Run] chooses the items to restore. exec#migrate is irreversible and pins file#schema, so both are kept. file#conf is
+//     chosen, which also refreshes service#web.
+//  4. A [model.Reverser] turns each chosen item into a resource, and the engine applies these resources.
+//  5. The restored objects get their previous ownership records, and a hold is saved for file#conf.
+//  6. Later applies skip file#conf for as long as it would make the same change.
 //
-//	What does an undo take back, and why does an object stay?  choose.go
-//	What does the login policy get, and what does it say?      logins.go
-//	Who gets in again after an undo?                           reentries.go
-//	What does a change that cannot be undone pin?              pins.go
-//	In which order do objects return, and what is refreshed?   sequence.go
-//	What does a hold have?                                     hold.go
-//	When does a hold end?                                      lift.go
-//	What does a hold store about the manifest?                 digests.go
-//	What counts as an edit?                                    edits.go
-//	Which run does settle undo take next?                      next.go
-//	What does an undo hide, without the secrets of its run?    secrets.go
-//	Which records go when the disk is nearly full?             space.go
-//	What does the format settle.undo/v1 have?                  entry.go
+// Where to look:
+//
+//	What is rolled back, and why is an object kept?       choose.go
+//	What does the login policy decide?                    logins.go
+//	Whose access does a rollback restore?                 reentries.go
+//	What does an irreversible change pin?                 pins.go
+//	In which order are objects restored and refreshed?    sequence.go
+//	What does a hold contain?                             hold.go
+//	When does a hold end?                                 lift.go
+//	What does a hold store about the manifest?            digests.go
+//	What counts as an edit of the manifest?               edits.go
+//	Which run does `settle undo` roll back next?          next.go
+//	How are secrets hidden in a later rollback?           secrets.go
+//	Which records are deleted when the disk is full?      space.go
+//	What is the file format of a record?                  entry.go
 package undo

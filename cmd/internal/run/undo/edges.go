@@ -6,9 +6,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A record has the edges of its steps, because an undo needs no manifest.
+// An undo record stores the dependencies of its steps, because a rollback must work without the manifest.
 
-// link adds the edges upstream of a resource. Those of a removal only say when it runs.
+// link adds the direct and indirect dependencies of resource n to e. It ignores removals, whose dependencies only schedule
+// them.
 func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
 	for open := []int{n}; len(open) > 0; open = open[1:] {
 		r := &walked.Resources[open[0]]
@@ -26,8 +27,8 @@ func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
 	}
 }
 
-// noteRestarts tells the refreshes among some items which publishers restart. Only the walked manifest
-// knows that of a removal.
+// noteRestarts copies Resource.Restarts (which changes cause a restart) to the refresh items. It reads walked, because only
+// that manifest includes the removals.
 func noteRestarts(items []*item, walked *model.Manifest) {
 	for _, it := range items {
 		if !it.isRefresh() {
@@ -41,7 +42,7 @@ func noteRestarts(items []*item, walked *model.Manifest) {
 	}
 }
 
-// listFollowers returns step.Followers.
+// listFollowers returns the ids of the declared resources that depend on removal n, or nil if n is not a removal.
 func listFollowers(walked *model.Manifest, n int) (ids []string) {
 	if !walked.Resources[n].Removal {
 		return nil

@@ -7,20 +7,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Edits are the differences between a manifest and the digests of a hold.
+// Edits compares the current manifest with the digests stored in an undo hold.
 type Edits struct {
-	// IsUnknown is set if the hold has no digests, as after an upgrade from settle 0.7, and the manifest may have been edited.
+	// IsUnknown is set if the manifest may have been edited, but the hold has no digests to compare, as after an upgrade
+	// from settle 0.7.
 	IsUnknown bool
 
 	files projectFiles
 
 	before, now Digests
-	knownInputs map[string]bool // of the resources in before
-	// instanceInputs is the set of Digest.Inputs of all resources and checks that role instances declare now.
+	knownInputs map[string]bool // the set of Digest.Inputs in before
+	// instanceInputs is the set of Digest.Inputs of the resources and health checks in the current role instances.
 	instanceInputs map[string]bool
 }
 
-// FindEdits compares a manifest with the hold.
+// FindEdits compares the current manifest with the hold's digests.
 func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
 	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instanceInputs: digester.listInstanceInputs(whole)}
 	e.now = digester.digest(whole, h.Select(whole).ListIDs(), h.followsLockOut())
@@ -35,8 +36,9 @@ func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
 	return e
 }
 
-// assumeUnedited returns the present digests for a hold that has stored none. It omits the resources
-// that the manifest has added according to Cause.Connected. A new resource of an instance may come from an upgrade.
+// assumeUnedited returns baseline digests for a hold that stored none, by assuming that no resource was edited. Resources
+// missing from Cause.Connected are left out, so that they count as new, unless they are in a role, where an upgrade may
+// have added them.
 func (h *Hold) assumeUnedited(whole *model.Manifest, now map[string]Digest) map[string]Digest {
 	assumed := maps.Clone(now)
 	for i := range whole.Resources {
@@ -48,31 +50,33 @@ func (h *Hold) assumeUnedited(whole *model.Manifest, now map[string]Digest) map[
 	return assumed
 }
 
-// isManifestEdited reports whether the text, the values or the sources of the manifest have changed.
+// isManifestEdited reports whether the manifest's text, values or source files have changed.
 func (e *Edits) isManifestEdited() bool {
 	before, now := e.before.Manifest, e.now.Manifest
 	return differ(before.Values, now.Values) || differ(before.Inputs, now.Inputs) || differ(before.Sources, now.Sources)
 }
 
-// isManifestEditedOrUnknown is isManifestEdited, but is also true if a hold from settle 0.7 cannot tell.
+// isManifestEditedOrUnknown is like isManifestEdited, but is also true if a hold from settle 0.7 has no digests to compare.
 func (e *Edits) isManifestEditedOrUnknown() bool { return e.IsUnknown || e.isManifestEdited() }
 
-// hasOtherValues reports whether a resource has other values or sources, which an update of its role can cause too.
+// hasOtherValues reports whether a resource's evaluated properties or source files have changed. Unlike
+// isChangedByManifest, it also counts a change caused by a role update.
 func (e *Edits) hasOtherValues(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
 	return differ(before.Values, now.Values) || differ(before.Sources, now.Sources)
 }
 
-// isChangedByManifest reports whether the manifest has changed what a resource declares. In a role, both
-// the resource's values and the properties of the instance have to differ.
+// isChangedByManifest reports whether the user edited a resource, as opposed to updating its role. A changed source file
+// alone is enough. Changed properties (Values) count only if what the manifest provides (Inputs) changed too. Outside a
+// role, the two are the same. Inside a role, Inputs covers the role instance's properties.
 func (e *Edits) isChangedByManifest(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
 	hasOtherProperties := differ(before.Values, now.Values) && differ(before.Inputs, now.Inputs)
 	return hasOtherProperties || differ(before.Sources, now.Sources)
 }
 
-// isNewlyConnected reports whether the manifest has connected a resource with the held ones. A resource
-// that an update of a role has added has the same inputs as the rest of its instance.
+// isNewlyConnected reports whether a manifest edit added a resource to those connected to the held ones. A resource added
+// by a role update does not count. It is recognized by having the same Inputs as the rest of its role instance.
 func (e *Edits) isNewlyConnected(id string) bool {
 	if _, wasConnected := e.before.ByID[id]; wasConnected {
 		return false
@@ -81,8 +85,8 @@ func (e *Edits) isNewlyConnected(id string) bool {
 	return inputs != "" && !e.knownInputs[inputs] && e.isManifestEditedOrUnknown()
 }
 
-// isCheckEdited reports whether the manifest has changed a check of a type: the text of a property
-// that the check uses, or the value of its patience, tries, try_sleep or passes.
+// isCheckEdited reports whether a manifest edit changed a health check that is defined in a role: the text of an instance
+// property that the check uses, or the value of its `patience`, `tries`, `try_sleep` or `passes`.
 func (e *Edits) isCheckEdited(id string) bool {
 	before := e.before.ByID[id].Properties
 	for name, now := range e.now.ByID[id].Properties {
@@ -93,9 +97,9 @@ func (e *Edits) isCheckEdited(id string) bool {
 	return e.isChangedByManifest(id)
 }
 
-// isDeletedByManifest reports whether a resource or a role's check is missing because the manifest was edited.
-// If its role instance still exists with the same properties, an update of the role deleted or renamed it instead.
-// A hold without digests cannot distinguish the two cases, unless the manifest has no role instances.
+// isDeletedByManifest reports whether a missing resource or role health check was deleted by a manifest edit. If its role
+// instance still exists with the same properties, a role update deleted or renamed it instead. Without digests, the result
+// is true only if the manifest has no role instances.
 func (e *Edits) isDeletedByManifest(id string) bool {
 	if e.IsUnknown {
 		return len(e.instanceInputs) == 0
@@ -105,12 +109,13 @@ func (e *Edits) isDeletedByManifest(id string) bool {
 	return !isInstanceUnchanged && e.isManifestEdited()
 }
 
-// acceptEdits stores the present digests in a hold that stays. Otherwise an edit that has changed nothing
-// would end the hold later, when an outage makes the edited resource due.
+// acceptEdits makes the current manifest the baseline for detecting edits. It is called if the hold did not end, so the
+// edits so far had no effect. With the old baseline, such an edit would wrongly end the hold later, as soon as an outage or
+// drift makes the edited resource need a change.
 func (h *Hold) acceptEdits(o Outlook) {
 	e := o.Edits
 	byID := map[string]Digest{}
-	if !o.IsComplete { // a resource may be missing because of an unread fact
+	if !o.IsComplete { // an unread fact may hide resources, so keep their digests
 		maps.Copy(byID, e.before.ByID)
 	}
 	for id, now := range e.now.ByID {
@@ -118,12 +123,12 @@ func (h *Hold) acceptEdits(o Outlook) {
 	}
 	for i := range o.Planned {
 		id := o.Planned[i].ID
-		if before, isKnown := e.before.ByID[id]; isKnown && o.Planned[i].Blocks() { // a later plan shows the effect of its edit
+		if before, isKnown := e.before.ByID[id]; isKnown && o.Planned[i].Blocks() { // its plan failed or was skipped, so the edit may yet count
 			byID[id] = before
 		}
 	}
 	manifest := e.before.Manifest.fill(e.now.Manifest)
-	if o.IsComplete && !h.followsLockOut() { // this run may be unable to end the hold of a lock-out
+	if o.IsComplete && !h.followsLockOut() { // after a lockout, keep the baseline for a run that can end the hold
 		manifest = e.now.Manifest.fill(e.before.Manifest)
 	}
 	h.Digests = Digests{Manifest: manifest, ByID: byID}

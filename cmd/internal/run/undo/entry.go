@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// format is the first entry of a record.
+// format identifies the file format in the first line of an undo record.
 const format = "settle.undo/v1"
 
-// entry is one line of a record. Only new keys may be added.
+// entry is one JSON line of an undo record. The format is stable: keys may only be added.
 type entry struct {
 	Format       string              `json:"format,omitempty"`
 	Start        *start              `json:"start,omitempty"`
@@ -25,11 +25,11 @@ type entry struct {
 	End          *end                `json:"end,omitempty"`
 	Seal         *seal               `json:"seal,omitempty"`
 	Undo         *Order              `json:"undo,omitempty"`
-	Chosen       []int               `json:"chosen,omitempty"` // the items of that undo
+	Chosen       []int               `json:"chosen,omitempty"` // the items that Undo selected
 	Undone       *undone             `json:"undone,omitempty"`
 }
 
-// start is written by each run before its first change.
+// start is the entry that each run writes before its first change.
 type start struct {
 	Run    string          `json:"run"`
 	Hash   string          `json:"hash"`
@@ -37,44 +37,45 @@ type start struct {
 
 	Digest  Digest    `json:"digest,omitzero"` // of the whole manifest
 	Rollout time.Time `json:"rollout,omitzero"`
-	// Questions are those of settle check, as the state has them.
+	// Questions are the health checks stored for `settle check` before the run.
 	Questions string `json:"questions,omitempty"`
 }
 
-// creations are the records of an object before the run.
+// creations are an object's ownership records from before the run.
 type creations struct {
 	Object model.Object      `json:"object"`
 	List   []*model.Creation `json:"list,omitempty"`
 }
 
-// end is written after a step.
+// end is the entry written after a resource has made its change.
 type end struct {
 	Step    int            `json:"step"`
 	Outcome outcome        `json:"outcome"`
-	Objects []model.Object `json:"objects,omitempty"` // more than the step had
+	Objects []model.Object `json:"objects,omitempty"` // added to step.Objects
 	Own     map[int]string `json:"own,omitempty"`     // see item.own
 }
 
-// seal is written when a run ends, and before its undo.
+// seal is the entry written at the end of a run, and before its rollback. After has each item's checksum at that time.
 type seal struct {
 	After   map[int]string `json:"after,omitempty"`
 	Verdict Verdict        `json:"verdict,omitempty"`
-	// AsksAgain says that nothing was worse, so Before says nothing that a new answer would not.
+	// AsksAgain is set if no health check regressed. A run that continues the record then measures its own baseline instead
+	// of using Before.
 	AsksAgain bool `json:"asks_again,omitempty"`
-	// Digests cover the changed resources and those that are connected to them.
+	// Digests cover the changed resources and the resources connected to them.
 	Digests Digests `json:"digests,omitzero"`
 }
 
-// undone is written after an undo.
+// undone is the entry written after a rollback.
 type undone struct {
 	Items []int     `json:"items,omitempty"`
 	Owed  []int     `json:"owed,omitempty"`
 	At    time.Time `json:"at"`
 
-	HasFailed bool `json:"failed,omitempty"` // a step has
+	HasFailed bool `json:"failed,omitempty"` // a step of the rollback failed
 }
 
-// replay adds an entry to the record in memory.
+// replay applies a log entry to the in-memory record.
 func (r *Record) replay(e *entry) {
 	for _, it := range e.Items {
 		it.Name = cmp.Or(string(it.RawName), it.Name)
@@ -149,7 +150,8 @@ func (r *Record) replayEnd(e *end) {
 	}
 }
 
-// handOver gives a step that has ended the items which an earlier one has changed for it.
+// handOver moves to s the items that an earlier step changed on its behalf, such as a package installed in a shared
+// transaction.
 func (r *Record) handOver(s *step) {
 	for _, n := range s.Items {
 		it := r.items[n]
@@ -181,7 +183,8 @@ func (r *Record) replaySeal(s *seal) {
 	r.Verdict = s.Verdict
 }
 
-// unseal forgets how an earlier run has left an object. The change of one part shows in the sums of the others.
+// unseal clears the post-run checksums of all parts of an object, because changing one part can alter the checksums of the
+// others.
 func (r *Record) unseal(o model.Object) {
 	for _, it := range r.sealed[o] {
 		it.after = ""

@@ -8,53 +8,60 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Hold is what was undone. While each of its resources would make the same change, an apply skips them all,
-// and removes nothing. lift.go says when it ends.
+// Hold blocks later runs from reapplying rolled-back changes. While every held resource would make the same change again,
+// an apply skips them all and prunes nothing. See lift.go for when a hold ends.
 type Hold struct {
 	Run    string `json:"run"`
-	Record string `json:"record"` // its name, by which records are ordered
-	Hash   string `json:"hash"`   // of the manifest of that run, with the text of its types. Only a hold without Digests needs it
-	// Digests identify the manifest of the undone run. Each apply that keeps the hold updates them. A hold from settle 0.7 has none.
+	Record string `json:"record"` // the undo record's name, which sorts chronologically
+	Hash   string `json:"hash"`   // that run's Manifest.Hash; used only if Digests is empty
+	// Digests fingerprint the manifest of the rolled-back run. Each apply that keeps the hold updates them. A hold from
+	// settle 0.7 has none.
 	Digests Digests `json:"digests,omitzero"`
-	// Running are the ids of the services that ran before the undone run.
+	// Running lists the ids of the services that were running before the rolled-back run.
 	Running []string `json:"running,omitempty"`
-	// Changes has the sums of the changes of declared resources, by id. With "" the machine is no longer as that
-	// run found it. The next run then takes the sum, if it has the same manifest.
+	// Changes maps each held resource to the fingerprint of its change (see sumChange). The value is "" if the rollback did
+	// not restore the exact previous state. The next run fills it in, if the resource is unedited.
 	Changes  map[string]string `json:"changes,omitempty"`
-	Removals map[string]bool   `json:"removals,omitempty"` // by id: whether the resource had left the manifest
-	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
+	Removals map[string]bool   `json:"removals,omitempty"` // held removals by id; true if the resource was no longer declared
+	// Undone has the fingerprints of the changes as originally made. If Changes has "", a match means the same change, but
+	// a mismatch proves nothing.
 	Undone map[string]string `json:"undone,omitempty"`
 	Cause  *Cause            `json:"cause,omitempty"`
 
 	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
-	IsOfAccess  bool  `json:"is_of_access,omitempty"` // the test of the key access has found that lock-out
-	Sight       Sight `json:"sight,omitempty"`        // that a run needs to notice this lock-out
-	// Gates are the undone objects that can close a login. A run with less sight changes them under no id.
+	IsOfAccess  bool  `json:"is_of_access,omitempty"` // the `access` login test found the lockout
+	Sight       Sight `json:"sight,omitempty"`        // the minimum that a run needs to detect this lockout
+	// Gates are the rolled-back objects that can affect logins. A run that could not detect the lockout must not change
+	// them, under any resource id.
 	Gates []model.Object `json:"gates,omitempty"`
-	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
+	// Selection is the rolled-back run's --only and tag filter. If set, the hold applies only to runs with the same filter,
+	// because the change may work together with other resources.
 	Selection model.Selection `json:"selection,omitzero"`
 
-	// Apart are the ids of the resources that another hold has had beside this one, and of the services that the run has repaired.
+	// Apart lists the resources whose edits do not end this hold: those of other concurrent holds, and services that the
+	// run had to start again.
 	Apart []string `json:"apart,omitempty"`
-	// IsOlder says that a later run was undone before this one. Hash is then that of the later run.
+	// IsOlder is set if a later run was rolled back before this one. Hash then comes from the later run.
 	IsOlder bool `json:"is_older,omitempty"`
-	// IsOfFailure says that nothing was undone: the change has failed, and must not be tried again. Record is then "".
+	// IsOfFailure is set if the hold blocks retrying a failed change, and nothing was rolled back. Record is then "".
 	IsOfFailure bool `json:"is_of_failure,omitempty"`
-	// IsFurther says that the state had another hold when this one began. Its fault then has an id of its own.
+	// IsFurther is set if another hold existed when this one began. `settle check` then reports this hold under a separate
+	// fault id.
 	IsFurther bool `json:"is_further,omitempty"`
 }
 
-// Sight says how much of a lock-out a run can notice.
+// Sight is how well a run can detect that it has locked an admin out. It depends on how the run was started. A lockout hold
+// can be ended only by a run with at least the Sight of the run that caused it, or with --again.
 type Sight int
 
-// The sights, from the least.
+// The levels of lockout detection, from weakest to strongest. The numbers are stored in holds and undo records.
 const (
-	SeesFiles  Sight = iota // as a timer does
-	SeesCaller              // it knows who runs it, or from where
-	SeesLogin               // it tries a new one
+	SeesFiles  Sight = iota // unattended, as from a timer: it can only inspect the configuration
+	SeesCaller              // started through sudo or in an ssh session: it can check the caller's access
+	SeesLogin               // started from a controller over ssh: it can test a new login
 )
 
-// newHold returns the hold of each step of which something is back.
+// newHold returns a hold for the steps that were at least partly rolled back.
 func (a *attempt) newHold() *Hold {
 	order := &a.choice.order
 	h := &Hold{
@@ -69,7 +76,7 @@ func (a *attempt) newHold() *Hold {
 		returned, staying := a.countBack(s)
 		switch {
 		case returned == 0, s.outcome == outcomeParents:
-		case a.record.hasRepair(s): // the next plan lacks the start, and would pass for a correction
+		case a.record.hasRepair(s): // not held: the next plan lacks the service start, which would look like a fix
 			h.Apart = append(h.Apart, s.ID)
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
@@ -79,14 +86,14 @@ func (a *attempt) newHold() *Hold {
 		}
 	}
 	for _, id := range a.opts.WaitingRemovals {
-		if len(h.Removals) > 0 { // they have left the manifest together with an undone one
+		if len(h.Removals) > 0 { // these resources were deleted together with a held one
 			h.Removals[id] = true
 		}
 	}
 	return h
 }
 
-// NewFailureHold returns the hold of a change that has failed in a run of a manifest.
+// NewFailureHold returns a hold that blocks retrying the failed change of r.
 func NewFailureHold(run string, whole *model.Manifest, digester Digester, r *model.Resource, failed *model.Result) *Hold {
 	id, sum := r.ID(), sumChange(r, failed)
 	h := &Hold{
@@ -98,10 +105,10 @@ func NewFailureHold(run string, whole *model.Manifest, digester Digester, r *mod
 	return h
 }
 
-// addChange holds the change of a declared resource. isAsBefore says that its objects are as its check found them.
+// addChange adds a declared resource's change to the hold. isAsBefore means that its objects were restored exactly.
 func (h *Hold) addChange(s *step, isAsBefore bool) {
 	_, hasActedTwice := h.Changes[s.ID]
-	followsRemoval := len(h.Removals) > 0 // a plan of the step alone may then show another change
+	followsRemoval := len(h.Removals) > 0 // the step may then plan a different change on its own
 	h.Undone[s.ID] = s.Sum
 	if isAsBefore && !hasActedTwice && !followsRemoval {
 		h.Changes[s.ID] = s.Sum
@@ -110,14 +117,14 @@ func (h *Hold) addChange(s *step, isAsBefore bool) {
 	}
 }
 
-// listInexact returns the items whose return leaves traces, by which the next plan shows another change.
+// listInexact returns the items that were not restored exactly, so that the next plan shows a different change.
 func (a *attempt) listInexact() map[int]bool {
 	inexact := map[int]bool{}
 	for n, node := range a.nodes {
 		switch it := a.record.items[node.item]; it.Kind {
-		case model.ObjectUser: // a new one leaves its home
+		case model.ObjectUser: // removing a new user leaves the home directory
 			inexact[node.item] = it.Former.IsAbsent
-		case model.ObjectPackage: // a new one leaves its dependencies, and one that is back in another version has a note
+		case model.ObjectPackage: // removal leaves dependencies; a note means another version was reinstalled
 			inexact[node.item] = it.Former.IsAbsent || len(a.results[n].Notes) > 0
 		}
 	}
@@ -133,18 +140,18 @@ func (a *attempt) listGates() (gates []model.Object) {
 	return gates
 }
 
-// join returns a hold together with that of a further undo, which it changes. h may be nil.
+// join merges h into further, the hold of a more recent rollback, and returns further. h may be nil.
 func (h *Hold) join(further *Hold) *Hold {
 	if h == nil {
 		return further
 	}
-	isNewer := h.Record > further.Record // settle undo goes back in time
+	isNewer := h.Record > further.Record // repeated `settle undo` rolls back ever older runs
 	for id, sum := range h.Undone {
 		if isNewer || further.Undone[id] == "" {
 			further.Undone[id] = sum
 		}
 	}
-	if further.isEmpty() && !further.IsOfLockOut { // it has only repeated refreshes, or left all
+	if further.isEmpty() && !further.IsOfLockOut { // that rollback only retried refreshes, or restored nothing
 		further.Cause = h.Cause
 	} else {
 		further.Cause = h.Cause.join(further.Cause)
@@ -180,10 +187,10 @@ func (h *Hold) isEmpty() bool { return len(h.Changes)+len(h.Removals) == 0 }
 
 func (h *Hold) followsLockOut() bool { return h.IsOfLockOut || h.IsOfAccess }
 
-// ListChanged returns the ids of the declared resources.
+// ListChanged returns the sorted ids of the held resources, without the removals.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
 
-// Describe returns the hold as a report has it, with the ids of the resources that it keeps back.
+// Describe converts the hold for a report. ids are the resources that it blocked.
 func (h *Hold) Describe(ids []string) model.SingleHold {
 	held := model.SingleHold{Run: h.Run, Resources: ids, HasFailed: h.IsOfFailure}
 	if h.Cause != nil {
@@ -192,27 +199,27 @@ func (h *Hold) Describe(ids []string) model.SingleHold {
 	return held
 }
 
-// ListHeld returns the ids of the declared resources, and then those of the removals.
+// ListHeld returns the ids of the held resources, followed by the ids of the held removals.
 func (h *Hold) ListHeld() []string {
 	return append(h.ListChanged(), slices.DeleteFunc(slices.Sorted(maps.Keys(h.Removals)), h.HasChange)...)
 }
 
-// HasChange reports whether the change of a declared resource is held.
+// HasChange reports whether the hold blocks the declared resource with this id.
 func (h *Hold) HasChange(id string) bool {
 	_, isHeld := h.Changes[id]
 	return isHeld
 }
 
-// HasRemoval reports whether a removal is held.
+// HasRemoval reports whether the hold blocks the removal with this id.
 func (h *Hold) HasRemoval(id string) bool {
 	_, isHeld := h.Removals[id]
 	return isHeld
 }
 
-// HasGate reports whether an object that can close a login is held.
+// HasGate reports whether o is a rolled-back object that can affect logins.
 func (h *Hold) HasGate(o model.Object) bool { return slices.Contains(h.Gates, o) }
 
-// Concerns reports whether a checked change or removal is held, or has a held object under another id.
+// Concerns reports whether a planned change or removal is held, or touches one of h.Gates under another resource id.
 func (h *Hold) Concerns(o *model.Result) bool {
 	if h.HasChange(o.ID) || h.HasRemoval(o.ID) {
 		return true
@@ -221,10 +228,10 @@ func (h *Hold) Concerns(o *model.Result) bool {
 	return o.Reversal != nil && slices.ContainsFunc(o.Reversal.Subjects, changesGate)
 }
 
-// Escapes reports whether a run might not notice the lock-out that was undone.
+// Escapes reports whether the hold follows a lockout that a run with the given detection level might miss.
 func (h *Hold) Escapes(sight Sight) bool { return h.IsOfLockOut && sight < h.Sight }
 
-// HoldsFor reports whether the hold is for a run with a selection.
+// HoldsFor reports whether the hold applies to a run with the resource filter s.
 func (h *Hold) HoldsFor(s model.Selection) bool {
 	own := h.Selection
 	if own.SelectsAll() {

@@ -9,16 +9,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Holds are the holds of a state, one for each undone run. Each ends by itself.
+// Holds are a manifest's undo holds, one for each rolled-back run. Each ends independently.
 type Holds []*Hold
 
-// storedHolds is the file of the holds. settle 0.5 knows only one hold, and reads all of them joined.
+// storedHolds is the file format of Holds. The embedded Hold merges all holds for settle 0.5, which supports only one.
 type storedHolds struct {
 	*Hold
-	Holds Holds `json:"holds,omitempty"` // only if there are several
+	Holds Holds `json:"holds,omitempty"` // set only if there are several
 }
 
-// DecodeHolds returns the holds of Encode.
+// DecodeHolds parses the output of Encode. It returns nil for empty or invalid input.
 func DecodeHolds(text []byte) Holds {
 	var stored storedHolds
 	if json.Unmarshal(text, &stored) != nil || stored.Hold == nil {
@@ -29,12 +29,12 @@ func DecodeHolds(text []byte) Holds {
 	}
 	holds := slices.DeleteFunc(stored.Holds, func(h *Hold) bool { return h == nil })
 	for n, h := range holds {
-		h.IsFurther = h.IsFurther || n > 0 // a new hold is appended
+		h.IsFurther = h.IsFurther || n > 0 // holds are stored in the order of creation
 	}
 	return holds
 }
 
-// Encode returns nil when nothing is held.
+// Encode serializes the holds as JSON. It returns nil if nothing is held.
 func (hs Holds) Encode() []byte {
 	var stored storedHolds
 	for _, h := range hs {
@@ -48,11 +48,11 @@ func (hs Holds) Encode() []byte {
 	case 1:
 		stored.Holds = nil
 	}
-	text, _ := json.Marshal(stored) // it has only texts, numbers and booleans
+	text, _ := json.Marshal(stored) // cannot fail for these types
 	return text
 }
 
-// Clone returns a copy that can be changed.
+// Clone returns a copy of h whose Changes, Undone, Removals and Gates can be modified independently.
 func (h *Hold) Clone() *Hold {
 	c := *h
 	c.Changes, c.Undone, c.Removals, c.Gates = map[string]string{}, map[string]string{}, map[string]bool{}, slices.Clone(h.Gates)
@@ -62,7 +62,8 @@ func (h *Hold) Clone() *Hold {
 	return &c
 }
 
-// add returns the holds with that of a further undo. It joins the holds of one run, and those of one resource.
+// add appends the hold of a new rollback. Existing holds for the same record, or with a resource in common, are merged into
+// it.
 func (hs Holds) add(further *Hold) (all Holds) {
 	newest := further
 	for _, h := range hs {
@@ -77,7 +78,7 @@ func (hs Holds) add(further *Hold) (all Holds) {
 			all = append(all, h)
 		}
 	}
-	if newest.Record > further.Record { // settle undo goes back in time, and the manifest is still that of the later run
+	if newest.Record > further.Record { // an older run was rolled back, but the manifest is still the newer run's
 		further.Hash, further.IsOlder = newest.Hash, true
 		further.Digests = overlay(further.Digests, newest.Digests)
 	}
@@ -92,7 +93,7 @@ func (h *Hold) belongsWith(other *Hold) bool {
 	return h.nameRecord() == other.nameRecord() || slices.ContainsFunc(other.ListHeld(), isShared)
 }
 
-// nameRecord returns the name that the record has once it is closed.
+// nameRecord returns the name of the hold's undo record, without openSuffix.
 func (h *Hold) nameRecord() string { return strings.TrimSuffix(h.Record, openSuffix) }
 
 func (hs Holds) listRecords() (names []string) {
@@ -102,7 +103,7 @@ func (hs Holds) listRecords() (names []string) {
 	return names
 }
 
-// HoldWholeRuns reports whether one of the holds is for a run without a selection.
+// HoldWholeRuns reports whether any of the holds applies to an unfiltered run.
 func (hs Holds) HoldWholeRuns() bool {
 	return slices.ContainsFunc(hs, func(h *Hold) bool { return h.HoldsFor(model.Selection{}) })
 }

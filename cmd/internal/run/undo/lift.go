@@ -9,20 +9,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Outlook is what a later run knows before it applies.
+// Outlook is the input of Hold.Review: the current manifest, its edits since the rollback, and a plan of the held resources
+// and the resources connected to them.
 type Outlook struct {
 	Whole      *model.Manifest
 	Part       *model.Manifest // the result of Hold.Select
-	Planned    []model.Result  // the plan of Part
-	IsComplete bool            // no resource waits for a fact
+	Planned    []model.Result  // one result for each resource of Part
+	IsComplete bool            // no resource depends on an unread fact
 	Sight      Sight
-	Holds      Holds // all of the state
+	Holds      Holds // all stored holds
 	Edits      *Edits
 }
 
-// Review compares the hold with a later manifest and its plan. It returns why the hold ends, as a clause for a
-// message. If the hold stays, it returns "", and updates the hold. apply --again ends a hold too.
-// After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need the hold of a lock-out.
+// Review decides whether the current manifest and plan end the hold, and returns the reason as a message fragment. If the
+// hold continues, Review updates it and returns "". The caller handles --again.
+//
+// After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need it as protection
+// from a lockout.
 func (h *Hold) Review(o Outlook) (reason string) {
 	h.noteApart(o.Holds)
 	for _, rule := range endRules {
@@ -34,7 +37,7 @@ func (h *Hold) Review(o Outlook) (reason string) {
 	return ""
 }
 
-// Each of these rules returns why a hold ends, or "". The rules that name the edit most exactly come first.
+// endRules each return the reason why a hold ends, or "". The rules with the most specific messages come first.
 var endRules = []func(*Hold, Outlook) string{
 	(*Hold).endByDeletion,
 	(*Hold).endByRedeclaration,
@@ -44,8 +47,8 @@ var endRules = []func(*Hold, Outlook) string{
 	(*Hold).endLockOutByAnyEdit,
 }
 
-// endLockOutByAnyEdit lets any edit end the hold of a lock-out: a missing account, rule or notify has no edge to
-// what was undone. The run has to be able to notice the same lock-out again.
+// endLockOutByAnyEdit ends a lockout hold after any manifest edit, provided that this run could detect the same lockout.
+// The fix, such as a missing account, rule or `notify`, need not be connected to a held resource.
 func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
 	if h.followsLockOut() && !h.Escapes(o.Sight) && o.Edits.isManifestEdited() {
 		return "the manifest or one of its values has changed, which may correct the lock-out"
@@ -53,7 +56,7 @@ func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
 	return ""
 }
 
-// endByRedeclaration ends the hold if an edit has brought back a resource whose removal was undone.
+// endByRedeclaration ends the hold if a resource whose removal was rolled back is declared again.
 func (h *Hold) endByRedeclaration(o Outlook) string {
 	at := slices.IndexFunc(o.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] })
 	if at >= 0 && o.Edits.isManifestEditedOrUnknown() {
@@ -62,8 +65,8 @@ func (h *Hold) endByRedeclaration(o Outlook) string {
 	return ""
 }
 
-// endByCause ends the hold if the reason for which a check or a service has undone the run may be gone.
-// A new connected resource can be that reason, such as a directory that a release has lacked.
+// endByCause ends the hold if an edit may have fixed the failure behind it: `again` was increased, a failed health check
+// was edited or deleted, or a connected resource was added, such as a missing directory.
 func (h *Hold) endByCause(o Outlook) string {
 	if h.Cause == nil {
 		return ""
@@ -90,17 +93,17 @@ const (
 	wasDeleted = " was deleted or turned off"
 )
 
-// describeCheckEdit returns how the manifest has changed a check that caused the undo, or "".
+// describeCheckEdit returns a message fragment if a manifest edit changed or deleted the failed health check id, or "".
 func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 	check, before := findCheck(o.Whole, id), h.Cause.Checks[id]
 	if check == nil {
 		isRoleUpdate := isCheckOfRole(id) && !o.Edits.isDeletedByManifest(id)
-		if isRoleUpdate || !o.IsComplete { // a fact may yet give a check this name
+		if isRoleUpdate || !o.IsComplete { // the check may reappear once all facts are read
 			return ""
 		}
 		return wasDeleted
 	}
-	isChanged := check.Sum != "" && before != "" && check.Sum != before // a check that waits for a fact has no sum
+	isChanged := check.Sum != "" && before != "" && check.Sum != before // Sum is empty if the check depends on an unread fact
 	if isOfType(check) {
 		isChanged = o.Edits.isCheckEdited(id)
 	}
@@ -110,8 +113,8 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 	return ""
 }
 
-// endByDeletion ends the hold if an edit has deleted a held resource. It only drops a resource that an update
-// of a role has deleted, or that only the earlier of two undone runs had.
+// endByDeletion ends the hold if a manifest edit deleted a held resource. If a role update deleted the resource, or
+// h.IsOlder is set, the resource is only dropped from the hold.
 func (h *Hold) endByDeletion(o Outlook) string {
 	for _, id := range h.listUndeclared(o) {
 		if !h.IsOlder && o.Edits.isDeletedByManifest(id) {
@@ -122,10 +125,11 @@ func (h *Hold) endByDeletion(o Outlook) string {
 	return ""
 }
 
-// noteApart remembers the resources of the other holds, whose correction can take several edits.
+// noteApart adds the resources of the other holds to h.Apart. They stay listed after those holds end, because a fix can
+// take several edits.
 func (h *Hold) noteApart(all Holds) {
 	for _, other := range all {
-		if other.Run != h.Run { // a failure of the same run is part of the same change
+		if other.Run != h.Run { // holds from the same run belong to the same change
 			h.Apart = slices.Concat(h.Apart, other.ListChanged())
 		}
 	}
@@ -133,7 +137,7 @@ func (h *Hold) noteApart(all Holds) {
 }
 
 func (h *Hold) listUndeclared(o Outlook) []string {
-	if !o.IsComplete { // a resource that waits for a fact may get the id
+	if !o.IsComplete { // a missing resource may reappear once all facts are read
 		return nil
 	}
 	declared := map[string]bool{}
@@ -144,9 +148,9 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return declared[id] })
 }
 
-// endByConnectedEdit ends the hold if an edit changes an object that is connected with a held one. The edit
-// may complete the undone change, as the application's copy of a password does. A service that a held
-// resource refreshes does not count: it is due with or without the edit, and its status is not WouldRun.
+// endByConnectedEdit ends the hold if a connected resource was edited or added, and would make a change. That may complete
+// the rolled-back change, such as by updating an application's copy of a password. A service that a held resource refreshes
+// does not count: it would be refreshed anyway, and its status is not WouldRun.
 func (h *Hold) endByConnectedEdit(o Outlook) string {
 	for n := range o.Planned {
 		r := &o.Part.Resources[n]
@@ -161,7 +165,8 @@ func (h *Hold) endByConnectedEdit(o Outlook) string {
 	return ""
 }
 
-// isConnectedEdit reports whether a connected resource with an object was edited or added. A resource of Apart does not count.
+// isConnectedEdit reports whether the connected resource r was edited or added. Held resources, those in h.Apart, and those
+// without objects (commands) do not count.
 func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
 	id := r.ID()
 	if h.HasChange(id) || slices.Contains(h.Apart, id) || len(r.Objects) == 0 {
@@ -187,8 +192,8 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 	return ""
 }
 
-// followChange reports whether a held resource would make another change, or none. Otherwise it notes what
-// the plan tells of the held change.
+// followChange reports whether a held resource would now make a different change, or none, which ends the hold. Otherwise
+// it may update h.Changes from the plan.
 func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
 	switch id := r.ID(); {
 	case e.isUndecidedByMissingFile(id):
@@ -199,44 +204,45 @@ func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) 
 		return h.followStable(r, e.hasOtherValues(id))
 	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
 		return h.followDue(r, planned, e.hasOtherValues(id))
-	case !e.isChangedByManifest(id): // the plan is uncertain or has failed, as when a git server does not answer
+	case !e.isChangedByManifest(id): // the plan failed or is uncertain, as when a git server is down
 		return false
-	case h.Changes[id] == "": // without a sum, each edit of the resource may be the correction
+	case h.Changes[id] == "": // no fingerprint to compare, so any edit may be the fix
 		return true
 	}
 	isLikely := planned.Status == model.MayRun && planned.Change.DiffSum != ""
 	return isLikely && !isSameChange(sumChange(r, planned), h.Changes[r.ID()])
 }
 
-// followStable is followChange for a resource that has nothing to do.
+// followStable implements followChange for a resource that needs no change.
 func (h *Hold) followStable(r *model.Resource, hasOtherValues bool) (isCorrected bool) {
-	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // its object is not back exactly, or it is a command
+	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // not restored exactly, or a command
 	if tellsNothing && !hasOtherValues {
 		delete(h.Changes, r.ID())
 		return false
 	}
-	return true // the commit was reverted, or someone has made the change by hand
+	return true // the commit was reverted, or someone made the change by hand
 }
 
-// followDue is followChange for a resource that is certain to act.
+// followDue implements followChange for a resource that is certain to make a change.
 func (h *Hold) followDue(r *model.Resource, planned *model.Result, hasOtherValues bool) (isCorrected bool) {
 	id, now := planned.ID, sumChange(r, planned)
 	switch held, undone := h.Changes[id], h.Undone[id]; {
 	case undone != "" && isSameChange(now, undone):
 		h.Changes[id] = undone
 		return false
-	case r.Footprint.Switches != nil && !hasOtherValues: // the change of a service also differs when the service is down
+	case r.Footprint.Switches != nil && !hasOtherValues: // an outage alone also alters a service's planned change
 		return false
 	case held != "":
 		return !isSameChange(now, held)
-	case hasOtherValues || h.hasOtherGoal(r, planned): // without a sum, each edit of the resource may be the correction
+	case hasOtherValues || h.hasOtherGoal(r, planned): // no fingerprint to compare, so any edit may be the fix
 		return true
 	}
-	h.Changes[id] = now // the resource is declared as in the undone run, so this is its change
+	h.Changes[id] = now // the resource is unedited, so this is the held change
 	return false
 }
 
-// hasOtherGoal reports whether a resource with the same declaration has another goal, such as a new commit on a branch.
+// hasOtherGoal reports whether an unedited resource now has a different target state, such as a new commit on a branch. It
+// is false unless health checks or the `access` test would verify the new attempt.
 func (h *Hold) hasOtherGoal(r *model.Resource, planned *model.Result) bool {
 	now, undone := findGoal(sumChange(r, planned)), findGoal(h.Undone[planned.ID])
 	areKnown := now != "" && undone != ""
@@ -244,11 +250,11 @@ func (h *Hold) hasOtherGoal(r *model.Resource, planned *model.Result) bool {
 	return isJudgedAgain && areKnown && now != undone
 }
 
-// findGoal returns the model.Reversal.Goal in a result of sumChange, or "".
+// findGoal extracts the model.Reversal.Goal from a result of sumChange, or returns "".
 func findGoal(sum string) string { return sum[min(len(sum), 2*sha256.Size):] }
 
-// isSameChange compares two results of sumChange. A plan may not know the goal. Where both have it, the goal
-// decides: the diff also changes when someone writes to the object.
+// isSameChange compares two results of sumChange. If both include a goal (the target state), only the goals are compared,
+// because the diff also changes when someone modifies the object. A plan may lack the goal.
 func isSameChange(a, b string) bool {
 	if findGoal(a) != "" && findGoal(b) != "" {
 		return findGoal(a) == findGoal(b)
@@ -256,8 +262,8 @@ func isSameChange(a, b string) bool {
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }
 
-// IsWorthPlanning reports whether the plan of a resource of Select can end the hold: it is held, it refreshes a held
-// one, or it was edited. Any other due resource, such as a stopped database, would only make these plans uncertain.
+// IsWorthPlanning reports whether the plan of r can end the hold: r is held, refreshes a held resource, or was edited.
+// Planning other resources, such as a stopped database, would only make the relevant results uncertain.
 func (h *Hold) IsWorthPlanning(e *Edits, r *model.Resource) bool {
 	return h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange) || h.isConnectedEdit(e, r)
 }

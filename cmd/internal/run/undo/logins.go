@@ -7,45 +7,45 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// LoginPolicy says what an undo does with the objects that decide who can log in. Package lockout has it.
+// LoginPolicy decides how a rollback treats the objects that control who can log in. Package lockout implements it.
 type LoginPolicy func(Situation) Rulings
 
-// Situation is what a LoginPolicy is told of an undo.
+// Situation is the input of a LoginPolicy.
 type Situation struct {
 	Order   Order
-	Changes []Change // one for each object of the record
-	HasPins bool     // the run has made a change that cannot be undone
+	Changes []Change // one for each item of the record
+	HasPins bool     // the run made an irreversible change
 }
 
-// Change is an object of a record, as far as it tells who has access.
+// Change describes a recorded object for a LoginPolicy.
 type Change struct {
 	Subject model.Subject
-	ID      string // of its resource
+	ID      string // the resource that changed it
 
 	IsChanged, CanReturn, IsRefresh, WasAbsent bool
 
-	Owners      []string // the ids of the steps that have changed it
-	Subscribers []string // of these steps
+	Owners      []string // ids of all resources that changed it
+	Subscribers []string // ids of their subscribers
 
-	// The rest is set only if Order.IsGuessed, for a file with grants that can be read.
+	// The remaining fields are set only if Order.IsGuessed, and only for a readable sudo or sshd file.
 	Former, Present []model.Grant
-	FeedsWorse      bool // a service that has become worse subscribes to it
+	FeedsWorse      bool // a regressed service subscribes to the file
 }
 
-// Rulings are the answer of a LoginPolicy.
+// Rulings are the result of a LoginPolicy.
 type Rulings struct {
-	Login   string   // takes the place of Order.Login
+	Login   string   // replaces Order.Login
 	Changes []Ruling // one for each of Situation.Changes
 }
 
-// Ruling is what a LoginPolicy says of one object.
+// Ruling is a LoginPolicy's decision for one object.
 type Ruling struct {
-	Stays       string // why it does not go back, or ""
-	EndsLockOut bool   // its return may let an admin in, so no pin keeps it
-	Readmits    bool   // the report has to say that its return may give somebody access again
+	Stays       string // why the object is not rolled back, or ""
+	EndsLockOut bool   // restoring it may let an admin log in, so irreversible changes do not block it
+	Readmits    bool   // the report must say that restoring it may restore someone's access
 }
 
-// ListChanges returns the objects of a record, without their grants.
+// ListChanges returns a Change for each item of the record. Former, Present and FeedsWorse are not set.
 func (r *Record) ListChanges() []Change {
 	changes := make([]Change, len(r.items))
 	for n, it := range r.items {
@@ -86,12 +86,12 @@ func (c *choice) addGrants(ctx context.Context, n int, change *Change) {
 	change.FeedsWorse = slices.ContainsFunc(c.listSubscribers(n), isWorse)
 }
 
-// HasChangedAccount reports whether the run has changed the account or the keys of a user.
+// HasChangedAccount reports whether the run changed a user's account or ssh keys.
 func (r *Record) HasChangedAccount(user string) bool {
 	return slices.ContainsFunc(r.items, func(it *item) bool { return it.Account == user && !it.isUnchanged() })
 }
 
-// MayCloseLogin reports whether a step has changed something that can close a login.
+// MayCloseLogin reports whether the run changed an object that can affect logins, or made an irreversible change.
 func (r *Record) MayCloseLogin() bool {
 	isGate := func(n int) bool { return r.items[n].IsGate }
 	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
@@ -99,7 +99,8 @@ func (r *Record) MayCloseLogin() bool {
 	})
 }
 
-// HasChangedAfter reports whether a file of a program, as in model.FindGrantor, has changed after the last change of some services.
+// HasChangedAfter reports whether a configuration file of program ("sshd" or "sudo") changed after the last change or
+// refresh of the given services.
 func (r *Record) HasChangedAfter(program string, services []string) (isUnread bool) {
 	isOfProgram := func(n int) bool { return model.FindGrantor(r.items[n].Name) == program }
 	for _, s := range r.listSteps() {

@@ -7,15 +7,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// FindNext returns the record that settle undo takes back, or nil: the newest that is not undone. With force it
-// is the one which was undone last, if something of it has stayed.
+// FindNext returns the record for `settle undo`: the newest one that has not been rolled back, or nil. With force, it
+// prefers the record that was rolled back last, if some of its changes remain.
 func (s Store) FindNext(force bool) (*Record, error) {
 	names, err := s.list()
 	if err != nil {
 		return nil, err
 	}
 	var last, next *Record
-	pins := map[string]string{} // of the later runs
+	pins := map[string]string{} // collected from the newer records
 	for _, name := range names {
 		r, err := s.read(name)
 		if err != nil {
@@ -41,14 +41,14 @@ func (s Store) FindNext(force bool) (*Record, error) {
 	return next, nil
 }
 
-// isUndone reports whether settle undo goes on to the run before.
+// isUndone reports whether `settle undo` is finished with this record, and moves on to the previous run.
 func (r *Record) isUndone() bool {
 	switch {
 	case r.ended == nil || r.begun != nil:
 		return false
-	case r.hasFailed && !r.ended.Force: // it is tried again until --force has failed too
+	case r.hasFailed && !r.ended.Force: // retried until --force has failed too
 		return false
-	case !r.ended.IsAutomatic && r.ended.Only == nil: // the same order would leave the same
+	case !r.ended.IsAutomatic && r.ended.Only == nil: // repeating a full manual rollback would restore nothing more
 		return true
 	}
 	return !r.hasLeftSomething()
@@ -56,12 +56,12 @@ func (r *Record) isUndone() bool {
 
 func (r *Record) hasWorkForForce() bool { return r.hasLeftSomething() || len(r.owed) > 0 }
 
-// hasLeftSomething reports whether a change has stayed without undo: false.
+// hasLeftSomething reports whether any change is still in place, ignoring resources with `undo: false`.
 func (r *Record) hasLeftSomething() bool {
 	return r.hasWork() || slices.ContainsFunc(r.listSteps(), r.isPinning)
 }
 
-// hasWork reports whether an undo could still bring something back.
+// hasWork reports whether a rollback could still restore anything.
 func (r *Record) hasWork() bool { return slices.ContainsFunc(r.listSteps(), r.hasWorkOf) }
 
 func (r *Record) hasWorkOf(s *step) bool {
@@ -69,14 +69,14 @@ func (r *Record) hasWorkOf(s *step) bool {
 }
 
 func isWork(s *step, it *item) bool {
-	if s.outcome == outcomeFailed && it.Former.Sum == "" { // a command that fails in each run would displace other records
+	if s.outcome == outcomeFailed && it.Former.Sum == "" { // or a command that always fails would evict useful records
 		return false
 	}
 	return it.canReturn()
 }
 
-// FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it.
-// Else it returns nil.
+// FindOwing returns the hold's undo record if the rollback left a refresh pending, and an Order that retries the refresh.
+// Otherwise the record is nil.
 func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
 	if len(owed) == 0 || h.IsOfFailure {
 		return nil, Order{}
@@ -85,7 +85,7 @@ func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
 	isOwed := func(n int) bool {
 		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.ID == r.items[n].ID })
 	}
-	if err != nil || !slices.ContainsFunc(r.owed, isOwed) { // settle undo reports the error
+	if err != nil || !slices.ContainsFunc(r.owed, isOwed) { // `settle undo` reports the error
 		return nil, Order{}
 	}
 	order := *r.ended

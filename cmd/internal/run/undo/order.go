@@ -7,52 +7,53 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Order says what an undo takes back.
+// Order is a rollback request: which changes to roll back, and why.
 type Order struct {
-	Only        []string `json:"only,omitempty"` // ids or names of resources and instances; nil for the run
+	Only        []string `json:"only,omitempty"` // ids or names of resources and role instances; nil means all
 	Force       bool     `json:"force,omitempty"`
 	IsAutomatic bool     `json:"automatic,omitempty"`
 	Worse       []string `json:"worse,omitempty"`
-	Login       string   `json:"login,omitempty"` // the account that the run has locked out
-	// HasMoved says that the run has moved the login. The former one may be closed for good.
+	Login       string   `json:"login,omitempty"` // the account that the run locked out
+	// HasMoved is set if the run switched to a new ssh login. The old login may no longer work.
 	HasMoved bool `json:"moved,omitempty"`
-	// Lost are the admins who have lost their access, with an account that is still open. When no admin is
-	// left, one of them becomes Login.
+	// Lost lists the admins who lost access, but whose accounts are still enabled. If no admin is left, one of them becomes
+	// Login.
 	Lost []string `json:"lost,omitempty"`
-	// Replaced are the admins who have lost their access in a run that has made a new one.
+	// Replaced lists the admins who lost access in a run that also added a new admin.
 	Replaced []string `json:"replaced,omitempty"`
-	// Selection is that of the run which an automatic undo takes back.
+	// Selection is the --only and tag filter of the run that is rolled back automatically.
 	Selection model.Selection `json:"selection,omitzero"`
-	Sight     Sight           `json:"sight,omitempty"` // of that run
-	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
+	Sight     Sight           `json:"sight,omitempty"` // how well that run could detect a lockout
+	// OnlyRefreshes restores nothing, and only retries the refreshes that failed in the last rollback.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 
-	// Layer is set after a lock-out that the test of the key access has found. The accounts of Admins then go back too.
+	// Layer is set if the `access` login test found a lockout. The accounts in Admins may then be restored too.
 	Layer  Layer    `json:"layer,omitempty"`
 	Admins []string `json:"admins,omitempty"`
-	// KeepsLogin is set when an admin still gets in. The undo then leaves the ssh server, PAM and sudo alone, because
-	// their former files may admit a leaver. The Faulty resources, and an ssh server that has failed, are the exceptions.
+	// KeepsLogin is set if an admin can still log in. sshd, PAM and sudo are then not rolled back, because their old files
+	// may admit a removed user. The exceptions are the resources in Faulty, and sshd if HasServerFailed.
 	KeepsLogin      bool     `json:"keeps_login,omitempty"`
 	Faulty          []string `json:"faulty,omitempty"`
 	HasServerFailed bool     `json:"sshd_failed,omitempty"`
 }
 
-// Layer says how far the undo of a lock-out reaches. Package lockout/tested has the layers; any other undo has 0.
+// Layer is a stage of a lockout rollback, as defined in package lockout/tested. It is 0 for any other rollback.
 type Layer int
 
-// IsLockOut reports whether the run has locked out its caller, or every admin.
+// IsLockOut reports whether the run locked out the user who started it, or every admin.
 func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Worse, model.CheckAdmin) }
 
-// IsGuessed reports whether an automatic undo has no test of the key access that tells whose access may return.
+// IsGuessed reports whether this is an automatic rollback without an `access` test result, so that heuristics decide whose
+// access is restored.
 func (o *Order) IsGuessed() bool { return o.IsAutomatic && o.Layer == 0 && !o.KeepsLogin }
 
-// IsOfPort reports whether the run has given the ssh server a port on which no one will reach it.
+// IsOfPort reports whether the run configured sshd with an unreachable port.
 func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
-// endsLockOut reports whether the undo has to let somebody in again, now or at the next start of the ssh server.
+// endsLockOut reports whether the rollback is for a lockout, including one that would begin when sshd next starts.
 func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() || o.Layer > 0 }
 
-// names reports whether the order is about a step.
+// names reports whether step s is within the scope of the rollback.
 func (o *Order) names(s *step) bool {
 	_, name, _ := strings.Cut(s.ID, "#")
 	isNamed := func(id string) bool { return slices.Contains(o.Only, id) }
@@ -64,16 +65,16 @@ func (o *Order) names(s *step) bool {
 	case isNamed(s.ID) || isNamed(name) || slices.ContainsFunc(s.Instances, isNamed):
 		return true
 	}
-	// A removal belongs to the resources that have waited for it.
+	// A removal is rolled back together with the resources that depended on it.
 	return o.IsAutomatic && slices.ContainsFunc(s.Followers, isNamed)
 }
 
-// Concerns reports whether the run has changed something that an order is about, beyond refreshing it.
+// Concerns reports whether the record has a change, other than a refresh, within the scope of o.
 func (r *Record) Concerns(o Order) bool {
 	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return o.names(s) && !r.onlyRefreshes(s) })
 }
 
-// Refreshes reports whether a change of the record has a subscriber with an id. A nil record has none.
+// Refreshes reports whether the resource id subscribes to any recorded change. r may be nil.
 func (r *Record) Refreshes(id string) bool {
 	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return slices.Contains(s.Subscribers, id) })
 }

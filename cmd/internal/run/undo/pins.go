@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A change that cannot be undone pins its own resource, and all that is upstream or downstream of that.
-// A command that has run also pins the resources that it names in pins, and no others for them.
+// To "pin" a resource is to block its rollback. An irreversible change pins its own resource, and all its dependencies and
+// dependents. A command that ran also pins the resources in its `pins` property, but not their dependencies or dependents.
 
-// findLasting returns what of a step cannot be undone, or "".
+// findLasting describes the irreversible part of a step, or returns "".
 func (r *Record) findLasting(s *step) string {
 	lasting := s.Lasting
 	for _, n := range s.Items {
@@ -20,10 +20,11 @@ func (r *Record) findLasting(s *step) string {
 	return lasting
 }
 
-// isPinning reports whether a step has made a change that cannot be undone. With undo: false it pins nothing.
+// isPinning reports whether a step made an irreversible change, which blocks the rollback of related resources. A resource
+// with `undo: false` blocks nothing.
 func (r *Record) isPinning(s *step) bool { return !s.Stays && r.findLasting(s) != "" }
 
-// findPins returns the id of the change that pins a resource, by the id of that resource.
+// findPins maps each resource whose rollback is blocked to the id of the change that blocks it.
 func (r *Record) findPins() map[string]string {
 	var pinning []string
 	for _, s := range r.listSteps() {
@@ -49,7 +50,7 @@ func (r *Record) findPins() map[string]string {
 	return pins
 }
 
-// spreadPins pins all that some changes reach by edges. A resource keeps its first pin.
+// spreadPins adds to pins every resource that is reachable from pinning through edges. Existing entries are kept.
 func spreadPins(pins map[string]string, pinning []string, edges map[string][]string) {
 	seen := map[string]bool{}
 	for _, pin := range pinning {
@@ -65,7 +66,7 @@ func spreadPins(pins map[string]string, pinning []string, edges map[string][]str
 	}
 }
 
-// findPin returns the id of the change that pins an item, or "".
+// findPin returns the id of the change that blocks restoring an item, or "".
 func (c *choice) findPin(cand *candidate) string {
 	for _, s := range cand.owners {
 		if pin := c.pins[s.ID]; pin != "" {
@@ -73,20 +74,20 @@ func (c *choice) findPin(cand *candidate) string {
 		}
 	}
 	if cand.item.Kind == model.ObjectUnit && !cand.item.Former.IsAbsent {
-		return c.findPinOfNewUnit() // the former daemon must not run beside a successor that stays
+		return c.findPinOfNewUnit() // the old daemon must not run beside a replacement that is kept
 	}
 	return ""
 }
 
-// namesPin reports whether a command of the record has one of some steps in its pins.
+// namesPin reports whether the `pins` property of a recorded command lists any of the steps in pinned.
 func (r *Record) namesPin(command string, pinned []*step) bool {
 	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
 		return s.ID == command && slices.ContainsFunc(pinned, func(p *step) bool { return slices.Contains(s.Pins, p.ID) })
 	})
 }
 
-// findPinOfNewUnit returns the id of a change that pins a unit which the run has started or enabled, or "".
-// While such a unit is kept, the undo starts no former unit.
+// findPinOfNewUnit returns the id of a change that blocks the rollback of a unit which the run started or enabled, or "".
+// While such a unit is kept, the rollback starts no previous unit.
 func (c *choice) findPinOfNewUnit() string {
 	for n, it := range c.record.items {
 		isNewUnit := it.Kind == model.ObjectUnit && it.Former.IsAbsent && !it.isRefresh()
@@ -97,12 +98,13 @@ func (c *choice) findPinOfNewUnit() string {
 	return ""
 }
 
-// isChanged reports whether a step may have changed an item.
+// isChanged reports whether any step may have changed item n.
 func (c *choice) isChanged(n int) bool {
 	return len(c.owners[n]) > 0 && !c.record.items[n].isUnchanged()
 }
 
-// coversPins reports whether the record pins all that another one does.
+// coversPins reports whether r blocks the rollback of every resource that other blocks, apart from other's irreversible
+// changes themselves.
 func (r *Record) coversPins(other *Record) bool {
 	own := r.findPins()
 	for id, pin := range other.findPins() {

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NoteLasting returns the one note of a plan about the changes that could not be undone, or nothing.
+// NoteLasting returns a single note that lists a plan's irreversible changes, or nil if there are none.
 func NoteLasting(resources []model.Resource, results []model.Result, redact func(string) string) []model.Problem {
 	var reasons, advice []string
 	ids := map[string][]string{}
@@ -36,12 +36,12 @@ func NoteLasting(resources []model.Resource, results []model.Result, redact func
 	return []model.Problem{{Advice: note, Note: true}}
 }
 
-// foreseeLasting returns what of a planned change could not be undone, or "".
+// foreseeLasting describes the irreversible part of a planned change, or returns "".
 func foreseeLasting(r *model.Resource, planned *model.Result) string {
 	if !planned.Pending || !IsRecorded(r) {
 		return ""
 	}
-	if planned.Reversal == nil && planned.Status == model.MayRun { // its check has not come far enough to tell
+	if planned.Reversal == nil && planned.Status == model.MayRun { // Check could not determine the change yet
 		return ""
 	}
 	return explainLasting(r, planned)

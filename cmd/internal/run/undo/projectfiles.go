@@ -5,10 +5,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// projectFiles has sets of resource ids, for the properties with type: file.
+// projectFiles contains sets of the resources affected by `type: file` properties, which pass a file to a script type.
 type projectFiles struct {
-	readers map[string]bool // the resources that have such a file
-	lacking map[string]bool // the resources whose file is missing, and all that depend on them
+	readers map[string]bool // resources with such a property
+	lacking map[string]bool // resources whose file is missing, and their dependents
 }
 
 func findProjectFiles(whole *model.Manifest) projectFiles {
@@ -26,14 +26,14 @@ func findProjectFiles(whole *model.Manifest) projectFiles {
 	return files
 }
 
-// isUndecidedByMissingFile reports whether the plan of a resource says nothing about the held change. A program
-// may keep the deployed version when its file is missing, which looks like a reverted change. An edit still counts.
+// isUndecidedByMissingFile reports whether a resource's plan must be ignored because a `type: file` file is missing. The
+// script may then keep the deployed version, which looks like a reverted change. It is false if the resource was edited.
 func (e *Edits) isUndecidedByMissingFile(id string) bool {
 	return e.files.lacking[id] && !e.isChangedByManifest(id)
 }
 
-// hasNewProjectFile reports whether a resource's file has other content than in the undone run.
-// The plan may not show that, because the program chooses the text of its change.
+// hasNewProjectFile reports whether the content of a resource's `type: file` file changed since the rolled-back run. The
+// plan may not show that, because the script produces the diff.
 func (e *Edits) hasNewProjectFile(id string) bool {
 	return e.files.readers[id] && differ(e.before.ByID[id].Sources, e.now.ByID[id].Sources)
 }

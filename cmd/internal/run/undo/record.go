@@ -8,107 +8,109 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Record is what one run has changed, together with the runs that it has passed its record to.
+// Record is the undo log of a run: its changes, and the snapshots taken before them. If the run was not verified, later
+// runs continue the same record.
 type Record struct {
 	Runs    []string
-	Before  map[string]bool // what passed before the first change, by id; nil when the next run has to ask
-	Secrets []string        // those that its names and commands spell out; a record of 0.4 has all of its run
+	Before  map[string]bool // health check results before the first change, by id; nil if they must be rerun
+	Secrets []string        // secrets that appear in its names and commands; settle 0.4 stored all secrets
 	Verdict Verdict
 
-	hash      string    // of the manifest of the last run
-	rollout   time.Time // of the last run
-	questions string    // from before the first run
-	digests   Digests   // of the last run
-	running   []string  // the ids of the services that ran before the first run
+	hash      string    // the last run's Manifest.Hash
+	rollout   time.Time // when the last run's ssh rollout began
+	questions string    // the health checks stored for `settle check` before the first run
+	digests   Digests   // from the last run
+	running   []string  // ids of the services that were running before the first run
 	steps     []*step
 	items     []*item
-	edges     map[string][]string // what each resource of steps waits for, and so on upstream
+	edges     map[string][]string // dependencies by resource id, for the steps and all they depend on
 	creations map[model.Object][]*model.Creation
-	sealed    map[model.Object][]*item // those whose sum after a run is known
+	sealed    map[model.Object][]*item // the items whose post-run checksum is known
 
-	begun    *Order // an undo that has not ended
-	attempts int    // of that undo
-	tried    []int  // the items that it has chosen
+	begun    *Order // a rollback that has started but not finished
+	attempts int    // how often that rollback was started
+	tried    []int  // the items that it selected
 
-	ended     *Order // the last undo that has ended
+	ended     *Order // the last finished rollback
 	endedAt   time.Time
-	owed      []int // the refreshes that have failed in that undo
-	hasFailed bool  // any of its steps has failed
+	owed      []int // the refreshes that failed in that rollback
+	hasFailed bool  // a step of that rollback failed
 
-	lacksSecrets bool // another process has written it, and had secrets that an undo may show
+	lacksSecrets bool // written by another process, whose secrets this one cannot redact
 
-	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
+	laterPins map[string]string // the result of findPins for the newer records that `settle undo` has passed
 
 	log log
 }
 
-// Verdict says whether the run of a record has been judged.
+// Verdict is whether a record's changes have been through post-apply verification.
 type Verdict string
 
-// The verdicts. A record without VerdictGiven passes to the next run.
+// The verification states. Unless a record has VerdictGiven, the next run continues it.
 const (
-	VerdictNone      Verdict = ""          // the run was stopped, so the next one has to judge it
-	VerdictPostponed Verdict = "postponed" // the next run that changes something judges both
+	VerdictNone      Verdict = ""          // not verified; if the run stops now, the next run verifies it
+	VerdictPostponed Verdict = "postponed" // the next run that changes something verifies both
 	VerdictGiven     Verdict = "given"
 )
 
-// step is one resource that has acted.
+// step is the record of one resource's change.
 type step struct {
 	ID          string         `json:"id"`
 	Pos         model.Pos      `json:"pos"`
 	Instances   []string       `json:"instances,omitempty"`
 	Subscribers []string       `json:"subscribers,omitempty"`
-	Followers   []string       `json:"followers,omitempty"` // of a removal: the declared resources that have waited for it
+	Followers   []string       `json:"followers,omitempty"` // for a removal: the declared resources that depended on it
 	Items       []int          `json:"items,omitempty"`
-	Secret      []int          `json:"secret,omitempty"`  // the items in which it replaces a secret, and most of Hidden
-	Hidden      []int          `json:"hidden,omitempty"`  // the items that may show a secret, although it replaces none
-	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change; see resolver
+	Secret      []int          `json:"secret,omitempty"`  // the items in which it replaced a secret, plus most of Hidden
+	Hidden      []int          `json:"hidden,omitempty"`  // other items whose rollback may print a secret
+	Objects     []model.Object `json:"objects,omitempty"` // objects whose ownership records it may change; see resolver
 	Lasting     string         `json:"lasting,omitempty"`
-	Remainder   string         `json:"remainder,omitempty"` // as in model.Reversal
-	Pins        []string       `json:"pins,omitempty"`      // as in model.Resource
+	Remainder   string         `json:"remainder,omitempty"` // see model.Reversal
+	Pins        []string       `json:"pins,omitempty"`      // see model.Resource
 	Sum         string         `json:"sum,omitempty"`       // see sumChange
 	Stays       bool           `json:"stays,omitempty"`
 	IsSensitive bool           `json:"sensitive,omitempty"`
 	Removes     bool           `json:"removes,omitempty"`
-	IsRemoval   bool           `json:"removal,omitempty"`  // of a leftover, or a purge
-	HasLeft     bool           `json:"has_left,omitempty"` // the manifest had no resource of this id
+	IsRemoval   bool           `json:"removal,omitempty"`  // the pruning of an orphaned object, or a purge
+	HasLeft     bool           `json:"has_left,omitempty"` // the manifest no longer declared this id
 
 	outcome outcome
 }
 
-// outcome is what has come of a step. It is "" when the run was killed.
+// outcome is the result of a step. It is "" if the run was killed during the step.
 type outcome string
 
 const (
 	outcomeChanged outcome = "changed"
-	outcomeFailed  outcome = "failed"  // after it had begun
-	outcomeParents outcome = "parents" // it has failed, and has only made directories for its path
+	outcomeFailed  outcome = "failed"  // failed after starting its change
+	outcomeParents outcome = "parents" // failed, and only created parent directories
 	outcomeNothing outcome = "nothing"
 )
 
-// item is one subject as it was before the first step changed it.
+// item is the snapshot of an object, or a part of it, taken before the first step that changed it.
 type item struct {
-	ID string `json:"id"` // of that step; for a refresh, of the subscriber
+	ID string `json:"id"` // that step's resource; for a refresh, the subscriber
 	model.Subject
-	RawName  []byte            `json:"raw_name,omitempty"` // a Name that is no UTF-8, which JSON would change
+	RawName  []byte            `json:"raw_name,omitempty"` // set if Name is not valid UTF-8, which JSON would corrupt
 	Former   model.Description `json:"former"`
-	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
-	// IsRepair says that the item is the start of a service that ran before the run. Its return refreshes that service, and its step is not held.
+	Restarts map[string]bool   `json:"restarts,omitempty"` // see model.Resource
+	// IsRepair is set if the run started a service that was running before the run, but had stopped since. The rollback
+	// refreshes that service, and does not put it on hold.
 	IsRepair bool `json:"repair,omitempty"`
 
-	after    string // its sum after the run; "" when that is not known
-	own      string // of a file: its sum after its last step
-	isMixed  bool   // something else than its steps has changed the file too
+	after    string // checksum after the run, or "" if unknown
+	own      string // for a file: checksum after the last step that changed it
+	isMixed  bool   // something else also modified the file during the run
 	isBack   bool
 	isHidden bool // see step.Hidden
 }
 
-// isContent reports whether the return of the item may overwrite what someone else has written.
+// isContent reports whether the item is a whole path, so that restoring it may overwrite someone else's content.
 func (it *item) isContent() bool { return it.Kind == model.ObjectPath && it.Part == model.Whole }
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
-// canReturn reports whether an undo has something to bring back, and the description for it.
+// canReturn reports whether the item still needs restoring, and has a usable snapshot.
 func (it *item) canReturn() bool {
 	if it.isRefresh() || it.isBack || it.isUnchanged() {
 		return false
@@ -116,23 +118,23 @@ func (it *item) canReturn() bool {
 	return it.Former.Lasting == ""
 }
 
-// hadSecret reports whether the return of the item may put a former secret in force.
+// hadSecret reports whether restoring the item may make an old secret valid again.
 func (it *item) hadSecret() bool {
 	return it.HasSecret && !it.Former.IsAbsent && it.Kind != model.ObjectCommand
 }
 
 func (it *item) hadSecretFile() bool { return it.hadSecret() && it.Kind == model.ObjectPath }
 
-// readSum returns the sum of the object as it is now.
+// readSum returns the object's current checksum.
 func (it *item) readSum(ctx context.Context, reversers map[string]model.Reverser) (string, error) {
 	now, err := reversers[it.Reverser].Describe(ctx, it.Subject, "")
 	return now.Sum, err
 }
 
-// isUnchanged reports whether the run is known to have left the object as it was.
+// isUnchanged reports whether the object's checksum after the run equals its snapshot's.
 func (it *item) isUnchanged() bool { return it.after != "" && it.after == it.Former.Sum }
 
-// Run returns the id of the last run that has added to the record.
+// Run returns the id of the last run that wrote to the record.
 func (r *Record) Run() string { return r.Runs[len(r.Runs)-1] }
 
 // listSteps returns the steps that may have changed something.
@@ -140,5 +142,5 @@ func (r *Record) listSteps() []*step {
 	return slices.DeleteFunc(slices.Clone(r.steps), func(s *step) bool { return s.outcome == outcomeNothing })
 }
 
-// HasChanged reports whether a step may have changed something. A nil record has none.
+// HasChanged reports whether any step may have changed something. r may be nil.
 func (r *Record) HasChanged() bool { return r != nil && len(r.listSteps()) > 0 }

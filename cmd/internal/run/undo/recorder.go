@@ -14,35 +14,35 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Recorder writes the record of an apply. A nil recorder records nothing.
+// Recorder writes the undo record of an apply. A nil Recorder records nothing.
 type Recorder struct {
 	Store     Store
 	Run       string
 	Rollout   time.Time // see run.Request
 	Reversers func() map[string]model.Reverser
-	Creations []*model.Creation // before the run
-	// Start returns what passed before the first change.
+	Creations []*model.Creation // the ownership records before the run
+	// Start returns which health checks passed before the first change.
 	Start func() map[string]bool
-	// WasRunning reports whether the service of an id ran before the first change.
+	// WasRunning reports whether a service was running before the first change.
 	WasRunning func(id string) bool
-	// Current returns the whole manifest and its secrets, which change from pass to pass.
+	// Current returns the whole manifest and its secrets. Both can change as the run reads facts and reloads the manifest.
 	Current       func() (whole *model.Manifest, secrets []string)
-	Redact        func(string) string // hides these secrets
+	Redact        func(string) string // redacts those secrets
 	ReadHold      func() []byte
 	Digester      func() Digester
-	Questions     func() []byte // of settle check; it may be nil
+	Questions     func() []byte // returns the health checks stored for `settle check`; may be nil
 	ReadFreeSpace func(dir string) (bytes int64, isKnown bool)
 
 	mu        sync.Mutex
-	record    *Record // nil before the first step, unless an earlier run has passed its own
+	record    *Record // nil before the first step, unless inherited from an earlier run
 	hasBegun  bool
 	described map[itemKey]int
-	linked    map[string]bool // the resources whose edges this run has written
+	linked    map[string]bool // resources whose dependencies this run has recorded
 	former    map[model.Object][]*model.Creation
 	indexed   *model.Manifest
-	byID      map[string]*model.Resource // of indexed
+	byID      map[string]*model.Resource // the resources of indexed
 	spares    []spare
-	notes     []string // for the next resource that ends
+	notes     []string // reported with the next resource that finishes
 }
 
 type itemKey struct {
@@ -50,10 +50,10 @@ type itemKey struct {
 	part string
 }
 
-// maxWait is how long a record waits for its verdict. After that, too much else may have made the machine worse.
+// maxWait is how long a later run may still verify a record. After that, a regression could have too many other causes.
 const maxWait = 24 * time.Hour
 
-// Inherit takes over the record that FindOpen has returned, or closes it.
+// Inherit continues the record from FindOpen if it still needs verification, and closes it otherwise.
 func (c *Recorder) Inherit(open *Record) error {
 	if open == nil {
 		return nil
@@ -72,7 +72,7 @@ func (r *Record) awaitsVerdict() bool {
 	return model.AgeOfRun(r.Runs[0], time.Now()) <= maxWait
 }
 
-// Record returns the record so far, or nil.
+// Record returns the current undo record, or nil.
 func (c *Recorder) Record() *Record {
 	if c == nil {
 		return nil
@@ -80,14 +80,14 @@ func (c *Recorder) Record() *Record {
 	return c.record
 }
 
-// Pending is a step that has not ended.
+// Pending identifies a step between Intend and Conclude.
 type Pending struct {
 	step    int
 	isThere bool
 }
 
-// Intend describes what a checked resource is about to change, and returns when that is on the disk. The resource
-// is number n of walked, and left is the object of a removal. After an error it must not act.
+// Intend takes snapshots of the objects that resource n of walked is about to change, and syncs them to disk. checked is
+// the resource's Check result. For a removal, left is the orphaned object. After an error, the change must not be made.
 func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
 	if c == nil || !IsRecorded(&walked.Resources[n]) {
 		return Pending{}, nil
@@ -105,7 +105,7 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	return Pending{len(c.record.steps) - 1, true}, nil
 }
 
-// addNotes adds the notes to the error of a resource that does not act.
+// addNotes appends the pending notes to err, because Conclude will not report them for this resource.
 func (c *Recorder) addNotes(err error) error {
 	for _, note := range c.notes {
 		err = fmt.Errorf("%w; %s", err, note)
@@ -126,17 +126,18 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	noteRestarts(e.Items, walked)
 	e.Step.Followers = listFollowers(walked, n)
 	e.Step.Objects = c.noteObjects(e, left, checked.Traces)
-	// In a record without an object, a step has nothing to pin, and need not wait for the disk.
+	// Skip the fsync while the record has no snapshots: there is no rollback yet that this step could block.
 	return c.record.add(e, len(e.Items)+len(c.record.items) > 0)
 }
 
-// IsRecorded reports whether a resource that acts gets a step. A reboot comes after the verdict.
+// IsRecorded reports whether a change of r is added to the undo record. Resources that only check are not, nor are reboots,
+// which come after verification.
 func IsRecorded(r *model.Resource) bool {
 	about := r.Spec.About()
 	return !about.Check && !about.Reboots
 }
 
-// begin creates the record, or adds this run to the one that it has inherited.
+// begin creates the undo record, or adds this run to the inherited record. Later calls do nothing.
 func (c *Recorder) begin() error {
 	if c.hasBegun {
 		return nil
@@ -168,7 +169,7 @@ func (c *Recorder) begin() error {
 	return err
 }
 
-// index notes what the record has, and forgets what an entry that was not written had.
+// index rebuilds the lookup tables from the record, which discards anything from an entry that failed to be written.
 func (c *Recorder) index() {
 	c.described, c.linked = map[itemKey]int{}, map[string]bool{}
 	for n, it := range c.record.items {
@@ -194,7 +195,7 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 	}
 }
 
-// explainLasting returns what of a checked change cannot be undone, or "".
+// explainLasting describes the irreversible part of a change, or returns "".
 func explainLasting(r *model.Resource, checked *model.Result) string {
 	switch {
 	case r.Stays:
@@ -205,7 +206,7 @@ func explainLasting(r *model.Resource, checked *model.Result) string {
 	return checked.Reversal.Lasting
 }
 
-// sumChange identifies the change of a checked resource, by what a saved plan binds, followed by Reversal.Goal.
+// sumChange returns the fingerprint of a change: a SHA-256 of its diff and command, followed by Reversal.Goal.
 func sumChange(r *model.Resource, checked *model.Result) string {
 	if checked.Status == statusWatched {
 		return ""
@@ -214,7 +215,7 @@ func sumChange(r *model.Resource, checked *model.Result) string {
 	return fmt.Sprintf("%x%s", sum, cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 
-// describeAll adds the subjects of a step to its entry, and the refreshes that may follow from it.
+// describeAll adds to e the snapshots for a step: of the objects that it changes, and of the resources that it may refresh.
 func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource, checked *model.Result) error {
 	for _, s := range cmp.Or(checked.Reversal, &model.Reversal{}).Subjects {
 		n, err := c.describe(ctx, e, r, s)
@@ -238,7 +239,7 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 	return nil
 }
 
-// describe returns the number of the item of a subject, which it adds to an entry unless the record has it.
+// describe takes a snapshot of s and adds it to e, unless the record already has one. It returns the item's index.
 func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
 	key := itemKey{s.Object, s.Part}
 	if n, ok := c.described[key]; ok {
@@ -270,13 +271,14 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	return c.described[key], nil
 }
 
-// isMixed reports whether something else has written to a file since its last step.
+// isMixed reports whether something else modified a file since the last step that changed it.
 func (c *Recorder) isMixed(ctx context.Context, n int) bool {
 	it := c.record.items[n]
 	return it.isContent() && c.readSum(ctx, n) != it.own
 }
 
-// readSum returns the sum of an item as it is now, or "". An undo then treats the object as foreign.
+// readSum returns the current checksum of item n, or "" on error. A rollback then assumes that the object may have been
+// modified.
 func (c *Recorder) readSum(ctx context.Context, n int) string {
 	sum, err := c.record.items[n].readSum(context.WithoutCancel(ctx), c.Reversers())
 	if err != nil {
@@ -285,12 +287,13 @@ func (c *Recorder) readSum(ctx context.Context, n int) string {
 	return sum
 }
 
-// noteObjects returns some objects with those of some traces, and adds their former records of creation to an entry.
+// noteObjects returns objects plus the objects that traces change, and adds their ownership records from before the run to
+// e.
 func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.Trace) []model.Object {
 	objects = slices.Clone(objects)
 	names := resolver{}
 	for _, t := range traces {
-		if t.How != model.TraceSeen { // the step does not change it, so its record does not go back
+		if t.How != model.TraceSeen { // TraceSeen changes nothing, so there is nothing to roll back
 			objects = append(objects, t.Object)
 		}
 	}
@@ -304,7 +307,8 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 	return objects
 }
 
-// Conclude records what has come of a step. traces is how many of them its check had.
+// Conclude records the outcome of the step that Intend began. traces is the number of o.Traces that came from Check, and
+// that Intend already recorded.
 func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, traces int) error {
 	if !p.isThere {
 		return nil
@@ -328,20 +332,20 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 	}
 	err := c.record.add(e, false)
 	if o.Status == model.Changed {
-		c.makeRoom() // this record may now take the place of the newest one
+		c.makeRoom() // this record is now usable, so the previous one may be deleted
 		c.noteLargeCopy(c.record.steps[p.step])
 	}
-	if o.ID != "" { // else no report shows the result
+	if o.ID != "" { // a result without an id is not reported
 		o.Notes = append(o.Notes, c.notes...)
 		c.notes = nil
 	}
 	return err
 }
 
-// hasMadeParent reports whether a step has created a directory for one of its paths. That comes before the
-// download or the validation, so it can be all that a failed step has done.
+// hasMadeParent reports whether a step created a parent directory. That happens before a download or validation, so it may
+// be a failed step's only change.
 func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
-	if s.Removes || c.record.findLasting(s) != "" { // it would pin other changes, although its own was not made
+	if s.Removes || c.record.findLasting(s) != "" { // the irreversible change was not made, and must not block a rollback
 		return false
 	}
 	dirs := map[model.Object]bool{}
@@ -355,8 +359,8 @@ func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
 	})
 }
 
-// Seal records how the run has left its objects, and its verdict. With asksAgain, a later run of the record asks
-// for itself what passes before its change.
+// Seal records the verification state, and the objects' checksums after the run. If asksAgain is set, a run that continues
+// the record reruns the health checks for its own baseline.
 func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) error {
 	if c.Record() == nil {
 		return nil
@@ -379,13 +383,13 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	}
 	s.Digests = c.digestRun(verdict)
 	err := c.record.add(e, true)
-	if err != nil { // an undo on a full disk must not take these objects for foreign ones, and back them up
+	if err != nil { // keep it in memory, or a rollback on a full disk would back up these objects as modified
 		c.record.replay(e)
 	}
 	return err
 }
 
-// Close closes a record that has its verdict. Any other stays open for the next run.
+// Close closes the undo record if it is verified or has no changes. Otherwise the record stays open for the next run.
 func (c *Recorder) Close() error {
 	r := c.Record()
 	if r == nil {

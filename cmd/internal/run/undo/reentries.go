@@ -6,25 +6,25 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Reentry is a way into the machine that an undo has opened again, or would open.
+// Reentry is access that a rollback restores or would restore, such as a removed ssh key.
 type Reentry struct {
 	model.Reentry
 	Closure
 }
 
-// Closure says how the undone run has closed a way in.
+// Closure records how the rolled-back run had revoked that access.
 type Closure struct {
-	IDs       []string `json:"ids"`               // of the resources that have changed its object
-	IsRemoval bool     `json:"removal,omitempty"` // pruning or a purge has done it, which a run with a selection does not repeat
+	IDs       []string `json:"ids"`               // the resources that revoked it
+	IsRemoval bool     `json:"removal,omitempty"` // revoked by pruning or a purge, which a filtered run does not repeat
 }
 
-// Join returns the closure that closes the ways in of two closures.
+// Join returns the union of c and other.
 func (c Closure) Join(other Closure) Closure {
 	ids := slices.Sorted(slices.Values(slices.Concat(c.IDs, other.IDs)))
 	return Closure{IDs: slices.Compact(ids), IsRemoval: c.IsRemoval || other.IsRemoval}
 }
 
-// listReentries returns the ways in of the steps that have acted, or would act.
+// listReentries returns the access that the rollback restored, or would restore.
 func (a *attempt) listReentries() (reentries []Reentry) {
 	for n, node := range a.nodes {
 		o := &a.results[n]

@@ -6,18 +6,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// noteRepair handles an item whose service ran before the run but is down now, as after the restart of another unit.
-// An undo stops that service like any other that the run has started, and then refreshes it.
+// noteRepair marks the snapshot of a service that was running before the run but is down now, as after another unit's
+// restart. A rollback stops that service like any that the run started, and then refreshes it to start it again.
 func (c *Recorder) noteRepair(r *model.Resource, it *item) {
 	isOff := it.Kind == model.ObjectUnit && it.Former.IsAbsent
-	if !isOff || r.Removal || !c.WasRunning(r.ID()) { // a removal may have the id of a declared service, but another unit
+	if !isOff || r.Removal || !c.WasRunning(r.ID()) { // a removal may share a declared service's id, but concern another unit
 		return
 	}
 	switch it.Part {
 	case model.PartStarted:
 		it.IsRepair = true
 	case model.PartRefresh:
-		it.Former.IsAbsent = false // so that the refresh starts it
+		it.Former.IsAbsent = false // so that the refresh starts the service
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// reword returns the result of a step as a report has it.
+// reword adapts the result of rollback step n for the report, and hides possible secrets.
 func (a *attempt) reword(n int, o model.Result) model.Result {
 	o.Ignored = false
 	it := a.record.items[a.nodes[n].item]
@@ -27,7 +27,7 @@ func (a *attempt) reword(n int, o model.Result) model.Result {
 	return o
 }
 
-// needsObjectName reports whether the id of a step fails to say which file or account it is about.
+// needsObjectName reports whether a message must name the file or account, because the resource's id does not.
 func needsObjectName(ref model.Ref, it *item) bool {
 	switch it.Kind {
 	case model.ObjectPath:
@@ -38,7 +38,7 @@ func needsObjectName(ref model.Ref, it *item) bool {
 	return false
 }
 
-// report returns what the undo has left, without its steps.
+// report returns the rollback's report, without the results of its steps.
 func (a *attempt) report() *model.UndoReport {
 	report := &model.UndoReport{
 		Run: a.record.Run(), Worse: a.choice.order.Worse, Stayed: slices.Clone(a.choice.stayed), Rollout: a.record.rollout,

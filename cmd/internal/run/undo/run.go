@@ -14,46 +14,47 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Options are what an undo needs of the run that it is part of.
+// Options are the dependencies and settings of a rollback.
 type Options struct {
 	RunID     string
 	State     journal.Store
 	Journal   *journal.Journal // nil for a plan
-	Memory    model.Memory     // the state that a plan has read; an apply takes that of Journal
+	Memory    model.Memory     // the state for a plan; an apply reads it from Journal
 	Reversers map[string]model.Reverser
 	Logins    LoginPolicy
 	Redact    func(string) string
-	Whole     *model.Manifest // of the apply that the undo is part of; nil for settle undo
+	Whole     *model.Manifest // the manifest of the enclosing apply; nil for `settle undo`
 	// Watch is called with the steps before the first one runs. It may be nil.
 	Watch func(steps []model.Resource) engine.Watch
-	// WaitingRemovals are the ids of the removals that the undone run has skipped.
+	// WaitingRemovals are the ids of the removals that the rolled-back run skipped.
 	WaitingRemovals []string
-	// FollowsHold says that the apply has begun during a hold.
+	// FollowsHold is set if an undo hold existed when the apply began.
 	FollowsHold bool
 }
 
-// Result is what an undo has done, or would do.
+// Result is what a rollback did, or would do.
 type Result struct {
-	Steps   []model.Resource // under the ids of the resources whose changes they take back
+	Steps   []model.Resource // each has the id of the resource whose change it rolls back
 	Results []model.Result   // one for each step
 	Report  *model.UndoReport
 
 	Reentries []Reentry
 }
 
-// attempt is one undo of a record, or its plan.
+// attempt is one rollback of a record, or the plan of that rollback.
 type attempt struct {
 	opts   Options
 	record *Record
 	choice *choice
 	nodes  []node
 
-	manifest *model.Manifest // has a resource for each node
-	results  []model.Result  // the same
-	isBack   map[int]bool    // by item: whether it is as it was after its step, or would be
+	manifest *model.Manifest // one resource for each node
+	results  []model.Result  // one result for each node
+	isBack   map[int]bool    // by item: whether it was restored, or would be
 }
 
-// Run takes back what an order names of a record, or plans that. The result is valid also with an error.
+// Run rolls back the changes in r that order selects. If opts.Journal is nil, it only plans. The Result is valid even with
+// an error.
 func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, error) {
 	isPlan := opts.Journal == nil
 	if !isPlan {
@@ -61,11 +62,11 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	}
 	a := &attempt{opts: opts, record: r, choice: choose(ctx, r, order, &opts)}
 	a.nodes = a.choice.listNodes()
-	var unrecorded error // a full disk must not prevent the undo
+	var unrecorded error // a full disk must not prevent the rollback
 	if !isPlan {
 		unrecorded = a.begin()
 	}
-	a.manifest = a.choice.newManifest(a.nodes, opts.Memory.Creations) // begin has moved the files of the descriptions
+	a.manifest = a.choice.newManifest(a.nodes, opts.Memory.Creations) // after begin, which renames the snapshot directory
 	err := a.walk(ctx)
 	result := Result{Steps: a.manifest.Resources, Results: a.results, Report: a.report(), Reentries: a.listReentries()}
 	if isPlan || err != nil || exit.StoppedShort(a.results) {
@@ -75,7 +76,7 @@ func Run(ctx context.Context, r *Record, order Order, opts Options) (Result, err
 	return result, cmp.Or(unrecorded, err)
 }
 
-// begin records that the undo begins, so that the next run continues it after a kill.
+// begin records the start of the rollback, so that the next run can resume it if this one is killed.
 func (a *attempt) begin() error {
 	if err := a.record.log.setOpen(true); err != nil {
 		return err
@@ -83,7 +84,7 @@ func (a *attempt) begin() error {
 	return a.record.add(&entry{Undo: &a.choice.order, Chosen: a.choice.chosen}, true)
 }
 
-// Unfinished returns the order of an undo that was stopped, and has not been continued yet.
+// Unfinished returns the Order of an interrupted rollback, or nil. A rollback is resumed only once.
 func (r *Record) Unfinished() *Order {
 	if r == nil || r.attempts != 1 {
 		return nil
@@ -91,7 +92,7 @@ func (r *Record) Unfinished() *Order {
 	return r.begun
 }
 
-// walk has the engine walk the steps.
+// walk runs the rollback steps through the engine.
 func (a *attempt) walk(ctx context.Context) (err error) {
 	opts := engine.Options{
 		Act: engine.Preview, Jobs: 1, Journal: engine.NoJournal{}, Watch: a.newWatch(),
@@ -104,7 +105,7 @@ func (a *attempt) walk(ctx context.Context) (err error) {
 	}
 	a.results, err = engine.Run(ctx, &model.Plan{Manifest: a.manifest, Memory: a.opts.Memory, Run: a.opts.RunID}, opts)
 	a.isBack = map[int]bool{}
-	for n, node := range a.nodes { // of two steps for one path, the second counts
+	for n, node := range a.nodes { // if a path has two steps, the second result counts
 		o := a.reword(n, a.results[n])
 		a.results[n] = o
 		a.isBack[node.item] = o.Keep == "" && !o.Blocks()
@@ -123,7 +124,7 @@ func (a *attempt) newWatch() engine.Watch {
 	return watch
 }
 
-// finish puts the records of creation back, saves what must not be repeated, and ends the undo.
+// finish restores the ownership records, saves the hold, and marks the rollback as finished.
 func (a *attempt) finish(report *model.UndoReport) error {
 	unrestored := a.opts.Journal.Append(a.restoreCreations(), true)
 	holds := DecodeHolds(a.opts.State.ReadHold()).add(a.newHold())
@@ -138,7 +139,7 @@ func (a *attempt) finish(report *model.UndoReport) error {
 	if err := errors.Join(unrestored, unsaved, a.restoreQuestions()); err != nil {
 		return err
 	}
-	if a.record.begun == nil { // begin has failed
+	if a.record.begun == nil { // begin failed
 		if err := a.record.add(&entry{Undo: &a.choice.order}, false); err != nil {
 			return err
 		}
@@ -149,7 +150,7 @@ func (a *attempt) finish(report *model.UndoReport) error {
 	return Locate(a.opts.State).Close(a.record)
 }
 
-// restoreQuestions gives settle check the questions from before the run, unless only a part of that goes back.
+// restoreQuestions restores the health checks stored for `settle check` before the run, unless the rollback is partial.
 func (a *attempt) restoreQuestions() error {
 	if a.choice.order.Only != nil {
 		return nil
@@ -173,7 +174,7 @@ func (a *attempt) describeEnd() *undone {
 	return end
 }
 
-// countBack returns how many of the objects that a step has changed are back by this undo, and how many stay.
+// countBack returns how many of a step's changed objects this rollback restored, and how many remain changed.
 func (a *attempt) countBack(s *step) (returned, staying int) {
 	for _, n := range s.Items {
 		switch it := a.record.items[n]; {

@@ -5,10 +5,12 @@ import (
 	"strings"
 )
 
-// RunningPrefix and the id of a service are a key of Record.Before. The key is set if the service's process ran.
+// RunningPrefix marks the keys in Record.Before that track processes instead of health checks.
+// Before["running:service#web"] is true if that service had a process before the run, whereas Before["service#web"] is
+// whether it was healthy.
 const RunningPrefix = "running:"
 
-// ListRunning returns the ids of the services that ran according to a Record.Before.
+// ListRunning returns the ids of the services that a Record.Before map marks as running.
 func ListRunning(before map[string]bool) (ids []string) {
 	for key, isSet := range before {
 		if id, isOfService := strings.CutPrefix(key, RunningPrefix); isOfService && isSet {
@@ -19,12 +21,12 @@ func ListRunning(before map[string]bool) (ids []string) {
 	return ids
 }
 
-// CompleteRunning reads Hold.Running from the record of the undone run, if settle 0.7 has stored the hold.
+// CompleteRunning fills in h.Running from the undo record, for a hold from settle 0.7, which lacks that field.
 func (s Store) CompleteRunning(h *Hold) {
 	if h.Digests.Manifest.Values != "" || h.Running != nil || h.IsOfFailure {
 		return
 	}
-	if r, err := s.read(h.nameRecord()); err == nil { // settle undo reports the error
+	if r, err := s.read(h.nameRecord()); err == nil { // `settle undo` reports the error
 		h.Running = r.running
 	}
 }

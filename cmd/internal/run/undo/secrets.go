@@ -9,16 +9,16 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// A record does not list the secrets of its run. Only the process that has written it can redact them, so any
-// other one hides whole what may show them. The names and commands in a record are there anyway, and a secret
-// that they spell out is listed, so that they can be shown.
+// An undo record does not list its run's secrets, so only the process that wrote it can redact them. Any other process
+// hides all output that might contain one. The exception is secrets that appear in the recorded names and commands: these
+// are stored anyway, and are listed so that the names and commands can be shown redacted.
 
 const (
 	hidden  = "***"
 	details = "details are hidden, because they may show a secret"
 )
 
-// noteSecrets adds to the entry of a step what a later undo needs to show none of the secrets of the run.
+// noteSecrets marks the items in e whose rollback might print a secret, and lists the secrets that e already contains.
 func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Result, secrets []string) {
 	if len(secrets) == 0 {
 		return
@@ -33,14 +33,14 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	for _, n := range e.Step.Items {
 		if it := c.findItem(e, n); c.mayWriteSecret(it, r, checked) {
 			e.Step.hide(n, it)
-			e.OmitsSecrets = e.OmitsSecrets || it.Kind != model.ObjectPath // as in the comment of an account
+			e.OmitsSecrets = e.OmitsSecrets || it.Kind != model.ObjectPath // such as in an account's comment field
 		}
 	}
 }
 
 func (c *Recorder) hasSecret(text string) bool { return c.Redact(text) != text }
 
-// findItem returns an item of the record, or of the entry that is about to be added.
+// findItem returns item n from the record, or from the entry e that is about to be added.
 func (c *Recorder) findItem(e *entry, n int) *item {
 	if n < len(c.record.items) {
 		return c.record.items[n]
@@ -48,17 +48,18 @@ func (c *Recorder) findItem(e *entry, n int) *item {
 	return e.Items[n-len(c.record.items)]
 }
 
-// mayWriteSecret reports whether a change may leave a secret in an object. The undo shows what it replaces.
+// mayWriteSecret reports whether a change may write a secret into an object. The rollback's diff would then show the
+// secret.
 func (c *Recorder) mayWriteSecret(it *item, r *model.Resource, checked *model.Result) bool {
-	if it.isContent() && !strings.Contains(checked.Diff, "\n@@") { // the apply has not shown it, as with a download
+	if it.isContent() && !strings.Contains(checked.Diff, "\n@@") { // no diff was shown, as for a download, so the content is unknown
 		return true
 	}
 	shown := fmt.Sprint(checked.Diff, checked.Causes, r.Values)
 	return strings.Contains(shown, hidden) || c.hasSecret(shown)
 }
 
-// hide marks an item as one that may show a secret. settle 0.4 reads only Secret, and then hides the output too.
-// But it would keep no backup of a new file.
+// hide marks item n as possibly containing a secret. It also adds n to Secret, the only list that settle 0.4 reads. New
+// files are the exception, because 0.4 would then delete them without a backup.
 func (s *step) hide(n int, it *item) {
 	if slices.Contains(s.Secret, n) || slices.Contains(s.Hidden, n) {
 		return
@@ -69,7 +70,8 @@ func (s *step) hide(n int, it *item) {
 	}
 }
 
-// listSpelledOut returns the secrets, or their lines, that an entry has in clear text, and the record does not list yet.
+// listSpelledOut returns the secrets, or lines of secrets, that appear in clear text in e and that the record does not list
+// yet.
 func (c *Recorder) listSpelledOut(e *entry, secrets []string) (found []string) {
 	texts := []string{e.Step.ID, e.Step.Lasting}
 	for _, it := range e.Items {
@@ -88,7 +90,7 @@ func (c *Recorder) listSpelledOut(e *entry, secrets []string) (found []string) {
 			continue
 		}
 		parts := slices.DeleteFunc(strings.Split(value, "\n"), func(line string) bool { return !isIn(line) })
-		if len(parts) == 0 { // each line alone is too short
+		if len(parts) == 0 { // each line alone is too short to redact
 			parts = []string{value}
 		}
 		found = append(found, parts...)
@@ -96,35 +98,36 @@ func (c *Recorder) listSpelledOut(e *entry, secrets []string) (found []string) {
 	return slices.DeleteFunc(found, func(part string) bool { return slices.Contains(c.record.Secrets, part) })
 }
 
-// runsProgram reports whether the return of the item may print anything.
+// runsProgram reports whether restoring the item runs an external program, whose output may contain anything.
 func (it *item) runsProgram() bool {
 	return !slices.Contains([]string{model.ObjectPath, model.ObjectUser, model.ObjectGroup}, it.Kind)
 }
 
-// mayShowSecret reports whether the item's step needs the secrets of the run. A program may print any of them.
+// mayShowSecret reports whether restoring the item may print a secret: it runs a program, or its name or snapshot contains
+// one.
 func (it *item) mayShowSecret(redact func(string) string) bool {
 	text := it.Name + "\n" + string(it.Former.State)
 	return it.runsProgram() || redact(text) != text
 }
 
-// hides reports whether the step of an item may show a secret that this process does not know.
+// hides reports whether restoring item n may print a secret that this process cannot redact.
 func (c *choice) hides(n int) bool {
 	it := c.record.items[n]
 	if !c.record.lacksSecrets {
 		return false
 	}
-	isOfOthers := it.isMixed || c.foreign[n] // nothing says what they have written
+	isOfOthers := it.isMixed || c.foreign[n] // content written by others is unknown
 	hasSecret := it.isHidden || it.HasSecret
 	return it.runsProgram() || hasSecret || isOfOthers
 }
 
-// hideResult takes out of the result of a step what a program has printed, and the values of the object.
-// The step is sensitive, so its report has no command, output or diff.
+// hideResult removes program output and property values from a rollback step's result. The report already omits the
+// command, output and diff, because the step is marked sensitive.
 func hideResult(it *item, o model.Result) model.Result {
 	hasValues := hideValues(it, &o)
 	isWordedBySettle := slices.Contains([]string{"path", "exec", "service", "package"}, it.Reverser)
 	switch {
-	case o.Status == model.Failed && it.Kind == model.ObjectPath: // its errors have only the path
+	case o.Status == model.Failed && it.Kind == model.ObjectPath: // these errors contain only the path
 	case o.Status == model.Failed && o.Exit != nil:
 		o.Reason = fmt.Sprintf("%s; exit %d", details, *o.Exit)
 	case o.Status == model.Failed:
@@ -144,7 +147,7 @@ func hideResult(it *item, o model.Result) model.Result {
 	return o
 }
 
-// hideValues takes the values out of the causes of a result, and reports whether there were any.
+// hideValues clears the values in o.Causes that may be secret, and reports whether there were any.
 func hideValues(it *item, o *model.Result) (hasValues bool) {
 	o.Causes = slices.Clone(o.Causes)
 	for i := range o.Causes {
@@ -160,13 +163,13 @@ func hideKeep(it *item, keep string, isWordedBySettle bool) string {
 	switch before, _, hasList := strings.Cut(keep, ": "); {
 	case keep != "" && it.runsProgram() && !isWordedBySettle:
 		return details
-	case hasList && it.Kind == model.ObjectPath: // the entries of a directory
+	case hasList && it.Kind == model.ObjectPath: // the list names the files in a directory
 		return before + ": " + hidden
 	}
 	return keep
 }
 
-// mayHaveSecretValue is false for the values that settle words itself: the kind of an entry, a mode, and the state of a unit.
+// mayHaveSecretValue is false for values that settle generates itself: a file type, a mode, or a unit's state.
 func mayHaveSecretValue(it *item, cause *model.Cause) bool {
 	return it.Kind != model.ObjectUnit && cause.Kind != model.CauseUnwanted && cause.Property != "mode"
 }

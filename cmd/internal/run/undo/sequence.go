@@ -7,27 +7,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// phase orders the steps of an undo.
+// phase orders the steps of a rollback.
 type phase int
 
 const (
-	stopNew       phase = iota // new units and the commands' own undo, while their files are there
-	dropPaths                  // so that a former entry of another kind has room
-	returnPaths                // before a package or a service reads them
-	returnRemoved              // in the reverse order of their removal
-	returnChanged              // with the refreshes, in the order of the run
-	dropNew                    // nothing goes before its predecessor stands
-	dropPathsLate              // the directories that dropNew has emptied
+	stopNew       phase = iota // stop new units and run `undo` commands, while their files still exist
+	dropPaths                  // delete new paths, to make room for old ones of another file type
+	returnPaths                // restore files before a package or a service reads them
+	returnRemoved              // restore removed objects, in reverse order of removal
+	returnChanged              // restore changed objects and run refreshes, in the run's order
+	dropNew                    // delete other new objects, now that the old ones are back
+	dropPathsLate              // delete the directories that dropNew emptied
 )
 
-// node is one step of an undo.
+// node is one step of a rollback.
 type node struct {
 	item  int
 	phase phase
-	place int // in the run, from 1
+	place int // position in the original run, starting at 1
 }
 
-// listNodes returns the steps that bring the chosen items back, with the refreshes that may follow, in order.
+// listNodes returns the rollback's steps in order: one for each chosen item, plus the resulting refreshes.
 func (c *choice) listNodes() []node {
 	placeOf := map[*step]int{}
 	for n, s := range c.record.steps {
@@ -62,7 +62,7 @@ func (c *choice) findPhase(n int) phase {
 	return returnChanged
 }
 
-// listLateDrops returns a second step for each new path, if the removal of another new object may empty it.
+// listLateDrops returns a second deletion step for each new path, because removing other new objects may empty a directory.
 func listLateDrops(nodes []node) (late []node) {
 	if !slices.ContainsFunc(nodes, func(n node) bool { return n.phase == dropNew }) {
 		return nil
@@ -75,8 +75,8 @@ func listLateDrops(nodes []node) (late []node) {
 	return late
 }
 
-// listRefreshes returns the steps of the refreshes that the chosen items cause, or that the last undo still owes.
-// A subscriber that has not acted in the run comes last.
+// listRefreshes returns steps for the refreshes that the chosen items trigger, or that failed in the last rollback. A
+// subscriber that made no change in the run comes last.
 func (c *choice) listRefreshes() (nodes []node) {
 	places := map[string]int{}
 	for n, s := range c.record.steps {
@@ -99,9 +99,9 @@ func (c *choice) compare(a, b node) int {
 	}
 	first, second := c.record.items[a.item], c.record.items[b.item]
 	switch a.phase {
-	case dropPaths, dropPathsLate: // an entry goes before its directory
+	case dropPaths, dropPathsLate: // delete files before their directory
 		return cmp.Compare(second.Name, first.Name)
-	case returnPaths: // of two parts of one path, the older description comes last, and so wins
+	case returnPaths: // for two snapshots of one path, restore the older one last
 		return cmp.Or(cmp.Compare(first.Name, second.Name), cmp.Compare(b.item, a.item))
 	case returnChanged:
 		return cmp.Or(cmp.Compare(a.place, b.place), putRefreshFirst(first, second))
@@ -109,7 +109,7 @@ func (c *choice) compare(a, b node) int {
 	return cmp.Compare(b.place, a.place)
 }
 
-// putRefreshFirst orders the steps of one unit. A unit that was just started needs no refresh.
+// putRefreshFirst orders a unit's refresh before its other steps, because a unit that was just started needs no refresh.
 func putRefreshFirst(a, b *item) int {
 	switch {
 	case a.isRefresh() == b.isRefresh():
@@ -120,7 +120,7 @@ func putRefreshFirst(a, b *item) int {
 	return 1
 }
 
-// listRefreshed returns the ids of the resources that the chosen items refresh, also through other refreshes.
+// listRefreshed returns the ids of the resources that restoring the chosen items refreshes, directly or indirectly.
 func (c *choice) listRefreshed() map[string]bool {
 	var open []string
 	for _, n := range c.chosen {
@@ -143,7 +143,7 @@ func (c *choice) listRefreshed() map[string]bool {
 	return reached
 }
 
-// listSubscribers returns the ids of the resources that the return of an item refreshes.
+// listSubscribers returns the ids of the resources to refresh after item n is restored.
 func (c *choice) listSubscribers(n int) (ids []string) {
 	it := c.record.items[n]
 	steps := c.owners[n]
@@ -159,8 +159,8 @@ func (c *choice) listSubscribers(n int) (ids []string) {
 	return slices.Compact(slices.Sorted(slices.Values(ids)))
 }
 
-// listFollowers returns the commands with undo: again that have run, by the id of each resource upstream of them.
-// Such a command follows all of these, also without a subscription.
+// listFollowers maps each resource id to the commands with `undo: again` that ran and depend on it, directly or indirectly.
+// Restoring the resource reruns these commands, even without `subscribe`.
 func (c *choice) listFollowers() map[string][]string {
 	followers := map[string][]string{}
 	for n, it := range c.record.items {

@@ -13,23 +13,23 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// largeCopy is the size in bytes from which the report names what a step has kept.
+// largeCopy is the size in bytes from which the report mentions a step's file snapshots.
 const largeCopy = 10 << 20
 
-// spare is an earlier record that may go to make room.
+// spare is an older undo record that may be deleted to free disk space.
 type spare struct {
 	name string
 	size int64
 }
 
-// listSpares returns the records that neither a hold, a verdict nor an unfinished undo needs, the oldest first.
+// listSpares returns the deletable records, oldest first. Records that are open or listed in held are excluded.
 func (s Store) listSpares(held []string) (spares []spare) {
-	names, _ := s.list() // creating the record reports an error
+	names, _ := s.list() // creating the record reports any error
 	for _, name := range slices.Backward(names) {
 		if slices.Contains(held, name) || strings.HasSuffix(name, openSuffix) {
 			continue
 		}
-		if size := s.measure(name); size > 0 { // a stray file is no record
+		if size := s.measure(name); size > 0 { // a stray file is not a record
 			spares = append(spares, spare{name, size})
 		}
 	}
@@ -37,7 +37,7 @@ func (s Store) listSpares(held []string) (spares []spare) {
 }
 
 func (s Store) measure(name string) (size int64) {
-	entries, _ := os.ReadDir(filepath.Join(string(s), name)) // what cannot be read counts as empty
+	entries, _ := os.ReadDir(filepath.Join(string(s), name)) // an unreadable record counts as empty
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil {
 			size += info.Size()
@@ -53,15 +53,15 @@ func sumSizes(spares []spare) (size int64) {
 	return size
 }
 
-// makeRoom removes the oldest records while the older ones take more space than the disk has free.
-// So small records stay on a disk that others have filled: their removal would not help.
+// makeRoom deletes the oldest undo records while the deletable ones take more space than the disk has free. Small records
+// therefore survive on a disk that something else filled, where deleting them would not help.
 func (c *Recorder) makeRoom() {
 	if !c.isCrowded(c.spares) {
 		return
 	}
 	var gone []spare
 	for older := c.listOlder(); c.isCrowded(older); older = older[1:] {
-		if c.Store.remove(older[0].name) != nil { // Expire reports a record that cannot be removed
+		if c.Store.remove(older[0].name) != nil { // Expire reports the error
 			break
 		}
 		gone = append(gone, older[0])
@@ -81,7 +81,7 @@ func (c *Recorder) isCrowded(records []spare) bool {
 	return isKnown && sumSizes(records) > free
 }
 
-// listOlder returns the spares before the newest record that has something to bring back.
+// listOlder returns the deletable records that are older than the newest record that can still restore something.
 func (c *Recorder) listOlder() []spare {
 	if c.record != nil && c.record.hasEndedWork() {
 		return c.spares
@@ -94,12 +94,12 @@ func (c *Recorder) listOlder() []spare {
 	return c.spares[:len(c.spares)-1]
 }
 
-// hasEndedWork is hasWork without the step that is about to act. That may yet fail, and leave the record empty.
+// hasEndedWork is like hasWork, but ignores unfinished steps, which may still fail and leave the record empty.
 func (r *Record) hasEndedWork() bool {
 	return slices.ContainsFunc(r.listSteps(), func(s *step) bool { return s.outcome != "" && r.hasWorkOf(s) })
 }
 
-// noteLargeCopy tells of the files that a step has put into the record, if they are large.
+// noteLargeCopy adds a note if a step's file snapshots total largeCopy bytes or more.
 func (c *Recorder) noteLargeCopy(s *step) {
 	var size int64
 	var paths []string
@@ -121,13 +121,13 @@ func (c *Recorder) noteLargeCopy(s *step) {
 
 func (r *Record) nameCopy(it *item) string { return files.NameCopy(r.log.dir, it.Name) }
 
-// isLinked reports whether the copy of an item is a second name of the file in its place. That is so between
-// the description and the removal, after a removal that has not happened, and after the return of the file.
+// isLinked reports whether a file's snapshot is a hard link to the live file. That is the case between the snapshot and the
+// file's removal, if the removal never happened, and after the file is restored.
 func (r *Record) isLinked(it *item) bool {
 	return it.isContent() && it.Detail != "" && files.AreLinked(r.nameCopy(it), it.Name)
 }
 
-// dropLinks takes the files that are in their places out of a record that is closed.
+// dropLinks deletes the snapshots that are still hard links to live files. It is called when the record is closed.
 func (r *Record) dropLinks() error {
 	for _, it := range r.items {
 		if !r.isLinked(it) {
@@ -140,7 +140,7 @@ func (r *Record) dropLinks() error {
 	return nil
 }
 
-// detach replaces the link to a file that is still in its place by a copy, before a step may write into it.
+// detach replaces a snapshot that is a hard link to the live file with a copy, before a step may write to that file.
 func (r *Record) detach(it *item) error {
 	if !r.isLinked(it) {
 		return nil
@@ -155,7 +155,7 @@ func (r *Record) detach(it *item) error {
 		return err
 	}
 	defer to.Close()
-	defer os.Remove(to.Name()) // it is gone after the rename
+	defer os.Remove(to.Name()) // no effect after a successful rename
 	if _, err := to.ReadFrom(from); err != nil {
 		return err
 	}
@@ -168,14 +168,14 @@ func (r *Record) detach(it *item) error {
 	return replace.SyncDir(r.log.dir)
 }
 
-// remove removes a record. Its log goes first, so that a kill leaves no record that lacks a copy.
+// remove deletes a record. It deletes the log first, so that an interruption cannot leave a log without its snapshots.
 func (s Store) remove(name string) error {
 	dir := filepath.Join(string(s), name)
 	_ = os.Remove(filepath.Join(dir, "log")) // RemoveAll reports the error
 	return os.RemoveAll(dir)
 }
 
-// Drop removes all records, also an open one, and returns their number and their size in bytes.
+// Drop deletes all undo records, including open ones, and returns their number and total size in bytes.
 func (s Store) Drop() (count int, size int64, err error) {
 	names, err := s.list()
 	for _, name := range slices.Backward(names) {

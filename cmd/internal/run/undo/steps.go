@@ -6,15 +6,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// newManifest returns the manifest that the engine walks: a resource for each node, under the id of the
-// resource whose change it takes back. creations are the present records.
+// newManifest builds the manifest that performs the rollback: one resource for each node, with the id of the resource whose
+// change it rolls back. creations are the current ownership records.
 func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.Manifest {
 	m := &model.Manifest{Parallel: 1}
 	proofs, paths := listProofs(creations), c.listFormerPaths()
 	for n, node := range nodes {
 		it := c.record.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
-		// A failure blocks no other step. A removal takes no refresh, and runs alone.
+		// IgnoreFailure keeps a failure from blocking other steps. Removal makes the step run alone and receive no refresh.
 		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh()}
 		r.Sensitive = it.HasSecret || c.hides(node.item)
 		subject := it.Subject
@@ -56,7 +56,7 @@ func (c *choice) listFormerPaths() map[string]model.Description {
 	return paths
 }
 
-// linkRefreshes has each refresh subscribe to the earlier steps that cause it.
+// linkRefreshes subscribes each refresh step to the earlier steps that trigger it.
 func (c *choice) linkRefreshes(m *model.Manifest, nodes []node) {
 	takesRefresh := c.listRefreshable(nodes)
 	publishers := map[string][]model.Edge{}
@@ -69,7 +69,8 @@ func (c *choice) linkRefreshes(m *model.Manifest, nodes []node) {
 			isPast[it.ID] = true
 		}
 		r.Subscribers = slices.DeleteFunc(c.listSubscribers(node.item), func(id string) bool {
-			// A command that only follows a late removal has been repeated by now, and is owed nothing.
+			// The refresh step ran before this late deletion. Leave another refresh pending only for an explicit
+			// subscriber.
 			if isPast[id] && node.phase >= dropNew {
 				return !slices.ContainsFunc(c.owners[node.item], func(s *step) bool { return slices.Contains(s.Subscribers, id) })
 			}
@@ -81,7 +82,7 @@ func (c *choice) linkRefreshes(m *model.Manifest, nodes []node) {
 	}
 }
 
-// listRefreshable returns the ids of the resources that get their refresh from this undo, or from the next apply.
+// listRefreshable returns the ids of the resources that this rollback, or else the next apply, will refresh.
 func (c *choice) listRefreshable(nodes []node) map[string]bool {
 	ids := map[string]bool{}
 	for _, node := range nodes {
@@ -97,8 +98,8 @@ func (c *choice) listRefreshable(nodes []node) map[string]bool {
 	return ids
 }
 
-// hideFormerSecrets hides the output of the services and refreshes that follow the return of a secret file.
-// The value of a former secret is not known, so nothing else could hide it.
+// hideFormerSecrets hides the output of the service and refresh steps that run after a secret file is restored. The old
+// secret's value is unknown, so it cannot be redacted.
 func (c *choice) hideFormerSecrets(m *model.Manifest, nodes []node) {
 	isSecretBack := slices.ContainsFunc(c.record.items, func(it *item) bool { return it.isBack && it.hadSecretFile() })
 	for n, node := range nodes {

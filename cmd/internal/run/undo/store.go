@@ -18,29 +18,29 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// Store is the directory of a manifest's records. Whoever writes to it holds the lock of the journal.
+// Store is the directory of a manifest's undo records. Writers must hold the journal's lock.
 //
-//	<state>/<identity>/undo/<run>/log    the entries of a record, beside the files of its descriptions
-//	<state>/<identity>/undo/<run>.open   the same, while a verdict or the end of an undo is missing
+//	<state>/<identity>/undo/<run>/log    a record's entries, next to its file snapshots
+//	<state>/<identity>/undo/<run>.open   a record that is unverified, or whose rollback is unfinished
 type Store string
 
-// The suffix lets a converged run see without reading that no record concerns it.
+// openSuffix marks unfinished records, so that a run can find them without reading any log.
 const openSuffix = ".open"
 
-// How many records are kept, and for how long.
+// How many undo records are kept, and for how long.
 const (
 	maxRecords = 20
 	maxAge     = 30 * 24 * time.Hour
 )
 
-// Locate returns the store in the state of a manifest.
+// Locate returns the Store in a manifest's state directory.
 func Locate(state journal.Store) Store { return Store(state.Locate(journal.Undo)) }
 
-// log is the file of a record.
+// log is a record's append-only file.
 type log struct {
 	dir    string
-	size   int64    // of its whole lines
-	padded int64    // its size with the zeros of pad
+	size   int64    // bytes in complete lines
+	padded int64    // file size, including the zeros that pad wrote
 	file   *os.File // nil until the first entry is added
 }
 
@@ -57,14 +57,14 @@ func (s Store) list() ([]string, error) {
 	return names, err
 }
 
-// nameRecord returns the name of a new record. Its number orders the runs of one second, and survives a
-// clock that is set back. It also comes after held, the record of the hold, which may be gone.
+// nameRecord returns the name for a new record. It begins with a sequence number, which keeps the order within one second
+// and if the clock is set back. The name also sorts after held, the newest hold's record, which may have been deleted.
 func (s Store) nameRecord(run, held string) string {
 	newest, last := held, 0
-	if names, _ := s.list(); len(names) > 0 { // creating the record reports an error
+	if names, _ := s.list(); len(names) > 0 { // creating the record reports any error
 		newest = max(newest, names[0])
 	}
-	_, _ = fmt.Sscanf(newest, "%d_", &last) // a foreign name counts as 0
+	_, _ = fmt.Sscanf(newest, "%d_", &last) // an unrecognized name counts as 0
 	return fmt.Sprintf("%08d_%s%s", last+1, run, openSuffix)
 }
 
@@ -75,7 +75,7 @@ func (s Store) newRecord(name string) *Record {
 	}
 }
 
-// read returns a record. It ends before a line that a kill or a power loss has torn: nothing has relied on that.
+// read loads a record. It stops at a line truncated by a kill or a power loss, because no change relied on that line.
 func (s Store) read(name string) (*Record, error) {
 	r := s.newRecord(name)
 	text, err := os.ReadFile(filepath.Join(r.log.dir, "log"))
@@ -104,27 +104,27 @@ func (s Store) create(run, held string) (*Record, error) {
 	if err := os.MkdirAll(r.log.dir, 0o700); err != nil {
 		return nil, err
 	}
-	err := errors.Unwrap(r.add(&entry{Format: format}, false)) // the caller says which record
+	err := errors.Unwrap(r.add(&entry{Format: format}, false)) // the caller adds the context
 	for _, dir := range []string{r.log.dir, string(s), filepath.Dir(string(s))} {
 		unsynced := replace.SyncDir(dir)
 		err = errors.Join(err, unsynced)
 	}
 	if err != nil {
 		r.log.release()
-		_ = os.RemoveAll(r.log.dir) // each resource tries again, and empty records would displace the others
+		_ = os.RemoveAll(r.log.dir) // every resource retries, and empty records would evict useful ones
 		return nil, err
 	}
 	return r, nil
 }
 
-// add appends an entry. After an error the record is as it was.
+// add appends an entry, and syncs it if isDurable. After an error the record is unchanged.
 func (r *Record) add(e *entry, isDurable bool) error {
 	line, err := json.Marshal(e)
 	if err == nil {
 		err = r.log.write(append(line, '\n'), isDurable)
 	}
 	if err != nil {
-		r.log.release() // the next entry cuts off what was written
+		r.log.release() // the next write truncates the partial line
 		return fmt.Errorf("write the record for undo in %s: %w", filepath.Dir(r.log.dir), model.WithoutPath(err))
 	}
 	r.replay(e)
@@ -150,18 +150,18 @@ func (l *log) write(line []byte, isDurable bool) error {
 	return nil
 }
 
-// padding is how many zeros follow the lines of a long log while it is written.
+// padding is the number of zero bytes that pad appends to a long log.
 const padding = 64 << 10
 
-// pad makes the file longer than its lines, which end at end. The next syncs then write one block each, and
-// no new size. After a kill, a reader takes the zeros for a torn line.
+// pad preallocates the file with zeros after offset end, so that later syncs need not update the file size. After a kill, a
+// reader treats the zeros as a truncated line.
 func (l *log) pad(end int64) {
-	if end <= max(l.padded, padding/4) { // a short log has too few syncs to gain
+	if end <= max(l.padded, padding/4) { // not worthwhile for a short log
 		return
 	}
 	l.padded = end + padding
 	if _, err := l.file.WriteAt(make([]byte, padding), end); err != nil {
-		_ = l.file.Truncate(end) // the journal needs the last free blocks more
+		_ = l.file.Truncate(end) // leave the last free blocks to the journal
 	}
 }
 
@@ -176,15 +176,15 @@ func (l *log) openFile() (err error) {
 func (l *log) release() {
 	if l.file != nil {
 		if l.padded > 0 {
-			_ = l.file.Truncate(l.size) // zeros that stay do no harm
+			_ = l.file.Truncate(l.size) // leftover zeros are harmless
 			l.padded = 0
 		}
-		_ = l.file.Close() // what matters was synced
+		_ = l.file.Close() // the important entries were already synced
 		l.file = nil
 	}
 }
 
-// setOpen says by the name of the directory whether the next run has to read the record.
+// setOpen renames the record's directory to add or remove openSuffix, which marks it for the next run.
 func (l *log) setOpen(isOpen bool) error {
 	to := strings.TrimSuffix(l.dir, openSuffix)
 	if isOpen {
@@ -200,7 +200,7 @@ func (l *log) setOpen(isOpen bool) error {
 	return replace.SyncDir(filepath.Dir(to))
 }
 
-// Close ends the work on a record, whatever it lacks. The record may be nil.
+// Close marks a record as finished, even if it is unverified. A record without changes is deleted. r may be nil.
 func (s Store) Close(r *Record) error {
 	if r == nil {
 		return nil
@@ -221,11 +221,11 @@ func (s Store) Close(r *Record) error {
 	return s.dropPredecessor(r)
 }
 
-// onlyPins reports whether a record has never had anything to bring back.
+// onlyPins reports whether a record never had anything to restore. It can only block the rollback of earlier runs.
 func (r *Record) onlyPins() bool { return r.ended == nil && !r.hasWork() }
 
-// dropPredecessor removes the record before the newest one, unless that tells more. Of the runs in a row that
-// left nothing to bring back, only the last is kept: a command on a timer would displace all other records.
+// dropPredecessor deletes the previous record if it has nothing to restore, and blocks no rollback that newest does not.
+// Otherwise an irreversible command on a timer would evict all useful records.
 func (s Store) dropPredecessor(newest *Record) error {
 	names, err := s.list()
 	if err != nil || len(names) < 2 {
@@ -238,7 +238,7 @@ func (s Store) dropPredecessor(newest *Record) error {
 	return nil
 }
 
-// Expire removes the records that are too many or too old.
+// Expire deletes the records beyond maxRecords or older than maxAge.
 func (s Store) Expire() error {
 	names, err := s.list()
 	for n, name := range names {
@@ -251,7 +251,7 @@ func (s Store) Expire() error {
 	return err
 }
 
-// FindOpen returns the record that lacks a verdict or the end of an undo, or nil.
+// FindOpen returns the newest record that is unverified or has an unfinished rollback, or nil.
 func (s Store) FindOpen() (*Record, error) {
 	names, err := s.list()
 	at := slices.IndexFunc(names, func(name string) bool { return strings.HasSuffix(name, openSuffix) })

@@ -2,8 +2,8 @@ package undo
 
 import "slices"
 
-// IsTakenBack reports whether an undo has ended, and has left nothing of the record but the
-// remainders of its steps, such as a migration. A nil record is not taken back.
+// IsTakenBack reports whether a finished rollback reverted all of the record's changes, ignoring each
+// model.Reversal.Remainder, such as a migration. r may be nil.
 func (r *Record) IsTakenBack() bool {
 	if r == nil || r.ended == nil {
 		return false
@@ -14,7 +14,7 @@ func (r *Record) IsTakenBack() bool {
 	return !slices.ContainsFunc(r.listSteps(), r.isInPlace)
 }
 
-// isInPlace reports whether a change of a step is still on the machine.
+// isInPlace reports whether any change of a step is still on the machine.
 func (r *Record) isInPlace(s *step) bool {
 	staysWithoutItems := s.Stays && len(s.Items) == 0
 	isNotBack := func(n int) bool { return r.items[n].canReturn() }

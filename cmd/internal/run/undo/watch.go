@@ -6,8 +6,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// WatchUnits records the declared units that do not run, before a package is installed. Its scripts may start and
-// enable them, and the service then finds nothing to do. Each gets a step, so it goes back with its service.
+// WatchUnits takes snapshots of the declared units that are not running, before a package is installed. The package's
+// scripts may start and enable them, so that the service resource records no change itself. Each unit gets a step under its
+// service's id, and is rolled back with that service.
 func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error {
 	if c == nil {
 		return nil
@@ -19,7 +20,7 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 		}
 		subjects := r.Footprint.Switches
 		started, err := c.Reversers()[subjects[0].Reverser].Describe(ctx, subjects[0], "")
-		if err != nil || !started.IsAbsent || started.Sum == "" { // the service reports a manager that does not answer
+		if err != nil || !started.IsAbsent || started.Sum == "" { // the service resource reports service manager errors
 			continue
 		}
 		watched := model.Result{Status: statusWatched}
@@ -31,5 +32,5 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 	return nil
 }
 
-// statusWatched is the status of a step of WatchUnits. No check has seen its change, so it has no sum.
+// statusWatched marks the steps that WatchUnits adds. They come from no Check, so they have no change fingerprint.
 const statusWatched = model.Skipped
