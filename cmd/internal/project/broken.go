@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// RecoverHead is ReadHead for a command that works while a manifest is broken. After a syntax error, it finds the
-// names, the edition and the hosts line by line, unless the error is under that key.
+// RecoverHead is like ReadHead, but tolerates syntax errors. It then parses `name`, `renamed_from`, `edition` and `hosts`
+// separately, so that an error elsewhere does not hide them.
 func RecoverHead(src manifests.Source) Head {
 	head := ReadHead(src)
 	if !head.isBroken {
@@ -18,7 +18,7 @@ func RecoverHead(src manifests.Source) Head {
 	readKeys := func(keys ...string) Head { return parseHead(src.Path, keepKeys(src.Bytes, keys...)) }
 	hasKey := func(key string) bool { return len(bytes.TrimSpace(keepKeys(src.Bytes, key))) > 0 }
 
-	head = readKeys("edition", "hosts") // the edition says how to read the hosts
+	head = readKeys("edition", "hosts") // the edition affects how `hosts` is read
 	if !head.HasHosts {
 		head = readKeys("edition")
 		head.HasBrokenHosts = hasKey("hosts")
@@ -33,7 +33,7 @@ func RecoverHead(src manifests.Source) Head {
 	return head
 }
 
-// keepNameLine returns the text of a manifest up to the end of the line with the key name. The lines before it become empty.
+// keepNameLine returns only the manifest's `name` line, preceded by blank lines that preserve its line number.
 func keepNameLine(text []byte) []byte {
 	text = keepKeys(text, "name")
 	rest := bytes.TrimLeft(text, "\n")
@@ -43,8 +43,8 @@ func keepNameLine(text []byte) []byte {
 
 var topKey = model.Pattern(`^\x{FEFF}?["']?(\w+)["']?\s*:`)
 
-// keepKeys returns the text of a manifest with only some of its top-level keys. The other lines become empty, so that
-// a mistake in their syntax does not hide these keys, and places stay right.
+// keepKeys blanks all lines of a manifest outside the given top-level keys. That removes unrelated syntax errors, and
+// preserves line numbers.
 func keepKeys(text []byte, keys ...string) (kept []byte) {
 	isKept := false
 	for line := range bytes.Lines(text) {

@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ReadCheckout asks git about the directory of the manifest, once.
+// ReadCheckout returns git information about the manifest's directory. The result is cached.
 func (l *Loaded) ReadCheckout(ctx context.Context) *checkout.Dir {
 	if l.checkout == nil {
 		l.checkout = new(checkout.Read(ctx, l.Source.Dir))
@@ -16,7 +16,7 @@ func (l *Loaded) ReadCheckout(ctx context.Context) *checkout.Dir {
 	return l.checkout
 }
 
-// FindCheckout returns the checkout of the operator, or the one in which the manifest lies.
+// FindCheckout returns the git checkout that contains the manifest. Over ssh, that is the controller's checkout.
 func (l *Loaded) FindCheckout(ctx context.Context) (found model.Checkout) {
 	switch {
 	case l.Guest != nil:
@@ -27,7 +27,7 @@ func (l *Loaded) FindCheckout(ctx context.Context) (found model.Checkout) {
 	return found
 }
 
-// FindJob returns the CI job that runs a named manifest file. Over ssh, that is the operator's job.
+// FindJob returns the CI job that is running the manifest, if any. Over ssh, that is the controller's job.
 func (l *Loaded) FindJob() checkout.Job {
 	if l.Guest != nil {
 		return l.Guest.OperatorJob()
@@ -35,7 +35,7 @@ func (l *Loaded) FindJob() checkout.Job {
 	return checkout.FindJob(os.Getenv, l.AbsolutePath())
 }
 
-// noteSubmodules returns the notes on outdated submodules. Over ssh the operator gives them.
+// noteSubmodules returns notes about outdated git submodules. Over ssh, the controller reports them instead.
 func (l *Loaded) noteSubmodules(ctx context.Context) model.Problems {
 	if l.Guest != nil {
 		return nil

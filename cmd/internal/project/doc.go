@@ -1,28 +1,27 @@
-// Package project reads the head of a manifest, loads the manifest, and opens its state. Every command goes
-// through it for these three steps, on the admin's machine and on a host. It runs no resource, and prints nothing.
+// Package project loads a manifest and locates its state. cmd/settle, package run and the remote packages use it, both on
+// the controller and on target hosts. It runs no resources and prints nothing. Start reading at [Load].
 //
 // # The head
 //
-// Some keys count before a manifest is loaded: they say where it runs, by which rules, and whose state it has.
-// ReadHead takes them from the parser, so YAML and JSON give the same head. Only after a syntax error does
-// RecoverHead read them line by line, for the commands that have to work while a manifest is broken. No other
-// package looks for a key in the text of a manifest.
+// The "head" is the top-level keys that are needed before loading, such as `hosts`, `edition` and `name`. ReadHead uses the
+// parser, so YAML and JSON give the same result. After a syntax error, RecoverHead reads the keys line by line, for
+// commands that must work with a broken manifest. No other package searches a manifest's text for keys.
 //
-// # The load
+// # Loading
 //
-// Load reads the files, has the caller supply the values of a host, and decodes. It decodes once more if the
-// manifest renames the machine. The loader reads no declared fact: a run reads those that are missing, and calls
-// Loaded.Decode again. A Need says how much of a manifest has to be right for a command.
+// Load reads the files, lets the caller supply a host's values, and decodes the manifest. It decodes a second time if the
+// manifest changes the hostname. The loader reads no declared facts: a run reads the missing ones, and calls Loaded.Decode
+// again. A Need specifies how much of a manifest must be valid for a command.
 //
-// Each load passes through read.go. That gives the loader its types and a new budget, and a watchdog ends the
-// work that the budget misses. Package argfiles reads the files, and package typetable has the types.
+// Every load goes through read.go, which supplies the resource types, a fresh budget (a limit on the loader's work), and a
+// watchdog for work that the budget does not count. Package argfiles reads the files, and package typetable provides the
+// types.
 //
-// Each load evaluates the manifest anew. The process keeps only what follows from a text: the last head, and the
-// trees and programs of the packages manifests/parse and model/condition.
-// A kept tree or program costs the budget of a load as much as a new one.
+// Each load evaluates the manifest from scratch. Only parse results are cached: the last head, and the syntax trees and
+// compiled expressions in manifests/parse and model/condition. A cache hit is charged to the budget like a miss.
 //
 // # The state
 //
-// The state is stored under the name of the manifest, or else under its path. After a rename it stays under the
-// former name until an apply takes it over. Loaded.LocateState knows that, also for a manifest that does not load.
+// The state is stored under the manifest's name, or under its path if it has no name. After a rename, it stays under the
+// previous name until an apply migrates it. Loaded.LocateState handles this, even if the manifest does not load.
 package project

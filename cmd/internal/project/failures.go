@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// FailureLimit says how many hosts of a batch may fail, as a number or a percentage.
+// FailureLimit is how many hosts of a batch may fail, as a number or a percentage.
 type FailureLimit struct {
 	count     int
 	isPercent bool
 }
 
-// UnmarshalText reads a text such as 2 or 25%.
+// UnmarshalText parses a limit such as "2" or "25%".
 func (l *FailureLimit) UnmarshalText(text []byte) error {
 	number, isPercent := strings.CutSuffix(strings.TrimSpace(string(text)), "%")
 	n, err := strconv.Atoi(number)
@@ -25,7 +25,7 @@ func (l *FailureLimit) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Of returns the limit for a batch of so many hosts. A percentage is rounded down.
+// Of returns the limit for a batch with the given number of hosts. A percentage is rounded down.
 func (l FailureLimit) Of(hosts int) int {
 	if l.isPercent {
 		return hosts * l.count / 100
@@ -33,7 +33,7 @@ func (l FailureLimit) Of(hosts int) int {
 	return l.count
 }
 
-// String returns the limit as it is written. Saved plans are bound to this text.
+// String formats the limit as "2" or "25%". The format must not change, because saved plans depend on it.
 func (l FailureLimit) String() string {
 	if l.isPercent {
 		return strconv.Itoa(l.count) + "%"
@@ -41,7 +41,7 @@ func (l FailureLimit) String() string {
 	return strconv.Itoa(l.count)
 }
 
-// MarshalJSON writes a plain count as a number, as the saved plans of earlier releases have it.
+// MarshalJSON encodes a percentage as a string, and a count as a number, like the saved plans of earlier releases.
 func (l FailureLimit) MarshalJSON() ([]byte, error) {
 	if l.isPercent {
 		return json.Marshal(l.String())

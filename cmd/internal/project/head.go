@@ -17,30 +17,31 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Head holds the keys of a manifest that count before it is loaded. Loading reports their mistakes.
-// The readers of one manifest share its lists, and must not change them.
+// Head contains the top-level manifest keys that are needed before loading. Errors in them are reported later, by the load.
+// Its slices are shared between callers, and must not be modified.
 type Head struct {
 	Edition int
 	Ansible outside.Ansible
 
-	HasName    bool   // also when the key is wrong: the path is not the name of the state
-	Name       string // as it is written
-	FormerName string // as it is written
+	HasName    bool   // `name` is present, even if invalid, so the state is not stored under the path
+	Name       string // unevaluated `name`
+	FormerName string // unevaluated `renamed_from`
 
-	// PlainName and PlainFormerName are the names if they are the same for every host. They are "" with an expression or a mistake.
+	// PlainName and PlainFormerName are Name and FormerName if those are valid literals, and so the same for every host.
+	// Otherwise they are "".
 	PlainName, PlainFormerName string
 
-	HasHosts       bool     // also when the key is wrong: the manifest is not meant for this machine
-	HasBrokenHosts bool     // only from RecoverHead: there is such a key, but a syntax error hides its value
-	Hosts          []string // the paths under the key, from the working directory
+	HasHosts       bool     // `hosts` is present, even if invalid, so the manifest is for other machines
+	HasBrokenHosts bool     // set by RecoverHead if `hosts` is present, but has a syntax error
+	Hosts          []string // inventory paths, absolute or relative to the working directory
 	Rollout        Rollout
 
-	Types []string // the directories of types, from the manifest's directory
+	Types []string // type directories, relative to the manifest's directory
 
-	isBroken bool // the parser has refused the text
+	isBroken bool // the manifest could not be parsed
 }
 
-// lastHead spares the parser: a command asks for the head of its manifest several times.
+// lastHead caches the last result of ReadHead, which a command calls several times for the same manifest.
 var lastHead struct {
 	sync.Mutex
 	path string
@@ -48,7 +49,8 @@ var lastHead struct {
 	head Head
 }
 
-// ReadHead returns the head of a manifest. After a syntax error, that is the head of an empty manifest.
+// ReadHead parses the top-level keys that are needed before loading. After a syntax error, it returns the Head of an empty
+// manifest.
 func ReadHead(src manifests.Source) Head {
 	if len(src.Bytes) == 0 {
 		return Head{Edition: 1}
@@ -94,7 +96,7 @@ func parseHead(path string, text []byte) Head {
 	return head
 }
 
-// readPlainName returns the name in a node, or "" for an expression or a mistake. The loader decides what a valid name is.
+// readPlainName returns the manifest name in a YAML node, or "" if it contains an expression or the loader rejects it.
 func readPlainName(n *yaml.Node) string {
 	if n.Kind != yaml.ScalarNode || parse.IsNull(n) || strings.ContainsAny(n.Value, "${") {
 		return ""
@@ -122,19 +124,19 @@ func (h *Head) readHosts(f *parse.File) {
 
 var hostsKey = model.Pattern(`(^|[\s{,"'\x{FEFF}])hosts["']?\s*:`)
 
-// MayHaveHosts is false if the head of a manifest certainly has no hosts. It spares a large manifest the parser.
+// MayHaveHosts is a quick test that avoids parsing a large manifest. If it returns false, there is no `hosts` key.
 func MayHaveHosts(src manifests.Source) bool {
 	return bytes.Contains(src.Bytes, []byte("hosts")) && hostsKey().Match(src.Bytes) || isUTF16(src.Bytes)
 }
 
-// mayHaveFormerName is MayHaveHosts for the key renamed_from.
+// mayHaveFormerName is like MayHaveHosts, for `renamed_from`.
 func mayHaveFormerName(src manifests.Source) bool {
 	return bytes.Contains(src.Bytes, []byte("renamed_from")) || isUTF16(src.Bytes)
 }
 
 func isUTF16(text []byte) bool { return bytes.IndexByte(text, 0) >= 0 }
 
-// listPaths returns one path, or those of a list. n may be nil.
+// listPaths returns the paths in a YAML scalar or sequence. n may be nil.
 func listPaths(n *yaml.Node) (paths []string) {
 	if n == nil {
 		return nil

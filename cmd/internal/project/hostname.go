@@ -11,8 +11,8 @@ import (
 	machine "github.com/settle-cm/settle/providers/facts"
 )
 
-// decodeWithHostname decodes a manifest. If it renames the machine, the facts have the new name from
-// edition 3 on: otherwise its files would get the former name, and change again in the next run.
+// decodeWithHostname decodes the manifest. From edition 3 on, if the manifest changes the hostname, it decodes again with
+// the new name in the facts. Otherwise files would get the old name, and change again in the next run.
 func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	host, ansible, usesFacts := l.Source.Host, l.Source.AnsibleFact, false
 	if host != nil {
@@ -23,7 +23,7 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 		return
 	}
 	r := FindHostname(l.Whole)
-	present, _ := os.Hostname() // a machine without a name has an empty one
+	present, _ := os.Hostname() // "" on error
 	if r == nil || r.Name == present {
 		return
 	}
@@ -42,13 +42,15 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	}
 }
 
-// hasHostname reports whether a manifest gives the machine a name. It may do so only for as long as that has another one.
+// hasHostname reports whether m sets the hostname to name. A conditional resource may stop doing so once the facts have
+// that name.
 func hasHostname(m *model.Manifest, name string) bool {
 	r := FindHostname(m)
 	return r != nil && r.Name == name
 }
 
-// FindHostname returns the resource that names the machine, or nil. One that is off or waits for a fact does not count.
+// FindHostname returns the resource that sets the hostname, or nil. It ignores resources that are disabled or depend on an
+// unread fact.
 func FindHostname(m *model.Manifest) *model.Resource {
 	isName := func(c model.Claim) bool { return c.Kind == program.KindOf("hostname") }
 	for i := range m.Resources {

@@ -8,26 +8,29 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A Need says how much of a manifest has to be right for a command. Apart from the first, each is for a command that works on the state.
+// A Need is how much of a manifest must be valid for a command. Commands that only use the state need just the manifest's
+// name.
 type Need int
 
 const (
 	// NeedsResources loads the whole manifest.
 	NeedsResources Need = iota
-	// NeedsResourcesOrName is NeedsResources, and for a manifest with problems NeedsName. See Loaded.Excused.
+	// NeedsResourcesOrName loads the whole manifest, and falls back to its name after validation errors. See
+	// Loaded.Excused.
 	NeedsResourcesOrName
-	// NeedsName loads only the name. The manifest may have problems and missing includes, but no syntax error.
+	// NeedsName loads only the name. It tolerates validation errors and missing includes, but not syntax errors.
 	NeedsName
-	// NeedsPlainName is NeedsName, and accepts a syntax error if the name has no expression. It is for status and check.
+	// NeedsPlainName is like NeedsName, but tolerates syntax errors if the name is a literal. `settle status` and `settle
+	// check` use it.
 	NeedsPlainName
-	// NeedsNameLine is NeedsName, and after any other mistake evaluates the line with the name alone. It is for undo.
+	// NeedsNameLine is like NeedsName, but after any error evaluates the `name` line on its own. `settle undo` uses it.
 	NeedsNameLine
 )
 
-// IsName reports whether only the name is loaded.
+// IsName reports whether only the manifest's name is loaded.
 func (n Need) IsName() bool { return n >= NeedsName }
 
-// readName loads the name, for a need that IsName.
+// readName loads only the manifest's name. n.IsName must be true.
 func (n Need) readName(src manifests.Source) manifests.Result {
 	read := readName(src)
 	if read.Manifest != nil || n != NeedsNameLine {
@@ -36,7 +39,7 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 	switch head := ReadHead(src); {
 	case head.isBroken, !head.HasName:
 		src.Bytes = keepNameLine(src.Bytes)
-	case head.Name != "": // another key may be wrong, such as edition
+	case head.Name != "": // another key, such as `edition`, may be invalid
 		src.Bytes = []byte("name: " + strconv.Quote(head.Name))
 	}
 	if alone := readName(src); alone.Manifest != nil {
@@ -45,7 +48,7 @@ func (n Need) readName(src manifests.Source) manifests.Result {
 	return read
 }
 
-// fallBackToName accepts a refused manifest by its name, if that meets the need of the command.
+// fallBackToName accepts a manifest that failed to load if its name is known, and the command needs nothing more.
 func (l *Loaded) fallBackToName(o *LoadOptions) {
 	switch {
 	case o.Needs == NeedsResourcesOrName && l.Refused.Code == exit.Invalid:
@@ -56,7 +59,7 @@ func (l *Loaded) fallBackToName(o *LoadOptions) {
 			l.Refused = nil
 		}
 	case o.Needs == NeedsPlainName:
-		if !o.IsLocal && l.hasHostsKey() { // this machine must not answer in place of the hosts
+		if !o.IsLocal && l.hasHostsKey() { // do not report this machine's state instead of the hosts'
 			return
 		}
 		if identity := l.findIdentity(); identity != "" {
@@ -66,7 +69,7 @@ func (l *Loaded) fallBackToName(o *LoadOptions) {
 	}
 }
 
-// HasHosts reports whether the manifest, which may be broken, or the command names a file of hosts.
+// HasHosts reports whether the command line or the manifest names an inventory. It works for a broken manifest too.
 func (l *Loaded) HasHosts() bool { return l.Inventory().IsListed || l.hasHostsKey() }
 
 func (l *Loaded) hasHostsKey() bool {

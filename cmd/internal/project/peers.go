@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Gather returns some facts of this host, and what its manifest reads of the others. It reads the
-// declared facts as they are now, and runs nothing that they require. A host whose manifest was
-// refused still gives its built-in facts: a wrong value in the file may be the cause.
+// Gather returns the named facts of this host, and which facts of other hosts its manifest uses. It reads declared facts
+// without applying their dependencies. Built-in facts are returned even if the manifest fails to load, because an outdated
+// facts file may be the cause.
 func (l *Loaded) Gather(ctx context.Context, names []string) declaredfacts.Gathering {
 	for l.Refused == nil && ctx.Err() == nil {
 		var ids []string
@@ -35,7 +35,8 @@ func (l *Loaded) Gather(ctx context.Context, names []string) declaredfacts.Gathe
 	return g
 }
 
-// Offer returns a fact of this host. It reads a declared fact unless it is among readings.
+// Offer returns one fact of this host for sharing with other hosts. A declared fact is taken from readings if present, and
+// read from the machine otherwise.
 func (l *Loaded) Offer(ctx context.Context, name string, readings map[string]model.Reading) declaredfacts.Offer {
 	var v any
 	var err error
@@ -63,7 +64,7 @@ func (l *Loaded) Offer(ctx context.Context, name string, readings map[string]mod
 	return declaredfacts.Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.Screen(l.Redactor.Redact)
 }
 
-// Inventory returns the inventory that the manifest was given, and an empty one for a machine on its own.
+// Inventory returns the manifest's inventory, which is empty for a standalone machine.
 func (l *Loaded) Inventory() *manifests.Inventory {
 	if l.Source.Inventory == nil || l.Source.Inventory() == nil {
 		return &manifests.Inventory{}
@@ -71,7 +72,8 @@ func (l *Loaded) Inventory() *manifests.Inventory {
 	return l.Source.Inventory()
 }
 
-// wantShared names the facts of this host that the command is going to offer or to compare.
+// wantShared sets which facts of this host the loader must prepare: those that `settle gather` requests, or else those
+// gathered earlier, for comparison.
 func (l *Loaded) wantShared() {
 	l.Source.Shared, l.Source.NeedsShared = l.options.Gathers, l.options.Gathers != nil
 	if !l.Source.NeedsShared {
@@ -79,21 +81,22 @@ func (l *Loaded) wantShared() {
 	}
 }
 
-// checkPeers returns the problems of a load, with those that its facts of other hosts give this command.
+// checkPeers stores what the load found about shared facts. It returns the validation errors, including those about other
+// hosts' facts that matter to this command.
 func (l *Loaded) checkPeers(read *manifests.Result) model.Problems {
 	l.Peers = read.Peers
-	if read.Manifest != nil { // else its secrets are not known
+	if read.Manifest != nil { // without a manifest, secrets could not be redacted from the facts
 		l.Shared = read.Shared
 	}
 	lacksHosts := l.Peers.FirstUse != model.Pos{} && l.Inventory().FactsFile == ""
 	switch m := l.options.Mode; {
 	case lacksHosts && NeedsPeers(m):
-		return model.Problems{manifests.RefuseWithoutHosts(l.Peers.FirstUse)} // the others may follow from it
+		return model.Problems{manifests.RefuseWithoutHosts(l.Peers.FirstUse)} // other errors may be a consequence
 	case len(l.Peers.Problems) > 0 && (m == mode.Validate || m == mode.Render):
 		return slices.Concat(read.Problems, l.Peers.Problems).Sort()
 	}
 	return read.Problems
 }
 
-// NeedsPeers reports whether a command would give a wrong result without the facts of other hosts.
+// NeedsPeers reports whether a command needs the facts of other hosts for a correct result.
 func NeedsPeers(m mode.Mode) bool { return m == mode.Plan || m == mode.Apply || m == mode.Render }

@@ -13,10 +13,10 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// This file has each call of the loader for a user's manifest, on the admin's machine and on a host.
+// Every call of the loader for a user's manifest is in this file, both on the controller and on target hosts.
 
-// findLimits returns the limits for work that the budget of a manifest misses. The time is far
-// above that of the budget, so that slow machines load large manifests too.
+// findLimits returns the watchdog's time and memory limits, a backstop for work that the loader's budget does not count.
+// The time limit is generous, so that slow machines can load large manifests.
 func findLimits() watchdog.Limits {
 	limits := watchdog.Limits{Time: 30 * time.Second, Memory: 660 << 20}
 	if os.Getenv(budget.LargeVariable) != "" || os.Getenv("GOMEMLIMIT") != "" {
@@ -25,14 +25,15 @@ func findLimits() watchdog.Limits {
 	return limits
 }
 
-// ReadOptions change what Read gives the loader.
+// ReadOptions configure Read.
 type ReadOptions struct {
 	World resources.World
-	// Adjust sees the source and the types before the loader does, and may change them. It may be nil.
+	// Adjust may inspect or modify the source and the types before loading. It may be nil.
 	Adjust func(*manifests.Source, []model.Type)
 }
 
-// Read loads a manifest with settle's types and a new budget. The error says that a limit or the context has ended the load.
+// Read loads a manifest with settle's resource types and a fresh budget. It returns an error only if a watchdog limit or
+// ctx stopped the load. Validation errors are in the Result.
 func Read(ctx context.Context, src manifests.Source, o ReadOptions) (manifests.Result, error) {
 	return watchdog.Run(ctx, findLimits(), func() manifests.Result {
 		src, types := typetable.ShareBudget(src, o.World)
@@ -43,12 +44,13 @@ func Read(ctx context.Context, src manifests.Source, o ReadOptions) (manifests.R
 	})
 }
 
-// Render returns a manifest with its values put in, as manifests.Render does. It is for a source that has loaded within the limits.
+// Render returns the manifest with its expressions evaluated; see manifests.Render. It has no watchdog, so src must have
+// loaded within the limits before.
 func Render(src manifests.Source) (text []byte, problems, warnings model.Problems) {
 	return manifests.Render(typetable.ShareBudget(src, resources.World{}))
 }
 
-// RenderWithinLimits returns the text of Render, which is nil for a manifest with problems. The error is that of Read.
+// RenderWithinLimits is like Render, but runs under the watchdog, like Read. The text is nil if the manifest is invalid.
 func RenderWithinLimits(ctx context.Context, src manifests.Source) ([]byte, error) {
 	return watchdog.Run(ctx, findLimits(), func() []byte {
 		text, _, _ := Render(src)
@@ -56,12 +58,13 @@ func RenderWithinLimits(ctx context.Context, src manifests.Source) ([]byte, erro
 	})
 }
 
-// ReadGraph loads a manifest whose only problems are cycles, as manifests.LoadGraph does. It is for a source that has loaded within the limits.
+// ReadGraph loads a manifest whose only errors are dependency cycles; see manifests.LoadGraph. It has no watchdog, so src
+// must have loaded within the limits before.
 func ReadGraph(src manifests.Source) (*model.Manifest, [][]int) {
 	return manifests.LoadGraph(typetable.ShareBudget(src, resources.World{}))
 }
 
-// readName has the loader evaluate only the name. The manifest of the result has only Name and Identity.
+// readName evaluates only the manifest's name. The resulting Manifest has only Name and Identity.
 func readName(src manifests.Source) manifests.Result {
 	m, problems := manifests.Identify(src)
 	return manifests.Result{Manifest: m, Problems: problems}

@@ -6,18 +6,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IsNamed reports whether one of the references, which have types, names a resource.
+// IsNamed reports whether refs contains the id or alias of r. Each reference must have the form type#name.
 func IsNamed(r *model.Resource, refs []string) bool {
 	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
 }
 
-// dropRefreshed drops the warnings that nothing refreshes a resource which --refresh
-// names. With --strict they would refuse the run that refreshes it.
+// dropRefreshed removes the warning that nothing refreshes a `refreshonly` resource, if --refresh names that resource. With
+// --strict, the warning would reject the very run that refreshes it.
 func dropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
 	if len(refs) == 0 {
 		return warnings
 	}
-	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes rejects ambiguous names
 	refreshed := map[string]bool{}
 	for i := range m.Resources {
 		if r := &m.Resources[i]; IsNamed(r, s.Only) {

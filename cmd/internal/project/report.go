@@ -10,9 +10,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NewReport returns the report of a manifest of which nothing is known yet.
+// NewReport returns an empty report, with a new run id, for the manifest at path.
 func NewReport(version string, m mode.Mode, path string) model.Report {
-	host, _ := os.Hostname() // a machine without a name has an empty one
+	host, _ := os.Hostname() // "" on error
 	now := time.Now().UTC().Truncate(time.Second)
 	return model.Report{
 		Schema: model.ReportSchema, Version: version, Mode: m.String(), Manifest: path,
@@ -21,12 +21,11 @@ func NewReport(version string, m mode.Mode, path string) model.Report {
 	}
 }
 
-// NewID returns an id for a run that sorts by time and that people can read,
-// e.g. 20260102T030405Z-k3pd7q.
+// NewID returns a readable run id that sorts by time, such as 20260102T030405Z-k3pd7q.
 func NewID(now time.Time) string {
-	const letters = "23456789abcdefghjkmnpqrstvwxyz" // none that look alike
+	const letters = "23456789abcdefghjkmnpqrstvwxyz" // omits lookalike characters
 	tail := make([]byte, 6)
-	_, _ = rand.Read(tail) // never fails: crypto/rand ends the program instead
+	_, _ = rand.Read(tail) // never returns an error
 	for i := range tail {
 		tail[i] = letters[int(tail[i])%len(letters)]
 	}
@@ -43,7 +42,7 @@ func (l *Loaded) Warn(message, suggestion string) {
 	l.Report.Warnings = append(l.Report.Warnings, l.newWarning(message, suggestion))
 }
 
-// Refuse records why the manifest is not run.
+// Refuse records why the manifest will not be run.
 func (l *Loaded) Refuse(r *exit.Refusal) { l.Refused = r }
 
 // Code returns the exit code for this manifest alone.

@@ -16,18 +16,18 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// Rollout is what the map under hosts says beside the files.
+// Rollout contains the settings from the map form of the `hosts` key, apart from the inventory files.
 type Rollout struct {
-	Limit, Order  []string // patterns
+	Limit, Order  []string // host patterns
 	Batch         []BatchSize
 	MaxFailures   *FailureLimit
 	Unreachable   string // skip, stop or ""
-	Before, After string // shell text
+	Before, After string // shell commands
 
-	Secrets []string // the key secrets of the manifest, for the output of the two
+	Secrets []string // the manifest's `secrets` key, for redacting the output of Before and After
 
-	Places   map[string]model.Pos // of the values, by key
-	Problems model.Problems       // loading does not report them
+	Places   map[string]model.Pos // source position of each value, by key
+	Problems model.Problems       // validation errors, which loading the manifest does not report
 }
 
 // BatchSize is a number of hosts, or a percentage of a group.
@@ -36,7 +36,8 @@ type BatchSize struct {
 	IsPercent bool
 }
 
-// Of returns the size for a group of so many hosts. A percentage is rounded down, to at least one host.
+// Of returns the batch size for a group with the given number of hosts. A percentage is rounded down, but is at least one
+// host.
 func (s BatchSize) Of(hosts int) int {
 	if s.IsPercent {
 		return max(1, hosts*s.Count/100)
@@ -44,7 +45,7 @@ func (s BatchSize) Of(hosts int) int {
 	return s.Count
 }
 
-// ParseBatch reads sizes with commas between them.
+// ParseBatch parses a comma-separated list of batch sizes, such as "1,25%".
 func ParseBatch(text string) (sizes []BatchSize, err error) {
 	for word := range strings.SplitSeq(text, ",") {
 		number, isPercent := strings.CutSuffix(strings.TrimSpace(word), "%")
@@ -57,14 +58,13 @@ func ParseBatch(text string) (sizes []BatchSize, err error) {
 	return sizes, nil
 }
 
-// rolloutReader reads the map under hosts.
 type rolloutReader struct {
 	Rollout
 	file *parse.File
 	key  string
 }
 
-// readRollout returns the rollout of a map, and the node of its files, which may be nil.
+// readRollout parses the map form of the `hosts` key. It also returns the YAML node of its `file` key, which may be nil.
 func readRollout(f *parse.File, n *yaml.Node) (Rollout, *yaml.Node) {
 	r := rolloutReader{file: f, Rollout: Rollout{Places: map[string]model.Pos{}}}
 	var known []string
@@ -108,7 +108,7 @@ func (r *rolloutReader) read(n *yaml.Node) {
 	}
 }
 
-// expression matches an expression of settle, and no parameter of the shell.
+// expression matches a settle expression such as ${var.x}, but not a shell variable such as ${HOME}.
 var expression = model.Pattern(`\$\{(var|env|host|inventory|self|each)\.`)
 
 func (r *rolloutReader) add(n *yaml.Node) {

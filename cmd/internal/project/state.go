@@ -12,12 +12,13 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// FromName stands for a manifest of which a command knows only the names. formerName may be "".
+// FromName returns a placeholder Loaded for a command that has only the manifest's name. formerName may be "".
 func FromName(report model.Report, name, formerName string) *Loaded {
 	return &Loaded{Report: report, Manifest: &model.Manifest{Identity: name}, formerName: formerName}
 }
 
-// findIdentity returns the identity of the state, also for a manifest that does not load, or "".
+// findIdentity returns the name or path under which the state is stored, or "". It works even if the manifest does not
+// load.
 func (l *Loaded) findIdentity() string {
 	switch {
 	case l.Manifest != nil:
@@ -31,7 +32,7 @@ func (l *Loaded) findIdentity() string {
 	return l.Source.Identity
 }
 
-// findFormerName returns the key renamed_from, also of a manifest that does not load, or "".
+// findFormerName returns the value of `renamed_from`, or "". It works even if the manifest does not load.
 func (l *Loaded) findFormerName() string {
 	switch {
 	case l.Whole != nil && l.Whole.FormerName != "":
@@ -42,13 +43,13 @@ func (l *Loaded) findFormerName() string {
 	return l.formerName
 }
 
-// LocateState returns where the state is in a state directory, also for a manifest that does not load. Until an
-// apply has taken it over, that is under the former name. The store has no identity if the name cannot be told.
+// LocateState returns the manifest's store in the state directory dir, even if the manifest does not load. After a rename,
+// that is the previous name's store until an apply migrates it. If the name is unknown, the store's identity is empty.
 func (l *Loaded) LocateState(dir string) (journal.Store, error) {
 	return state.LocateRenamed(dir, l.findIdentity(), l.findFormerName())
 }
 
-// FindState is LocateState for a command that cannot work without the state. It returns the refusal of a manifest that has one.
+// FindState is like LocateState, but fails if the manifest did not load, or has neither a name nor a path.
 func (l *Loaded) FindState(dir string) (journal.Store, *exit.Refusal) {
 	if l.Refused != nil {
 		return journal.Store{}, l.Refused
@@ -60,7 +61,7 @@ func (l *Loaded) FindState(dir string) (journal.Store, *exit.Refusal) {
 	return store, state.Refuse(err)
 }
 
-// OpenState is FindState, and sets Store and the directory in the report. It takes no lock.
+// OpenState calls FindState, and sets l.Store and the report's state directory. It takes no lock.
 func (l *Loaded) OpenState(dir string) *exit.Refusal {
 	store, refused := l.FindState(dir)
 	if refused == nil {
@@ -70,7 +71,7 @@ func (l *Loaded) OpenState(dir string) *exit.Refusal {
 	return refused
 }
 
-// ChangeState locks the open state, and calls do with it. do may return a refusal.
+// ChangeState locks the state that OpenState found, and calls do with its journal. do may return an *exit.Refusal.
 func (l *Loaded) ChangeState(ctx context.Context, wait time.Duration, do func(*journal.Journal) error) *exit.Refusal {
 	locked, err := l.Store.Lock(ctx, wait, state.DescribeProcess("", l.Report.Started, nil))
 	if errors.As(err, new(*journal.Held)) {

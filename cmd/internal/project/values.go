@@ -7,18 +7,18 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// Values are the values that the command line gives to its manifests.
+// Values are the variables and other inputs that the command line supplies to manifests.
 type Values struct {
 	manifests.Inputs
-	Files      []string      // that were read for them
-	Refused    *exit.Refusal // set when they cannot be read
-	Identities []string      // of --identity
+	Files      []string      // the files that the values were read from
+	Refused    *exit.Refusal // set if reading them failed
+	Identities []string      // the arguments of --identity
 	Keys       *encrypted.Keys
 	Vault      *vault.Passwords
 }
 
-// AllowMissingKey lets a command that changes nothing go on without the values of a file that
-// no key opens. Such a command asks for no passphrase.
+// AllowMissingKey lets a read-only command skip encrypted files that no available key decrypts. It also disables passphrase
+// prompts.
 func (in *Values) AllowMissingKey() {
 	in.MaySkip = encrypted.IsLocked
 	if in.Keys != nil {
