@@ -16,18 +16,18 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// Copied is a file or a tree that a resource copies.
+// Copied is a source file or directory tree that a resource copies.
 type Copied struct {
-	ID   string // of the resource
-	Name string // for a saved plan, which may be applied in another checkout
-	// IsProjectFile is set for a file of model.About.ProjectFiles.
+	ID   string // the resource's id
+	Name string // relative to the manifest where possible, so that it is the same in every checkout
+	// IsProjectFile is set if a `type: file` property names the file; see model.About.ProjectFiles.
 	IsProjectFile bool
 
 	path string // ends with a slash for a tree
-	sum  string // of the clear text of an encrypted file
+	sum  string // for an encrypted file: checksum of the plaintext
 }
 
-// ListCopied returns the sources of the resources of a manifest.
+// ListCopied returns the source files and trees of all enabled resources in m.
 func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 	for i := range m.Resources {
 		r := &m.Resources[i]
@@ -47,14 +47,13 @@ func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 	return list
 }
 
-// IsMissing reports whether there is no regular file at the path of the source.
+// IsMissing reports whether the source does not exist, or is not a regular file.
 func (c Copied) IsMissing() bool {
 	info, err := os.Stat(c.path)
 	return err != nil || !info.Mode().IsRegular()
 }
 
-// SumCopied returns the keyed sums of sources by their names. One that cannot be read has no sum:
-// the run may create it.
+// SumCopied returns the HMAC of each source, by name. Unreadable sources are omitted, because the run may create them.
 func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
 	sums := model.PlannedFiles{}
 	for _, c := range list {
@@ -68,7 +67,7 @@ func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
 	return sums
 }
 
-// hashSource writes a file to a hash, or the tree at a path that ends with a slash.
+// hashSource writes the file at root to h, or the whole tree if root ends with a slash.
 func hashSource(h io.Writer, root string) error {
 	if !strings.HasSuffix(root, "/") {
 		return hashFile(h, root)
@@ -77,7 +76,7 @@ func hashSource(h io.Writer, root string) error {
 		if err != nil {
 			return err
 		}
-		target, _ := os.Readlink(path) // "" for other entries
+		target, _ := os.Readlink(path) // "" unless path is a symlink
 		_, _ = fmt.Fprintf(h, "%q %v %q\n", strings.TrimPrefix(path, root), d.Type(), target)
 		if !d.Type().IsRegular() {
 			return nil

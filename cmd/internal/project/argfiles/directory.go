@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ListManifests returns the manifests in a directory. For a file it returns that file.
+// ListManifests returns the manifests in the directory at path. If path is not a directory, it returns path itself.
 func ListManifests(path string) ([]string, error) {
 	if info, err := os.Stat(path); err != nil || !info.IsDir() {
 		return []string{path}, nil //nolint:nilerr // load reports the error
@@ -26,7 +26,7 @@ func ListManifests(path string) ([]string, error) {
 		if strings.HasPrefix(name, ".") || !slices.Contains(Extensions, filepath.Ext(name)) {
 			continue
 		}
-		if info, err := os.Stat(file); err == nil && info.IsDir() { // or a link to one
+		if info, err := os.Stat(file); err == nil && info.IsDir() { // Stat follows symlinks, so links to directories are skipped too
 			continue
 		}
 		files = append(files, file)

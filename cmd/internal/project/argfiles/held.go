@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// SumHeld binds the decisions that may run to what their files hold now. A plan cannot bind
-// their diffs, because an earlier resource of the run may change these files.
+// SumHeld stores in a saved plan a checksum of the current content of the files that each "may run" resource manages. The
+// plan cannot store their diffs, because an earlier resource may change these files.
 func SumHeld(decisions []model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
 	mayRun, sums := map[string]*model.SavedDecision{}, pathSums{}
 	for i := range decisions {
@@ -26,8 +26,8 @@ func SumHeld(decisions []model.SavedDecision, m *model.Manifest, sum model.Keyed
 	}
 }
 
-// MarkEdited marks the decisions whose files no longer hold what SumHeld has found. It has to
-// be called before any resource acts.
+// MarkEdited marks the saved plan's decisions whose files have changed since SumHeld. Call it before the run makes any
+// change.
 func MarkEdited(decisions map[string]model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
 	sums := pathSums{}
 	for i := range m.Resources {
@@ -39,13 +39,13 @@ func MarkEdited(decisions map[string]model.SavedDecision, m *model.Manifest, sum
 	}
 }
 
-// pathSums keeps the sum of each path, because many resources may edit one file.
+// pathSums caches file checksums by path, because many resources may edit the same file.
 type pathSums map[string]string
 
-// of returns the keyed sum of the files whose content a resource decides, "" without such files.
+// of returns the HMAC of the files whose content r manages, or "" if there are none.
 func (s pathSums) of(r *model.Resource, sum model.KeyedSum) string {
 	var all strings.Builder
-	_, waits := r.Spec.(*model.Waiting) // it claims no content before that is known
+	_, waits := r.Spec.(*model.Waiting) // with an unread fact, it does not claim the content yet
 	summed := ""
 	for i := range r.Objects {
 		c := &r.Objects[i]
@@ -71,7 +71,7 @@ func (s pathSums) of(r *model.Resource, sum model.KeyedSum) string {
 	return sum(all.String())
 }
 
-// addCopies adds the files below a directory that a copy of a tree would replace.
+// addCopies adds the checksums of the files below dir that copying tree would overwrite.
 func (s pathSums) addCopies(all *strings.Builder, tree, dir string) {
 	_ = filepath.WalkDir(tree, func(path string, d fs.DirEntry, err error) error { // the run may create the tree
 		if err == nil && d.Type().IsRegular() {
@@ -81,20 +81,20 @@ func (s pathSums) addCopies(all *strings.Builder, tree, dir string) {
 	})
 }
 
-// addEntries adds the names below a directory that a resource would remove with all of them.
+// addEntries adds all paths below dir, for a resource that would delete the directory recursively.
 func addEntries(all *strings.Builder, dir string) {
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if err == nil && path != dir {
 			all.WriteString(path + "\x00")
 		}
-		return nil // what cannot be read has no name to add
+		return nil // skip unreadable entries
 	})
 }
 
 func (s pathSums) ofFile(path string) string {
 	if s[path] == "" {
 		h := sha256.New()
-		_ = hashFile(h, path) // a path without a regular file has the sum of no bytes
+		_ = hashFile(h, path) // a missing or non-regular file hashes as empty input
 		s[path] = hex.EncodeToString(h.Sum(nil))
 	}
 	return s[path]
