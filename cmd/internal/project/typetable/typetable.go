@@ -1,4 +1,6 @@
-// Package typetable gives the loader the resource types: the built-in ones, the library, and the folders of a project.
+// Package typetable supplies the manifest loader with resource types: those written in Go, the embedded library, and a
+// project's own type folders. Package project calls [ShareBudget] for each load, and commands that inspect types call
+// [ReadTypes].
 package typetable
 
 import (
@@ -18,7 +20,7 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// ShareBudget returns a source and types that spend one new budget for loading.
+// ShareBudget prepares src and the resource types for one load. Both share a fresh budget, which limits the loader's work.
 func ShareBudget(src manifests.Source, world resources.World) (manifests.Source, []model.Type) {
 	src.Budget = &budget.Budget{Large: os.Getenv(budget.LargeVariable) != ""}
 	world.Budget = src.Budget
@@ -29,15 +31,15 @@ func ShareBudget(src manifests.Source, world resources.World) (manifests.Source,
 	return src, table.Types
 }
 
-// ShippedTypes returns the types that settle has itself.
+// ShippedTypes returns the resource types that are built into settle.
 func ShippedTypes() []model.Type {
 	table := resources.NewTable(resources.World{})
-	types, _ := manifests.ReadTypes(manifests.Source{Folders: foldersOf(table)}, table.Types) // tests keep the library valid
+	types, _ := manifests.ReadTypes(manifests.Source{Folders: foldersOf(table)}, table.Types) // tests ensure that the library is valid
 	return types
 }
 
-// ReadTypes returns the types that the manifest at a path can use, and the problems of the folders that
-// it leaves out. For "" it takes the default manifest, and without that the working directory.
+// ReadTypes returns the resource types available to the manifest at path, and the validation errors of the type folders
+// that it skipped. If path is "", it uses the default manifest, or else the working directory.
 func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, error) {
 	if path == "" {
 		if info, err := os.Stat(argfiles.DefaultManifest); err == nil && info.Mode().IsRegular() {
@@ -57,23 +59,23 @@ func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, 
 	return types, problems, nil
 }
 
-// foldersOf returns what the loader needs of a table for the types that are folders.
+// foldersOf returns the parts of t that the loader needs for types defined in folders.
 func foldersOf(t resources.Table) manifests.Folders {
 	return manifests.Folders{Library: t.Library, Program: t.Program, Guards: t.Guards}
 }
 
-// newTypeAdviser returns Folders.AdviseUnknown for one manifest. It asks git at most once.
+// newTypeAdviser returns a function that suggests a fix for an unknown resource type. The function runs git at most once.
 func newTypeAdviser() func(name string, dirs []string) string {
 	var once sync.Once
 	var empty []string
 	return func(name string, dirs []string) string {
-		once.Do(func() { empty = checkout.ListEmptySubmodules(context.TODO(), filepath.Dir(dirs[0]), dirs) }) // the watchdog ends a load
+		once.Do(func() { empty = checkout.ListEmptySubmodules(context.TODO(), filepath.Dir(dirs[0]), dirs) }) // the watchdog limits a load's duration
 		switch {
 		case len(empty) == 1:
 			return "the submodule " + empty[0] + " is empty: run git submodule update --init"
 		case len(empty) > 1:
 			return "the submodules " + model.ListPaths(empty) + " are empty: run git submodule update --init"
-		case name == "docker": // in other tools it is a container
+		case name == "docker": // other tools use this name for a container
 			return "for the engine, run settle type add docker; for a container, use compose"
 		case slices.Contains(catalogue.ListNames(), name):
 			return "it is a role of the catalogue: run settle type add " + name
