@@ -2,8 +2,9 @@ package model
 
 import "slices"
 
-// Adopt adds the objects and the owed refreshes of the state of a former name, and returns the records that say so.
-// The former state wins where it has created an object that this one has only found.
+// Adopt merges the state stored under a manifest's previous name into m: its ownership records and pending refreshes. It
+// returns the journal records to append. If both states have an object, the previous record wins only if it created an
+// object that m merely found.
 func (m *Memory) Adopt(former Memory) (records []Record) {
 	at := map[CreationKey]int{}
 	m.Creations = slices.Clone(m.Creations)

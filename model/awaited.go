@@ -2,45 +2,44 @@ package model
 
 import "path"
 
-// AwaitedError is returned by a Check in a plan when the object that the resource changes does
-// not exist, and an earlier resource may create it. The Decision beside the error says what the
-// resource will do then.
+// AwaitedError is returned by Check during a plan if the object to change does not exist yet, but an earlier resource may
+// create it. The Decision returned with it describes what the resource will do then.
 type AwaitedError struct{ Object }
 
-// Error names the object.
+// Error names the missing object.
 func (e AwaitedError) Error() string { return e.Name + " does not exist yet" }
 
-// UnreadyError wraps the error of a Check that an earlier package, service or command of the run
-// may end, also without an edge to it. While such a resource is due, a plan says may_run.
+// UnreadyError wraps a Check error that an earlier package, service or command may fix, even without a declared dependency.
+// If such a resource needs a change, a plan shows "may run" instead of failing.
 type UnreadyError struct {
 	Err       error
-	Words     string // what a plan that says may_run shows of Err; "" for all of it
-	NeedsEdge bool   // the plan fails all the same, and suggests require
-	AnyEdge   bool   // each due resource upstream may end it, also one whose change can be foreseen
+	Words     string // the message to show with "may run"; "" means Err's message
+	NeedsEdge bool   // the plan fails anyway, and suggests `require`
+	AnyEdge   bool   // any dependency that needs a change may fix it, even if that change is predictable
 }
 
-// Error returns the text of the wrapped error.
+// Error returns the wrapped error's message.
 func (e UnreadyError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the wrapped error.
 func (e UnreadyError) Unwrap() error { return e.Err }
 
-// WaitError wraps refusals that end when objects exist. A plan says may_run only if earlier resources
-// may create an object for each refusal. Further objects are alternatives.
+// WaitError wraps Check errors that are caused by missing objects. Refusals is the number of errors. A plan shows "may run"
+// only if earlier resources may create one of Objects for each error. Any additional objects are alternatives.
 type WaitError struct {
 	Err      error
 	Objects  []Object
 	Refusals int
 }
 
-// Error returns the text of the wrapped error.
+// Error returns the wrapped error's message.
 func (e WaitError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the wrapped error.
 func (e WaitError) Unwrap() error { return e.Err }
 
-// NameProgram returns the program that an object is likely to bring: that of a package's name, or a
-// file in a directory of programs. It returns "" for other objects.
+// NameProgram guesses which executable an object provides: a package's name, or the name of a file in a bin or sbin
+// directory. It returns "" for other objects.
 func (o Object) NameProgram() string {
 	switch dir := path.Base(path.Dir(o.Name)); {
 	case o.Kind == ObjectPackage:
@@ -51,22 +50,22 @@ func (o Object) NameProgram() string {
 	return ""
 }
 
-// Guarded is the Spec of a resource that is no command, and has onlyif or unless.
+// Guarded is implemented by the Spec of a resource that has `onlyif` or `unless` and is not a command.
 type Guarded interface {
-	// Unguarded returns the resource as it acts when its guards let it.
+	// Unguarded returns the Spec without those conditions.
 	Unguarded() Spec
 }
 
-// wordsFirst ends the reason of a resource with CauseSameOutcome.
+// wordsFirst is the suffix of the reason for CauseSameOutcome.
 const wordsFirst = ", which may do it first"
 
-// DescribeFollower returns the reason of a resource whose work an earlier resource may do first.
+// DescribeFollower extends a plan's reason to say that the resource named earlier may make the same change first.
 func DescribeFollower(reason, earlier string) string {
 	return joinPhrases(reason, "after "+earlier+wordsFirst)
 }
 
-// IsCertain reports whether a resource of a plan will be as declared after the apply. It may
-// still have the status MayRun, because an earlier resource may do the work.
+// IsCertain reports whether a planned resource is certain to reach its declared state in the apply. Its status may still be
+// MayRun, if an earlier resource may make the change first.
 func (r *ResourceReport) IsCertain() bool {
 	return r.Status == WouldRun || r.Status == MayRun && HasCause(r.Causes, CauseSameOutcome)
 }

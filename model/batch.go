@@ -2,15 +2,16 @@ package model
 
 import "context"
 
-// Batchable is a Spec whose type can read many objects in one call, before their turns. A guard or an unread
-// fact wraps or replaces the Spec, so such a resource is not Batchable.
+// Batchable is a Spec whose type can read the current state of many resources in one call, ahead of their Check. Resources
+// with a guard or an unread fact have a different Spec, and so are not Batchable.
 type Batchable interface {
-	// ReadBatch reads the objects of resources of the same type. It returns an answer for each, in their order.
+	// ReadBatch reads the state of several resources of one type, and returns a result for each, in order. isSecondLook is
+	// set for the recheck at the end of an apply.
 	ReadBatch(ctx context.Context, batch []Batchable, isSecondLook bool) []BatchAnswer
 }
 
-// BatchAnswer is what Batchable.ReadBatch has read of one object. The zero value is no answer.
+// BatchAnswer is the result of Batchable.ReadBatch for one resource. The zero value means no result.
 type BatchAnswer struct {
 	Text  []byte
-	Given []string // what the type was told of the run; the answer is void when that has changed
+	Given []string // the run-dependent inputs of the read; the result is stale if they change
 }

@@ -1,28 +1,28 @@
 package model
 
-// RoleInstance is an instance of a role that the manifest declares itself.
+// RoleInstance is one use of a role that is declared directly in the manifest, not inside another role.
 type RoleInstance struct {
 	ID    string  `json:"id"`
-	Given []Given `json:"given,omitempty"` // in the order of the manifest
+	Given []Given `json:"given,omitempty"` // in manifest order
 }
 
-// Given is a property that the manifest gives to an instance.
+// Given is a property that the manifest sets on a role instance.
 type Given struct {
 	Name  string `json:"name"`
-	Value string `json:"value"` // as people read it; *** for a secret
+	Value string `json:"value"` // formatted for display; *** for a secret
 }
 
-// Brief holds what lets a report for people leave details out. It is no part of the JSON document.
+// Brief contains the data for shortening a human-readable report. It is not part of the JSON report.
 type Brief struct {
-	// These are as in Resource.
+	// These are copied from Resource.
 	Role     RoleInstance `json:"role,omitzero"`
 	Defaults []string     `json:"defaults,omitempty"`
 	IsKnown  bool         `json:"known,omitempty"`
 
-	Diff   string `json:"diff,omitempty"`   // a shorter form of the diff; "" for none
-	Alters bool   `json:"alters,omitempty"` // acting also changes or removes other objects that exist
+	Diff   string `json:"diff,omitempty"`   // a shorter diff, or ""
+	Alters bool   `json:"alters,omitempty"` // the change also modifies or removes other existing objects
 
-	// A resource that a plan cannot check until earlier ones have run has these in place of its reason.
-	Reason string `json:"reason,omitempty"` // it names only the first of them
-	Error  string `json:"error,omitempty"`  // of the check; "" when it only lacks a program, or an object that they create
+	// These replace the full reason if a plan cannot check the resource until earlier resources have run.
+	Reason string `json:"reason,omitempty"` // names only the first of those resources
+	Error  string `json:"error,omitempty"`  // the Check error; "" if it only lacks a program, or an object that they create
 }

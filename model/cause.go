@@ -7,61 +7,61 @@ import (
 	"strings"
 )
 
-// Cause is one reason for the status of a resource, as data. Reason says the same for people.
+// Cause is one machine-readable reason for a resource's status. A result's Reason is the human-readable equivalent.
 type Cause struct {
 	Kind     CauseKind `json:"kind"`
 	Object   Object    `json:"object,omitzero"`
 	Property string    `json:"property,omitempty"`
-	From     string    `json:"from,omitempty"` // the value on the machine; "" for a content or a secret
+	From     string    `json:"from,omitempty"` // the current value; "" for file content or a secret
 	To       string    `json:"to,omitempty"`   // the declared value
 }
 
-// CauseKind is the kind of a cause.
+// CauseKind classifies a Cause.
 type CauseKind string
 
-// The causes that checks find.
+// The causes that a resource's Check reports.
 const (
 	CauseMissing         CauseKind = "missing"          // the object does not exist
-	CauseUnwanted        CauseKind = "unwanted"         // it exists, and is declared absent
-	CauseDiffers         CauseKind = "differs"          // a property is not as declared
+	CauseUnwanted        CauseKind = "unwanted"         // the object exists, but is declared absent
+	CauseDiffers         CauseKind = "differs"          // a property differs from its declaration
 	CauseInitial         CauseKind = "initial"          // a property of the new object will be To
-	CauseChangedOutside  CauseKind = "changed_outside"  // the property is not as settle left it
-	CauseManifestChanged CauseKind = "manifest_changed" // it is not declared as in the last apply
-	CauseSourceChanged   CauseKind = "source_changed"   // the file that it is copied from has changed
+	CauseChangedOutside  CauseKind = "changed_outside"  // the property was changed outside settle
+	CauseManifestChanged CauseKind = "manifest_changed" // the declaration changed since the last apply
+	CauseSourceChanged   CauseKind = "source_changed"   // the source file changed
 	CauseUnfinished      CauseKind = "unfinished"       // an earlier attempt did not succeed
-	CauseGuard           CauseKind = "guard"            // the guard in Property keeps it from acting
-	CauseOwed            CauseKind = "owed"             // it has not taken its refresh, which stays owed
-	CauseUnknown         CauseKind = "unknown"          // the path in Object is compared once a fact is known
+	CauseGuard           CauseKind = "guard"            // the guard named in Property, such as `onlyif`, blocks the change
+	CauseOwed            CauseKind = "owed"             // a refresh did not run, and is still pending
+	CauseUnknown         CauseKind = "unknown"          // the path in Object cannot be compared until a fact is read
 )
 
 // The causes that the engine adds.
 const (
-	CauseRefresh  CauseKind = "refresh"  // a publisher has changed, or a refresh is owed; To is restart or reload for a service
-	CauseOff      CauseKind = "off"      // its when is false
-	CauseUpstream CauseKind = "upstream" // the resource in Object may change what the check has read
-	CauseExit     CauseKind = "exit"     // it failed, and its last process ended with the exit code in To
-	CauseSignal   CauseKind = "signal"   // its process was killed by the signal in To, and not by settle
-	CauseTimeout  CauseKind = "timeout"  // it reached its timeout
-	CauseRemoved  CauseKind = "removed"  // its resource has left the manifest
+	CauseRefresh  CauseKind = "refresh"  // triggered by a subscription or a pending refresh; for a service, To is restart or reload
+	CauseOff      CauseKind = "off"      // the `when` condition is false
+	CauseUpstream CauseKind = "upstream" // the earlier resource in Object may change what Check read
+	CauseExit     CauseKind = "exit"     // the last process failed with the exit code in To
+	CauseSignal   CauseKind = "signal"   // the process was killed by the signal in To, not sent by settle
+	CauseTimeout  CauseKind = "timeout"  // the resource timed out
+	CauseRemoved  CauseKind = "removed"  // the resource was deleted from the manifest
 
-	CauseSameOutcome CauseKind = "same_outcome" // beside upstream: the resource ends as declared, whatever that one does
-	CauseInterrupted CauseKind = "interrupted"  // settle got the signal in To
+	CauseSameOutcome CauseKind = "same_outcome" // with CauseUpstream: the end state is the same either way
+	CauseInterrupted CauseKind = "interrupted"  // settle received the signal in To
 	CauseNotFound    CauseKind = "not_found"    // the program in Object is in none of the directories in From
 )
 
-// The causes of a whole report.
+// The causes that apply to a whole report.
 const (
 	CauseRunning CauseKind = "running" // the run has not ended yet
 	CausePaused  CauseKind = "paused"  // the manifest is paused
 )
 
-// ObjectResource is the kind of object by which a cause names a resource.
+// ObjectResource is the Object.Kind with which a Cause refers to a resource.
 const ObjectResource = "resource"
 
-// ObjectProgram is the kind of object by which a cause names a program.
+// ObjectProgram is the Object.Kind with which a Cause refers to an executable.
 const ObjectProgram = "program"
 
-// CausedError is an error that has its cause as data. The result of a resource that ends with it gets the cause.
+// CausedError is an error with a machine-readable Cause. If a resource fails with it, the Cause is added to the result.
 type CausedError interface {
 	error
 	Cause() Cause
@@ -70,13 +70,13 @@ type CausedError interface {
 // ErrTimedOut is wrapped by the error of a resource that reached its timeout.
 var ErrTimedOut = errors.New("timed out")
 
-// HasCause reports whether one of the causes is of a kind.
+// HasCause reports whether any of causes has the given kind.
 func HasCause(causes []Cause, kind CauseKind) bool {
 	return slices.ContainsFunc(causes, func(c Cause) bool { return c.Kind == kind })
 }
 
-// DescribeCauses returns the reason for the differences that a check has found. It names
-// objects only where they are not that of the first cause.
+// DescribeCauses formats the differences that Check found as a human-readable reason. It names an object only if that
+// differs from the first cause's object.
 func DescribeCauses(causes []Cause) string {
 	var texts []string
 	for _, c := range causes {
@@ -92,7 +92,7 @@ func DescribeCauses(causes []Cause) string {
 	return strings.Join(texts, ", ")
 }
 
-// tense has the verbs of a reason, before or after the change.
+// tense contains the verbs for a reason, in the present tense (before the change) or the past tense.
 type tense struct{ missing, is, are, differs string }
 
 var (
@@ -106,7 +106,7 @@ func (c Cause) describe(t tense) string {
 		return t.missing
 	case c.Kind == CauseMissing:
 		return c.Property + t.is + " missing"
-	case c.Kind == CauseUnwanted && c.From != "": // the kind of an entry
+	case c.Kind == CauseUnwanted && c.From != "": // From is the file type
 		return "a " + c.From + t.is + " there"
 	case c.Kind == CauseUnwanted:
 		return cmp.Or(c.Property, "the "+c.Object.Kind) + t.is + " there"
@@ -118,7 +118,7 @@ func (c Cause) describe(t tense) string {
 	return c.Property + " " + cmp.Or(c.From, "none") + " → " + cmp.Or(c.To, "none")
 }
 
-// DescribePath words a cause that is missing or differs for a resource that has several paths.
+// DescribePath formats a CauseMissing or CauseDiffers with its path, for a resource that manages several paths.
 func (c Cause) DescribePath() string { return c.describePath(present) }
 
 func (c Cause) describePath(t tense) string {
@@ -137,7 +137,7 @@ func (c Cause) describePath(t tense) string {
 	return c.Property + " of " + c.Object.Name + t.differs
 }
 
-// describeCreates says which paths of creates are missing, "" when none is.
+// describeCreates formats the missing `creates` paths, or returns "" if there are none.
 func describeCreates(paths []string, t tense) string {
 	switch len(paths) {
 	case 0:
@@ -148,7 +148,7 @@ func describeCreates(paths []string, t tense) string {
 	return "creates " + ListPaths(paths) + t.are + " missing"
 }
 
-// DescribeInitial returns the properties of a new object, such as "owner app, mode 0640".
+// DescribeInitial formats the properties of a new object, such as "owner app, mode 0640".
 func DescribeInitial(causes []Cause) string {
 	var texts []string
 	for _, c := range causes {

@@ -6,35 +6,38 @@ import (
 	"time"
 )
 
-// CheckPrefix begins the id of a check. Checks are no resources, and a type may be named check.
+// CheckPrefix begins the id of a health check. It differs from the type#name form of resources, so a type may be named
+// "check".
 const CheckPrefix = "check:"
 
-// DefaultPatience is how long settle keeps asking what has become worse, before it undoes.
+// DefaultPatience is how long settle retries a regressed health check before it rolls the run back.
 const DefaultPatience = 30 * time.Second
 
-// Check is a command, or a request for a URL, that says whether the machine does its job.
+// Check is a health check from the manifest's `checks` key: a command or an HTTP request. It is unrelated to the method
+// Spec.Check.
 type Check struct {
-	ID string // check:NAME; in a type the name begins with the id of the instance
+	ID string // check:NAME; inside a role, NAME begins with the role instance's id
 	Pos
-	Spec     FactReader // it passes with a Reading without an error; nil while it waits for a fact
+	Spec     FactReader // the check passes if Read has no error; nil while it depends on an unread fact
 	Tries    int        // at least 1
 	TrySleep time.Duration
 	Patience time.Duration
-	Covers   []string // ids of the resources that go back when it has become worse; nil for all
-	Undoes   bool     // false: it only fails the run
+	Covers   []string // ids of the resources to roll back if the check regresses; nil means all
+	Undoes   bool     // if false, a regression fails the run without a rollback
 
-	// CoversAll says that the whole run goes back. Covers then names only the resources that the check is about.
+	// CoversAll makes a regression roll back the whole run. Covers then only lists the resources that the check tests.
 	CoversAll bool
 
-	Passes      int  // how many good answers in a row it needs; 0 counts as 1
-	HasPatience bool // Patience is written out, so it also applies to a check that has not passed before the run
-	// Sum is a digest of the check as it is written, and of its patience, tries and passes. It is "" while it waits for a fact.
+	Passes      int  // consecutive successes required; 0 counts as 1
+	HasPatience bool // Patience is explicit, so it also applies if the check did not pass before the run
+	// Sum is a digest of the check's source text and its `patience`, `tries` and `passes`. It is "" while the check depends
+	// on an unread fact.
 	Sum string
 
 	Digests CheckDigests
 }
 
-// ListUndone returns the ids of the resources that go back when the check has become worse, or nil for all.
+// ListUndone returns the ids of the resources to roll back if the health check regresses. nil means all.
 func (c *Check) ListUndone() []string {
 	if c.CoversAll {
 		return nil
@@ -42,90 +45,92 @@ func (c *Check) ListUndone() []string {
 	return c.Covers
 }
 
-// StorableCheck is the Spec of a check that a later run can ask without this manifest.
+// StorableCheck is implemented by the Spec of a health check that can be stored, and run later without the manifest.
 type StorableCheck interface {
-	// Form returns all that the check asks, and how. It is equal for equal questions, and may hold secrets.
+	// Form serializes the check's definition. Equal checks give equal bytes. The result may contain secrets.
 	Form() []byte
 }
 
-// Sign is what a type knows about the health of the machine without being told: whether a
-// service runs, or whether the caller may use sudo.
+// Sign is the result of a built-in health check, which a resource type provides without configuration, such as whether a
+// service is running or the caller can still use sudo.
 type Sign struct {
-	ID      string // of the service, which is all that it covers; or that of a check, which covers the run
-	Err     error  // nil when it passes
-	IsYoung bool   // it has passed for too short a time to count as having passed
-	IsFinal bool   // its failure does not pass by itself, so it is not asked again
-	Account string // the user who is locked out when it fails
-	// Started is when the process of a service began. It is zero where that is not known.
+	ID      string // a service's id, to cover only that service, or a check id, to cover the whole run
+	Err     error  // nil if the check passes
+	IsYoung bool   // healthy for too short a time to count as having passed
+	IsFinal bool   // the failure is permanent, so the check is not retried
+	Account string // the user who is locked out if the check fails
+	// Started is when a service's process started, or zero if unknown.
 	Started time.Time
 }
 
-// LockOut says how an object keeps everybody from logging in: now, or after the next start of sshd. Both may be nil.
+// LockOut reports why an object, such as a firewall, blocks all logins: now, or after sshd next starts. Both errors may be
+// nil.
 type LockOut struct {
 	Now, Later error
-	Reached    []string // from where sshd can be reached, in the words of the type
+	Reached    []string // the sources that can reach sshd, in a type-specific format
 }
 
-// Reach says from where sshd admits a user.
+// Reach describes from which client addresses sshd accepts a user.
 type Reach interface {
-	// ListSources returns the patterns of addresses that it tells apart. Those that it refuses begin with "!".
+	// ListSources returns the address patterns that sshd distinguishes. Denied patterns begin with "!".
 	ListSources() []string
-	// Keeps reports whether it admits all that an earlier result of ListSources did.
+	// Keeps reports whether everything that an earlier ListSources result allowed is still allowed.
 	Keeps(former []string) bool
-	// Admits reports whether it admits an address, or all of a pattern.
+	// Admits reports whether an address, or every address in a pattern, is allowed.
 	Admits(source string) bool
-	// ListClients returns the addresses of the caller and of the user's last logins.
+	// ListClients returns the caller's address, and the addresses of the user's recent logins.
 	ListClients(context.Context) []string
 }
 
-// Admin says whether a user can log in over ssh and become root.
+// Admin describes whether a user can log in over ssh and become root.
 type Admin struct {
 	Name      string
-	Err       error  // nil when it can
-	IsClosed  bool   // the account has expired, or has no shell, key or password for it
-	IsExpired bool   // as by locked: true
-	Excludes  string // the setting of sshd that keeps it out, from the address of the caller if there is one
-	Reach     Reach  // nil when it cannot log in
-	HasSu     bool   // it is root, and another user can log in and give its password to su
+	Err       error  // nil if the user can
+	IsClosed  bool   // the account has expired, or lacks a usable shell, key or password
+	IsExpired bool   // for example by `locked: true`
+	Excludes  string // the sshd setting that denies the user, evaluated for the caller's address if any
+	Reach     Reach  // nil if the user cannot log in
+	HasSu     bool   // the user is root, and another user can log in and run su with root's password
 }
 
-// The ids of the checks that settle has itself.
+// The ids of settle's built-in health checks.
 const (
 	CheckAdmin = CheckPrefix + "settle/admin"
 	CheckSudo  = CheckPrefix + "settle/sudo"
 	CheckLogin = CheckPrefix + "settle/login"
-	// CheckPort tells of a lock-out to come: the run has given sshd a port that its socket has not opened, or that a firewall closes.
+	// CheckPort detects a future lockout: the run gave sshd a port that its systemd socket does not listen on, or that a
+	// firewall blocks.
 	CheckPort = CheckPrefix + "settle/port"
 )
 
-// CheckStatus is the answer of a check.
+// CheckStatus is the result of a health check.
 type CheckStatus string
 
-// The answers of a check.
+// The results of a health check.
 const (
 	CheckPassed  CheckStatus = "passed"
 	CheckFailed  CheckStatus = "failed"
-	CheckUnasked CheckStatus = "not_asked" // it waits for a fact, or the run has --no-guards or was stopped
+	CheckUnasked CheckStatus = "not_asked" // not run: a fact is unread, or the run has --no-guards or was stopped
 )
 
-// CheckReport is a check in a report. Its texts are redacted.
+// CheckReport is a health check's entry in a report. Its strings are redacted.
 type CheckReport struct {
 	ID string `json:"id"`
 	Pos
 	Status     CheckStatus `json:"status"`
-	Reason     string      `json:"reason"`               // why it fails
-	Before     CheckStatus `json:"before,omitempty"`     // the run's first change
-	AfterUndo  CheckStatus `json:"after_undo,omitempty"` // only after an automatic undo
+	Reason     string      `json:"reason"`               // why the check failed
+	Before     CheckStatus `json:"before,omitempty"`     // the result before the run's first change
+	AfterUndo  CheckStatus `json:"after_undo,omitempty"` // set only after an automatic rollback
 	DurationMS int64       `json:"duration_ms"`
-	// IsEdited says that the check fails in its new form before the run too. Before and AfterUndo are
-	// then the answers of its former form.
+	// IsEdited is set if the check was edited, and its new version already failed before the run. Before and AfterUndo are
+	// then the results of its previous version.
 	IsEdited bool `json:"edited,omitempty"`
-	// IsEarly says that no apply has asked the check yet, and that the plan creates a part of its instance.
-	// People are not told that it fails.
+	// IsEarly is set if a failure is expected: no apply has run the check yet, and the plan has yet to create part of its
+	// role instance. Text output does not show it as failed.
 	IsEarly bool `json:"-"`
 }
 
-// CountFailedChecks returns how many checks of the report have failed.
+// CountFailedChecks returns the number of failed health checks.
 func (r *Report) CountFailedChecks() (n int) {
 	for i := range r.Checks {
 		if r.Checks[i].Status == CheckFailed {
@@ -135,7 +140,7 @@ func (r *Report) CountFailedChecks() (n int) {
 	return n
 }
 
-// ListEarlyChecks returns the ids of the checks with IsEarly.
+// ListEarlyChecks returns the ids of the health checks with IsEarly set.
 func (r *Report) ListEarlyChecks() (ids []string) {
 	for i := range r.Checks {
 		if r.Checks[i].IsEarly {
@@ -145,7 +150,7 @@ func (r *Report) ListEarlyChecks() (ids []string) {
 	return ids
 }
 
-// MarkEarlyChecks reverses ListEarlyChecks for a report that was read from JSON.
+// MarkEarlyChecks sets IsEarly from a result of ListEarlyChecks, because JSON does not include that field.
 func (r *Report) MarkEarlyChecks(ids []string) {
 	for i := range r.Checks {
 		r.Checks[i].IsEarly = slices.Contains(ids, r.Checks[i].ID)

@@ -1,26 +1,26 @@
 package model
 
-// Purpose is what the loader does with a property beyond checking its Kind. Nothing
-// depends on the name of a property.
+// Purpose selects special handling of a property by the loader, beyond validating its Kind. The loader never relies on a
+// property's name for this.
 type Purpose uint8
 
 // The purposes of properties.
 const (
-	ForType     Purpose = iota // only the type reads it
-	ForName                    // the resource's name stands for it when it is left out; with Path it is the managed path
-	ForCommand                 // the same for a command: the name may have raw expressions, and sensitive needs the property
-	ForContent                 // one of the properties that give a file its content
-	ForJinja                   // the same, as the path of a Jinja template
-	ForValues                  // more values for the template in the property that is ForJinja
-	ForVariable                // a variable of a type that is a folder
-	ForDecrypt                 // true asks for the clear text of the file in source, which becomes the item of this property
+	ForType     Purpose = iota // no special handling
+	ForName                    // defaults to the resource's name; with the kind Path, it is the managed path
+	ForCommand                 // like ForName, for a command: the name may have raw expressions; `sensitive` requires it
+	ForContent                 // supplies a file's content
+	ForJinja                   // supplies a file's content as the path of a Jinja template
+	ForValues                  // extra values for the ForJinja template
+	ForVariable                // a variable of a type that is defined in a folder
+	ForDecrypt                 // if true, the loader decrypts `source` and stores the plaintext as this property's item
 )
 
-// Verb is a word for what a resource does.
+// Verb is the word that reports use for a resource's action.
 type Verb struct {
-	Future string `json:"future"` // install
-	Past   string `json:"past"`   // installed
+	Future string `json:"future"` // such as "install"
+	Past   string `json:"past"`   // such as "installed"
 }
 
-// Verbs are the words of a type for those actions that "create", "change" and "remove" do not fit.
+// Verbs are a type's replacements for the default verbs "create", "change" and "remove".
 type Verbs map[Action]Verb

@@ -1,183 +1,203 @@
 package model
 
-// An EditionRule is a difference of behaviour between two editions. Its value is the first edition in which it
-// holds, so rules cannot be told apart by comparing them. Code asks for a rule, and never for the number:
+// An EditionRule is a behaviour that depends on the manifest's `edition`. Its value is the first edition with that
+// behaviour, so different rules may compare equal. Code tests a named rule, never the edition number:
 //
 //	if model.ExpiresLeavers.In(manifest.Edition) {
 //
-// The rules follow the tables of the page editions.md. The library's types are programs, which
-// read their edition from SETTLE_EDITION.
+// The rules follow the tables in the manual's editions.md. Script types read the edition from SETTLE_EDITION.
 type EditionRule int
 
-// In reports whether the rule holds in an edition. 0 counts as edition 1.
+// In reports whether the rule applies in an edition. 0 counts as edition 1.
 func (r EditionRule) In(edition int) bool { return edition >= int(r) }
 
-// Edition 3: undo and checks.
+// Edition 3: undo and health checks.
 const (
-	// UndoesByDefault makes auto the default of the key undo.
+	// UndoesByDefault makes `undo: auto` the default.
 	UndoesByDefault EditionRule = 3
-	// RestartsSSHDBehindSocket restarts an sshd behind its socket, also with refresh: reload.
+	// RestartsSSHDBehindSocket restarts a socket-activated sshd even with `refresh: reload`.
 	RestartsSSHDBehindSocket EditionRule = 3
-	// AsksShippedChecks asks the checks of the library's types.
+	// AsksShippedChecks runs the health checks that the built-in library's types define.
 	AsksShippedChecks EditionRule = 3
-	// ComparesSSHSources judges a firewall by the sources from which it admitted ssh before the run.
+	// ComparesSSHSources requires a firewall change to keep ssh open to addresses that could reach it before, not just to
+	// any address.
 	ComparesSSHSources EditionRule = 3
 )
 
 // Edition 3: types and roles.
 const (
-	// ImposesEditionOnTypes gives the resources of a type the manifest's edition, also if the type says edition: 1.
+	// ImposesEditionOnTypes applies the manifest's edition to the resources inside a type, even if the type has `edition:
+	// 1`.
 	ImposesEditionOnTypes EditionRule = 3
-	// EnforcesDemands makes a conflict of a default that is a demand and another value in a second declaration.
+	// EnforcesDemands reports a conflict if one declaration of a shared resource relies on a default that requests a state,
+	// such as a running service, and another sets a different value.
 	EnforcesDemands EditionRule = 3
-	// ReadsOutputs evaluates ${output.…}, and code that names only outputs.
+	// ReadsOutputs evaluates ${output.…} references, and expressions that use only outputs.
 	ReadsOutputs EditionRule = 3
-	// SeparatesSharingInstances lets the other instances of a shared resource go on when a requirement of one fails.
+	// SeparatesSharingInstances lets role instances that share a resource continue if a dependency of only one of them
+	// fails.
 	SeparatesSharingInstances EditionRule = 3
-	// SharedResourcesAwaitFacts makes a shared resource wait for a fact in the when of any of its declarations.
+	// SharedResourcesAwaitFacts delays a resource shared by role instances until the facts in each declaration's `when` are
+	// read.
 	SharedResourcesAwaitFacts EditionRule = 3
-	// RolesSeePlay shows a role the vars of the manifest and the values of the other roles.
+	// RolesSeePlay makes the manifest's `vars` and other roles' values visible in an Ansible-style role.
 	RolesSeePlay EditionRule = 3
-	// RanksRoleVars reads vars/main.yml with a role's defaults, and lets the files in vars win over the inventory.
+	// RanksRoleVars reads a role's vars/main.yml along with its defaults, and lets the files in vars/ override the
+	// inventory.
 	RanksRoleVars EditionRule = 3
-	// ChoosesValuesByFact lets a type choose a file of values by a fact.
+	// ChoosesValuesByFact lets the name of a type's variable file depend on a fact.
 	ChoosesValuesByFact EditionRule = 3
 	// UsesNewHostname gives host.hostname and host.fqdn the name that the run is about to set.
 	UsesNewHostname EditionRule = 3
-	// FailsOnSecondLook fails a resource whose object differs again at the end of the run.
+	// FailsOnSecondLook fails a script type's resource if a recheck at the end of the run finds that it needs a change
+	// again.
 	FailsOnSecondLook EditionRule = 3
-	// RefusesUnsavedLosses refuses a change that destroys more than a backup takes.
+	// RefusesUnsavedLosses refuses a change that destroys more data than fits into a backup.
 	RefusesUnsavedLosses EditionRule = 3
-	// OrdersByShippedNeeds orders a resource of a shipped type by its needs.
+	// OrdersByShippedNeeds turns the `needs` of a built-in library type into dependencies.
 	OrdersByShippedNeeds EditionRule = 3
-	// RefusesContradictions fails the later of two resources that print one @object and differ in a property.
+	// RefusesContradictions fails the later of two resources that manage the same object (per their script's @object
+	// output) with different property values.
 	RefusesContradictions EditionRule = 3
 )
 
 // Edition 3: vaults and secrets.
 const (
-	// StopsForClosedVaults stops a host whose vault a password does not open, or whose closed vault may replace a value.
+	// StopsForClosedVaults refuses to run on a host if an inventory vault cannot be decrypted with the given password, or
+	// has no password and may override a value.
 	StopsForClosedVaults EditionRule = 3
-	// RefusesEncryptedCopies refuses to write a vault as it is, under template or source, without decrypt: false.
+	// RefusesEncryptedCopies refuses to write a vault from `template` or `source` still encrypted, unless `decrypt: false`
+	// is set.
 	RefusesEncryptedCopies EditionRule = 3
-	// KeepsPasswordFilesBehind sends no host a file that holds, or may hold, the password of a vault.
+	// KeepsPasswordFilesBehind does not send hosts the files that contain, or may contain, a vault password.
 	KeepsPasswordFilesBehind EditionRule = 3
-	// DecryptsByDefaults decrypts a vault under source when decrypt is only in the defaults.
+	// DecryptsByDefaults decrypts a vault in `source` even if `decrypt` is set only under `defaults`.
 	DecryptsByDefaults EditionRule = 3
-	// SparesClearTexts keeps the keys and clear texts readable in a list with a secret that Jinja has computed.
+	// SparesClearTexts redacts only the secret in a list that Jinja computes, not the list's keys and other strings.
 	SparesClearTexts EditionRule = 3
-	// HidesDecryptedLines hides what looks like a password or a key of a decrypted source in the output of commands.
+	// HidesDecryptedLines redacts from command output any string of a decrypted `source` that looks like a password or a
+	// key.
 	HidesDecryptedLines EditionRule = 3
-	// HidesURLCredentials makes a secret of the credentials of a URL, also in a name, an identity or a record.
+	// HidesURLCredentials treats the credentials in a URL as a secret, including in resource names, identities and the
+	// state.
 	HidesURLCredentials EditionRule = 3
-	// NotesSpareSecrets notes the secrets that a host gets although it may not use them.
+	// NotesSpareSecrets prints a note if a host is sent secrets that it may not need.
 	NotesSpareSecrets EditionRule = 3
-	// NotesSecretObjects notes that pruning cannot remove an object whose name has a secret.
+	// NotesSecretObjects prints a note that an object cannot be pruned if its name contains a secret.
 	NotesSecretObjects EditionRule = 3
 )
 
 // Edition 3: logins.
 const (
-	// RefusesLockOuts refuses a lock-out by the age of a password or after sudo su -, also without declared ageing.
+	// RefusesLockOuts refuses a lockout through password ageing or after `sudo su -`, even if the user resource has no
+	// ageing properties.
 	RefusesLockOuts EditionRule = 3
-	// TestsAccess accepts the key access.
+	// TestsAccess enables the `access` key, which tests that the admins can log in.
 	TestsAccess EditionRule = 3
-	// WarnsOfEndedLogins warns of a file whose new owner, group or mode ends an account's logins by key.
+	// WarnsOfEndedLogins warns if a file's new owner, group or mode breaks an account's ssh key login.
 	WarnsOfEndedLogins EditionRule = 3
 )
 
 // Edition 3: hosts.
 const (
-	// RefusesOlderCheckouts stops a host to which a commit was applied that the checkout lacks.
+	// RefusesOlderCheckouts refuses to run on a host if the git checkout lacks the commit last applied there.
 	RefusesOlderCheckouts EditionRule = 3
-	// JoinsCheckouts counts two checkouts of one manifest as one project, such as an operator's and a timer's.
+	// JoinsCheckouts treats two git checkouts of one manifest as the same project, such as the controller's and a timer's.
 	JoinsCheckouts EditionRule = 3
-	// GuardsHostIdentity prunes nothing on a host under another name, and refuses two names for one login.
+	// GuardsHostIdentity disables pruning on a host last applied under another inventory name, and refuses two names for
+	// the same ssh login.
 	GuardsHostIdentity EditionRule = 3
-	// WarnsOfUnknownGroups warns of a group that the manifest names and the inventory lacks.
+	// WarnsOfUnknownGroups warns if the manifest names a host group that is not in the inventory.
 	WarnsOfUnknownGroups EditionRule = 3
 	// ReadsAnsibleConfig reads the settings of ansible.cfg.
 	ReadsAnsibleConfig EditionRule = 3
 	// ReadsBecomePassword reads ansible_become_password.
 	ReadsBecomePassword EditionRule = 3
-	// JoinsConvergedHosts prints the converged hosts of a report in one line.
+	// JoinsConvergedHosts prints all hosts without changes on one line of the report.
 	JoinsConvergedHosts EditionRule = 3
-	// LeavesOutForeignHosts leaves out a host with a connection to Windows or to a network device.
+	// LeavesOutForeignHosts skips hosts whose connection type is for Windows or a network device.
 	LeavesOutForeignHosts EditionRule = 3
-	// KeepsSudoOff uses no sudo with --ask-sudo on a host whose inventory turns sudo off.
+	// KeepsSudoOff does not use sudo on a host whose inventory disables it, even with --ask-sudo.
 	KeepsSudoOff EditionRule = 3
-	// RefusesMissingHostValues refuses a local apply without the values that the inventory gives the host over ssh.
+	// RefusesMissingHostValues refuses a local apply that lacks the inventory variables which the host normally gets over
+	// ssh.
 	RefusesMissingHostValues EditionRule = 3
 )
 
 // Edition 3: pruning.
 const (
-	// ExpiresLeavers expires a departing account whose removal waits, or that owns files that stay.
+	// ExpiresLeavers expires a removed user's account if its deletion is delayed, or if it owns files that are kept.
 	ExpiresLeavers EditionRule = 3
-	// PrunesAccess prunes the memberships and keys that settle has given, and that have left the manifest.
+	// PrunesAccess prunes the group memberships and ssh keys that settle added, once they are no longer declared.
 	PrunesAccess EditionRule = 3
-	// ComparesFacts prunes an object that depends on a fact with the same value as before.
+	// ComparesFacts allows pruning an orphaned object whose resource used a declared fact, if the fact's value is
+	// unchanged.
 	ComparesFacts EditionRule = 3
-	// KeepsForTwins keeps the object of a program whose resource now finds another one present, or may do so.
+	// KeepsForTwins keeps a script type's orphaned object if its resource now names another existing object, which may be
+	// the same one spelled differently.
 	KeepsForTwins EditionRule = 3
-	// PrunesAfterDependents prunes the object of a program after the resources that its type names in before.
+	// PrunesAfterDependents prunes a script type's object only after the resources that the type lists in `before` have
+	// run.
 	PrunesAfterDependents EditionRule = 3
-	// KeepsDaemonsForGuards keeps a departing daemon while onlyif stops a new service, also without on_refresh: check.
+	// KeepsDaemonsForGuards keeps an orphaned daemon while `onlyif` blocks a new service, even without `on_refresh: check`.
 	KeepsDaemonsForGuards EditionRule = 3
-	// KeepsFormerPaths keeps the former path of a resource while its onlyif stops it from making the new one.
+	// KeepsFormerPaths keeps a resource's previous path while its `onlyif` blocks creating the new one.
 	KeepsFormerPaths EditionRule = 3
-	// WaitsForFailedEdits delays the removals of a type while a resource of that type fails to apply an edit.
+	// WaitsForFailedEdits delays pruning a type's objects while an edited resource of that type keeps failing.
 	WaitsForFailedEdits EditionRule = 3
-	// ValidatesPrunedEdits makes a file pass the validate of a line or block that pruning removes from it.
+	// ValidatesPrunedEdits runs `validate` on a file when pruning removes a line or block from it.
 	ValidatesPrunedEdits EditionRule = 3
-	// SparesDaemonsInRepeatedRuns stops a departing daemon for a failing successor only after a change.
+	// SparesDaemonsInRepeatedRuns stops an orphaned daemon to retry its failing replacement only if something changed since
+	// the last try.
 	SparesDaemonsInRepeatedRuns EditionRule = 3
 )
 
 // Edition 3: files, services and reports.
 const (
-	// ReportsWithheldRefreshes shows a refresh that a guard withholds with -q, and counts it for --detailed-exitcode.
+	// ReportsWithheldRefreshes reports a refresh that a guard blocked even with -q, and counts it for --detailed-exitcode.
 	ReportsWithheldRefreshes EditionRule = 3
-	// LabelsByPolicy gives files the SELinux type of the policy, and counts another type as drift.
+	// LabelsByPolicy gives files the SELinux type that the policy specifies, and treats any other type as drift.
 	LabelsByPolicy EditionRule = 3
-	// WarnsOfSockets warns of a stopped or disabled service that an undeclared socket would start.
+	// WarnsOfSockets warns if an undeclared systemd socket would start a stopped or disabled service.
 	WarnsOfSockets EditionRule = 3
-	// WarnsOfReviews makes a warning of each finding of Footprint.Review, such as an overridden setting of sshd.
+	// WarnsOfReviews reports the findings of Footprint.Review, such as an overridden sshd setting, as warnings instead of
+	// notes.
 	WarnsOfReviews EditionRule = 3
 )
 
 // Edition 2: expressions and templates.
 const (
-	// ComputesAnyOperand makes an expression of every ${…} with a path among its operands.
+	// ComputesAnyOperand evaluates every ${…} that has a reference among its operands, such as ${2 * host.cpus}.
 	ComputesAnyOperand EditionRule = 2
-	// RefusesStrayTemplateCode refuses code in the syntax of one template language where the other one is read.
+	// RefusesStrayTemplateCode rejects Jinja syntax in a settle template, and settle syntax in a Jinja template.
 	RefusesStrayTemplateCode EditionRule = 2
-	// KeepsComputedWords treats a computed no or off as a string, and so as true, in a template.
+	// KeepsComputedWords treats a computed "no" or "off" in a template as a string, and so as true.
 	KeepsComputedWords EditionRule = 2
-	// IncludesAsAnsible searches the file of {% include %} in Ansible's order.
+	// IncludesAsAnsible uses Ansible's search order for {% include %}.
 	IncludesAsAnsible EditionRule = 2
 )
 
 // Edition 2: services.
 const (
-	// OwesGuardedRefreshes keeps the refresh owed when the onlyif of a service with on_refresh: check fails.
+	// OwesGuardedRefreshes keeps a refresh pending if the `onlyif` of a service with `on_refresh: check` fails.
 	OwesGuardedRefreshes EditionRule = 2
-	// ForeseesUnits plans a service with a missing unit by what earlier resources may install, required or not.
+	// ForeseesUnits plans a service with a missing unit according to what earlier resources may install, with or without
+	// `require`.
 	ForeseesUnits EditionRule = 2
 )
 
 // Edition 2: hosts.
 const (
-	// ReadsInventoryValues makes values of the variables of an Ansible inventory, and follows its connection settings.
+	// ReadsInventoryValues uses the variables and connection settings of an Ansible inventory.
 	ReadsInventoryValues EditionRule = 2
-	// ShowsInventory gives a manifest inventory, and its Jinja groups, hostvars and inventory_hostname.
+	// ShowsInventory defines `inventory` in expressions, and `groups`, `hostvars` and `inventory_hostname` in Jinja.
 	ShowsInventory EditionRule = 2
-	// JoinsHostSpellings makes one host of deploy@db1 and db1 in a file of hosts with groups.
+	// JoinsHostSpellings treats deploy@db1 and db1 as one host in an inventory with groups.
 	JoinsHostSpellings EditionRule = 2
-	// LimitsByPosition reads web[0:1] in --limit as positions in a group, also where it could name other hosts.
+	// LimitsByPosition reads web[0:1] in --limit as positions in a group, even if it could also be a range of host names.
 	LimitsByPosition EditionRule = 2
-	// KeepsIgnoredFilesBehind sends no file that git ignores, and no other inventory, unless the manifest names it.
+	// KeepsIgnoredFilesBehind does not send hosts git-ignored files or other inventories, unless the manifest names them.
 	KeepsIgnoredFilesBehind EditionRule = 2
-	// AwaitsReboots starts nothing after a command with reboots until the host has booted again.
+	// AwaitsReboots starts no resource after a command with `reboots` until the host has rebooted.
 	AwaitsReboots EditionRule = 2
 )

@@ -5,65 +5,67 @@ import (
 	"errors"
 )
 
-// FactType is the type in the id of a fact that a manifest declares: fact#php. A fact that
-// generates its file is also a resource of the run.
+// FactType is the type in the id of a declared fact, as in fact#php. A fact that generates its file is also a resource in
+// the run.
 const FactType = "fact"
 
-// CheckType is the type in the Body of a check, which is decoded as a fact is.
+// CheckType is the type name in the Body of a health check, which is decoded like a fact.
 const CheckType = "checks"
 
-// FactSetting begins the name of a declared fact among the settings of a resource.
+// FactSetting is the prefix that marks a declared fact in Resource.Settings.
 const FactSetting = "host."
 
-// Fact is a declared fact that a manifest needs, and has no value for yet.
+// Fact is a fact that the manifest declares and uses, but that has no value yet.
 type Fact struct {
 	ID    string
-	Name  string     // as expressions write it: host.php
-	After []string   // ids of the resources that have to run before it is read
-	Spec  FactReader // nil while its declaration waits for another fact
-	Err   error      // why it has no value, after it was read
+	Name  string     // as written in expressions, such as host.php
+	After []string   // ids of the resources that must run before the fact is read
+	Spec  FactReader // nil while the declaration depends on another unread fact
+	Err   error      // set if reading the fact failed
 }
 
-// FactReader is the Spec of a fact.
+// FactReader is the Spec of a fact or a health check.
 type FactReader interface {
 	Spec
 	// Read reads the fact from the machine, and changes nothing.
 	Read(ctx context.Context) Reading
 }
 
-// Reading is the answer of the machine for a fact.
+// Reading is the result of reading a fact or running a health check.
 type Reading struct {
 	Text      string
 	Err       error
-	IsMissing bool // Err says that the file or the program does not exist
-	MayPrune  bool // the fact has prune: true
+	IsMissing bool // Err means that the file or the program does not exist
+	MayPrune  bool // the fact has `prune: true`
 }
 
-// Waiting is the Spec of a resource that uses a fact without a value. It stands in for the
-// resource, with the edges that are known, until the manifest is loaded again with the value.
+// Waiting is the placeholder Spec for a resource that uses an unread fact. It keeps the resource and its known dependencies
+// in the graph until the manifest is reloaded with the fact's value.
 type Waiting struct {
-	Facts   []string // ids of the facts, also of those that their declarations wait for
-	Inputs  []string // as in About, as far as they are known
-	Sources []string // the same
-	Path    string   // the one that it owns, "" when that is not known
-	Decides bool     // the facts decide whether the resource exists
+	Facts   []string // ids of the unread facts, including those that they depend on
+	Inputs  []string // the part of About.Inputs that is already known
+	Sources []string // the part of About.Sources that is already known
+	Path    string   // the path that the resource manages, or "" if unknown
+	Decides bool     // the facts determine whether the resource exists at all
 
 	ProjectFiles map[string]string // as in About
 
-	// Guard asks onlyif and unless of its instances. A fact does not matter to an instance that they stop. It may be nil.
+	// Guard evaluates `onlyif` and `unless` of the enclosing role instances. If they skip the resource, the facts are not
+	// needed. It may be nil.
 	Guard func(context.Context, Ask) (Decision, error)
 
-	After  []string // ids of the due resources that the facts wait for
-	Unread []string // names of the facts that this run may not read
-	Err    error    // of a fact that has failed
+	After  []string // ids of the resources with pending changes that the facts depend on
+	Unread []string // names of the facts that this run is not allowed to read
+	Err    error    // set if reading one of the facts failed
 }
 
-// About returns the inputs that are known.
+// About returns the inputs and sources that are already known.
 func (w *Waiting) About() About {
 	return About{Inputs: w.Inputs, Sources: w.Sources, ProjectFiles: w.ProjectFiles}
 }
 
-// Check fails with the fact, or says when the fact is known.
+// Check returns the fact's error if reading it failed. Otherwise it reports that the resource may change, and after which
+// resources the fact will be known.
 func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
 	if w.Guard != nil && ask.Refresh != Yes {
 		if allowed, err := w.Guard(ctx, ask); err != nil || !allowed.Act {
@@ -87,7 +89,7 @@ func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
 	return d, nil
 }
 
-// Run fails: a run reads the facts before it reaches the resource.
+// Run always fails, because a run must read the facts and reload the manifest before it applies the resource.
 func (w *Waiting) Run(context.Context, Stage) (Effect, error) {
 	return Effect{}, errors.New("it uses a fact that was not read")
 }

@@ -8,21 +8,20 @@ import (
 	"sync"
 )
 
-// Outcome is the state in which a resource will leave an object when it acts.
+// Outcome is the predicted state of an object after a resource has made its change.
 type Outcome struct {
 	Object
-	Absent    bool // it will not exist
-	Unknown   bool // it changes in a way that cannot be foreseen; for a path, everything below it too
+	Absent    bool // the object will not exist
+	Unknown   bool // the change is unpredictable; for a path, so is everything below it
 	Directory bool // the path will be a directory
-	Private   bool // others may not read the file, so reports show only the changed lines of its diff
-	// Content returns the future content of a regular file. nil: it keeps its content, or
-	// is created empty.
+	Private   bool // the file is not world-readable, so reports omit the context lines of its diff
+	// Content returns the predicted content of a regular file. If it is nil, the file keeps its content, or is created
+	// empty.
 	Content func() (string, error)
-	Values  map[string]string // by property, as far as they are known: uid, home, owner, mode
+	Values  map[string]string // the known property values: uid, home, owner, mode
 }
 
-// Outcomes collects what the resources of a plan will leave. The zero value is empty. It is
-// safe for concurrent use.
+// Outcomes collects the predicted states of objects during a plan. The zero value is empty. It is safe for concurrent use.
 type Outcomes struct {
 	mu       sync.RWMutex
 	byObject map[Object]foreseen
@@ -30,11 +29,11 @@ type Outcomes struct {
 
 type foreseen struct {
 	Outcome
-	by      string // id of the resource
-	certain bool   // the resource is certain to act
+	by      string // the resource's id
+	certain bool   // the resource is certain to make the change
 }
 
-// Add records the outcomes of the resource with an id. certain is false when it only may act.
+// Add records the predicted outcomes of the resource id. certain is false if the resource only may run.
 func (t *Outcomes) Add(id string, certain bool, outcomes []Outcome) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -51,7 +50,7 @@ func (t *Outcomes) Add(id string, certain bool, outcomes []Outcome) {
 	}
 }
 
-// Foresight returns the view of one check. It is nil while there are no outcomes.
+// Foresight returns a view of the predictions for one call of Check, or nil if there are none.
 func (t *Outcomes) Foresight() *Foresight {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -61,7 +60,8 @@ func (t *Outcomes) Foresight() *Foresight {
 	return &Foresight{outcomes: t}
 }
 
-// find returns the outcome of an object, or that of a directory above it which decides it.
+// find returns the predicted state of o. A path inherits the prediction of a parent directory that will be absent or is
+// unpredictable.
 func (t *Outcomes) find(o Object) (foreseen, bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
@@ -77,15 +77,15 @@ func (t *Outcomes) find(o Object) (foreseen, bool) {
 	return foreseen{}, false
 }
 
-// Foresight tells one check of a plan what earlier resources will leave. In an apply they have
-// acted already, so it is nil, which foresees nothing.
+// Foresight is the planned state: it lets a resource's Check see what earlier resources in a plan will have changed. In an
+// apply those changes are already made, so the Foresight is nil. A nil Foresight is valid, and predicts nothing.
 type Foresight struct {
 	outcomes *Outcomes
 	doubt    string
 }
 
-// Of returns the outcome of an object. With false, the check reads the machine. A check that
-// asks for an unknown or uncertain outcome becomes may_run.
+// Of returns the predicted state of o. If it returns false, Check should read the machine instead. Looking up an unknown or
+// uncertain prediction makes the resource's status "may run".
 func (f *Foresight) Of(o Object) (Outcome, bool) {
 	if f == nil {
 		return Outcome{}, false
@@ -100,8 +100,8 @@ func (f *Foresight) Of(o Object) (Outcome, bool) {
 	return found.Outcome, true
 }
 
-// Distrust makes the check may_run when an earlier resource changes the object at all. It is
-// for a check that cannot use the outcome.
+// Distrust makes the resource's status "may run" if any earlier resource changes o. It is for a Check that cannot use the
+// predicted state.
 func (f *Foresight) Distrust(o Object) {
 	if f == nil {
 		return
@@ -111,8 +111,8 @@ func (f *Foresight) Distrust(o Object) {
 	}
 }
 
-// ChangesBelow reports whether an earlier resource changes something in a directory. With
-// several jobs the answer is certain only of resources upstream.
+// ChangesBelow reports whether an earlier resource changes anything below dir. In a parallel run, the result is reliable
+// only for the resource's dependencies.
 func (f *Foresight) ChangesBelow(dir string) bool {
 	if f == nil {
 		return false
@@ -127,7 +127,7 @@ func (f *Foresight) ChangesBelow(dir string) bool {
 	return false
 }
 
-// ListBelow returns the outcomes of the paths in a directory, in no order.
+// ListBelow returns the predicted states of the paths below dir, in no particular order.
 func (f *Foresight) ListBelow(dir string) (list []Outcome) {
 	if f == nil {
 		return nil
@@ -142,7 +142,7 @@ func (f *Foresight) ListBelow(dir string) (list []Outcome) {
 	return list
 }
 
-// Doubt returns the id of a resource that may change what the check has read, "" without one.
+// Doubt returns the id of an earlier resource that makes the result of Check uncertain, or "".
 func (f *Foresight) Doubt() string {
 	if f == nil {
 		return ""
@@ -150,8 +150,7 @@ func (f *Foresight) Doubt() string {
 	return f.doubt
 }
 
-// MissingAccountError says that a user or group does not exist, and that no earlier resource
-// of the plan declares it.
+// MissingAccountError reports a user or group that does not exist, and that no earlier resource in the plan declares.
 type MissingAccountError struct{ Object }
 
 // Error names the account.

@@ -5,32 +5,32 @@ import (
 	"time"
 )
 
-// ListAsk is what a type is told when it lists its objects.
+// ListAsk is the input to a resource type that lists its existing objects for `settle capture`.
 type ListAsk struct {
-	Since time.Time // what is older came with the image
-	Dirs  []string  // that may be objects: checkouts and virtual environments
+	Since time.Time // older objects came with the OS image
+	Dirs  []string  // candidate directories: git checkouts and virtual environments
 }
 
-// Listing is what a type finds on the machine.
+// Listing is the objects that a resource type found on the machine.
 type Listing struct {
 	Objects []Listed
-	// Paths are those that the type speaks for, whatever its objects are. One that ends
-	// with a slash stands for the directory and all below it.
+	// Paths are the files that the type accounts for, regardless of Objects. A trailing slash includes everything below a
+	// directory.
 	Paths []string
-	Notes []string // what the type has seen, and cannot declare
+	Notes []string // what the type found, but cannot express as a resource
 }
 
-// Listed is an object that no package has made, as its type would declare it.
+// Listed is an existing object that no package created, in the form of a resource declaration.
 type Listed struct {
-	Object     Object // that a resource with this name and these properties claims
+	Object     Object // the object that this declaration would manage
 	Name       string
-	Properties json.RawMessage // an object of those that differ from their defaults, in the order of the type
-	Secrets    []string        // the names of the properties that are secret
-	Paths      []string        // that it speaks for, as in Listing
-	Files      []string        // below Paths, but files of their own, which have to be there first
-	Packages   []string        // that it needs
+	Properties json.RawMessage // JSON object of the non-default properties, in the type's order
+	Secrets    []string        // names of the secret properties
+	Paths      []string        // the files that this object accounts for, as in Listing.Paths
+	Files      []string        // files below Paths that need their own resources, applied first
+	Packages   []string        // required packages
 	Notes      []string        // what the declaration lacks
-	HasData    bool            // it holds data that the declaration does not bring back
-	IsOwnable  bool            // its type prunes, and has no property own of its own
-	IsDeclared bool            // a resource of the manifest has the same object under another name
+	HasData    bool            // the object contains data that the declaration does not restore
+	IsOwnable  bool            // the type supports pruning, and does not define its own `own` property
+	IsDeclared bool            // the manifest already manages the object under another name
 }

@@ -1,23 +1,23 @@
 package model
 
-// Moment is the point of a run at which a resource is checked. A type that shares one query between its resources
-// keeps the answer together with its moment, and asks again at a later one. The zero value is the start of a run.
+// Moment is the point in a run at which a resource's Check is called. A type that caches one query for all its resources
+// stores the Moment with the result, and repeats the query at a later Moment. The zero value is the start of a run.
 type Moment struct {
 	phase phase
 	acted int
 }
 
-// phase is a part of a run. The phases are in their order.
+// phase is a stage of a run. The values are in chronological order.
 type phase int8
 
 const (
-	phaseAside phase = iota - 1 // no part of the order, so it is never later than another moment
+	phaseAside phase = iota - 1 // a Check out of order; never later than another Moment
 	phaseFirstWalk
 	phaseSecondWalk
 	phaseAfterWalks
 )
 
-// Moment returns the moment of a check.
+// Moment returns the point in the run at which this Check is called.
 func (a Ask) Moment() Moment {
 	switch {
 	case a.IsAfterWalks:
@@ -30,10 +30,11 @@ func (a Ask) Moment() Moment {
 	return Moment{phaseFirstWalk, a.Acted}
 }
 
-// IsKnown reports whether the moment has a place in the run. That of Ask.IsAside has none, unless it is after the walks.
+// IsKnown reports whether m can be ordered within the run. It is false for an out-of-order Check (Ask.IsAside), unless
+// Ask.IsAfterWalks is set too.
 func (m Moment) IsKnown() bool { return m.phase != phaseAside }
 
-// IsAfter reports whether resources of other types may have acted between another moment and this one.
+// IsAfter reports whether resources of other types may have made changes between other and m.
 func (m Moment) IsAfter(other Moment) bool {
 	if m.phase != other.phase {
 		return m.phase > other.phase

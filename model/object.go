@@ -8,7 +8,7 @@ type Object struct {
 	Name string `json:"name"`
 }
 
-// The kinds of objects that the engine or several types know. A type may name kinds of its own.
+// The object kinds that the engine or several types use. A type may define further kinds.
 const (
 	ObjectPath    = "path"
 	ObjectUser    = "user"
@@ -16,7 +16,7 @@ const (
 	ObjectUnit    = "unit"
 	ObjectPackage = "package"
 
-	// What settle gives to an account. No type can have such a name.
+	// Access that settle grants to an account. The space keeps these names from colliding with a type name.
 	ObjectMembership = "group membership"
 	ObjectKeys       = "ssh keys"
 )
@@ -24,23 +24,23 @@ const (
 // PathObject returns the object at an absolute, clean path.
 func PathObject(path string) Object { return Object{ObjectPath, path} }
 
-// UserObject returns the user of a name.
+// UserObject returns the Object for the named user.
 func UserObject(name string) Object { return Object{ObjectUser, name} }
 
-// GroupObject returns the group of a name.
+// GroupObject returns the Object for the named group.
 func GroupObject(name string) Object { return Object{ObjectGroup, name} }
 
-// UnitObject returns the unit of a service manager, by its name with the suffix.
+// UnitObject returns the Object for a service manager's unit. The name includes the suffix, as in nginx.service.
 func UnitObject(name string) Object { return Object{ObjectUnit, name} }
 
-// PackageObject returns the package of a name.
+// PackageObject returns the Object for the named package.
 func PackageObject(name string) Object { return Object{ObjectPackage, name} }
 
-// IsCollective reports whether the object has no name. It then stands for all objects of its kind:
-// a resource that needs it waits for all that provide it, unless one of them depends on that resource.
+// IsCollective reports whether the object has no name, and so represents all objects of its kind. A resource that needs it
+// runs after every resource that provides it, unless one of those depends on that resource.
 func (o Object) IsCollective() bool { return o.Name == "" }
 
-// String returns the object as messages name it: "/etc/hosts", "user deploy".
+// String formats the object for messages, such as "/etc/hosts" or "user deploy".
 func (o Object) String() string {
 	if o.Kind == ObjectPath {
 		return o.Name
@@ -48,18 +48,19 @@ func (o Object) String() string {
 	return o.Kind + " " + o.Name
 }
 
-// The parts of an object that several types know. A type may name parts of its own.
+// The parts of an object that several types use. Different resources may manage different parts. A type may define further
+// parts.
 const (
 	Whole          = ""
-	PartAttributes = "attributes" // of a path: that it exists, its owner and its mode
-	PartContent    = "content"    // of a path: all of its content
-	PartEntries    = "entries"    // of a directory: the entries that no resource declares
+	PartAttributes = "attributes" // a path's existence, owner and mode
+	PartContent    = "content"    // a path's entire content
+	PartEntries    = "entries"    // a directory's undeclared entries
 )
 
-// Piece returns the part of a file's content that has this key, such as one line.
+// Piece returns the part name for a fragment of a file's content, such as one line, identified by key.
 func Piece(key string) string { return PartContent + "/" + key }
 
-// IsPiece reports whether a part is the result of Piece.
+// IsPiece reports whether part names a fragment of a file's content; see Piece.
 func IsPiece(part string) bool { return strings.HasPrefix(part, PartContent+"/") }
 
 // Overlap reports whether two parts of an object are the same, or one contains the other.
@@ -68,33 +69,34 @@ func Overlap(a, b string) bool {
 	return a == b || contains(a, b) || contains(b, a)
 }
 
-// Role is the relation of a resource to an object.
+// Role is how a resource relates to an object in a Claim. It is unrelated to the roles in a manifest.
 type Role uint8
 
-// The roles. The methods of Body with the same names describe them.
+// The kinds of claims. See Body.Owns, Body.Removes, Body.Provides and Body.Needs.
 const (
 	RoleOwns Role = iota
 	RoleRemoves
 	RoleProvides
 	RoleNeeds
-	RoleFills // it makes entries below a path; the loader derives it from OccupiedPath.Fills
+	RoleFills // creates files below a path; the loader derives this from OccupiedPath.Fills
 )
 
-// Claim is the relation of a resource to an object, or to a part of it.
+// Claim states that a resource manages, removes, provides or needs an object, or a part of one. Conflicts, implicit
+// dependencies and pruning are derived from claims.
 type Claim struct {
 	Object
 	Part     string
 	Role     Role
-	Property string // that declares it; "" for the name of the resource
+	Property string // the property that names the object; "" for the resource's name
 	Pos      Pos
 }
 
 // IsExclusive reports whether no other resource may own the same part.
 func (c *Claim) IsExclusive() bool { return c.Role == RoleOwns || c.Role == RoleRemoves }
 
-// Owns declares that the resource decides a part of an object. The loader refuses a second
-// owner of an overlapping part, and the engine never runs two owners of one object at once.
-// The owner of a whole path, or of a Piece, waits for the resource that makes the file or its directory.
+// Owns declares that the resource manages a part of an object. The loader rejects a second owner of an overlapping part,
+// and the engine never runs two owners of one object concurrently. The owner of a whole path, or of a Piece, runs after the
+// resource that creates the file or its directory.
 func (b *Body) Owns(property string, o Object, part string) {
 	b.claim(property, o, part, RoleOwns)
 	if o.Kind == ObjectPath && (part == Whole || IsPiece(part)) {
@@ -102,17 +104,17 @@ func (b *Body) Owns(property string, o Object, part string) {
 	}
 }
 
-// Removes is Owns for a whole object that is declared absent. The resources that need or
-// provide the object run before this one.
+// Removes is like Owns, for a whole object that is declared absent. Resources that need or provide the object run before
+// this one.
 func (b *Body) Removes(property string, o Object) { b.claim(property, o, Whole, RoleRemoves) }
 
-// Provides declares that the resource may create an object that others may own, as a user
-// creates its home and its group. Resources that need the object wait for this one, and so do the
-// owners of a provided path and of those below it. The owner of another kind of object goes first.
+// Provides declares that the resource may create an object that another resource may own, as a user resource creates a home
+// directory and a group. Resources that need the object run after this one. If the object is a path, so do the owners of
+// that path and of the paths below it. For other kinds, the owner runs first.
 func (b *Body) Provides(o Object) { b.claim("", o, Whole, RoleProvides) }
 
-// Needs makes the resource wait for those that own or provide an object. For a path, these
-// include the resource that makes a directory above it.
+// Needs makes the resource depend on the resources that own or provide o. For a path, that includes a resource that creates
+// a parent directory.
 func (b *Body) Needs(o Object) {
 	if o.Kind == ObjectPath {
 		b.Reads = append(b.Reads, ReadPath{Path: o.Name, By: ByObject})
@@ -121,7 +123,7 @@ func (b *Body) Needs(o Object) {
 	b.claim("", o, Whole, RoleNeeds)
 }
 
-// NeedsAccount is Needs for the user and the group that two properties name, where they are given.
+// NeedsAccount calls Needs for the user and the group that the two properties name, if they are set.
 func (b *Body) NeedsAccount(userProperty, groupProperty string) {
 	if name := b.Text(userProperty); name != "" {
 		b.Needs(UserObject(name))

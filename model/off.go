@@ -1,11 +1,11 @@
 package model
 
-// OffCause is the condition that has turned a resource off: its own, or that of its include or its instance.
-// Resources that are off by the same words have equal causes.
+// OffCause is the condition that disabled a resource. It may be set on the resource, its include or its role instance.
+// Conditions with the same text give equal values.
 type OffCause struct {
-	Property  string // when, control.if or control.unless
-	Condition string // as it is written, with one blank for each run of white space
-	// NamesEnv says that the condition names the environment in any way. Resource.Settings has only the
-	// variables that a when reads by their names.
+	Property  string // `when`, `control.if` or `control.unless`
+	Condition string // the source text, with white space collapsed
+	// NamesEnv is set if the condition refers to the environment in any way. Resource.Settings lists only the variables
+	// that `when` reads by name.
 	NamesEnv bool
 }

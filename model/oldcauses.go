@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Reports that were stored before results had causes are read by their words, here and in PastReason.
+// oldCauses infers causes from the reason's text, for stored reports that predate the Causes field. See also PastReason.
 
 var oldCauses = map[CauseKind]func(reason string) bool{
 	CauseMissing:     func(reason string) bool { return reason == "missing" },
@@ -17,7 +17,7 @@ var oldCauses = map[CauseKind]func(reason string) bool{
 	CauseInterrupted: func(reason string) bool { return strings.HasPrefix(reason, "interrupted by ") },
 }
 
-// Has reports whether the resource has a cause of a kind.
+// Has reports whether the result has a cause of the given kind.
 func (r *ResourceReport) Has(kind CauseKind) bool {
 	if recognise, ok := oldCauses[kind]; ok && len(r.Causes) == 0 {
 		return recognise(r.Reason)
@@ -25,7 +25,7 @@ func (r *ResourceReport) Has(kind CauseKind) bool {
 	return HasCause(r.Causes, kind)
 }
 
-// Searched returns the directories in which a program was not found, "" for other failures.
+// Searched returns the directories that were searched for a missing program, or "" for other failures.
 func (r *ResourceReport) Searched() string {
 	if at := slices.IndexFunc(r.Causes, func(c Cause) bool { return c.Kind == CauseNotFound }); at >= 0 {
 		return r.Causes[at].From

@@ -5,32 +5,34 @@ import (
 	"time"
 )
 
-// RunOrigin says what has started a run, and what the run was asked to apply.
+// RunOrigin records what started a run, and what the run applied.
 type RunOrigin struct {
-	Timer     string `json:"timer,omitempty"`    // the unit of a systemd timer, or the value of SETTLE_TIMER
-	Operator  string `json:"operator,omitempty"` // of a run over ssh, as USER@HOST
-	Commit    string `json:"commit,omitempty"`   // of the project, if that is in git
-	IsPartial bool   `json:"partial,omitempty"`  // the run has a selection, or is a settle undo
+	Timer     string `json:"timer,omitempty"`    // a systemd timer unit, or the value of SETTLE_TIMER
+	Operator  string `json:"operator,omitempty"` // who started a run over ssh, as USER@HOST
+	Commit    string `json:"commit,omitempty"`   // the project's git commit, if any
+	IsPartial bool   `json:"partial,omitempty"`  // the run was filtered by --only or tags, or was `settle undo`
 }
 
-// IsWhole reports whether the run was an apply of all resources. Records of settle 0.4 tell only an undo apart.
+// IsWhole reports whether the run applied all resources. Records from settle 0.4 lack IsPartial, so only a rollback is
+// recognized there.
 func (r *RunRecord) IsWhole() bool { return !r.IsPartial && r.Outcome.UndoOf == "" }
 
-// RefusedRun is an apply that has ended before its first resource. It is no part of the journal.
+// RefusedRun is an apply that stopped before its first resource. It is stored outside the journal.
 type RefusedRun struct {
 	RunRecord
 	Error string `json:"error"`
-	// Problem is the place of the first problem of a manifest that does not load. The message is left out,
-	// because the secrets of such a manifest are not known.
+	// Problem is the source position of the first validation error, if the manifest did not load. The message is omitted,
+	// because the secrets to redact are unknown.
 	Problem *Pos `json:"problem,omitempty"`
-	// Follows is the last whole apply before this run, or "". The order of the two does not depend on the clock.
+	// Follows is the id of the last full apply before this run, or "". It orders the two without relying on the clock.
 	Follows string `json:"follows,omitempty"`
-	// WaitsSince is set for a pull that waits for the commit of a person. It is when that commit was applied.
+	// WaitsSince is set if a pull is waiting for a commit that a person applied, but has not pushed. It is when that commit
+	// was applied.
 	WaitsSince time.Time `json:"waits_since,omitzero"`
 }
 
-// LastWhole returns the last apply of all resources, also one that the history has dropped, or nil.
-// It passes over the run with the id except.
+// LastWhole returns the last apply of all resources, even if the history no longer lists it, or nil. It ignores the run
+// with the id except.
 func LastWhole(records []Record, except string) *RunRecord {
 	seen := map[string]bool{except: true}
 	for _, record := range slices.Backward(records) {
@@ -46,7 +48,7 @@ func LastWhole(records []Record, except string) *RunRecord {
 	return nil
 }
 
-// Ended returns when the run has ended, or when it began if its end is not known.
+// Ended returns when the run ended, or its start time if the end is unknown.
 func (r *RunRecord) Ended() time.Time {
 	return r.Started.Add(time.Duration(r.DurationMS) * time.Millisecond)
 }

@@ -2,17 +2,17 @@ package model
 
 import "slices"
 
-// RunOutcome is what the history keeps of the checks of a run, and of its undo.
+// RunOutcome summarizes a run's health checks and rollback for the history.
 type RunOutcome struct {
 	FailedChecks int    `json:"failed_checks,omitempty"`
-	IsUndone     bool   `json:"undone,omitempty"`    // settle has begun an undo by itself
-	IsInVain     bool   `json:"in_vain,omitempty"`   // that undo has taken nothing back
-	UndoOf       string `json:"undo_of,omitempty"`   // for settle undo: the run that it takes back
-	Held         int    `json:"held,omitempty"`      // how many resources
+	IsUndone     bool   `json:"undone,omitempty"`    // settle started an automatic rollback
+	IsInVain     bool   `json:"in_vain,omitempty"`   // that rollback restored nothing
+	UndoOf       string `json:"undo_of,omitempty"`   // for `settle undo`: the id of the rolled-back run
+	Held         int    `json:"held,omitempty"`      // number of resources blocked by an undo hold
 	Continues    string `json:"continues,omitempty"` // as in Report
 }
 
-// Outcome returns the outcome of a report.
+// Outcome summarizes the report for the history.
 func (r *Report) Outcome() RunOutcome {
 	o := RunOutcome{FailedChecks: r.CountFailedChecks(), IsUndone: r.IsUndone(), Continues: r.Continues}
 	if r.Undo != nil && !o.IsUndone {
@@ -20,7 +20,7 @@ func (r *Report) Outcome() RunOutcome {
 	}
 	if o.IsUndone && len(r.Undo.Stayed) > 0 {
 		steps := r.Undo.Resources
-		if len(steps)+len(r.Checks) == 0 { // the host has run settle undo after a lock-out
+		if len(steps)+len(r.Checks) == 0 { // the host ran `settle undo` after a lockout
 			steps = r.Resources
 		}
 		o.IsInVain = !slices.ContainsFunc(steps, func(step ResourceReport) bool { return step.Status == Changed })

@@ -8,16 +8,17 @@ import (
 // AlertPrefix begins the id of an alert.
 const AlertPrefix = "alert:"
 
-// AlertType is the type in the Body of an alert, which is decoded as a check is.
+// AlertType is the type name in the Body of an alert, which is decoded like a health check.
 const AlertType = "alerts"
 
-// Alert is a check that only settle check asks. Its Covers are the resources that explain its failure while they are down.
+// Alert is a health check that only `settle check` runs, never an apply. Its Covers lists the resources whose outage would
+// explain a failure.
 type Alert struct {
 	Check
-	For time.Duration // how long it has to fail before that is a fault
+	For time.Duration // how long the alert must fail before that counts as a Fault
 }
 
-// ListChecksAndAlerts returns the checks, and the alerts as checks.
+// ListChecksAndAlerts returns the health checks, followed by the Check of each alert.
 func (m *Manifest) ListChecksAndAlerts() []Check {
 	all := slices.Clone(m.Checks)
 	for i := range m.Alerts {
@@ -26,28 +27,29 @@ func (m *Manifest) ListChecksAndAlerts() []Check {
 	return all
 }
 
-// QuestionKind says who answers a question.
+// QuestionKind is the kind of a stored health check.
 type QuestionKind string
 
-// The kinds of questions.
+// The kinds of stored health checks.
 const (
-	AskCheck   QuestionKind = "check" // an alert too
+	AskCheck   QuestionKind = "check" // a declared health check or alert
 	AskService QuestionKind = "service"
-	AskHealth  QuestionKind = "health" // the program of a type
+	AskHealth  QuestionKind = "health" // run by the script of a resource type
 )
 
-// Question is what an apply stores, so that settle check needs no manifest. Only new keys may be added.
+// Question is a stored health check. An apply saves it, so that `settle check` can run it without the manifest. The format
+// is stable: keys may only be added.
 type Question struct {
-	ID   string       `json:"id"` // of a check, an alert or a resource
+	ID   string       `json:"id"` // the id of a health check, alert or resource
 	Kind QuestionKind `json:"kind"`
-	Form []byte       `json:"form,omitempty"` // it may hold secrets; nil for a question that is not asked
-	Unit string       `json:"unit,omitempty"` // of a service
-	// IsFormer says that the check was edited since, and that its new form has failed.
+	Form []byte       `json:"form,omitempty"` // the serialized definition, which may contain secrets; nil if it is not run
+	Unit string       `json:"unit,omitempty"` // for AskService: the unit's name
+	// IsFormer is set if Form is the check's previous version, because the edited version failed.
 	IsFormer bool `json:"former,omitempty"`
-	// Program is the copy of the type that answers for its health.
+	// Program identifies the stored copy of the script type that runs an AskHealth check.
 	Program string `json:"-"`
 
-	// Causes are the ids of the resources that explain a failure while they are down.
+	// Causes are the ids of the resources whose outage would explain a failure.
 	Causes   []string      `json:"causes,omitempty"`
 	For      time.Duration `json:"for_ns,omitempty"`
 	Tries    int           `json:"tries,omitempty"`
@@ -55,10 +57,10 @@ type Question struct {
 	Passes   int           `json:"passes,omitempty"`
 }
 
-// Fault is something that is wrong now, and stays so until a person acts.
+// Fault is an ongoing problem that needs a person's attention, as reported by `settle check`.
 type Fault struct {
 	ID    string    `json:"id"`
 	Text  string    `json:"text"` // one line, redacted
 	Since time.Time `json:"since"`
-	Also  []string  `json:"also,omitempty"` // the ids of the questions that fail because of it
+	Also  []string  `json:"also,omitempty"` // ids of the stored health checks that fail as a consequence
 }

@@ -1,7 +1,7 @@
 package model
 
-// Readings are what a check has found for those who watch unattended runs.
+// Readings are the monitoring data that a resource's Check reports for unattended runs.
 type Readings struct {
-	Alerts []string           // the notes that --quiet prints too
-	Gauges map[string]float64 // values for the metrics, by name
+	Alerts []string           // notes that are printed even with --quiet
+	Gauges map[string]float64 // metric values, by name
 }

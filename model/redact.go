@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Redact hides secrets in the texts of a report. This file has the only list of these texts. What identifies
-// something stays as it is, because references and programs depend on it: ids, names, tags and places in files.
+// Redact hides secrets in the report's strings. This file has the only list of the fields to redact. Ids, names, tags and
+// source positions are left unchanged, because references and other programs depend on them.
 func (r *Report) Redact(redact func(string) string) {
 	r.Error = redact(r.Error)
-	r.Labels = maps.Clone(r.Labels) // the reports of one command share them
+	r.Labels = maps.Clone(r.Labels) // the map is shared by all reports of a command
 	for key, text := range r.Labels {
 		r.Labels[key] = redact(text)
 	}
@@ -33,7 +33,7 @@ func (r *Report) Redact(redact func(string) string) {
 	}
 }
 
-// Redacted returns a copy of the report on which Redact was called. The report itself does not change.
+// Redacted returns a redacted copy of the report, and leaves the original unchanged.
 func (r Report) Redacted(redact func(string) string) Report {
 	r.Causes = slices.Clone(r.Causes)
 	r.Problems = slices.Clone(r.Problems)
@@ -65,7 +65,7 @@ func cloneResources(resources []ResourceReport) []ResourceReport {
 	return resources
 }
 
-// Redact is the part of Report.Redact for one resource, which is published as soon as it has finished.
+// Redact hides secrets in one resource's result, which is published as soon as the resource finishes.
 func (r *ResourceReport) Redact(redact func(string) string) {
 	redactTexts(redact, &r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff)
 	r.Brief.redact(redact)
@@ -74,14 +74,14 @@ func (r *ResourceReport) Redact(redact func(string) string) {
 	}
 	redactProblems(r.Warnings, redact)
 	redactCauses(r.Causes, redact)
-	r.Values = slices.Clone(r.Values) // they belong to the resource
+	r.Values = slices.Clone(r.Values) // the slice is shared with the Resource
 	for i := range r.Values {
 		v := &r.Values[i]
-		redactTexts(redact, &v.Expression, &v.Value, &v.From) // a default is written in the expression
+		redactTexts(redact, &v.Expression, &v.Value, &v.From) // an expression may contain a default value
 	}
 }
 
-// Redact is the part of Report.Redact for a test of access, which settle access prints alone.
+// Redact hides secrets in login test results, like Report.Redact. `settle access` prints them without a Report.
 func (rows AccessRows) Redact(redact func(string) string) {
 	for i := range rows {
 		redactTexts(redact, &rows[i].Admin, &rows[i].From, &rows[i].Reason)
@@ -90,7 +90,7 @@ func (rows AccessRows) Redact(redact func(string) string) {
 
 func (b *Brief) redact(redact func(string) string) {
 	redactTexts(redact, &b.Diff, &b.Reason, &b.Error)
-	b.Role.Given = slices.Clone(b.Role.Given) // they belong to the instance
+	b.Role.Given = slices.Clone(b.Role.Given) // the slice is shared with the role instance
 	for i := range b.Role.Given {
 		redactTexts(redact, &b.Role.Given[i].Value)
 	}

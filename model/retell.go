@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Retell returns the reason as people read it beside the status. A check words its reason before
-// the change, and "missing" beside "created" would read as the present state. The causes say which
-// phrases the reason has; one that a type words in its own way stays as it is.
+// Retell rewords the reason to fit the resource's status. Check writes the reason before the change, so "missing" next to
+// "created" becomes "was missing". Only the phrases that correspond to Causes are rewritten. A type's custom wording is
+// kept.
 func (r *ResourceReport) Retell() string {
 	reason := r.Reason
 	if HasCause(r.Causes, CauseSameOutcome) {
@@ -15,7 +15,7 @@ func (r *ResourceReport) Retell() string {
 	}
 	switch {
 	case r.Status == Failed || r.Status == Interrupted:
-	case r.Status == WouldRefresh: // the status has the verb, and nothing is refreshed yet
+	case r.Status == WouldRefresh: // the status already has the verb
 		reason = strings.TrimPrefix(strings.TrimPrefix(reason, wordRefreshed), wordRefresh)
 	case len(r.Causes) == 0:
 		reason = r.retellByWords()
@@ -23,7 +23,7 @@ func (r *ResourceReport) Retell() string {
 		if r.Status == Changed {
 			reason = r.tellPast()
 		}
-		if r.Causes[0].Property == "creates" { // people read the property as a verb
+		if r.Causes[0].Property == "creates" { // "creates" would be misread as a verb
 			reason = strings.TrimPrefix(reason, "creates ")
 		}
 	}
@@ -34,7 +34,7 @@ func (r *ResourceReport) Retell() string {
 	return reason
 }
 
-// joinPhrases joins the phrases of a reason that are not empty.
+// joinPhrases joins the non-empty phrases with semicolons.
 func joinPhrases(phrases ...string) string {
 	return strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), "; ")
 }
@@ -45,7 +45,7 @@ func (r *ResourceReport) tellPast() string {
 	}
 	reason := r.Reason
 	if r.Has(CauseUnfinished) {
-		reason, _, _ = strings.Cut(reason, wordsRunsAgain) // the advice comes too late
+		reason, _, _ = strings.Cut(reason, wordsRunsAgain) // this advice is obsolete after the change
 	}
 	var paths []string
 	for _, c := range r.Causes {
@@ -59,7 +59,7 @@ func (r *ResourceReport) tellPast() string {
 	return replacePhrase(reason, describeCreates(paths, present), describeCreates(paths, past))
 }
 
-// tellFormerState is tellPast for a service, whose reasons are states in the words of its manager.
+// tellFormerState is tellPast for a service, whose reason is a state as reported by the service manager.
 func (r *ResourceReport) tellFormerState() string {
 	for _, c := range r.Causes {
 		if c.Kind == CauseRemoved || c.Kind == CauseRefresh && (c.To != "" || r.Action == ActionCreate) {
@@ -71,8 +71,7 @@ func (r *ResourceReport) tellFormerState() string {
 
 func describeFormerState(state string) string { return "before: " + strings.TrimPrefix(state, "is ") }
 
-// replacePhrase replaces the first phrase of a reason that is equal to was. The same words
-// inside a path stay as they are.
+// replacePhrase replaces the first whole phrase in reason that equals was. The same words inside a path are not replaced.
 func replacePhrase(reason, was, now string) string {
 	if was == now {
 		return reason

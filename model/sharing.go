@@ -2,20 +2,20 @@ package model
 
 import "slices"
 
-// Sharing describes a resource that is declared in several places, whose instances require different
-// resources. The resource runs after all of them, but needs only those of one declaration.
+// Sharing describes a resource that several role instances declare, where those instances have different dependencies. The
+// resource runs after all of these dependencies, but needs only one declaration's dependencies to succeed.
 type Sharing struct {
-	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
-	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
-	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
-	// Sure has the declarations that only a failure can keep from running, each with the ids of the resources that
-	// it would wait for if nothing were shared. No other declaration lifts a requirement.
+	Ways     [][]string          // for each declaration, the ids of its enclosing role instances
+	Requires map[string][]string // the ids of the resources that each role instance requires, by instance id
+	Own      []string            // ids that the resource itself, or an item of its list properties, requires
+	// Sure has an entry for each unconditional declaration: the ids of the resources that it would depend on if nothing
+	// were shared. Only these declarations can make another declaration's dependency optional.
 	Sure [][]string
 }
 
-// ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the
-// order of its edges. A shared resource does without the requirement of an instance, and without the resources of that
-// instance, if another declaration lacks no requirement. It never does so for the instances in chosen.
+// ListNeeded returns the dependencies of resource n that match isLacking and are essential, in the order of Upstream. For a
+// shared resource, a role instance's dependencies and resources are not essential if another declaration has all of its own
+// dependencies. They are always essential for the instances in chosen.
 func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []string) (needed []int) {
 	r := &m.Resources[n]
 	var edges []Edge
@@ -33,14 +33,14 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 		isSpared = r.Sharing.spare(lacking, m.listFulfilled(n, isLacking), chosen)
 	}
 	for _, e := range edges {
-		if e.By > ByNotify || !isSpared(&m.Resources[e.On]) { // an implied edge says what the resource itself needs
+		if e.By > ByNotify || !isSpared(&m.Resources[e.On]) { // an implicit dependency is needed by the resource itself
 			needed = append(needed, e.On)
 		}
 	}
 	return needed
 }
 
-// listFulfilled returns the ids of the resources that are not lacking, and are upstream of resource n directly or through such resources.
+// listFulfilled returns the ids of the dependencies of resource n, recursively, stopping at any that match isLacking.
 func (m *Manifest) listFulfilled(n int, isLacking func(on int) bool) map[string]bool {
 	ids, seen := map[string]bool{}, map[int]bool{}
 	for open := []int{n}; len(open) > 0; open = open[1:] {
@@ -53,7 +53,8 @@ func (m *Manifest) listFulfilled(n int, isLacking func(on int) bool) map[string]
 	return ids
 }
 
-// withoutSparing returns the sharing for a partial run, in which the other declarations may not be selected. s may be nil.
+// withoutSparing returns a copy of s in which every dependency is essential. It is for a filtered run, which may omit the
+// other declarations. s may be nil.
 func (s *Sharing) withoutSparing() *Sharing {
 	if s == nil {
 		return nil
@@ -63,9 +64,10 @@ func (s *Sharing) withoutSparing() *Sharing {
 	return &strict
 }
 
-// spare returns a function that reports whether the resource can do without an upstream one. lacking has the ids of them all.
+// spare returns a function that reports whether the shared resource can run without a given dependency. lacking has an
+// entry for each direct dependency.
 func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) func(*Resource) bool {
-	held := map[string]bool{} // instances
+	held := map[string]bool{} // role instances that lack a dependency
 	for _, way := range s.Ways {
 		for _, id := range way {
 			held[id] = !slices.Contains(chosen, id) && slices.ContainsFunc(s.Requires[id], func(on string) bool { return lacking[on] })
@@ -73,10 +75,10 @@ func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) fun
 	}
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
-	// A resource that is not upstream runs later, and may still be skipped.
+	// A resource that is not a dependency runs later, and may still be skipped.
 	mayFail := func(on string) bool { return !fulfilled[on] }
 	hasOpenWay := slices.ContainsFunc(s.Sure, func(awaited []string) bool { return !slices.ContainsFunc(awaited, mayFail) })
-	spared := map[string]bool{} // requirements
+	spared := map[string]bool{} // dependencies that only those instances have
 	for _, ofHeld := range []bool{true, false} {
 		for id := range held {
 			for i := 0; held[id] == ofHeld && i < len(s.Requires[id]); i++ {

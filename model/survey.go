@@ -7,50 +7,50 @@ import (
 	"time"
 )
 
-// SurveyAsk says what settle capture wants to know of a machine.
+// SurveyAsk is the input for the machine scan of `settle capture`.
 type SurveyAsk struct {
-	Since    time.Time // what is older came with the image; zero for the first boot
+	Since    time.Time // older objects came with the OS image; zero means the first boot
 	Manifest *Manifest // nil without a project
-	Dir      string    // of the project, if that is on this machine or is about to be
-	Memory   Memory    // of the manifest
+	Dir      string    // the project's directory, if it is or will be on this machine
+	Memory   Memory    // the manifest's state
 	Types    []Type
 	Secrets  []string // the values of the manifest's secrets
-	Ignore   []string // references and paths, in which * stands for any text
-	// All and Refs choose what is declared. Without them the survey only lists.
+	Ignore   []string // references and paths to ignore, with * as a wildcard
+	// All and Refs select the findings to generate resources for. Without them, the findings are only listed.
 	All  bool
 	Refs []Ref
-	Own  bool // also find Capture.Ownable
+	Own  bool // also compute Capture.Ownable
 }
 
-// Survey is what an admin has made on a machine, without what the manifest covers.
+// Survey lists the manual changes on a machine that the manifest does not cover.
 type Survey struct {
 	Since     time.Time `json:"since,omitzero"`
 	Findings  []Finding `json:"findings"`
 	Data      []Remark  `json:"data"`
 	Identity  []Remark  `json:"identity"`
-	Gaps      []Remark  `json:"gaps"`      // what could not be judged
-	Needed    []Remark  `json:"needed"`    // files that a finding names, and that are not written
-	Differing []Remark  `json:"differing"` // declared files that are not as declared
-	Unpurged  []Remark  `json:"unpurged"`  // removed packages whose leftovers are set aside
-	// SetAside has the ids of what is no finding.
+	Gaps      []Remark  `json:"gaps"`      // what could not be examined
+	Needed    []Remark  `json:"needed"`    // files that a finding refers to, but that are not captured
+	Differing []Remark  `json:"differing"` // declared files that have drifted
+	Unpurged  []Remark  `json:"unpurged"`  // removed packages whose leftover files are excluded
+	// SetAside lists the ids that were excluded from Findings, by the rule that excluded them.
 	SetAside map[SurveyRule][]string `json:"set_aside,omitempty"`
 }
 
-// Remark says something about a path, a reference or a type.
+// Remark is a survey's note about a path, a resource or a type.
 type Remark struct {
 	ID     string `json:"id"`
 	Reason string `json:"reason"`
 }
 
-// Finding is one thing that the manifest does not cover. It holds no content.
+// Finding is one manual change that the manifest does not cover. It contains no file content.
 type Finding struct {
 	ID     string      `json:"id"`
 	Kind   FindingKind `json:"kind"`
 	Reason string      `json:"reason"`
-	Notes  []string    `json:"notes,omitempty"` // what its declaration lacks
+	Notes  []string    `json:"notes,omitempty"` // what the generated declaration lacks
 }
 
-// FindingKind says what the admin has done.
+// FindingKind is the kind of manual change.
 type FindingKind string
 
 // The kinds of findings.
@@ -61,10 +61,10 @@ const (
 	FoundUnsure  FindingKind = "unsure"
 )
 
-// SurveyRule is the reason why something is set aside.
+// SurveyRule is the reason why an object is excluded from a survey's findings.
 type SurveyRule string
 
-// The rules. AsideImage and AsideDpkg go by dates, so they are guesses.
+// The reasons for exclusion. AsideImage and AsideDpkg rely on timestamps, so they are heuristics.
 const (
 	AsideChecksum SurveyRule = "checksum"
 	AsideType     SurveyRule = "type"
@@ -79,38 +79,39 @@ const (
 	AsideUnpurged SurveyRule = "unpurged"
 )
 
-// Capture is a survey with what has to be written. It holds secrets in clear text, so it is never printed or stored.
+// Capture is a Survey plus the resources and files that `settle capture` will write. It contains plaintext secrets, so it
+// is never printed or stored.
 type Capture struct {
 	Survey
 	Drafts  []Draft // in the order in which a new machine needs them
 	Edits   []HandEdit
-	Refused []Remark // what was asked for, and cannot be written
+	Refused []Remark // requested, but cannot be captured
 	Admins  []string // the users who can log in and become root
-	Sites   []Site   // that answer; only for a new project
-	// Ownable has the ids of the declared resources whose objects an admin has made, by the name of their file in captured/.
+	Sites   []Site   // responding web sites; set only for a new project
+	// Ownable lists the declared resources whose objects were created by hand, keyed by their file name in captured/.
 	Ownable map[string][]string
 }
 
-// Site is a URL for which a web server of the machine answers on loopback.
+// Site is a URL that a web server on the machine serves on loopback.
 type Site struct {
 	URL    string
 	Status int    // 0 for any 2xx, after redirects
-	Title  string // of its page, with the tags; "" for none
+	Title  string // the page's title, including the HTML tags, or ""
 }
 
-// Draft is a resource that a capture writes.
+// Draft is a resource declaration that `settle capture` generates.
 type Draft struct {
 	Ref
-	For      string // the id of its finding; "" for a service or a command that only follows files
-	Subject  string // names its file
+	For      string // the finding's id; "" for a service or command that only reacts to files
+	Subject  string // determines the name of the manifest file that it is written to
 	Settings []Setting
-	Content  *Content // of source
+	Content  *Content // the file for its `source` property
 	Require  []string
 	Notify   []string
 
-	IsOwnable bool     // an admin has made its object, and pruning can remove it
-	Paragraph string   // the id of the finding with which it is deleted; "" if it stands alone
-	NamedBy   []string // of a user: the ids of the findings outside of its paragraph that name it
+	IsOwnable bool     // the object was created by hand, and its type supports pruning
+	Paragraph string   // id of the finding whose group of resources it belongs to, or ""
+	NamedBy   []string // for a user: ids of the findings outside its group that refer to the user
 }
 
 // Setting is a property of a Draft.
@@ -123,21 +124,23 @@ type Setting struct {
 // Content is the content of a captured file.
 type Content struct {
 	Bytes  []byte
-	Secret string // why it counts as secret, or ""
+	Secret string // why the content is treated as secret, or ""
 }
 
-// HandEdit is the present content of a file that a resource declares.
+// HandEdit is the current content of a managed file that was edited on the machine.
 type HandEdit struct {
 	ID, Path string
-	// Source is relative to the manifest. It is "" when the edit cannot go there, and Capture.Refused says why.
+	// Source is the source file to update, relative to the manifest. If the edit cannot be written there, Source is "", and
+	// Capture.Refused gives the reason.
 	Source      string
 	IsEncrypted bool
-	MayBeAhead  bool      // the source may have a change that no apply has brought to the machine
-	Written     time.Time // of the file on the machine
+	MayBeAhead  bool      // the source file may have changes that were never applied
+	Written     time.Time // modification time of the file on the machine
 	Content
 }
 
-// FindSource returns the one file that a resource copies or decrypts, or its directory with a slash, or "".
+// FindSource returns the file that a resource copies or decrypts. A directory ends with a slash. It returns "" unless there
+// is exactly one source.
 func (r *Resource) FindSource() string {
 	if r.Spec == nil {
 		return ""

@@ -2,16 +2,17 @@ package model
 
 import "slices"
 
-// Suspension is the journal's record of a departing unit that is stopped for a successor. It ends when the unit is
-// started again or left to the successor, and with the record of its object. So only a killed run leaves one.
+// Suspension is the journal's record of an orphaned unit that was stopped so that its replacement can start. It is dropped
+// when the unit is restarted or replaced, or with its object's ownership record. So it outlives a run only if that run is
+// killed.
 type Suspension struct {
 	Unit  string      `json:"unit"`
-	Of    CreationKey `json:"of"`              // the departing object: the unit, or its package
-	Ports []string    `json:"ports,omitempty"` // that it has given up
-	Ended bool        `json:"ended,omitempty"` // drops the record
+	Of    CreationKey `json:"of"`              // the orphaned object: the unit, or its package
+	Ports []string    `json:"ports,omitempty"` // the ports that the unit released
+	Ended bool        `json:"ended,omitempty"` // deletes the record
 }
 
-// Record returns the suspension as a line of the journal. Earlier releases skip it, as they skip Creation.Record.
+// Record returns the suspension as a journal record. Earlier releases ignore it; see Creation.Record.
 func (s Suspension) Record() Record { return Record{Kind: RecordLastState, Suspension: &s} }
 
 func (s *creations) suspend(next Suspension) {

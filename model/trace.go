@@ -2,95 +2,96 @@ package model
 
 import "slices"
 
-// Trace is the effect of a resource on an object that it owns, or to a part of it. The journal keeps
-// it, so that settle can remove what it has created when the resource leaves the manifest.
+// Trace reports what a resource did to an object that it manages, such as creating it. The journal turns traces into
+// ownership records (Creation), so that settle can prune the object once the resource is no longer declared.
 type Trace struct {
 	Object
-	Part string // as in Body.Owns, or a part of that
+	Part string // the part given to Body.Owns, or a subpart of it
 	How  TraceKind
-	// Proof is a short text by which the type recognises its work later: a keyed digest, an
-	// id. It never holds content. "" says that the type has none.
+	// Proof is a fingerprint, such as an HMAC or an id, by which the type later recognizes the object as its own work. It
+	// never contains file content. It is "" if the type has none.
 	Proof string
 }
 
-// TraceKind says how a resource has treated an object.
+// TraceKind is what a resource did to an object, and determines the effect on the object's ownership record.
 type TraceKind uint8
 
 // The kinds of traces.
 const (
-	TraceChanged TraceKind = iota // it was there: Proof replaces that of a record, and makes none
-	TraceCreated                  // it was not there, so settle may remove it later
-	TraceFound                    // settle manages it, and reports it as left behind, but never removes it
-	TraceGone                     // it is removed as declared, and so is its record
-	TracePassed                   // of a removal: what it spares now belongs to this object, which counts as created
-	TraceSeen                     // it is there as declared; this changes a record only for a resource with own
+	TraceChanged TraceKind = iota // already existed: updates Proof in an existing record, but creates no record
+	TraceCreated                  // newly created, so settle may prune it later
+	TraceFound                    // managed but not created: reported when orphaned, and never pruned
+	TraceGone                     // removed as declared; its record is deleted
+	TracePassed                   // from a removal: this object inherits what was kept, and counts as created
+	TraceSeen                     // already as declared; updates a record only with `own: true`
 )
 
-// Leftover is something that settle has created, and that no resource owns any more.
+// Leftover is an orphaned object: settle has an ownership record for it, but no resource declares it any more.
 type Leftover struct {
-	ID string // of the resource that owned it
+	ID string // the resource that owned it
 	Object
-	Part   string   // the key of a Piece is replaced by a digest
-	Proofs []string // the last one is the newest; there are several after a killed run
-	Backup bool     // the resource had backup: true
+	Part   string   // for a Piece, the key is replaced by a digest
+	Proofs []string // fingerprints (see Trace.Proof), newest last; several after a killed run
+	Backup bool     // the resource had `backup: true`
 	Found  bool     // see Creation.IsForeign
-	Own    bool     // as in Creation
-	// Edition is that of the present manifest.
+	Own    bool     // see Creation.Own
+	// Edition is the current manifest's edition.
 	Edition int
-	IsStep  bool // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
+	IsStep  bool // this run prunes it, unless Check keeps it; if false, Check only tests whether it is gone
 }
 
-// Keeper is a Spec whose claims do not tell all of its records.
+// Keeper is implemented by a Spec that has ownership records for objects which its claims do not list.
 type Keeper interface {
-	// Keeps reports whether the resource declares what a record describes. It is asked about the
-	// copies below a directory that it fills, and about unclaimed pieces of a file that it edits.
+	// Keeps reports whether the resource still declares a recorded object. It is called for copied files below the
+	// resource's directory, and for unclaimed fragments of a file that it edits.
 	Keeps(left Leftover) bool
 }
 
-// The parts of traces for paths that a resource makes without owning them.
+// The values of Trace.Part for paths that a resource creates without claiming them.
 const (
-	PartParent = "parent" // a missing directory above its path, or the missing file of its piece
-	PartCopy   = "copy"   // an entry of its tree
+	PartParent = "parent" // a missing parent directory, or the missing file that it adds a fragment to
+	PartCopy   = "copy"   // a file, directory or symlink in a copied tree
 )
 
-// ProofOfDirectory is the proof of a directory, which is removed only when it is empty.
+// ProofOfDirectory is the Trace.Proof of a directory, which is pruned only if it is empty.
 const ProofOfDirectory = "directory"
 
-// Creation is the journal's record of an object that settle has created.
+// Creation is an ownership record in the journal: an object that settle created or manages. Pruning is based on these
+// records.
 type Creation struct {
-	ID string `json:"id,omitempty"` // of the resource that owned it last; "" drops the record
+	ID string `json:"id,omitempty"` // the resource that last owned the object; "" deletes the record
 	Object
 	Part        string   `json:"part,omitempty"`   // as in Leftover
 	Proofs      []string `json:"proofs,omitempty"` // as in Leftover
 	Found       bool     `json:"found,omitempty"`  // see TraceFound
 	Backup      bool     `json:"backup,omitempty"`
-	Subscribers []string `json:"subscribers,omitempty"` // of the resource
-	After       []string `json:"after,omitempty"`       // ids of the resources that it depended on
+	Subscribers []string `json:"subscribers,omitempty"` // the resource's subscribers
+	After       []string `json:"after,omitempty"`       // ids of the resource's dependencies
 	Settings    []string `json:"settings,omitempty"`    // NAME=DIGEST for each of Resource.Settings
-	Rival       string   `json:"rival,omitempty"`       // another manifest file of the same name that owns it
+	Rival       string   `json:"rival,omitempty"`       // another manifest file with the same `name` that owns the object
 	Dependents  []string `json:"dependents,omitempty"`  // ids of the commands and services that required the resource
-	Instances   []string `json:"instances,omitempty"`   // of the resource
-	Restarts    []string `json:"restarts,omitempty"`    // those of Subscribers that named the resource in restart_on
-	Left        int64    `json:"left,omitempty"`        // when an apply first found it without an owner, in Unix nanoseconds
-	Keep        bool     `json:"keep,omitempty"`        // the resource had keep: true, so a purge leaves the path
-	Restored    bool     `json:"restored,omitempty"`    // settle restore has put it back, and no resource has declared it since
-	Own         bool     `json:"own,omitempty"`         // the resource had own: true, so pruning removes the object despite Found
+	Instances   []string `json:"instances,omitempty"`   // the resource's role instances
+	Restarts    []string `json:"restarts,omitempty"`    // the Subscribers that listed the resource in `restart_on`
+	Left        int64    `json:"left,omitempty"`        // when an apply first found the object orphaned, in Unix nanoseconds
+	Keep        bool     `json:"keep,omitempty"`        // the resource had `keep: true`, so a purge skips the path
+	Restored    bool     `json:"restored,omitempty"`    // restored by `settle restore`, and not declared since
+	Own         bool     `json:"own,omitempty"`         // the resource had `own: true`, so the object is pruned despite Found
 }
 
-// IsForeign reports whether settle has neither created the object nor been told to own it.
+// IsForeign reports whether the object must not be pruned, because settle did not create it and `own: true` was not set.
 func (c *Creation) IsForeign() bool { return c.Found && !c.Own }
 
-// IsBaseline reports whether the record only says that a unit ran, or was enabled, before settle
-// acted on it. A later start then repairs the unit, and creates nothing. It is never left behind.
+// IsBaseline reports whether the record only notes that a unit was already running or enabled before settle managed it.
+// Starting the unit later then counts as drift correction, not as creation. It is never reported as orphaned.
 func (c *Creation) IsBaseline() bool { return c.IsForeign() && c.Kind == ObjectUnit }
 
-// CreationKey identifies the record of a creation.
+// CreationKey identifies an ownership record.
 type CreationKey struct {
 	Object
 	Part string `json:"part,omitempty"`
 }
 
-// Key returns the key of the record. A path has one record, and one for each of its pieces.
+// Key returns the record's key. A path has one record for itself, and one for each Piece of its content.
 func (c *Creation) Key() CreationKey {
 	if c.Kind == ObjectPath && !IsPiece(c.Part) {
 		return CreationKey{c.Object, Whole}
@@ -98,13 +99,13 @@ func (c *Creation) Key() CreationKey {
 	return CreationKey{c.Object, c.Part}
 }
 
-// Record returns the creation as a line of the journal. It is the last state of no resource,
-// which earlier releases skip. They would refuse a journal with a new kind of record.
+// Record returns the ownership record as a journal record. It reuses RecordLastState without a resource id, which earlier
+// releases ignore. They would reject a new kind of record.
 func (c *Creation) Record() Record { return Record{Kind: RecordLastState, Creation: c} }
 
-// creations are the records of a replay, in the order of creation.
+// creations collects the ownership records while the journal is replayed, in order of creation.
 type creations struct {
-	list []*Creation // nil for a dropped one
+	list []*Creation // deleted records are nil
 	at   map[CreationKey]int
 
 	suspended []Suspension
@@ -129,7 +130,7 @@ func (s *creations) add(c *Creation) {
 	}
 }
 
-// forget drops the records of a resource, or all of them for the id "".
+// forget deletes a resource's ownership records, or all records if id is "".
 func (s *creations) forget(id, alias string) {
 	for _, c := range s.list {
 		if c != nil && (id == "" || c.ID == id || c.ID == alias) {
@@ -138,20 +139,20 @@ func (s *creations) forget(id, alias string) {
 	}
 }
 
-// LeftBehind is an object of a report that no resource owns any more, and that is still there.
+// LeftBehind is a report's entry for an orphaned object: no longer declared, but still on the machine.
 type LeftBehind struct {
-	ID     string `json:"id"` // of the resource that owned it
+	ID     string `json:"id"` // the resource that owned it
 	Object Object `json:"object"`
 	Kept   string `json:"kept,omitempty"`  // why pruning does not remove it
-	Moved  bool   `json:"moved,omitempty"` // it is never removed, and its resource now has another place
-	// InvalidType says that Kept is a problem in the folder of its type.
+	Moved  bool   `json:"moved,omitempty"` // the object is never pruned, and its resource now manages another location
+	// InvalidType is set if Kept is a validation error in the folder of the object's type.
 	InvalidType bool `json:"invalid_type,omitempty"`
-	// WaitsFor is the id of the resource whose failure has put off the removal.
+	// WaitsFor is the id of the resource whose failure delayed the removal.
 	WaitsFor string `json:"waits_for,omitempty"`
-	// IsGate says that its type has refused a removal that can close a login, as that of a firewall rule.
+	// IsGate is set if the type refused the removal because it could block logins, as with a firewall rule.
 	IsGate bool `json:"gate,omitempty"`
-	// IsOfOther says that another manifest of the machine declares the object.
+	// IsOfOther is set if another manifest on the machine declares the object.
 	IsOfOther bool `json:"other_manifest,omitempty"`
-	// IsNew says that this apply is the first to keep such an object.
+	// IsNew is set if this apply is the first to keep such an object.
 	IsNew bool `json:"new,omitempty"`
 }

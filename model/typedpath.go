@@ -7,8 +7,7 @@ var (
 	unexpandedPart  = Pattern(`/(\$(?:HOME|USER|HOSTNAME)|\$\{[A-Z_][A-Z0-9_]*\})(?:[/.]|$)`)
 )
 
-// FindUnexpanded returns the beginning of a path that only a shell would expand, such as ~
-// or $HOME, and "" without one.
+// FindUnexpanded returns a prefix of path that only a shell would expand, such as ~ or $HOME, or "" if there is none.
 func FindUnexpanded(path string) string {
 	if path == "" || path[0] != '~' && path[0] != '$' {
 		return ""
@@ -19,8 +18,8 @@ func FindUnexpanded(path string) string {
 	return ""
 }
 
-// CheckExpanded returns false after refusing a path that begins with ~ or a variable of a
-// shell. It warns of such a variable in the rest of the path.
+// CheckExpanded reports a validation error and returns false if a path begins with ~ or a shell variable. A shell variable
+// later in the path causes a warning.
 func (b *Body) CheckExpanded(property string, v Value) bool {
 	suggest := func(word string) string { return "write ${env." + strings.Trim(word, "${}") + "}" }
 	switch word := FindUnexpanded(v.Text); {
@@ -41,13 +40,13 @@ func (b *Body) CheckExpanded(property string, v Value) bool {
 	return true
 }
 
-// RefuseDirectoryName refuses a path that ends in a slash where a file is written.
+// RefuseDirectoryName reports a validation error if the path of a file ends in a slash.
 func (b *Body) RefuseDirectoryName(property string, v Value) {
 	if len(v.Text) > 1 && strings.HasSuffix(v.Text, "/") {
 		b.RefuseAt(v.Pos, property, "the path ends in /, but a file is written there", "add the name of the file")
 	}
 }
 
-// IsOctal reports whether digits can only be meant as octal: they are in quotes, or begin
-// with 0. YAML reads other digits as a decimal number. So does CCM with all of them.
+// IsOctal reports whether a number is unambiguously octal: it is quoted, or begins with 0. YAML reads other digits as
+// decimal, and CCM manifests do so even with a leading 0.
 func (b *Body) IsOctal(v Value) bool { return v.Quoted || !b.CCM && strings.HasPrefix(v.Text, "0") }

@@ -8,79 +8,84 @@ import (
 	"time"
 )
 
-// UndoMode says whether an apply records what it changes, and whether it takes itself back.
+// UndoMode is whether an apply records its changes for rollback, and whether it rolls back automatically.
 type UndoMode string
 
-// The values of undo in a manifest.
+// The values of the manifest's `undo` key.
 const (
 	UndoAuto   UndoMode = "auto"
 	UndoManual UndoMode = "manual"
 	UndoNever  UndoMode = "never"
 )
 
-// Reversal says how the change of a resource can be taken back. A change without one cannot. An empty
-// one says that there is nothing to take back.
+// Reversal describes how to roll back a resource's change. A nil Reversal means that the change is irreversible. An empty
+// one means that there is nothing to roll back.
 type Reversal struct {
-	Subjects []Subject // each is described before the resource acts
-	Lasting  string    // the part of the change that cannot be undone, such as "it upgrades nginx"
-	Advice   string    // how to change that
-	// Remainder is a part of the change that an undo leaves, such as a migration. Unlike Lasting, it pins nothing.
+	Subjects []Subject // the objects to snapshot before the change
+	Lasting  string    // the irreversible part of the change, such as "it upgrades nginx"
+	Advice   string    // how to make the change reversible
+	// Remainder describes a part of the change that a rollback leaves in place, such as a migration. Unlike Lasting, it
+	// does not block the rollback of related resources.
 	Remainder string
-	// Goal is a sum of what the resource declares, for a diff that does not show all of it. By it a later
-	// run tells a correction from the change that was undone. "" where it is not known.
+	// Goal is a digest of the target state, for a change whose diff does not show all of it. A later run uses it to
+	// distinguish a fix from the rolled-back change. It is "" if unknown.
 	Goal string
 }
 
-// Subject is an object that a resource is about to change, or a part of one.
+// Subject is an undo target: an object, or a part of one, that a resource is about to change and that gets a snapshot.
 type Subject struct {
 	Object
 	Part     string `json:"part,omitempty"`
-	Reverser string `json:"reverser"`         // the name of the Reverser that describes it
-	Detail   string `json:"detail,omitempty"` // what else the reverser needs, in its own form; may hold secrets
-	// Account is the user whose way into the machine it is. An automatic undo returns it only for a login that was lost.
+	Reverser string `json:"reverser"`         // name of the Reverser that snapshots and restores it
+	Detail   string `json:"detail,omitempty"` // extra input in the Reverser's own format; may contain secrets
+	// Account is the user whose login depends on the object. An automatic rollback restores the object only if that user
+	// was locked out.
 	Account string `json:"account,omitempty"`
-	// Revokes says that the change takes the login of Account, or one of its groups.
+	// Revokes is set if the change revokes the login of Account, or one of its group memberships.
 	Revokes bool `json:"revokes,omitempty"`
-	// HasSecret says that the change replaces a secret. No report shows the object's content.
+	// HasSecret is set if the change replaces a secret. Reports then never show the object's content.
 	HasSecret bool `json:"has_secret,omitempty"`
-	// IsGate says that a change of it can close a login.
+	// IsGate is set if changing the object can block a login.
 	IsGate bool `json:"is_gate,omitempty"`
-	// IsKey says that it is some of the ssh keys of Account.
+	// IsKey is set if the object is one or more ssh keys of Account.
 	IsKey bool `json:"is_key,omitempty"`
-	// IsForAnother says that the change does the work of another resource. When that one has reported it, the subject is its own.
+	// IsForAnother is set if the change is made on behalf of another resource, as in a shared package transaction. That
+	// resource takes over the snapshot once it reports the change.
 	IsForAnother bool `json:"is_for_another,omitempty"`
 }
 
-// ObjectCommand is the kind of the subject of a command, whose name is the id of its resource. With the part
-// Whole, its step is the command's own undo, and runs before anything else returns.
+// ObjectCommand is the kind of a command's undo target, whose name is the resource's id. With the part Whole, the rollback
+// runs the command's `undo` property before it restores anything else.
 const ObjectCommand = "command"
 
-// PartRefresh is the part of a subject whose step acts on a refresh: that of a service, or a command with undo: again.
+// PartRefresh marks an undo target that a rollback refreshes instead of restoring: a service, or a command with `undo:
+// again`.
 const PartRefresh = "refresh"
 
-// PartStarted is the part of a unit that says whether it runs.
+// PartStarted is the part of a unit that represents whether it is running.
 const PartStarted = "started"
 
-// Description is an object as it is at one moment.
+// Description is a snapshot of an object, from which a rollback can restore it.
 type Description struct {
-	IsAbsent bool   `json:"absent,omitempty"` // for a part of a unit: it is not started, or not enabled
-	State    []byte `json:"state,omitempty"`  // what the reverser needs to bring it back, in its own form
-	// Sum is equal for equal objects, also after one has been brought back. With "" the object is never compared.
+	IsAbsent bool   `json:"absent,omitempty"` // the object does not exist; for a unit: not started, or not enabled
+	State    []byte `json:"state,omitempty"`  // the data for restoring the object, in the Reverser's own format
+	// Sum is a checksum of the object's state, and matches again after a restore. If it is "", the object is never
+	// compared.
 	Sum     string `json:"sum,omitempty"`
-	Lasting string `json:"lasting,omitempty"` // why it cannot be brought back, such as its size
-	// Grants are the rules of a file that says who may log in or use sudo, in their order.
+	Lasting string `json:"lasting,omitempty"` // why the object cannot be restored, such as its size
+	// Grants are the rules in an sshd or sudoers file, in file order.
 	Grants []Grant `json:"grants,omitempty"`
 }
 
-// Grant is a rule of sudo or sshd, as far as it concerns one user.
+// Grant is a sudo or sshd rule, as it applies to one user.
 type Grant struct {
 	Program string `json:"program"`
-	User    string `json:"user,omitempty"` // "" for a setting, or Anyone
-	Rule    string `json:"rule,omitempty"` // equal for equal rules: a name, a space, and the rest
+	User    string `json:"user,omitempty"` // a user name, Anyone, or "" for a general setting
+	Rule    string `json:"rule,omitempty"` // comparable form of the rule: its name, a space, and the rest
 	Denies  bool   `json:"denies,omitempty"`
 }
 
-// FindGrantor returns the program that reads grants from a file, "sudo" or "sshd", or "".
+// FindGrantor returns the program that reads access rules from file: "sudo", "sshd" or "".
 func FindGrantor(file string) string {
 	switch name, dir := path.Base(file), path.Base(path.Dir(file)); {
 	case name == "sshd_config" || dir == "sshd_config.d":
@@ -91,71 +96,73 @@ func FindGrantor(file string) string {
 	return ""
 }
 
-// Anyone is the user of a grant whose users are not known, as for an alias or a pattern.
+// Anyone is the Grant.User of a rule whose users are unknown, such as an alias or a pattern.
 const Anyone = "*"
 
-// IsPersonal reports whether the grant concerns one known user.
+// IsPersonal reports whether the rule applies to one known user.
 func (g Grant) IsPersonal() bool { return g.User != "" && g.User != Anyone }
 
-// Reverser describes the objects of a kind, and brings them back. It needs no manifest.
+// Reverser takes and restores snapshots of one kind of object. It works without a manifest.
 type Reverser struct {
-	// Describe reads the machine anew. What is too large for State goes into files of dir, a private directory that
-	// exists, and is on the disk when Describe returns. With the dir "", only IsAbsent, Sum and Grants are asked for.
+	// Describe takes a snapshot, always reading the machine afresh. Data too large for State goes into files in dir, an
+	// existing private directory, and must be synced before Describe returns. If dir is "", only IsAbsent, Sum and Grants
+	// are needed.
 	Describe func(ctx context.Context, s Subject, dir string) (Description, error)
-	// Return returns the step that makes an object as it was. Its Check does not act when it is so already,
-	// and sets Decision.Keep when the object has to stay: a step destroys no data. An object that was absent goes by
-	// the rules of pruning.
+	// Return returns the Spec that restores a snapshot. Its Check reports no change if the object already matches, and sets
+	// Decision.Keep if the object must be kept, because a rollback destroys no data. An object that did not exist before is
+	// removed by the rules of pruning.
 	Return func(Return) Spec
 }
 
-// Return is an object that has to become as it was.
+// Return is a request to restore an object to its snapshot, Former.
 type Return struct {
-	ID string // of the resource that has changed it
+	ID string // the resource that changed the object
 	Subject
 	Former Description
-	Dir    string   // as given to Describe
-	Proofs []string // of the present record of its creation
-	// IsForeign says that the object may have been changed since the run. The step backs up what it replaces.
+	Dir    string   // the directory that was passed to Describe
+	Proofs []string // fingerprints from the object's current ownership record
+	// IsForeign is set if the object may have been modified since the run. The rollback then backs up what it replaces.
 	IsForeign bool
-	// IsMixed says that something else has changed a file during the run. The step backs up what it replaces.
+	// IsMixed is set if something else modified the file during the run. The rollback then backs up what it replaces.
 	IsMixed     bool
 	IsAutomatic bool
 	IsForced    bool
-	// Paths are the former descriptions of all whole paths that the undo brings back.
+	// Paths has the snapshots of all whole paths that this rollback restores.
 	Paths map[string]Description
 }
 
-// Reentry is a way into the machine that a step of an undo opens again. With only Account, it is the login of that account.
+// Reentry is revoked access that a rollback restores. If only Account is set, it is that account's login.
 type Reentry struct {
 	Account      string
-	Key, Comment string // the fingerprint of a key that returns, and the comment of its line
-	Group        string // of which the account is a member again
-	File         string // whose rules of sudo or sshd admit the account
+	Key, Comment string // fingerprint and comment of a restored ssh key
+	Group        string // a group whose membership is restored
+	File         string // a restored sudo or sshd file that admits the account
 }
 
-// UndoReport tells of the run that an undo has taken back.
+// UndoReport is the report of a rollback. Run is the id of the rolled-back run.
 type UndoReport struct {
 	Run   string   `json:"run"`
-	Worse []string `json:"worse,omitempty"` // ids of the checks and services that made settle undo it by itself
-	// Broken are the ids of those that the undo of a part of the run has made fail, so that the rest has gone back too.
+	Worse []string `json:"worse,omitempty"` // ids of the regressed health checks and services that triggered it
+	// Broken lists the health checks and services that a partial rollback broke, so that the rest of the run was rolled
+	// back too.
 	Broken []string `json:"broken,omitempty"`
-	// Resources are the steps of an automatic undo. Those of settle undo are the resources of the report.
+	// Resources are the steps of an automatic rollback. For `settle undo`, the steps are in Report.Resources instead.
 	Resources []ResourceReport `json:"resources,omitempty"`
 	Stayed    []Stayed         `json:"stayed,omitempty"`
-	// Outside are the ids of the changed resources that an automatic undo has left, because no failure covers them.
+	// Outside lists the changed resources that an automatic rollback kept because no failed check covers them.
 	Outside []string `json:"outside,omitempty"`
-	Secrets []string `json:"secrets,omitempty"` // ids of the restored resources that hold a secret
-	// Readmitted are the ids of the resources whose account, keys or rules of sudo are back after a lock-out.
+	Secrets []string `json:"secrets,omitempty"` // ids of the restored resources that contain a secret
+	// Readmitted lists the resources whose account, ssh keys or sudo rules were restored after a lockout.
 	Readmitted []string  `json:"readmitted,omitempty"`
-	Rollout    time.Time `json:"rollout,omitzero"` // when the apply over ssh began that the run was part of
-	// Held are the ids of the resources that are on hold because of this undo.
+	Rollout    time.Time `json:"rollout,omitzero"` // start time of the ssh rollout that included the run
+	// Held lists the resources that later applies will skip because of this rollback.
 	Held []string `json:"held,omitempty"`
 }
 
-// IsUndone reports whether the run has taken itself back.
+// IsUndone reports whether settle rolled the run back automatically.
 func (r *Report) IsUndone() bool { return r.Undo != nil && len(r.Undo.Worse) > 0 }
 
-// ListLeft returns the ids of the resources of which the undo has left a change.
+// ListLeft returns the ids of the resources that still have a change in place after the rollback.
 func (u *UndoReport) ListLeft() (ids []string) {
 	for _, s := range u.Stayed {
 		ids = addNew(ids, []string{s.ID})
@@ -163,30 +170,31 @@ func (u *UndoReport) ListLeft() (ids []string) {
 	return addNew(ids, u.Outside)
 }
 
-// Stayed is a change that an undo has left.
+// Stayed is a change that was not rolled back.
 type Stayed struct {
-	ID     string `json:"id"` // of the resource
+	ID     string `json:"id"` // the resource's id
 	Object Object `json:"object,omitzero"`
 	Reason string `json:"reason"`
-	// NeedsForce says that settle undo --force would take it back.
+	// NeedsForce is set if `settle undo --force` would roll the change back.
 	NeedsForce bool `json:"needs_force,omitempty"`
 }
 
-// Held lists the resources that an apply skips, because they would repeat what was undone.
+// Held lists the resources that an apply skipped because of an undo hold, which blocks reapplying a rolled-back change.
 type Held struct {
-	Run       string   `json:"run"` // that was undone
+	Run       string   `json:"run"` // the rolled-back run
 	Resources []string `json:"resources"`
-	// Worse are the ids of the checks and services for which that run was undone. It is empty after
-	// settle undo and after a lock-out.
+	// Worse lists the regressed health checks and services that caused the rollback. It is empty after `settle undo` and
+	// after a lockout.
 	Worse []string `json:"worse,omitempty"`
-	Again int      `json:"again,omitempty"` // with Worse: the value of the key again that would end the hold
-	// HasFailed says that nothing was undone: the change has failed in that run, and its type has asked for the hold.
+	Again int      `json:"again,omitempty"` // if Worse is set: the value of the `again` key that would end the hold
+	// HasFailed is set if nothing was rolled back: the change failed in that run, and its type requested a hold to prevent
+	// retries.
 	HasFailed bool `json:"failed,omitempty"`
-	// Holds are the single holds, if there are several. The other fields then join them, under the newest run.
+	// Holds lists the individual holds if there are several. The other fields then combine them, and Run is the newest run.
 	Holds []SingleHold `json:"holds,omitempty"`
 }
 
-// SingleHold is one hold of a Held, with the same fields.
+// SingleHold is one undo hold. Its fields have the same meaning as in Held.
 type SingleHold struct {
 	Run       string   `json:"run"`
 	Resources []string `json:"resources"`
@@ -195,7 +203,7 @@ type SingleHold struct {
 	HasFailed bool     `json:"failed,omitempty"`
 }
 
-// ListHolds returns the single holds.
+// ListHolds returns the individual undo holds.
 func (h *Held) ListHolds() []SingleHold {
 	if len(h.Holds) == 0 {
 		return []SingleHold{{Run: h.Run, Resources: h.Resources, Worse: h.Worse, Again: h.Again, HasFailed: h.HasFailed}}
@@ -203,7 +211,7 @@ func (h *Held) ListHolds() []SingleHold {
 	return h.Holds
 }
 
-// JoinHolds returns one Held for some holds, or nil without any.
+// JoinHolds combines undo holds into one Held. It returns nil if there are none.
 func JoinHolds(holds []SingleHold) *Held {
 	if len(holds) == 0 {
 		return nil
@@ -213,7 +221,7 @@ func JoinHolds(holds []SingleHold) *Held {
 		joined.Run, joined.Again, joined.HasFailed = max(joined.Run, h.Run), max(joined.Again, h.Again), joined.HasFailed && h.HasFailed
 		joined.Resources, joined.Worse = addNew(joined.Resources, h.Resources), addNew(joined.Worse, h.Worse)
 	}
-	if slices.ContainsFunc(holds, func(h SingleHold) bool { return len(h.Worse) == 0 }) { // the key again does not end all
+	if slices.ContainsFunc(holds, func(h SingleHold) bool { return len(h.Worse) == 0 }) { // raising `again` would not end every hold
 		joined.Worse, joined.Again = nil, 0
 	}
 	if len(holds) > 1 {
@@ -226,7 +234,8 @@ func addNew(list, more []string) []string {
 	return append(list, slices.DeleteFunc(slices.Clone(more), func(id string) bool { return slices.Contains(list, id) })...)
 }
 
-// AgeOfRun returns how long ago a run began, by the time in its id. An id without one is very old.
+// AgeOfRun returns how long ago a run began, based on the timestamp in its id. An id without a timestamp counts as very
+// old.
 func AgeOfRun(run string, now time.Time) time.Duration {
 	stamp, _, _ := strings.Cut(run, "-")
 	began, _ := time.Parse("20060102T150405Z", stamp)
