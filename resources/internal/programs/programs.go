@@ -58,11 +58,11 @@ type kind struct {
 
 	declared sync.Map             // `@object` name → the present *resource that printed it
 	created  sync.Map             // set of `@object` names of orphans that settle created
-	needing  []*resource          // resources that require executables
-	watched  map[string]*resource // by id: resources whose `get` may print `@lockout`
-	judged   map[string]*resource // by id: resources with a `health` verb
-	decoded  map[string]*resource // by id: all resources, if the type has a `list` verb
-	keyed    map[string]*resource // by id: all resources, if the type manages ssh keys
+	needing  []*resource          // present resources that require executables
+	watched  map[string]*resource // by id: present resources whose `get` may print `@lockout`
+	judged   map[string]*resource // by id: present resources with a `health` verb
+	decoded  map[string]*resource // by id: enabled resources, if the type has a `list` verb
+	keyed    map[string]*resource // by id: enabled resources, if the type manages ssh keys
 	ahead    ahead
 
 	misnumbers atomic.Bool // a `get_many` call failed with errNumbering
