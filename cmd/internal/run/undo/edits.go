@@ -109,9 +109,9 @@ func (e *Edits) isDeletedByManifest(id string) bool {
 	return !isInstanceUnchanged && e.isManifestEdited()
 }
 
-// acceptEdits makes the current manifest the baseline for detecting edits. It is called if the hold did not end, so the
-// edits so far had no effect. With the old baseline, such an edit would wrongly end the hold later, as soon as an outage or
-// drift makes the edited resource need a change.
+// acceptEdits makes the current manifest the baseline for detecting edits. It is called if the edits so far did not end the
+// hold. With the old baseline, such an edit would wrongly end the hold later, as soon as an outage or drift makes the
+// edited resource need a change.
 func (h *Hold) acceptEdits(o Outlook) {
 	e := o.Edits
 	byID := map[string]Digest{}

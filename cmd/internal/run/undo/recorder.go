@@ -25,7 +25,7 @@ type Recorder struct {
 	Start func() map[string]bool
 	// WasRunning reports whether a service was running before the first change.
 	WasRunning func(id string) bool
-	// Current returns the whole manifest and its secrets. Both can change as the run reads facts and reloads the manifest.
+	// Current returns the whole manifest and its secrets, which can change as the run reads facts.
 	Current       func() (whole *model.Manifest, secrets []string)
 	Redact        func(string) string // redacts those secrets
 	ReadHold      func() []byte
@@ -86,8 +86,8 @@ type Pending struct {
 	isThere bool
 }
 
-// Intend takes snapshots of the objects that resource n of walked is about to change, and syncs them to disk. checked is
-// the resource's Check result. For a removal, left is the orphaned object. After an error, the change must not be made.
+// Intend takes snapshots of the objects that resource n of walked is about to change, and syncs them to disk. For a
+// removal, left is the orphaned object. After an error, the change must not be made.
 func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
 	if c == nil || !IsRecorded(&walked.Resources[n]) {
 		return Pending{}, nil
@@ -130,8 +130,7 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	return c.record.add(e, len(e.Items)+len(c.record.items) > 0)
 }
 
-// IsRecorded reports whether a change of r is added to the undo record. Resources that only check are not, nor are reboots,
-// which come after verification.
+// IsRecorded reports whether a change of r is added to the undo record. Check-only resources and reboots are not.
 func IsRecorded(r *model.Resource) bool {
 	about := r.Spec.About()
 	return !about.Check && !about.Reboots
@@ -169,7 +168,7 @@ func (c *Recorder) begin() error {
 	return err
 }
 
-// index rebuilds the lookup tables from the record, which discards anything from an entry that failed to be written.
+// index rebuilds the lookup tables from the record, discarding anything from an entry that was not written.
 func (c *Recorder) index() {
 	c.described, c.linked = map[itemKey]int{}, map[string]bool{}
 	for n, it := range c.record.items {
@@ -277,8 +276,7 @@ func (c *Recorder) isMixed(ctx context.Context, n int) bool {
 	return it.isContent() && c.readSum(ctx, n) != it.own
 }
 
-// readSum returns the current checksum of item n, or "" on error. A rollback then assumes that the object may have been
-// modified.
+// readSum returns the current checksum of item n, or "" on error, which a rollback treats as unknown.
 func (c *Recorder) readSum(ctx context.Context, n int) string {
 	sum, err := c.record.items[n].readSum(context.WithoutCancel(ctx), c.Reversers())
 	if err != nil {
@@ -307,8 +305,7 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 	return objects
 }
 
-// Conclude records the outcome of the step that Intend began. traces is the number of o.Traces that came from Check, and
-// that Intend already recorded.
+// Conclude records the outcome of a step. traces is the number of o.Traces that Intend already recorded.
 func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, traces int) error {
 	if !p.isThere {
 		return nil
