@@ -46,7 +46,7 @@ type Question struct {
 	Unit string       `json:"unit,omitempty"` // for AskService: the unit's name
 	// IsFormer is set if Form is the check's previous version, because the edited version failed.
 	IsFormer bool `json:"former,omitempty"`
-	// Program identifies the stored copy of the script type that runs an AskHealth check.
+	// Program is the stored copy of the script type that runs an AskHealth check.
 	Program string `json:"-"`
 
 	// Causes are the ids of the resources whose outage would explain a failure.

@@ -144,7 +144,7 @@ type LeftBehind struct {
 	ID     string `json:"id"` // the resource that owned it
 	Object Object `json:"object"`
 	Kept   string `json:"kept,omitempty"`  // why pruning does not remove it
-	Moved  bool   `json:"moved,omitempty"` // the object is never pruned, and its resource now manages another location
+	Moved  bool   `json:"moved,omitempty"` // the object is never pruned, and its resource now manages another object
 	// InvalidType is set if Kept is a validation error in the folder of the object's type.
 	InvalidType bool `json:"invalid_type,omitempty"`
 	// WaitsFor is the id of the resource whose failure delayed the removal.
@@ -153,6 +153,6 @@ type LeftBehind struct {
 	IsGate bool `json:"gate,omitempty"`
 	// IsOfOther is set if another manifest on the machine declares the object.
 	IsOfOther bool `json:"other_manifest,omitempty"`
-	// IsNew is set if this apply is the first to keep such an object.
+	// IsNew is set if IsGate or IsOfOther is, and this apply is the first to keep the object.
 	IsNew bool `json:"new,omitempty"`
 }
