@@ -50,7 +50,7 @@ type itemKey struct {
 	part string
 }
 
-// maxWait is how long a later run may still verify a record. After that, a regression could have too many other causes.
+// maxWait is how long a later run may still verify a record. After that, a regression may have other causes.
 const maxWait = 24 * time.Hour
 
 // Inherit continues the record from FindOpen if it still needs verification, and closes it otherwise.
@@ -339,8 +339,7 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 	return err
 }
 
-// hasMadeParent reports whether a step created a parent directory. That happens before a download or validation, so it may
-// be a failed step's only change.
+// hasMadeParent reports whether a step created a parent directory, which may be all that a failed download did.
 func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
 	if s.Removes || c.record.findLasting(s) != "" { // the irreversible change was not made, and must not block a rollback
 		return false
