@@ -27,4 +27,6 @@ type ManifestDigests struct {
 	Text     Digest   // covers the manifest file and its includes
 	Inputs   Digest   // covers the evaluated resources and role instances; zero while a fact is unread
 	TypeDirs []string // the type folders, whose files count as the types' source code
+	// Instances has the digest of the evaluated properties of each instance that the manifest itself declares, by id.
+	Instances map[string]Digest
 }

@@ -48,6 +48,8 @@ type Entries struct {
 	Pins   []Pinning
 
 	Inputs []model.Digest // of each resource and instance that the manifest itself declares
+	// InstanceInputs is model.ManifestDigests.Instances.
+	InstanceInputs map[string]model.Digest
 
 	Refreshed map[string][]string // as in model.Manifest
 	IsLowered bool                // instances or merged declarations have changed the references

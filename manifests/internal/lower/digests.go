@@ -26,6 +26,7 @@ func (in *instance) isPartOfManifest() bool {
 func (l *lowering) addInputDigests() {
 	out := l.stages.Entries()
 	out.Inputs = nil
+	out.InstanceInputs = map[string]model.Digest{}
 	merged := map[*resource][]model.Digest{}
 	for _, own := range l.own {
 		r := own.resource
@@ -38,6 +39,9 @@ func (l *lowering) addInputDigests() {
 	for _, in := range l.all {
 		if in.in.isPartOfManifest() {
 			out.Inputs = append(out.Inputs, l.digestInstance(in))
+		}
+		if in.in.isPartOfManifest() && !in.isPartOfManifest() {
+			out.InstanceInputs[in.id] = l.digestInstance(in)
 		}
 	}
 	for _, r := range l.resources {

@@ -28,6 +28,7 @@ type Digest struct {
 	Inputs     string            `json:"inputs,omitempty"`     // see model.ResourceDigests
 	Sources    string            `json:"sources,omitempty"`    // content of the source files; see listSources
 	Properties map[string]string `json:"properties,omitempty"` // see model.CheckDigests
+	Instances  []string          `json:"instances,omitempty"`  // the properties of each instance that declares the resource or check
 }
 
 // Each hash begins with a tag derived from the HMAC key and digestFormat. Hashes with different tags are not compared, so a
@@ -56,6 +57,9 @@ func (d Digest) fill(other Digest) Digest {
 	}
 	if d.Sources == "" {
 		d.Sources = other.Sources
+	}
+	if d.Instances == nil {
+		d.Instances = other.Instances
 	}
 	return d
 }
@@ -112,6 +116,7 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 		if r.Off == "" && ids[r.ID()] {
 			all.ByID[r.ID()] = Digest{
 				Values: d.hashDigest(r.Digests.Values), Inputs: d.hashDigest(r.Digests.Inputs), Sources: d.hashSources(listSources(whole, n)),
+				Instances: d.hashInstances(whole, r),
 			}
 		}
 		if withAllSources {
@@ -134,22 +139,34 @@ func (d Digester) digestManifest(whole *model.Manifest) Digest {
 	return Digest{Values: d.hashDigest(whole.Digests.Text), Inputs: d.hashDigest(whole.Digests.Inputs)}
 }
 
-// listInstanceInputs returns the set of Digest.Inputs of all resources and health checks that belong to role instances.
-func (d Digester) listInstanceInputs(whole *model.Manifest) map[string]bool {
-	inputs := map[string]bool{}
-	for i := range whole.Resources {
-		if r := &whole.Resources[i]; r.Off == "" && len(r.Instances) > 0 {
-			inputs[d.hashDigest(r.Digests.Inputs)] = true
+// hashInstances returns Digest.Instances of a resource. It is nil while the resource depends on an unread fact.
+func (d Digester) hashInstances(whole *model.Manifest, r *model.Resource) (hashes []string) {
+	if r.Digests == (model.ResourceDigests{}) {
+		return nil
+	}
+	for _, id := range r.Instances {
+		if hash := d.hashDigest(whole.Digests.Instances[id]); hash != "" {
+			hashes = append(hashes, hash)
 		}
 	}
-	for i := range whole.Checks {
-		if c := &whole.Checks[i]; isOfType(c) {
-			inputs[d.hashDigest(c.Digests.Inputs)] = true
-		}
-	}
-	return inputs
+	return hashes
 }
 
+// listInstances returns the set of Digest.Instances of all enabled resources.
+func (d Digester) listInstances(whole *model.Manifest) map[string]bool {
+	instances := map[string]bool{}
+	for i := range whole.Resources {
+		if r := &whole.Resources[i]; r.Off == "" {
+			for _, hash := range d.hashInstances(whole, r) {
+				instances[hash] = true
+			}
+		}
+	}
+	return instances
+}
+
+// isOfType reports whether a loaded health check is defined inside a role, not by the manifest itself or an imported
+// play. Only such checks have digests. For a check that is gone from the manifest, use isCheckOfRole.
 func isOfType(c *model.Check) bool { return c.Digests.Properties != nil }
 
 func (d Digester) digestCheck(c *model.Check) Digest {
@@ -160,6 +177,7 @@ func (d Digester) digestCheck(c *model.Check) Digest {
 	if c.Sum != "" { // empty while the check depends on an unread fact
 		digest.Values = d.hash(fmt.Sprint(c.Patience, c.Tries, c.TrySleep, c.Passes))
 		digest.Inputs = d.hashDigest(c.Digests.Inputs)
+		digest.Instances = []string{digest.Inputs}
 	}
 	return digest
 }

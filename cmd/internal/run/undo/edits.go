@@ -17,13 +17,14 @@ type Edits struct {
 
 	before, now Digests
 	knownInputs map[string]bool // the set of Digest.Inputs in before
-	// instanceInputs is the set of Digest.Inputs of the resources and health checks in the current role instances.
-	instanceInputs map[string]bool
+	instances   map[string]bool // the set of Digest.Instances in the current manifest
+	hasRoles    bool            // the current manifest has an instance of a role or of one of the project's types
 }
 
 // FindEdits compares the current manifest with the hold's digests.
 func (h *Hold) FindEdits(whole *model.Manifest, digester Digester) *Edits {
-	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instanceInputs: digester.listInstanceInputs(whole)}
+	e := &Edits{before: h.Digests, knownInputs: map[string]bool{}, instances: digester.listInstances(whole)}
+	e.hasRoles = slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return r.Role != nil })
 	e.now = digester.digest(whole, h.Select(whole).ListIDs(), h.followsLockOut())
 	e.IsUnknown = h.Digests.Manifest.Values == "" && whole.Hash != h.Hash
 	e.files = findProjectFiles(whole)
@@ -97,15 +98,14 @@ func (e *Edits) isCheckEdited(id string) bool {
 	return e.isChangedByManifest(id)
 }
 
-// isDeletedByManifest reports whether a missing resource or role health check was deleted by a manifest edit. If its role
-// instance still exists with the same properties, a role update deleted or renamed it instead. Without digests, the result
-// is true only if the manifest has no role instances.
+// isDeletedByManifest reports whether a missing resource or role health check was deleted by a manifest edit. If one of its
+// instances still exists with the same properties, a role update deleted or renamed it instead. Without digests, the result
+// is true only if the manifest uses no role.
 func (e *Edits) isDeletedByManifest(id string) bool {
 	if e.IsUnknown {
-		return len(e.instanceInputs) == 0
+		return !e.hasRoles
 	}
-	inputs := e.before.ByID[id].Inputs
-	isInstanceUnchanged := inputs != "" && e.instanceInputs[inputs]
+	isInstanceUnchanged := slices.ContainsFunc(e.before.ByID[id].Instances, func(hash string) bool { return e.instances[hash] })
 	return !isInstanceUnchanged && e.isManifestEdited()
 }
 

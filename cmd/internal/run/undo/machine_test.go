@@ -183,6 +183,8 @@ func declare(hash string, changes []change) *model.Manifest {
 		r.Digests = model.ResourceDigests{Values: values, Inputs: values}
 		if c.instance != "" {
 			r.Instances = []string{"role#main"}
+			r.Role = &model.RoleInstance{ID: "role#main"}
+			m.Digests.Instances = map[string]model.Digest{"role#main": digestOf(c.instance)}
 			r.Digests.Inputs = digestOf(c.instance)
 		}
 		if c.subject().Kind == model.ObjectUnit {
