@@ -152,7 +152,7 @@ func (d Digester) hashInstances(whole *model.Manifest, r *model.Resource) (hashe
 	return hashes
 }
 
-// listInstances returns the set of Digest.Instances of all enabled resources.
+// listInstances returns the set of Digest.Instances of all enabled resources and health checks.
 func (d Digester) listInstances(whole *model.Manifest) map[string]bool {
 	instances := map[string]bool{}
 	for i := range whole.Resources {
@@ -160,6 +160,11 @@ func (d Digester) listInstances(whole *model.Manifest) map[string]bool {
 			for _, hash := range d.hashInstances(whole, r) {
 				instances[hash] = true
 			}
+		}
+	}
+	for i := range whole.Checks {
+		if hash := d.hashDigest(whole.Checks[i].Digests.Inputs); hash != "" {
+			instances[hash] = true
 		}
 	}
 	return instances
