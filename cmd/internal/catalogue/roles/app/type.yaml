@@ -2,8 +2,8 @@ edition: 3
 description: |
   a program as a hardened systemd service, with its code, its user, its environment and checks
 
-  With code, the role deploys from git. A version is a commit with its environment and command. It is fetched, built
-  and migrated in a directory of its own, and only then one switch makes it the running one.
+  With code, the role deploys from git, or a built artifact. A version is a commit or an artifact, with its environment and
+  command. It is fetched, built and migrated in a directory of its own, and only then one switch makes it the running one.
   Without code, name the resources that bring the code in restart_on.
 
   settle undoes a run after which the program no longer answers, or does not run for five seconds.
@@ -11,6 +11,8 @@ description: |
 
   The unit is app-NAME.service, and its output goes to the journal. The program can write only to /var/lib/app-NAME,
   which is its HOME, to a /tmp of its own, and to the paths under writable. It cannot use sudo or sendmail.
+  "sudo settle-app NAME COMMAND" runs a command with the user, directory, variables and sandbox of the program.
+  An application without command has no sandbox.
 
   Undo and pruning keep the data in /var/lib/app-NAME. A renamed application starts with an empty directory,
   unless you move the data first: see "settle help application".
@@ -31,11 +33,19 @@ vars:
     type: map
     verbatim: true
     description: |
-      the repository, as {url: URL, ref: TAG}. ref can also be a branch or a commit, and is by default the default branch
+      a repository, as {url: URL, ref: TAG}; or an artifact, as {file: PATH} or {archive: URL, checksum: "sha256:…"}
 
+      ref can also be a branch or a commit, and is by default the default branch.
       The server fetches url, which can also be the path of a repository on that server. The logins are those of the
       type git: username and password, or key_file with host_key or accept_host_key.
       A tag is looked up once, so use a branch for a name that moves. The checkout has submodules, but no history.
+
+      file is a path on the machine where you start settle, relative to the manifest. With checksum, any other file is refused.
+      The server downloads archive, with username and password or with headers, as the type archive does.
+      An artifact is a tar archive (plain, gzip, bzip2 or xz), a zip archive, or else a single program. A .jar or .war stays whole.
+      strip: 1 removes the top directory of an archive. name replaces the name of the file, which a single program keeps.
+      The SHA-256 of an artifact counts as its commit. See "settle help artifacts".
+
       Every user can read the code, which is below /opt/settle-app/NAME. The last five builds, with the running one,
       are kept there for an undo.
   build:
@@ -161,10 +171,26 @@ check:
     message: build_environment needs build
   - that: 'none(var.shared_files, # in var.shared)'
     message: a path is either under shared or under shared_files
-  - that: var.code == nil || (var.code?.url ?? "") != ""
-    message: code needs url
-  - that: 'all(keys(var.code ?? {}), # in ["url", "ref", "username", "password", "key_file", "host_key", "accept_host_key"])'
-    message: the keys of code are url, ref, username, password, key_file, host_key and accept_host_key
+  - that: 'var.code == nil || count([var.code?.url, var.code?.file, var.code?.archive], (# ?? "") != "") == 1'
+    message: code needs exactly one of url (a git repository), file (an artifact in the project) and archive (the URL of an artifact)
+  - that: 'var.code?.url == nil || all(keys(var.code), # in ["url", "ref", "username", "password", "key_file", "host_key", "accept_host_key"])'
+    message: with url, the keys of code are url, ref, username, password, key_file, host_key and accept_host_key
+  - that: 'var.code?.file == nil || all(keys(var.code), # in ["file", "checksum", "strip", "name"])'
+    message: with file, the keys of code are file, checksum, strip and name
+  - that: 'var.code?.archive == nil || all(keys(var.code), # in ["archive", "checksum", "strip", "name", "username", "password", "headers"])'
+    message: with archive, the keys of code are archive, checksum, strip, name, username, password and headers
+  - that: not (string(var.code?.file ?? "") contains "://")
+    message: code.file is a path; write a URL under code.archive
+  - that: string(var.code?.archive ?? "file://") matches "^(https?|file)://"
+    message: code.archive is a URL, such as https://example.org/shop.tar.gz; write a path under code.file
+  - that: var.code?.archive == nil || var.code?.checksum != nil
+    message: 'code.archive needs checksum: "sha256:HEX"; sha256sum prints HEX'
+  - that: var.code?.checksum == nil || string(var.code.checksum) matches "^sha256:[0-9a-fA-F]{64}$"
+    message: 'write code.checksum as "sha256:" and the 64 digits that sha256sum prints'
+  - that: string(var.code?.strip ?? 0) matches "^[0-9]+$"
+    message: code.strip is a number of directories, such as 1
+  - that: string(var.code?.name ?? "a") matches "^[.]?[^/.][^/]*$"
+    message: code.name is the name of a file without a directory, such as shop.jar
   - that: var.code != nil || var.cwd startsWith "/"
     message: cwd has to be an absolute path
   - that: var.code == nil || not (var.cwd matches "^/|(^|/)[.][.](/|$)")
@@ -228,9 +254,9 @@ alerts:
 resources:
   - package:
       - defaults: {when: var.code != nil, recommends: false, keep: true, before: "app_version#${var.name}"}
-      - git: {}
+      - git: {when: 'var.code?.url != nil'}
       - ca-certificates: {}
-      - openssh-client: {}
+      - openssh-client: {when: 'var.code?.url != nil'}
       - python3: {}
   # The account may be a person's, so its shell and its home are left alone.
   - user:
@@ -241,14 +267,36 @@ resources:
       - app-data: {path: "/var/lib/app-${var.name}", ensure: directory, undo: false}
       - app-check: {when: var.port != nil, path: /usr/local/lib/settle-check-app, source: listens.sh, mode: "0755"}
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
+      - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
       - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+  # Each download replaces the previous one. An undo switches to a kept build, and needs no download.
+  - archive:
+      - download:
+          when: var.code?.archive != nil
+          url: ${var.code?.archive ?? "file:///none"}
+          checksum: ${var.code?.checksum ?? nil}
+          username: ${var.code?.username ?? nil}
+          password: ${var.code?.password ?? nil}
+          headers: ${var.code?.headers ?? nil}
+          path: /opt/settle-app/${var.name}/download
+          undo: false
+          require: package#ca-certificates
+          before: app_version#${var.name}
   - app_version:
       - ${var.name}:
           when: var.code != nil
-          url: ${var.code?.url ?? "none"}
+          file: ${var.code?.file ?? nil}
+          download: '${var.code?.archive == nil ? nil : "/opt/settle-app/" + var.name + "/download"}'
+          # By default, a download has the last name in the path of its URL.
+          artifact: >-
+            ${var.code?.name ?? (var.code?.archive == nil ? nil
+            : last(split(trimSuffix(split(var.code.archive, "?")[0], "/"), "/")))}
+          checksum: ${var.code?.checksum ?? nil}
+          strip: '${var.code?.strip == nil ? nil : int(var.code.strip)}'
+          url: ${var.code?.url ?? nil}
           ref: ${var.code?.ref ?? nil}
-          username: ${var.code?.username ?? nil}
-          password: ${var.code?.password ?? nil}
+          username: '${var.code?.url == nil ? nil : var.code?.username ?? nil}'
+          password: '${var.code?.url == nil ? nil : var.code?.password ?? nil}'
           key_file: ${var.code?.key_file ?? nil}
           host_key: ${var.code?.host_key ?? nil}
           accept_host_key: ${var.code?.accept_host_key ?? nil}

@@ -73,7 +73,7 @@ def make_environment(account: pwd.struct_passwd, variables: dict[str, str]) -> d
 def run_as_user(step: str, script: str, directory: Path, variables: dict[str, str]) -> None:
     account = find_account()
     if not directory.is_dir():
-        raise Failure(f"the commit has no directory {read_property('cwd')}: correct cwd")
+        raise Failure(f"the code has no directory {read_property('cwd')}: correct cwd")
     code = subprocess.call(
         ["bash", "-eo", "pipefail", "-c", script, step],
         cwd=directory,

@@ -26,3 +26,18 @@
     test current/var/log -ef /var/lib/app-case/var/log
   drift: rm -r /opt/settle-app/case/commits
   pruned: test -z "$(find /opt/settle-app/case -name environment)"
+- name: an artifact is unpacked without its top directory
+  edition: 3
+  machine: true
+  packages: python3
+  setup: mkdir top; echo first >top/file; tar -czf web.tar.gz top
+  resources: |
+    - app_version:
+        - packed: {file: web.tar.gz, strip: 1, user: daemon}
+  shows: [(web.tar.gz)]
+  verify: |
+    cmp top/file /opt/settle-app/packed/current/file
+    test "$(stat -c '%U %a' /opt/settle-app/packed/current/file)" = "daemon 444"
+  edit: echo second >top/file; tar -czf web.tar.gz top
+  drift: rm -r /opt/settle-app/packed/commits
+  pruned: test ! -e /opt/settle-app/packed/version

@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+import artifact
 from account import hand_over, run_as_user
 from common import BASE, DATA, read_property
 from remote import fetch
@@ -49,7 +50,10 @@ def build(version: Version) -> None:
     remove_commit(home)
     try:
         home.mkdir(parents=True, exist_ok=True)
-        fetch(read_property("url"), version.commit, home / "code")
+        if version.artifact:
+            artifact.unpack(version.commit, version.artifact, version.strip, home / "code")
+        else:
+            fetch(read_property("url"), version.commit, home / "code")
         hand_over(home / "code")
         link_shared(version)
         run_as_user("build", settings.build, version.locate_cwd(), settings.list_build_variables())

@@ -1,7 +1,8 @@
 #!/usr/bin/python3 -BS
 """Answers settle's verbs get, set and remove for the version of an application. /opt/settle-app/NAME has:
 
-    commits/ID/code     a commit, built once. Beside it are the stamps built and used
+    commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built and used
+    download            the last artifact that the role app has downloaded
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
@@ -17,10 +18,11 @@ import subprocess
 import sys
 from dataclasses import asdict
 
+import artifact
 from account import is_of_user
 from common import BASE, DATA, IS_UNDOING, Failure, read_property
 from deploy import prepare, remove_versions, switch
-from remote import NoAnswer
+from remote import NoAnswer, read_origin
 from version import RESTORED, Settings, Version, choose, read_running
 
 UNIT = f"app-{read_property('name')}.service"
@@ -47,6 +49,8 @@ def list_former(running: Version) -> list[str]:
     """Returns what an undo needs beside the declared properties."""
     settings = running.settings
     former = ["commit=" + running.commit, "system=" + running.system]
+    if running.artifact:
+        former += ["former_artifact=" + running.artifact, f"former_strip={running.strip}"]
     if settings.build_environment is None:
         former.append("without_build_environment=true")
     elif not read_property("build_environment"):
@@ -59,7 +63,9 @@ def list_former(running: Version) -> list[str]:
 def compare(running: Version | None) -> dict[str, object]:
     if "SETTLE_HELD" in os.environ:
         return describe_held(running)
-    if not shutil.which("git"):
+    if IS_UNDOING and artifact.read_source() and not read_property("commit"):
+        return {}  # settle only records the running version, and passes no file
+    if read_property("url") and not shutil.which("git"):
         return {"@refuse": "git is not installed", "@waits": "program git"}
     try:
         wanted = choose(running)
@@ -77,7 +83,15 @@ def compare(running: Version | None) -> dict[str, object]:
         answer["@stays"] = "the migration, if it has changed anything"
     if not IS_UNDOING:
         answer["@note"] = list_notes(running, wanted)
+        answer.update(describe_missing_file(wanted))
     return answer
+
+
+def describe_missing_file(wanted: Version) -> dict[str, object]:
+    """Returns the warning that the deployed artifact stays, because neither the file nor a checksum names another."""
+    if not artifact.is_missing() or artifact.read_checksum():
+        return {}
+    return {"@warning": f"{artifact.describe_missing()}, so the deployed {wanted.describe()} stays"}
 
 
 def describe_held(running: Version | None) -> dict[str, object]:
@@ -103,12 +117,14 @@ def list_notes(running: Version | None, wanted: Version) -> list[str]:
 
 
 def describe_failure(running: Version | None, failure: Failure) -> dict[str, object]:
-    """Returns the answer of get when git names no commit."""
+    """Returns the answer of get when git names no commit, or the artifact is missing or wrong."""
     # settle skips the service after a failure of this resource, so set has to start it.
     if isinstance(failure, NoAnswer) and running and can_start(running):
-        drift = f"start commit {running.commit[:7]}, and then fail: {failure}"
+        drift = f"start {running.describe()}, and then fail: {failure}"
         # With @unknown, a plan does not take this start for a different change, which would end a hold.
         return {"@drift": drift, "@unknown": drift, "@chosen": ONLY_START + str(failure)}
+    if artifact.read_source():  # an earlier resource may build the file
+        return {"@refuse": str(failure), "@waits": "path " + read_property("file")}
     sources = (read_property("url").removeprefix("file://"), read_property("key_file"))
     paths = ["path " + source for source in sources if source.startswith("/")]
     return {"@refuse": str(failure), "@waits": paths or ["ref " + read_property("ref")]}
@@ -126,7 +142,8 @@ def can_start(running: Version) -> bool:
 
 def find_refusal(running: Version | None, wanted: Version) -> str:
     if IS_UNDOING and read_property("commit") and not wanted.is_built():
-        return f"the directory of commit {wanted.commit[:7]} is gone; write that commit as ref, and apply"
+        advice = "declare that artifact" if wanted.artifact else "write that commit as ref"
+        return f"the directory of {wanted.describe()} is gone; {advice}, and apply"
     # The running version would lose its data during the build.
     if running and wanted.needs_user() and has_foreign_data():
         advice = "change user in an apply of its own, without a new commit"
@@ -142,9 +159,9 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
     """Returns the lines of @drift."""
     work = []
     if not running or running.commit != wanted.commit:
-        former = f"{running.commit[:7]} → " if running else ""
-        ref = "" if IS_UNDOING else f" ({read_property('ref')})"
-        work.append(f"commit {former}{wanted.commit[:7]}{ref}")
+        work += describe_code(running, wanted)
+    elif (running.artifact, running.strip) != (wanted.artifact, wanted.strip):
+        work.append(f"{wanted.describe()} ({wanted.artifact}) has another name or strip")
     elif running.system and wanted.system and running.system != wanted.system:
         work.append(f"the system has gone from release {running.system} to {wanted.system}")
     elif not running.is_built():
@@ -158,6 +175,24 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
     if wanted.needs_migration():
         work.append("with a migration")
     return work
+
+
+def describe_code(running: Version | None, wanted: Version) -> list[str]:
+    """Returns the lines of @drift that name the new commit or artifact, and a repository that is new or has changed."""
+    change = wanted.describe()
+    if running:
+        is_same_kind = bool(running.artifact) == bool(wanted.artifact)
+        change = f"{running.describe()} → {wanted.commit[:7] if is_same_kind else change}"
+    if wanted.artifact:
+        return [f"{change} ({wanted.artifact})"]
+    if IS_UNDOING:
+        return [change]
+    url = read_property("url")
+    former_url = read_origin(running.locate() / "code") if running and not running.artifact else ""
+    lines = [f"{change} ({read_property('ref')})"]
+    if former_url != url:
+        lines.append(f"repository {former_url} → {url}" if former_url else f"repository {url}")
+    return lines
 
 
 def describe_optional(running: Settings, wanted: Settings) -> list[str]:
@@ -189,7 +224,7 @@ def deploy() -> None:
         directory = prepare(choose(running))
     except (Failure, OSError, subprocess.CalledProcessError) as failure:
         print("\n@unchanged=")
-        remains = f"; commit {running.commit[:7]} remains the running version" if running else ""
+        remains = f"; {running.describe()} remains the running version" if running else ""
         sys.exit(f"{failure}{remains}")
     switch(directory)
 

@@ -86,6 +86,14 @@ def resolve(url: str, ref: str) -> tuple[str, str]:
     raise Failure(f"{url} has no tag or branch {ref}")
 
 
+def read_origin(checkout: Path) -> str:
+    """Returns the URL from which a checkout was fetched, or "" if the checkout does not tell."""
+    try:
+        return run_git("config", "--file", str(checkout / ".git/config"), "remote.origin.url").strip()
+    except Failure:
+        return ""
+
+
 def is_commit_id(ref: str) -> bool:
     return re.fullmatch("[0-9a-f]{7,}", ref) is not None
 

@@ -1,6 +1,6 @@
 edition: 3
 description: |
-  the version of an application: a commit with its environment and command. The role app declares it for you
+  the version of an application: a commit or an artifact, with its environment and command. The role app declares it for you
 
   A version is fetched, built and migrated below /opt/settle-app/NAME. Then one link, named version, makes it the
   running one. The last five builds are kept, with the running one. Pruning removes only the link.
@@ -11,7 +11,7 @@ example: |
   - app_version:
       - shop: {url: "https://git.example.org/shop.git", ref: v1, user: shop, command: python3 shop.py}
 vars:
-  url: {type: string, required: true, compare: false, pattern: '^[^-\s].*$', description: "the repository, as git clone takes it"}
+  url: {type: string, compare: false, pattern: '^[^-\s].*$', description: "the repository, as git clone takes it"}
   ref:
     default: HEAD
     compare: false
@@ -33,14 +33,27 @@ vars:
   # These have no default: a new value in each instance would look like a correction, and end the hold of a failed migration.
   build_environment: {type: map, description: as for app}
   shared_files: {type: list, description: as for app}
+  file: {type: file, description: an artifact in the project; it may be missing}
+  download: {type: path, pattern: '^/', compare: false, description: an artifact on the host. Only an apply reads it}
+  checksum: {type: string, pattern: '^sha256:[0-9a-fA-F]{64}$', compare: false, description: the checksum of the artifact}
+  artifact: {type: string, pattern: '^\.?[^/.\x00-\x1f][^/\x00-\x1f]*$', compare: false, description: "the name of the artifact; by default the name of its file"}
+  strip: {type: int, compare: false, description: how many leading directories to remove from the names in the artifact}
 check:
   - {that: 'var.name matches "^[a-z][a-z0-9_-]*$"', message: the name has to be that of an application}
-  - that: not (var.url matches "^https?://[^/]*@")
+  - that: 'count([var.url ?? nil, var.file ?? nil, var.download ?? nil], # != nil) == 1'
+    message: a version needs exactly one of url, file and download
+  - that: var.download == nil || var.checksum != nil
+    message: download needs checksum
+  - that: var.url == nil || (var.checksum ?? var.artifact ?? var.strip) == nil
+    message: checksum, artifact and strip need file or download
+  - that: (var.strip ?? 0) >= 0
+    message: strip is a number of directories, such as 1
+  - that: not ((var.url ?? "") matches "^https?://[^/]*@")
     message: git would show and store a token in url, so move what stands before @ to username and password
   - that: not (var.accept_host_key and len(var.host_key ?? []) > 0)
     message: host_key accepts no other key, so remove accept_host_key
-after: ["${var.url}"]
-needs: {users: "${var.user}", paths: '${var.key_file ?? ""}', programs: [git, python3]}
+after: ['${var.url ?? var.download ?? ""}']
+needs: {users: "${var.user}", paths: '${var.key_file ?? ""}', programs: '${var.url == nil ? ["python3"] : ["git", "python3"]}'}
 program: main.py
 run_as: root
 prune: true

@@ -8,7 +8,8 @@ import re
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from common import BASE, IS_UNDOING, read_property
+import artifact
+from common import BASE, IS_UNDOING, Failure, read_property
 from remote import is_commit_id, resolve
 
 # The role of settle 0.6 refuses a settings.json with these keys under "settings", so they are stored beside it.
@@ -53,13 +54,21 @@ class Settings:
 @dataclass
 class Version:
     settings: Settings
-    commit: str
+    commit: str  # or the SHA-256 of an artifact
     fixed_by: list[str]  # the URL and the ref, if that is a tag or a commit. The server is then not asked again
     system: str  # the release of the distribution. A build, such as a virtual environment, does not outlive it
+    artifact: str = ""  # the name of the artifact; "" for a commit of git
+    strip: int = 0
+
+    def describe(self) -> str:
+        return f"{'artifact' if self.artifact else 'commit'} {self.commit[:7]}"
 
     def locate(self) -> Path:
         """Returns the directory of the commit. Another build needs another directory."""
-        return BASE / "commits" / f"{self.commit[:12]}-{digest(self.system, *self.settings.list_build_inputs())}"
+        inputs = self.settings.list_build_inputs()
+        if self.artifact:  # a single program is stored under its name
+            inputs += [self.artifact, str(self.strip)]
+        return BASE / "commits" / f"{self.commit[:12]}-{digest(self.system, *inputs)}"
 
     def locate_cwd(self) -> Path:
         return self.locate() / "code" / self.settings.cwd
@@ -103,7 +112,7 @@ def read_running() -> Version | None:
     except FileNotFoundError:
         return None
     settings = Settings(**stored["settings"], **stored.get("later_settings", {}))
-    return Version(settings, stored["commit"], stored["fixed_by"], stored["system"])
+    return Version(settings, stored["commit"], stored["fixed_by"], stored["system"], stored.get("artifact", ""), stored.get("strip", 0))
 
 
 def read_settings() -> Settings:
@@ -130,11 +139,32 @@ def choose(running: Version | None) -> Version:
     settings = read_settings()
     former = read_property("commit")  # only an undo passes it
     if former:
-        return Version(settings, former, [], read_property("system"))
+        return Version(settings, former, [], read_property("system"), read_property("former_artifact"), int(read_property("former_strip") or 0))
+    system = read_system() if settings.build else ""
+    if artifact.read_source():
+        return choose_artifact(running, settings, system)
     commit, is_fixed = choose_commit(running)
     fixed_by = [read_property("url"), read_property("ref")] if is_fixed else []
-    system = read_system() if settings.build else ""
     return Version(settings, commit, fixed_by, system)
+
+
+def choose_artifact(running: Version | None, settings: Settings, system: str) -> Version:
+    """Returns the version of the declared artifact. If the file is missing, only a kept build can take its place."""
+    checksum = os.environ.get("SETTLE_CHOSEN", "")
+    if not checksum and running and "SETTLE_SECOND_LOOK" in os.environ:  # a build during the run is work for the next one
+        checksum = running.commit
+    checksum = checksum or artifact.identify()
+    wanted = Version(settings, checksum, [], system, artifact.read_name(), int(read_property("strip") or 0))
+    if not artifact.is_missing():
+        return wanted
+    if not artifact.read_checksum():
+        if not running or not running.artifact:
+            raise Failure(f"{artifact.describe_missing()}, and this host has no deployed artifact; build the file, or correct its path")
+        wanted = Version(settings, running.commit, [], system, running.artifact, running.strip)
+    if not wanted.is_built():
+        raise Failure(f"{artifact.describe_missing()}, and this host keeps no build of {wanted.describe()} with these settings; "
+                      "get the file, or correct its path")
+    return wanted
 
 
 def choose_commit(running: Version | None) -> tuple[str, bool]:

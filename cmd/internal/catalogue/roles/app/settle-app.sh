@@ -1,0 +1,76 @@
+#!/bin/bash
+# Runs one command with the user, directory, variables and sandbox of an application. It reads them from the
+# application's unit and running version, so one copy serves all applications of the host.
+set -euo pipefail
+
+USAGE='usage: settle-app APPLICATION COMMAND [ARGUMENT...]'
+# These settings describe the service's own process, and do not suit another command.
+SERVICE_ONLY='^(Exec(Start|Stop|Reload|Condition)|Type|Restart|Standard|Syslog|Watchdog|Notify|PIDFile|RemainAfterExit|RuntimeMaxSec|SuccessExitStatus)'
+# sh stays as the parent, because systemd reports success for a process that INT, TERM or PIPE has ended.
+# shellcheck disable=SC2016
+WRAPPER='cd "$1" || exit; shift; trap : INT QUIT; (exec "$@"); exit $?'
+
+fail() {
+  echo "settle-app: $2" >&2
+  exit "$1"
+}
+
+# Prints the settings under [Service] of the unit and its drop-ins, one on each line. A missing unit has none.
+list_settings() {
+  { systemctl cat "app-$name.service" 2>/dev/null || true; } | awk -v skipped="$SERVICE_ONLY" '
+    { sub(/^[ \t]+/, "") }
+    /^[#;]/ { next }
+    sub(/\\$/, " ") { start = start $0; next }
+    { $0 = start $0; start = ""; sub(/[ \t]+$/, "") }
+    /^\[/ { section = $0; next }
+    section == "[Service]" && sub(/[ \t]*=[ \t]*/, "=") && $0 !~ skipped { gsub(/%%/, "%"); print }'
+}
+
+# An application without command has no unit, and therefore no sandbox. Its user owns the data directory.
+list_settings_without_unit() {
+  echo "User=$(stat -c %U "/var/lib/app-$name")"
+  echo "Environment=HOME=/var/lib/app-$name"
+  echo "EnvironmentFile=$version/environment"
+}
+
+# Prints the directory in which the program starts. Without code, the unit's WorkingDirectory has already set it.
+find_directory() {
+  if [[ $settings != *"EnvironmentFile=$version/environment"* ]]; then
+    echo .
+    return
+  fi
+  [[ -e $version ]] || fail 69 "$name has no running version; run settle apply"
+  echo "$(readlink "$version/code")/$(python3 -Ic 'import json, sys; print(json.load(sys.stdin)["settings"]["cwd"])' <"$version/settings.json")"
+}
+
+if [[ ${1-} == -h || ${1-} == --help ]]; then
+  echo "$USAGE"
+  exit
+fi
+[[ $# -ge 2 && $1 =~ ^[a-z][a-z0-9_-]*$ ]] || fail 64 "$USAGE"
+((EUID == 0)) || fail 77 "only root can read the variables of an application; use sudo"
+name=$1
+version=/opt/settle-app/$name/version
+shift
+
+settings=$(list_settings)
+if [[ -z $settings ]]; then
+  [[ -e $version ]] || fail 69 "this host has no application $name"
+  settings=$(list_settings_without_unit)
+fi
+directory=$(find_directory)
+[[ -S /run/dbus/system_bus_socket ]] || fail 69 "systemd-run needs D-Bus; install the package dbus, and start it"
+
+options=()
+while IFS= read -r setting; do
+  options+=("--property=$setting")
+done <<<"$settings"
+options+=(--property=IgnoreSIGPIPE=no --property=RuntimeDirectoryPreserve=yes)
+words=(/bin/sh -c "$WRAPPER" settle-app "$directory" "$@")
+
+# Without a terminal of its own, the command would outlive an interrupted settle-app.
+unit=settle-app-$name-$$.service
+trap 'systemctl stop "$unit" 2>/dev/null || true' EXIT
+# With both --pty and --pipe, systemd-run uses a terminal only if it has one. systemd expands $ in the words, but not %.
+systemd-run --quiet --wait --collect --pty --pipe --service-type=exec --unit="$unit" --description="A command in the application $name" \
+  "${options[@]}" -- "${words[@]//\$/\$\$}"
