@@ -2,7 +2,6 @@ package archive_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -13,9 +12,38 @@ import (
 // program is the app of a release. It says which version runs.
 const program = "#!/bin/sh\necho VERSION >/run/app-version\nexec sleep 1000\n"
 
-// TestReleaseExampleUpgradesAndGoesBack applies the example to a machine with
+// releaseManifest runs a program from an archive as a service.
+const releaseManifest = `edition: 3
+name: example-release
+vars: {version: "", mirror: "", checksums: {default: {}}}
+resources:
+  - archive:
+      - app:
+          url: ${var.mirror}/app-${var.version}.tar.gz
+          checksum: ${var.checksums[var.version]}
+          extract_parent: /opt/app
+          strip: 1                     # app-1.1.0/bin/app becomes /opt/app/bin/app
+          purge: true                  # files of the other version go
+          creates: /opt/app/bin/app
+  - file:
+      - /etc/systemd/system/app.service:
+          mode: "0644"
+          content: |
+            [Unit]
+            Description=The program of this example
+            [Service]
+            ExecStart=/opt/app/bin/app
+            [Install]
+            WantedBy=multi-user.target
+  - service:
+      - app:
+          enable: true
+          subscribe: [archive#app, file#/etc/systemd/system/app.service]
+`
+
+// TestReleaseUpgradesAndGoesBack applies releaseManifest to a machine with
 // systemd: one version, the next, and the first again.
-func TestReleaseExampleUpgradesAndGoesBack(t *testing.T) {
+func TestReleaseUpgradesAndGoesBack(t *testing.T) {
 	m := machine.StartWithSettle(t) // skips where there is none
 	s := newSite(t)
 	values := "mirror: " + s.server.URL + "\nchecksums:\n"
@@ -28,11 +56,7 @@ func TestReleaseExampleUpgradesAndGoesBack(t *testing.T) {
 		values += "  " + version + ": " + sum + "\n"
 	}
 	m.Write(t, "values.yaml", values)
-	example, err := os.ReadFile("../../manifests/examples/release/settle.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	path := m.Write(t, "settle.yaml", string(example))
+	path := m.Write(t, "settle.yaml", releaseManifest)
 	apply := func(version string, wantCode int) {
 		t.Helper()
 		s.takeRequests()

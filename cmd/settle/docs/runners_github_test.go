@@ -70,6 +70,8 @@ func chooseWorkflowTest(text string) func(*testing.T, *project, string) {
 		return testHostsWorkflow
 	case strings.HasPrefix(text, "# .github/workflows/approved.yml\n"):
 		return testApprovalWorkflow
+	case strings.HasPrefix(text, "# .github/workflows/release.yml\n"):
+		return testReleaseWorkflow
 	case strings.Contains(text, "actions/cache/restore@"):
 		return testCacheWithoutAction
 	}
@@ -103,14 +105,20 @@ func testSelfHostedWorkflow(t *testing.T, p *project, workflow string) {
 		fmt.Sprintf(`cd /srv/ci/artifacts/%d/settle && ls && test "$(echo *)" = "settle.html settle.xml"`, failedRun))
 }
 
-func testHostsWorkflow(t *testing.T, p *project, workflow string) {
-	t.Helper()
-	p.m.Install(t, "openssh-server")
+// serveSSH lets the runner log in to its own machine under some names, separated by spaces.
+func (p *project) serveSSH(names string) {
+	p.t.Helper()
+	p.m.Install(p.t, "openssh-server")
 	p.shell(`rm -rf /root/.ssh; mkdir -m 700 /root/.ssh; cd /root/.ssh
 		ssh-keygen -qN '' -t ed25519 -f id_ed25519
 		cp id_ed25519.pub authorized_keys
-		printf 'Host web1\nHostName 127.0.0.1\nStrictHostKeyChecking accept-new\n' >config
+		printf 'Host ` + names + `\nHostName 127.0.0.1\nStrictHostKeyChecking accept-new\n' >config
 		systemctl start systemd-user-sessions ssh`)
+}
+
+func testHostsWorkflow(t *testing.T, p *project, workflow string) {
+	t.Helper()
+	p.serveSSH("web1")
 	p.commit("hosts", "web1\n")
 	reviewed := "hosts: hosts\n" + siteManifest
 	p.commit("settle.yaml", reviewed)
