@@ -76,8 +76,8 @@ func (p project) releaseArtifacts(t *testing.T) {
 	p.expect(t, "cd /root/colleague; "+apply, 1, held, "!ends, because")
 	p.expect(t, build+"git checkout -q shop; build second; "+apply, 0, "ends, because", "!restarted")
 
-	p.expect(t, "rm -r dist; echo '  - file: [/etc/other: {content: applied}]' >>settle.yaml; "+apply+"; cat /etc/other", 0,
-		"warning: ", "dist/shop.tar.gz is missing, so the deployed artifact "+second+" stays", "\napplied", "!restarted")
+	p.expect(t, "rm -r dist; useradd leaver; echo '  - user: [leaver: {ensure: absent}]' >>settle.yaml; "+apply+"; ! id leaver", 0,
+		"warning: ", "dist/shop.tar.gz is missing, so the deployed artifact "+second+" stays", "!restarted")
 }
 
 func (p project) runInApplication(t *testing.T) {

@@ -40,8 +40,10 @@ func (p project) missArtifact(t *testing.T) {
 	declare := func(code, more string) {
 		p.declare(t, "app: [miss: {code: {file: dist/web.tar.gz, "+code+"}, migrate: '! grep bad top/version', "+more+"}]")
 	}
+	p.declare(t, "user: [leaver: {}]")
+	p.expect(t, "settle apply", 0)
 	declare("", "")
-	p.expect(t, apply, 1, "dist/web.tar.gz is missing, and this host has no deployed artifact")
+	p.expect(t, apply, 1, "dist/web.tar.gz is missing, and this host has no deployed artifact", "expired, because its removal has to wait")
 	first := p.pack(t, "first")
 	p.expect(t, apply, 0, "artifact "+first[:7]+" (web.tar.gz)", "with a migration", "\nfirst\n")
 	second := p.pack(t, "second")

@@ -37,7 +37,7 @@ func testReleaseWorkflow(t *testing.T, p *project, workflow string) {
 	p.commit("shop", shopProgram)
 	const (
 		show       = "curl -fsS --noproxy '*' http://127.0.0.1:8000/shop; ls /opt/settle-app/shop/commits"
-		production = "shop.example.org: 0 changed"
+		production = "`shop.example.org: shop`: 0 changed" // the summary of its job
 	)
 	r := p.act(workflow, push).mustPass()
 	p.check(r, "one build", `test "$(wc -l <builds)" = 1`)
