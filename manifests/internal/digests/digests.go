@@ -1,7 +1,9 @@
-// Package digests hashes the declarations of a manifest. A hold compares these digests to detect an edit.
+// Package digests hashes the declarations of a manifest. After a rollback, an undo hold blocks reapplying the change, and
+// settle compares these digests to detect an edit that lifts the hold. The loader (manifests and its packages decode, eval
+// and lower) calls it. Start with [Builder].
 //
-// The state stores keyed hashes of the digests. So a change of the encoding makes an upgrade look like an edit,
-// unless digestFormat in cmd/internal/run/undo changes too.
+// The state stores HMACs of the digests. If you change the encoding, also change digestFormat in cmd/internal/run/undo, or
+// an upgrade will look like an edit.
 package digests
 
 import (
@@ -19,7 +21,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Builder computes one digest after another, and reuses its memory.
+// Builder computes a series of digests, reusing its buffers.
 type Builder struct {
 	// Normalize replaces the paths in a string that depend on the location of the checkout. It may be nil.
 	Normalize func(string) string
@@ -39,7 +41,7 @@ func (b *Builder) Add(texts ...string) {
 	}
 }
 
-// AddProperties adds evaluated properties. Their order and their positions do not count.
+// AddProperties adds evaluated properties to the next digest, ignoring their order and source positions.
 func (b *Builder) AddProperties(values map[string]model.Value) {
 	b.names = b.names[:0]
 	for name := range values {
@@ -67,7 +69,7 @@ func (b *Builder) addValue(v model.Value) {
 	}
 }
 
-// Finish returns the digest of all that was added, and empties the builder.
+// Finish returns the digest of everything added, and resets the builder.
 func (b *Builder) Finish() model.Digest {
 	sum := sha256.Sum256(b.buffer)
 	b.buffer = b.buffer[:0]
@@ -81,7 +83,7 @@ func Of(texts ...string) model.Digest {
 	return b.Finish()
 }
 
-// Combine returns the digest of a set of digests. Their order and repetitions do not count.
+// Combine returns one digest for a set of digests, ignoring order and duplicates.
 func Combine(all []model.Digest) model.Digest {
 	sorted := slices.Clone(all)
 	slices.SortFunc(sorted, func(a, b model.Digest) int { return bytes.Compare(a[:], b[:]) })
@@ -96,7 +98,7 @@ func Combine(all []model.Digest) model.Digest {
 	return b.Finish()
 }
 
-// Spell returns the texts of a node with their expressions. The layout and the order of keys do not count.
+// Spell returns a canonical string for a YAML node, with expressions unevaluated. It ignores formatting and key order.
 func Spell(n *yaml.Node) string {
 	n = parse.Target(n)
 	var parts []string
