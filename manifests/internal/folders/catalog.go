@@ -1,5 +1,8 @@
-// Package folders finds and reads the types that are folders: those of the project, and
-// those that settle ships. A folder is read when its name is first asked for.
+// Package folders finds and parses the resource types that are defined by a folder with a type.yaml, in the project or in
+// settle's built-in library. Such a type is a role (made of other resources), a script type (implemented by a script, its
+// "program"), or both. An instance is one use of a type.
+//
+// Package manifests loads the types on first use, and package lower expands their instances. Start with [Catalog.Open].
 package folders
 
 import (
@@ -23,27 +26,27 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// definition is the file that makes a folder a type.
+// definition is the name of the file that defines a type.
 const definition = "type.yaml"
 
-// cases is the file with the tests of a type.
+// cases is the name of the file with a type's test cases.
 const cases = "cases.yaml"
 
 const shipped = project.Shipped
 
-// IsName reports whether a type or one of its properties may have a name.
+// IsName reports whether name is valid for a type or a property.
 func IsName(name string) bool { return nameForm().MatchString(name) }
 
 var nameForm = model.Pattern(`^[a-z][a-z0-9_]*$`)
 
-// Place is a directory with folders of types.
+// Place is a directory that is searched for type folders.
 type Place struct {
 	Dir  string    // absolute
 	Show string    // for messages
-	At   model.Pos // where types_from names it; the zero value for the default
+	At   model.Pos // source position in `types_from`; zero for the default directory
 }
 
-// Files reads the files of a project and of the library. Each field may be nil.
+// Files reads the files of the project and of the built-in type library. Each field may be nil.
 type Files struct {
 	ReadProject func(path string) ([]byte, error)
 	ListProject func(dir string) ([]string, error)
@@ -70,35 +73,36 @@ func (f Files) list(dir string) ([]string, error) {
 	return f.ListProject(dir)
 }
 
-// Catalog has the types that a manifest can use.
+// Catalog loads and caches the folder-defined types that a manifest can use.
 type Catalog struct {
 	Files
-	Places  []Place // of the project, in the order of the search; the library follows them
+	Places  []Place // the project's type directories, searched in order before the library
 	Types   *schema.Types
 	Program program.Builder // may be nil
 	Env     *eval.Env
 	Sink    *entry.Sink
 	Edition int // of the manifest
-	// RefusesDecisions makes a problem of each open decision, also of one that this machine does not reach.
+	// RefusesDecisions reports every `decision` entry (an Ansible task that the import could not convert) as an error, even
+	// if its conditions are false on this host.
 	RefusesDecisions bool
-	// ReadEdition sets the edition of a type's file. It returns false after reporting a wrong one.
+	// ReadEdition sets the edition (format version) of a type.yaml. It returns false after reporting an invalid edition.
 	ReadEdition func(*parse.File) bool
-	// AdviseUnknown is that of manifests.Folders, and may be nil.
+	// AdviseUnknown returns advice on how to install a type that is not in dirs, or "". It may be nil.
 	AdviseUnknown func(name string, dirs []string) string
 
-	Used    []*Folder     // that were read, each after the types that it uses
-	Parsed  []*parse.File // their files, also the invalid ones
+	Used    []*Folder     // the loaded types, each after the types it uses
+	Parsed  []*parse.File // every parsed type.yaml, including invalid ones
 	Partial bool          // a type could not be read, so its resources are unknown
 
 	byName  map[string]*Folder // nil for a name without a valid folder
-	reading []string           // the types that are being read, each of which uses the next
-	hasAll  bool               // Types.Names has the names of all folders
+	reading []string           // stack of the types being loaded, to detect cycles
+	hasAll  bool               // Types.Names already lists all type folders
 
 	decisions  model.Problems    // see ListDecisions
-	unfinished map[string]string // the folders that lack a definition or a valid name, by name
+	unfinished map[string]string // paths of folders that lack a type.yaml or a valid name, by name
 }
 
-// OpenAll reads the types that a file names under its keys resources and defaults. Each node may be nil.
+// OpenAll loads the types that a file uses under `resources` and `defaults`. Each node may be nil.
 func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 	maps := []*yaml.Node{defaults}
 	if entries != nil && entries.Kind == yaml.SequenceNode {
@@ -121,8 +125,8 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 	}
 }
 
-// refuseFolder says why the folder that a key names is no type. Without such a folder it says
-// how to get one, if that is known.
+// refuseFolder reports why the folder that key names is not a valid type. If there is no such folder, it reports how to
+// install the type, if that is known.
 func (c *Catalog) refuseFolder(f *parse.File, key *yaml.Node) {
 	c.addNames()
 	switch dir := c.unfinished[key.Value]; {
@@ -151,7 +155,7 @@ func (c *Catalog) adviseUnknown(name string) string {
 	return c.AdviseUnknown(name, dirs)
 }
 
-// NameOf returns the name of the type that the file at an absolute path seems to describe, else "".
+// NameOf returns the type's name if the absolute path file looks like types/NAME/type.yaml, and otherwise "".
 func NameOf(file string) string {
 	dir := filepath.Dir(file)
 	if filepath.Base(file) != definition || !strings.Contains(filepath.Base(filepath.Dir(dir)), "types") {
@@ -160,7 +164,7 @@ func NameOf(file string) string {
 	return filepath.Base(dir)
 }
 
-// Open returns the type of a name, nil for an unknown name or after reporting its mistakes.
+// Open loads the named type. It returns nil if there is no such folder, or after reporting the type's errors.
 func (c *Catalog) Open(name string) *Folder {
 	if folder, known := c.byName[name]; known || c.Types.ByName[name] != nil || !IsName(name) || !c.Sink.Budget.Spend(budget.Includes, len(c.Places)) {
 		return folder
@@ -186,7 +190,7 @@ func (c *Catalog) Open(name string) *Folder {
 	return nil
 }
 
-// exists reports whether a folder is there although its definition could not be read.
+// exists reports whether a type's folder exists, given the error from reading its type.yaml.
 func (c *Catalog) exists(folder *Folder, err error) bool {
 	if errors.Is(err, fs.ErrNotExist) {
 		return false
@@ -205,13 +209,13 @@ func (c *Catalog) places() (all []Place) {
 	return all
 }
 
-// addUnread adds a type whose mistake was reported, so that its instances are not reported too.
+// addUnread registers a placeholder for an invalid type, so that its instances cause no further errors.
 func (c *Catalog) addUnread(name string) {
 	c.Partial = true
 	c.Types.Add(schema.UnknownVocabulary(name))
 }
 
-// addNames adds the names of all folders to the types, for suggestions.
+// addNames adds the names of all type folders to Types.Names, for spelling suggestions.
 func (c *Catalog) addNames() {
 	if c.hasAll {
 		return
@@ -224,12 +228,12 @@ func (c *Catalog) addNames() {
 	}
 }
 
-// Names returns the names of all folders, sorted. It parses none of them.
+// Names returns the sorted names of all type folders, without parsing them.
 func (c *Catalog) Names() []string {
 	var names []string
 	for _, place := range c.Places {
 		files, err := c.list(place.Dir)
-		if err != nil && place.At.File != "" { // most projects have no directory types
+		if err != nil && place.At.File != "" { // the default directory, types/, is optional
 			message := fmt.Sprintf("read %q: %v", place.Show, model.WithoutPath(err))
 			c.Sink.Warn(entry.Subject{Property: "types_from"}.Problem(place.At, message, "name a directory with a folder for each type"))
 		}
@@ -252,7 +256,7 @@ func (c *Catalog) Names() []string {
 	return slices.Compact(names)
 }
 
-// isLinked reports whether a file is a link to the folder of a type.
+// isLinked reports whether name is a symlink to a type folder.
 func (c *Catalog) isLinked(place Place, name string) bool {
 	_, err := c.Read(filepath.Join(place.Dir, name, definition))
 	return err == nil

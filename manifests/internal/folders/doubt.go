@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// Doubt describes text that is valid in a property, but rarely means what its author thinks.
+// Doubt is a property's `doubtful` rule: a pattern for values that are valid but probably mistaken, and the message to
+// show.
 type Doubt struct {
 	Pattern *regexp.Regexp
 	Message string

@@ -19,50 +19,50 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// Folder is a type that is a folder.
+// Folder is a resource type that is defined by a folder with a type.yaml.
 type Folder struct {
 	Name      string
 	Dir       string // absolute
-	IsShipped bool   // it is part of settle, so Dir exists for Files.Read alone
+	IsShipped bool   // built into settle, so Dir is a virtual path that only Files.Read can read
 	outline.Section
 
 	Handlers *yaml.Node // entries that run only when they are notified; nil for none
 	IsPlay   bool
-	facts    *yaml.Node // a map of the facts among the entries of a type with Jinja
+	facts    *yaml.Node // in a Jinja type, the `fact` entries as a YAML map
 
-	Vocabulary *schema.Vocabulary // of its instances
+	Vocabulary *schema.Vocabulary // the properties that instances accept
 	Declared   *eval.Declared
-	Variables  []Variable // with name and ensure
+	Variables  []Variable // the type's properties, including `name` and `ensure`
 	Checks     []Check
 	Outputs    []Output
 
-	After, Before, Owns []*yaml.Node // strings with expressions
-	RunAs               *yaml.Node   // nil for none
+	After, Before, Owns []*yaml.Node // unevaluated strings
+	RunAs               *yaml.Node   // nil if unset
 	Needs               []Need
 
-	// Identity lists the properties that name the object of an instance. It counts only with
-	// IsObject: without a program and without the key, an instance is only a set of resources.
+	// Identity lists the properties that identify the object that an instance manages. It applies only if IsObject is true,
+	// that is, if the type has `program` or `identity`. Otherwise an instance is just a group of resources.
 	Identity []string
 	IsObject bool
 
-	Runner   *schema.Vocabulary // of the resource that runs the program; nil without one
-	Program  *program.Type      // nil without a program
+	Runner   *schema.Vocabulary // schema of the resource that runs the type's script; nil without a script
+	Program  *program.Type      // nil without a script
 	Decoding program.Instance   // the instance that Runner decodes next
 
-	files valuenodes.Hash // of a shipped type
+	files valuenodes.Hash // hash of the type's files; only for built-in types
 }
 
-// Check is a condition that every instance has to meet.
+// Check is a validation rule from a type's `check` key: a condition that every instance must meet.
 type Check struct{ That, Message *yaml.Node }
 
-// reader reads the keys of one type.
+// reader parses the keys of one type.yaml.
 type reader struct {
 	*Catalog
 	folder *Folder
-	values map[string]model.Value // of the keys without expressions
+	values map[string]model.Value // parsed values, by key
 }
 
-// bind binds saved plans to a file of a type.
+// bind adds a type's file to the manifest's hash, so that editing the file invalidates saved plans.
 func (c *Catalog) bind(folder *Folder, texts ...string) {
 	c.Env.Bind(texts...)
 	if folder.IsShipped {
@@ -70,7 +70,8 @@ func (c *Catalog) bind(folder *Folder, texts ...string) {
 	}
 }
 
-// SumLibrary returns model.Manifest.Library, once all types are read.
+// SumLibrary returns the digest of each built-in type in use, for model.Manifest.Library. Call it after all types are
+// loaded.
 func (c *Catalog) SumLibrary() (sums map[string]string) {
 	for _, folder := range c.Used {
 		if folder.IsShipped {
@@ -80,7 +81,7 @@ func (c *Catalog) SumLibrary() (sums map[string]string) {
 	return sums
 }
 
-// read reads the definition of a type, and the types that it uses. It returns false after reporting its mistakes.
+// read parses a type.yaml, and loads the types that it uses. It returns false after reporting errors.
 func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	before := c.Sink.Count()
 	f := parse.Parse(show, data, c.Sink)
@@ -99,7 +100,7 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	r.readIdentity()
 	r.describe()
 	r.readProgram()
-	if folder.Entries == nil && folder.Runner == nil { // a file that was cut short must not prune its instances
+	if folder.Entries == nil && folder.Runner == nil { // a truncated type.yaml must not get its instances' objects pruned
 		c.refuseEmpty(f, before)
 	}
 	isValid := c.Sink.Count() == before
@@ -107,17 +108,18 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	c.OpenAll(f, folder.Entries, folder.Defaults)
 	c.OpenAll(f, folder.Handlers, nil)
 	c.reading = c.reading[:len(c.reading)-1]
-	return isValid && c.Types.ByName[folder.Name] == nil // it is there already if it uses itself
+	return isValid && c.Types.ByName[folder.Name] == nil // a type that uses itself already has a placeholder
 }
 
-// refuseEmpty refuses a type that declares nothing, unless a problem after the first ones explains that.
+// refuseEmpty reports a type that declares nothing, unless the error count has grown beyond problems, since the new errors
+// explain it.
 func (c *Catalog) refuseEmpty(f *parse.File, problems int) {
 	if c.Sink.Count() == problems {
 		f.Refuse(c.Sink, word(""), "the type has neither resources nor a program", "add one of them, or write resources: [] for none")
 	}
 }
 
-// admit reports whether the tree of a definition can be read.
+// admit reports whether a parsed type.yaml is safe to traverse, and has a valid top level and edition.
 func (c *Catalog) admit(f *parse.File) bool {
 	if f.Root == nil {
 		return false
@@ -126,7 +128,7 @@ func (c *Catalog) admit(f *parse.File) bool {
 		f.Root = nil
 		return false
 	}
-	if f.Root.Kind == yaml.SequenceNode { // as in an included file
+	if f.Root.Kind == yaml.SequenceNode { // a bare list means `resources`, as in an included file
 		f.Root = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{word("resources"), f.Root}}
 	}
 	if f.Root.Kind != yaml.MappingNode {
@@ -153,7 +155,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 	case p == nil:
 		u := schema.UnknownTypeKey(key.Value)
 		f.File.Refuse(r.Sink, key, u.Message, u.Suggestion)
-	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks", "alerts", "handlers"}, p.Name): // they have readers of their own
+	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts", "checks", "alerts", "handlers"}, p.Name): // these keys are parsed elsewhere
 	case p.Name == "resources":
 		f.Entries = under
 	case p.Name == "defaults":
@@ -178,7 +180,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 
 func isEmptyList(n *yaml.Node) bool { return n.Kind == yaml.SequenceNode && len(n.Content) == 0 }
 
-// keepNodes keeps the value of a key that each instance evaluates.
+// keepNodes stores the YAML nodes of the keys that are evaluated per instance.
 func (r reader) keepNodes(key string, n *yaml.Node) {
 	items := listNodes(n)
 	switch key {
@@ -235,7 +237,7 @@ func (r reader) readIdentity() {
 	}
 }
 
-// format returns a node as YAML in a style, without the last newline.
+// format encodes a node as YAML in the given style, without the trailing newline.
 func format(n *yaml.Node, style yaml.Style) string {
 	own := *parse.Target(n)
 	own.Style |= style
@@ -243,6 +245,6 @@ func format(n *yaml.Node, style yaml.Style) string {
 	var b strings.Builder
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
-	_ = e.Encode(&own) // a node that was parsed can be written
+	_ = e.Encode(&own) // encoding a parsed node cannot fail
 	return strings.TrimSuffix(b.String(), "\n")
 }

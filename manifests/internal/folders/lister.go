@@ -11,7 +11,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// readLister returns nil for a type without list: true.
+// readLister returns the settings for the script's list verb, which finds existing objects. It returns nil without `list:
+// true`.
 func (r reader) readLister() *program.Lister {
 	if !r.values["list"].Bool {
 		return nil
@@ -33,7 +34,7 @@ func (r reader) readLister() *program.Lister {
 	return l
 }
 
-// isFixed reports whether a node has no expression at any depth.
+// isFixed reports whether a YAML node contains no ${…} expression at any depth.
 func isFixed(n *yaml.Node) bool {
 	n = parse.Target(n)
 	for _, under := range n.Content {
@@ -57,7 +58,7 @@ func readRule(v Variable) program.Rule {
 		rule.IsName = true
 	case !isFixed(n):
 		rule.IsComputed = true
-	case n.Kind == yaml.ScalarNode: // as written: 0640 is no number
+	case n.Kind == yaml.ScalarNode: // keep the string, so that 0640 is not read as a number
 		rule.Default = n.Value
 	default:
 		rule.IsComputed = n.Decode(&rule.Default) != nil

@@ -13,13 +13,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Need is the objects of one kind that the program of a type needs.
+// Need lists the objects of one kind, such as users, that a type's script depends on.
 type Need struct {
-	Kind  string       // of a model.Object
-	Names []*yaml.Node // strings with expressions
+	Kind  string       // a model.Object kind
+	Names []*yaml.Node // unevaluated strings
 }
 
-// needKeys are the keys of needs. Each is the plural of a kind of object.
+// needKeys are the keys allowed under `needs`. Each is the plural of an object kind.
 var needKeys = []string{"users", "groups", "paths", "programs", "sources"}
 
 func (r reader) readNeeds(n *yaml.Node) {

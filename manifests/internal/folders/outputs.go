@@ -13,11 +13,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Output is a value that each instance of a type offers to the manifest and to other types.
+// Output is a value that each instance of a type exports, like a Terraform module's output.
 type Output struct {
 	Name, Description string
 	Value             *yaml.Node
-	Require           []*yaml.Node // references with expressions
+	Require           []*yaml.Node // unevaluated references to the resources that readers must wait for
 	IsSecret          bool
 }
 
@@ -73,7 +73,7 @@ func listNodes(n *yaml.Node) []*yaml.Node {
 	return []*yaml.Node{n}
 }
 
-// describeOutputs returns a paragraph for each output, each after an empty line.
+// describeOutputs returns help text with one paragraph per output, each preceded by a blank line.
 func describeOutputs(f *Folder) string {
 	var b strings.Builder
 	for _, out := range f.Outputs {

@@ -7,7 +7,8 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// JoinRoles lets the roles that some lists of entries name see each other's values. All types have been read.
+// JoinRoles lets the roles used in entries read each other's variables, as in an Ansible play. Call it after all types are
+// loaded.
 func (c *Catalog) JoinRoles(entries []*yaml.Node) {
 	byName := map[string]*eval.Declared{}
 	for _, folder := range c.Used {
@@ -17,7 +18,7 @@ func (c *Catalog) JoinRoles(entries []*yaml.Node) {
 	c.Env.JoinRoles(c.listNamed(entries...), byName)
 }
 
-// listNamed returns the types that lists of entries name, in order. Each list may be nil.
+// listNamed returns the folder-defined types used in the given resource lists, in order. Each list may be nil.
 func (c *Catalog) listNamed(lists ...*yaml.Node) (named []*eval.Declared) {
 	for _, list := range lists {
 		if list == nil || list.Kind != yaml.SequenceNode {

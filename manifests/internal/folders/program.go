@@ -15,10 +15,11 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// sshKeys sets program.Type.Keys for two types of the library, and for their copies. It is no public key of a type.
+// sshKeys is the internal type.yaml key that sets program.Type.Keys. Only authorized_key, known_host and copies of them use
+// it.
 const sshKeys = "x-settle-keys"
 
-// readProgram makes the type of the resource that runs the program.
+// readProgram reads `program` and its related keys, and builds the resource type that runs the script.
 func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
@@ -66,7 +67,7 @@ func (r reader) readProgram() {
 	f.Runner = schema.NewVocabulary(&runner)
 }
 
-// readShared returns the files under the key files by their base names, and binds saved plans to them.
+// readShared reads the files listed under `files`, and returns them by base name. Editing one invalidates saved plans.
 func (r reader) readShared(t *program.Type) fstest.MapFS {
 	files := fstest.MapFS{}
 	given, ok := r.values["files"]
@@ -85,7 +86,7 @@ func (r reader) readShared(t *program.Type) fstest.MapFS {
 		switch {
 		case err != nil:
 			r.shape("files").Refuse(v.Pos, fmt.Sprintf("read %q: %v", v.Text, model.WithoutPath(err)), "name a file, relative to the folder of the type")
-		case filepath.Dir(abs) == r.folder.Dir: // it lies beside the program anyway
+		case filepath.Dir(abs) == r.folder.Dir: // already in the type's folder
 		case files[name] != nil || slices.ContainsFunc(own, isTaken):
 			r.shape("files").Refuse(v.Pos, fmt.Sprintf("the type has another file named %q", name), "rename one of them")
 		default:
@@ -97,7 +98,8 @@ func (r reader) readShared(t *program.Type) fstest.MapFS {
 	return files
 }
 
-// readFiles gives a program the files of its folder beside the shared ones, and binds saved plans to them.
+// readFiles adds the files of the type's folder to files, and stores the result in t.Files. Editing one invalidates saved
+// plans.
 func (r reader) readFiles(t *program.Type, files fstest.MapFS) error {
 	if r.Program == nil {
 		return fmt.Errorf("%s cannot run here", t.File)

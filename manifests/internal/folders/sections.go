@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// openSections returns the entries of a list, with those of each section in its place.
+// openSections flattens a resource list, replacing each `section` (a group with shared `when` and `tags`) with its entries.
 func (r reader) openSections(entries *yaml.Node) (open []*yaml.Node) {
 	for _, n := range entries.Content {
 		section := parse.Lookup(parse.Target(n), schema.Section)
@@ -35,9 +35,9 @@ func (r reader) openSections(entries *yaml.Node) (open []*yaml.Node) {
 	return open
 }
 
-// handDown returns a copy of an entry whose resources have the conditions and the tags of a section before their own.
+// handDown returns a copy of entry in which the section's `when` and `tags` are prepended to each resource's own.
 func (r reader) handDown(section, entry *yaml.Node) *yaml.Node {
-	if entry.Kind != yaml.MappingNode || len(entry.Content) != 2 { // flush_handlers, or a mistake that each instance reports
+	if entry.Kind != yaml.MappingNode || len(entry.Content) != 2 { // `flush_handlers`, or an error that is reported per instance
 		return entry
 	}
 	typ, items := entry.Content[0], *parse.Target(entry.Content[1])
@@ -61,7 +61,8 @@ func (r reader) handDown(section, entry *yaml.Node) *yaml.Node {
 	return mapAt(entry, typ, &items)
 }
 
-// splitItem returns the name and the properties of "NAME: {…}", "NAME:" and "NAME", and nil for another item.
+// splitItem splits a list item of the form "NAME: {…}", "NAME:" or "NAME" into name and properties. It returns nil for
+// other forms.
 func splitItem(item *yaml.Node) (name, properties *yaml.Node) {
 	switch {
 	case item.Kind == yaml.ScalarNode:
@@ -76,7 +77,7 @@ func splitItem(item *yaml.Node) (name, properties *yaml.Node) {
 	return nil, nil
 }
 
-// addShared returns a copy of some properties with the values that a section has under some keys.
+// addShared returns a copy of properties with the section's values for keys prepended.
 func addShared(section *yaml.Node, keys []string, properties *yaml.Node) *yaml.Node {
 	all := mapAt(properties)
 	for key, own := range parse.Pairs(properties) {
@@ -97,7 +98,7 @@ func addShared(section *yaml.Node, keys []string, properties *yaml.Node) *yaml.N
 	return all
 }
 
-// mapAt returns a map at the place of a node.
+// mapAt returns a YAML map with the source position of at.
 func mapAt(at *yaml.Node, content ...*yaml.Node) *yaml.Node {
 	return &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map", Line: at.Line, Column: at.Column, Content: content}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// readTasks reads the keys that go with expressions: jinja.
+// readTasks reads the keys of a type with `expressions: jinja`, whose resources are written like Ansible tasks.
 func (r reader) readTasks() {
 	f := r.folder
 	if r.values["expressions"].Text != "jinja" {
@@ -36,7 +36,7 @@ func (r reader) readTasks() {
 	f.Entries, f.Handlers = r.readEntries(f.Entries), r.readEntries(parse.Lookup(f.File.Root, "handlers"))
 }
 
-// readDirectory makes the role's directory the one that the paths of the type start at.
+// readDirectory reads `directory`, the Ansible role directory against which the type's relative paths are resolved.
 func (r reader) readDirectory() {
 	f := r.folder
 	dir, isGiven := r.values["directory"]
@@ -48,7 +48,7 @@ func (r reader) readDirectory() {
 		return
 	}
 	f.Dir, f.File.Base = filepath.Join(f.Dir, dir.Text), f.File.Show(dir.Text)
-	if f.IsPlay || r.ListProject == nil { // the directory of a play is all of the project
+	if f.IsPlay || r.ListProject == nil { // a play's directory is the whole project
 		return
 	}
 	if files, err := r.list(f.Dir); err != nil || len(files) == 0 {
@@ -56,7 +56,8 @@ func (r reader) readDirectory() {
 	}
 }
 
-// readEntries returns entries, which may be nil, with a name for each flush_handlers. It notes their facts.
+// readEntries flattens the sections in a task list, names each `flush_handlers`, and collects the `fact` entries. entries
+// may be nil.
 func (r reader) readEntries(entries *yaml.Node) *yaml.Node {
 	if entries == nil || entries.Kind != yaml.SequenceNode {
 		return entries
@@ -79,9 +80,10 @@ func (r reader) readEntries(entries *yaml.Node) *yaml.Node {
 	return &read
 }
 
-// walk visits the items of entries, which may be nil. Each instance reports the mistakes in their form.
+// walk calls visit for each resource in entries, which may be nil. It ignores malformed entries, which are reported per
+// instance.
 func walk(f *parse.File, entries *yaml.Node, visit func(outline.Item)) {
-	exec := model.Type{Name: "exec"} // of the types, only their names matter here
+	exec := model.Type{Name: "exec"} // only the type's name matters here
 	types := schema.NewTypes([]model.Type{exec}).WithTasks(schema.NewFactVocabulary(nil))
 	outline.Walk(outline.Section{File: f, Entries: entries}, types, entry.NewSink(""), func(item outline.Item) {
 		if item.Kind == outline.Resource {
@@ -110,15 +112,17 @@ func (r reader) refuseDecision(item outline.Item) {
 	r.decisions = append(r.decisions, DescribeDecision(r.folder.File.Pos(item.Name), item.Name.Value, message))
 }
 
-// ListDecisions returns a problem for each open decision in the types that were read. It needs RefusesDecisions.
+// ListDecisions returns an error for each `decision` entry (an unconverted Ansible task) in the loaded types. It requires
+// RefusesDecisions.
 func (c *Catalog) ListDecisions() model.Problems { return slices.Clip(c.decisions) }
 
-// DescribeDecision returns the problem of an open decision.
+// DescribeDecision returns the error for a `decision` entry, which marks an Ansible task that the user has yet to convert.
 func DescribeDecision(pos model.Pos, name, message string) model.Problem {
 	return entry.Subject{ID: model.Ref{Type: schema.Decision, Name: name}.String()}.Problem(pos, message, "")
 }
 
-// HasHandler reports whether a handler of the type has a name, or listens to it. A name with Jinja stands for all that begin like it.
+// HasHandler reports whether the type has a handler that is called name or listens to name. A handler name that contains
+// Jinja matches by its literal prefix.
 func (f *Folder) HasHandler(name string) (has bool) {
 	isName := func(n *yaml.Node) bool {
 		start, _, _ := strings.Cut(n.Value, "{")

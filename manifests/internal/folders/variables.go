@@ -20,23 +20,23 @@ import (
 type Variable struct {
 	eval.Variable
 	Description string
-	Pattern     *regexp.Regexp // nil for none
-	Doubtful    *Doubt         // nil for none
+	Pattern     *regexp.Regexp // nil if unset
+	Doubtful    *Doubt         // nil if unset
 	Uncompared  bool
-	IsVerbatim  bool // each scalar is the string that was written
-	IsPath      bool // type: path, a string that a program gets in its shortest spelling
-	IsFile      bool // type: file, a string that names a file of the project
+	IsVerbatim  bool // scalars are kept as written, not converted to numbers or booleans
+	IsPath      bool // `type: path`: the script receives the value after path.Clean
+	IsFile      bool // `type: file`: the value is the path of a project file
 
-	Demand, Adds bool   // as in model.Property
-	ExactIf      string // the same
+	Demand, Adds bool   // merge rules; see model.Property
+	ExactIf      string // see model.Property.ExactIf
 }
 
-// reserved are the properties of every type when the format was released. One that a later
-// release adds yields to the property of a folder.
+// reserved lists the property names that a type.yaml cannot declare, because every type has them. For compatibility the
+// list is frozen: a type's own property overrides a common property from a later release.
 var reserved = strings.Fields(`alias for_each description tags when control require subscribe before notify on_refresh
 	timeout tries try_sleep sensitive keep ignore_failure onlyif unless`)
 
-// declare declares the variables of the type, together with name and ensure.
+// declare reads the type's properties from `vars`, and adds `name` and `ensure`.
 func (r reader) declare() {
 	f := r.folder
 	vars, own := &yaml.Node{Kind: yaml.MappingNode}, map[string]Variable{}
@@ -46,7 +46,7 @@ func (r reader) declare() {
 	}
 	for key, under := range parse.Pairs(written) {
 		switch {
-		case f.File.IsJinja: // they are values of Ansible, which Declare reads
+		case f.File.IsJinja: // Ansible variables, which Env.Declare reads
 		case !IsName(key.Value):
 			r.refuse("vars", key, fmt.Sprintf("%q is no name of a property", key.Value), "use lower-case letters, digits and _")
 		case slices.Contains(reserved, key.Value):
@@ -63,7 +63,7 @@ func (r reader) declare() {
 	}
 	f.Declared = r.Env.Declare(eval.Source{File: f.File, Dir: f.Dir, IsPlay: f.IsPlay, Facts: f.facts}, vars)
 	for _, declared := range f.Declared.Variables() {
-		if declared.IsOfRole && slices.Contains(reserved, declared.Name) { // its templates read it, but an instance cannot give it
+		if declared.IsOfRole && slices.Contains(reserved, declared.Name) { // templates can read the variable, but an instance cannot set it
 			continue
 		}
 		v := own[declared.Name]
@@ -79,14 +79,15 @@ func (r reader) declare() {
 	}
 }
 
-// checkFile refuses type: file on name and ensure, whose values a program gets unchanged. n declares the variable.
+// checkFile rejects `type: file` on `name` and `ensure`, which the script receives unchanged. n is the variable's
+// declaration.
 func (r reader) checkFile(v Variable, n *yaml.Node) {
 	if v.IsFile && (v.Name == "name" || v.Name == "ensure") {
 		r.refuse("vars", n, v.Name+" cannot have type: file", "declare another property for the file")
 	}
 }
 
-// checkMerging refuses demand, adds and exact_if where they mean nothing. n declares the variable.
+// checkMerging rejects `demand`, `adds` and `exact_if` where they have no effect. n is the variable's declaration.
 func (r reader) checkMerging(v Variable, n *yaml.Node) {
 	isSwitch := func(other Variable) bool { return other.Name == v.ExactIf && other.Type == value.Bool }
 	switch {
@@ -105,14 +106,14 @@ func word(text string) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Value: text, Line: 1, Column: 1}
 }
 
-// readOwnKeys reads the keys of a declaration that a manifest's variable lacks, and returns the
-// declaration without them.
+// readOwnKeys reads the keys that only a type's variables have, such as `pattern`. It returns the rest of the declaration,
+// which has the syntax of a manifest's variable.
 func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	if n.Kind != yaml.MappingNode {
 		return v, n
 	}
 	rest = &yaml.Node{Kind: yaml.MappingNode, Line: n.Line, Column: n.Column}
-	isDeclaration := parse.Lookup(n, "type") != nil || parse.Lookup(n, "default") != nil // else {adds: 1} is a default
+	isDeclaration := parse.Lookup(n, "type") != nil || parse.Lookup(n, "default") != nil // otherwise a map such as {adds: 1} is the default value
 	for key, under := range parse.Pairs(n) {
 		name := key.Value
 		switch {
@@ -135,13 +136,14 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 			}
 		}
 	}
-	if len(rest.Content) < len(parse.Flatten(n)) && parse.Lookup(rest, "description") == nil { // it stays a declaration
+	if len(rest.Content) < len(parse.Flatten(n)) && parse.Lookup(rest, "description") == nil { // keep rest from being parsed as a default value
 		rest.Content = append(rest.Content, word("description"), word("-"))
 	}
 	return v, rest
 }
 
-// readLaterKey reads a key that the first format lacked. In a map that is no declaration, it stays a part of the default.
+// readLaterKey reads a variable's `doubtful`, `exact_if`, `demand`, `adds` or `verbatim`. These keys were added later, so
+// for compatibility they count only next to `type` or `default`.
 func (r reader) readLaterKey(v *Variable, key string, n *yaml.Node) {
 	if key == "doubtful" {
 		v.Doubtful = r.readDoubt(n)
@@ -175,7 +177,7 @@ func (r reader) readPattern(n *yaml.Node) *regexp.Regexp {
 	return pattern
 }
 
-// complete returns the declaration of name or ensure with the keys that it leaves out.
+// complete fills in the omitted keys in the declaration of `name` or `ensure`.
 func (r reader) complete(name string, n *yaml.Node) *yaml.Node {
 	add := func(key string, under *yaml.Node) {
 		if parse.Lookup(n, key) == nil {
@@ -193,7 +195,7 @@ func (r reader) complete(name string, n *yaml.Node) *yaml.Node {
 	case name == "ensure" && n.Kind == yaml.MappingNode:
 		states := &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{word("present"), word("absent")}}
 		if _, ok := r.values["program"]; !ok && len(n.Content) == 0 && !strings.Contains(r.folder.File.Text.All, "var.ensure") {
-			states.Content = states.Content[:1] // its resources would ignore absent
+			states.Content = states.Content[:1] // the type's resources would ignore `ensure: absent`
 		}
 		add("default", word("present"))
 		add("enum", states)
@@ -210,7 +212,7 @@ var kinds = map[value.Type]model.Kind{
 	"": model.AnyValue, value.String: model.Text, value.Int: model.Int, value.Bool: model.Bool, value.List: model.AnyList, value.Table: model.AnyMap,
 }
 
-// guards are the properties that an instance has beside its variables and those of every type.
+// guards are the properties `onlyif` and `unless`, which every instance accepts.
 var guards = []model.Property{
 	{
 		Name: "onlyif", Kind: model.CommandLines, Meaning: "check and change the instance only if every one of these commands exits 0",
@@ -223,7 +225,7 @@ var guards = []model.Property{
 	},
 }
 
-// describe makes the vocabulary of the instances.
+// describe builds Folder.Vocabulary, the schema and help text for the type's instances.
 func (r reader) describe() {
 	f := r.folder
 	t := &model.Type{Name: f.Name, Decode: func(*model.Body) model.Spec { return nil }, Example: strings.TrimSpace(r.values["example"].Text)}
