@@ -9,21 +9,21 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/folders"
 )
 
-// A joined list is one value, which is applied whichever declaration lets the resource act. So an
-// item must not get past the guard or the requirement of the instances that give it.
+// Additive lists from several declarations are joined into one value, which is applied whenever any declaration lets the
+// resource run. This file keeps an item from bypassing the guards or dependencies of the instance that added it.
 
-// addition is what one declaration adds to a list of a shared resource or instance.
+// addition is the items that one declaration adds to a list property of a shared resource or instance.
 type addition struct {
 	list
-	ways [][]*use // that lead to the declaration
+	ways [][]*use // the instance chains that lead to the declaration
 
-	// of an instance
+	// These fields are set only if the list belongs to an instance.
 	use       *use
 	values    []any
 	isUnknown bool
 }
 
-// noteAddition notes what a declaration of an instance adds to a variable, if anything, in the order of the manifest.
+// noteAddition records the items that u adds to an additive list of the instance, in manifest order.
 func (l *lowering) noteAddition(in *instance, u *use, variable folders.Variable) {
 	name := variable.Name
 	g, isGiven := u.given[name]
@@ -43,8 +43,8 @@ func (l *lowering) noteAddition(in *instance, u *use, variable folders.Variable)
 	in.added = entry.Put(in.added, name, slices.Insert(in.added[name], at, a))
 }
 
-// locate returns a key that sorts declarations as the manifest has them, with the parts of an instance
-// at its first declaration. Instances are opened in another order: type by type.
+// locate returns a key that sorts declarations in manifest order, with an instance's contents at its first declaration. It
+// is needed because instances are expanded type by type.
 func (u *use) locate() []int {
 	if u.in == nil {
 		return []int{u.Serial}
@@ -67,7 +67,7 @@ func joinValues(additions []addition) []any {
 	return joinItems(additions[0].values, rest, show)
 }
 
-// listWays returns the ways that lead to these declarations, and end with them.
+// listWays returns each chain of nested instance declarations that ends in one of uses.
 func listWays(uses ...*use) (ways [][]*use) {
 	for _, u := range uses {
 		if u.in == nil {
@@ -81,9 +81,10 @@ func listWays(uses ...*use) (ways [][]*use) {
 	return ways
 }
 
-// checkAdditions refuses the lists that are joined with items that depend on a guard.
+// checkAdditions rejects a joined list if an item comes only from instances with `onlyif` or `unless`, because the item
+// would bypass that guard.
 func (l *lowering) checkAdditions() {
-	if l.sink.Budget.IsExhausted() { // collect has paid for the ways
+	if l.sink.Budget.IsExhausted() { // collect has already charged the budget for the instance chains
 		return
 	}
 	for _, in := range l.all {
@@ -125,16 +126,16 @@ func (a addition) listDistinct() []string {
 	return slices.Compact(slices.Sorted(slices.Values(a.items)))
 }
 
-// conditional is an addition with an item that depends on the condition of an instance.
+// conditional is an addition with an item that depends on an enclosing instance's condition.
 type conditional struct {
 	addition
 	on *use
 }
 
-// findConditional returns the additions with an item that only instances with a condition give. A
-// condition that all ways have does not count, and neither does an item that all ways give.
+// findConditional returns the additions with an item that only conditional instances contribute. It ignores conditions and
+// items that are common to all instance chains in ways.
 func findConditional(additions []addition, ways [][]*use, hasCondition func(*use) bool) (found []conditional) {
-	passing := map[*use]int{} // the number of ways through a declaration with a condition
+	passing := map[*use]int{} // number of instance chains through each conditional declaration
 	for _, way := range ways {
 		for _, u := range way {
 			if hasCondition(u) {
@@ -144,7 +145,7 @@ func findConditional(additions []addition, ways [][]*use, hasCondition func(*use
 	}
 	counts := func(u *use) bool { return passing[u] > 0 && passing[u] < len(ways) }
 	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, counts) }
-	giving := map[string]int{} // the number of ways that give an item; an open one stands for all
+	giving := map[string]int{} // number of chains that add each item; an unconditional chain counts as all
 	for _, a := range additions {
 		weight := len(a.ways)
 		if slices.ContainsFunc(a.ways, isOpen) {
@@ -167,12 +168,12 @@ func findConditional(additions []addition, ways [][]*use, hasCondition func(*use
 	return found
 }
 
-// listRequiredByItems returns the ids of the resources that the items of these lists have to wait for.
+// listRequiredByItems returns the ids of the resources that are required by the instances that add items to these lists.
 func (k *linker) listRequiredByItems(added map[string][]addition, ways [][]*use) (ids []string) {
 	for _, additions := range added {
 		additions = slices.Clone(additions)
 		for i, a := range additions {
-			if a.isExact { // it takes the other items away, which has to wait too
+			if a.isExact { // an exact list removes other items, and that removal must wait too
 				additions[i].items = append(slices.Clip(a.items), "\x00exact")
 			}
 		}

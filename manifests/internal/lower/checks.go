@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// readChecks reads the checks of an instance. It has none where they could fail on a machine
-// that is as declared: when it is absent, or when a guard may keep it from being applied.
+// readChecks reads the health checks of an instance. It skips an instance that is absent or guarded by `onlyif` or
+// `unless`, because its checks could fail on a correctly configured host.
 func (l *lowering) readChecks(in *instance, section decode.Section) {
 	if in.isAbsent || in.isGuarded() || in.folder.IsShipped && !model.AsksShippedChecks.In(in.Base.Edition) {
 		return
@@ -39,12 +39,14 @@ func (l *lowering) readChecks(in *instance, section decode.Section) {
 	}
 }
 
-// isGuarded reports whether each declaration of an instance has onlyif or unless, or is in an instance that has.
+// isGuarded reports whether every declaration of the instance has `onlyif` or `unless`, directly or through an enclosing
+// instance.
 func (in *instance) isGuarded() bool {
 	return !slices.ContainsFunc(in.uses, func(u *use) bool { return u.guard == nil && (u.in == nil || !u.in.isGuarded()) })
 }
 
-// replaceCoversAndPins replaces the instances and the merged declarations in covers and pins by their resources.
+// replaceCoversAndPins rewrites `covers` and `pins` so that they name resources instead of instances and merged
+// declarations.
 func (k *linker) replaceCoversAndPins() {
 	for i := range k.out.Checks {
 		c := &k.out.Checks[i]
@@ -56,7 +58,7 @@ func (k *linker) replaceCoversAndPins() {
 	}
 }
 
-// listMembers returns references to single resources. It keeps a reference that names nothing so far.
+// listMembers expands references into references to single resources. Unresolved references are kept.
 func (k *linker) listMembers(references []model.Value) (members []model.Value) {
 	for _, ref := range references {
 		sides := k.find(ref.Text)

@@ -13,8 +13,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// offerDefaults lets the removals of a type with a program read the defaults of the manifest. They are
-// evaluated only then: an unused default must cause no error.
+// offerDefaults makes the manifest's `defaults` available to a script type when its objects are pruned. They are evaluated
+// lazily, so that an unused default causes no error.
 func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) {
 	if f.Program == nil || f.Program.Defaults != nil {
 		return
@@ -27,7 +27,7 @@ func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) 
 		frame := eval.Frame{File: s.File, Dir: s.Dir, Scope: s.Scope, MayBeOff: true}
 		f.Program.Defaults = func() (values value.Map) {
 			for _, n := range nodes {
-				isOfList := n != parse.Lookup(s.Defaults, f.Name) // the object may have been in another one
+				isOfList := n != parse.Lookup(s.Defaults, f.Name) // one list's defaults; the pruned object may have been in another list
 				for key, under := range parse.Pairs(n) {
 					_, isKnown := values.At(key.Value)
 					isSecret := slices.ContainsFunc(f.Variables, func(v folders.Variable) bool { return v.Name == key.Value && v.Secret })
@@ -45,7 +45,7 @@ func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) 
 	}
 }
 
-// listDefaults returns the defaults of a type in one file: those of its lists, and then those of the file.
+// listDefaults returns a file's `defaults` nodes for a type: first the per-list ones, then the file-wide one.
 func listDefaults(s decode.Section, typ string) (nodes []*yaml.Node) {
 	for i := 0; s.Entries != nil && i < len(s.Entries.Content); i++ {
 		list := parse.Lookup(parse.Target(s.Entries.Content[i]), typ)

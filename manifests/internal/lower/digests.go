@@ -10,19 +10,19 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// ownDeclaration is a resource that the manifest declares itself, with its digest from before any merge.
+// ownDeclaration is a resource declared directly in the manifest, with its digest from before merging.
 type ownDeclaration struct {
 	resource *resource
 	digest   model.Digest
 }
 
-// isPartOfManifest reports whether the entries of an instance count as the manifest's own, as the
-// entries of an imported play do. A nil instance stands for the manifest.
+// isPartOfManifest reports whether the instance's resources count as declared by the manifest itself. That is true for an
+// imported Ansible play, and for nil, which means the manifest.
 func (in *instance) isPartOfManifest() bool {
 	return in == nil || in.folder.IsPlay && in.in.isPartOfManifest()
 }
 
-// addInputDigests sets the digests that cover only what the manifest provides.
+// addInputDigests sets the digests that cover only what the manifest declares, excluding the contents of roles.
 func (l *lowering) addInputDigests() {
 	out := l.stages.Entries()
 	out.Inputs = nil
@@ -62,7 +62,7 @@ func (l *lowering) addInputDigests() {
 	}
 }
 
-// digestInstance returns the digest of the evaluated properties that an instance was given.
+// digestInstance returns the digest of the evaluated properties passed to an instance.
 func (l *lowering) digestInstance(in *instance) model.Digest {
 	if in.digest != (model.Digest{}) {
 		return in.digest
@@ -87,8 +87,8 @@ func (l *lowering) digestInstance(in *instance) model.Digest {
 	return in.digest
 }
 
-// rendersGivenTemplate reports whether a resource of a role renders a template that the manifest has passed
-// to the role. That template is not a part of the role's text.
+// rendersGivenTemplate reports whether a role's resource renders a template that the manifest passed in. Such a template
+// counts as part of the manifest, not of the role.
 func (r *resource) rendersGivenTemplate() bool {
 	if r.in == nil || !r.in.in.isPartOfManifest() {
 		return false
@@ -104,7 +104,7 @@ func (r *resource) rendersGivenTemplate() bool {
 	return false
 }
 
-// digestCheck returns the digests of a check of an instance. text is the check as the type has written it.
+// digestCheck returns the digests of an instance's health check. text is the check's unevaluated source.
 func (l *lowering) digestCheck(in *instance, text string) model.CheckDigests {
 	if in.isPartOfManifest() {
 		return model.CheckDigests{}
@@ -120,14 +120,14 @@ func (l *lowering) digestCheck(in *instance, text string) model.CheckDigests {
 	return d
 }
 
-// propertyInExpression and propertyInJinja match the name of a property in the text of a type.
+// propertyInExpression and propertyInJinja match property names in a type's source.
 var (
 	propertyInExpression = model.Pattern(`\bvar\.(\w+)`)
 	propertyInJinja      = model.Pattern(`(\w+)`)
 )
 
-// spellUsedProperties returns the properties that a text of the type uses, directly or through a default, by name.
-// Each has the text that the instance's declaration gives it, or "".
+// spellUsedProperties finds the properties that text uses, directly or through a default. It maps each name to the
+// unevaluated value that the instance passes, or to "".
 func (in *instance) spellUsedProperties(text string) map[string]string {
 	pattern := propertyInExpression()
 	if in.folder.File.IsJinja {

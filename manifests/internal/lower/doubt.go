@@ -9,15 +9,15 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// noteDoubtful adds a note at each string of a property that is written as its type doubts. A value that an
-// expression inserts does not count, because a password may have any text.
+// noteDoubtful reports each string literal in a property that matches the type's `doubtful` pattern. Values inserted by
+// expressions are ignored, because a password can contain anything.
 func (l *lowering) noteDoubtful(in *instance, v folders.Variable) {
 	g, isGiven := in.given[v.Name]
 	if v.Doubtful == nil || !isGiven || in.Off != "" {
 		return
 	}
 	result, _, _ := l.env.Value(in.scope, v.Name)
-	remains := false // the written text may be an escape, or a part of an expression
+	remains := false // the evaluated value must match too: the source may be an escape or expression
 	value.EachScalar(result, func(scalar any) { remains = remains || v.Doubtful.Pattern.MatchString(show(scalar)) })
 	if !remains {
 		return
@@ -30,7 +30,7 @@ func (l *lowering) noteDoubtful(in *instance, v folders.Variable) {
 	})
 }
 
-// visitScalars visits each scalar below a node once, however many aliases lead to it.
+// visitScalars calls visit once for each scalar below n, even if several YAML aliases lead to it.
 func visitScalars(n *yaml.Node, seen map[*yaml.Node]bool, visit func(*yaml.Node)) {
 	n = parse.Target(n)
 	if seen[n] {

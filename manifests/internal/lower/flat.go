@@ -8,9 +8,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Flatten returns the bodies of resolved entries as those of a manifest that loads again. Their
-// references are the edges that instances have led to. An instance with a program stays an
-// instance, which makes its private resources again.
+// Flatten returns the resolved resources in a form that can be rendered as a standalone manifest, with the dependencies
+// from instances written as explicit references. An instance of a script type stays an instance, and its private resources
+// are omitted because loading recreates them.
 func Flatten(in *entry.Entries) []model.Body {
 	flattenPins(in)
 	if !in.IsLowered {
@@ -50,7 +50,7 @@ func Flatten(in *entry.Entries) []model.Body {
 	return bodies
 }
 
-// flattenPins gives each command the ids of the resources that it pins, as far as these are rendered.
+// flattenPins rewrites each command's `pins` as a list of resource ids, omitting resources that are not rendered.
 func flattenPins(in *entry.Entries) {
 	if len(in.Pins) == 0 {
 		return

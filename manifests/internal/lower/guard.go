@@ -8,21 +8,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// guard is onlyif and unless of an instance. It is asked once in a plan, and once in a run.
+// guard evaluates an instance's `onlyif` and `unless`. It caches the result, so they run once per plan or apply.
 type guard struct {
 	check func(context.Context, model.Ask) (model.Decision, error)
 
 	mu      sync.Mutex
-	answers map[[2]bool]*answer // by Ask.Preview and Ask.IsRepeated
+	answers map[[2]bool]*answer // keyed by Ask.Preview and Ask.IsRepeated
 }
 
 type answer struct {
 	model.Decision
 	err       error
-	isCertain bool // no earlier resource of the plan can change it
+	isCertain bool // no earlier resource in the plan can change the result
 }
 
-// decodeGuard returns the guard of a declaration, nil for none.
+// decodeGuard decodes an instance's `onlyif` and `unless`. It returns nil if there are none.
 func (l *lowering) decodeGuard(u *use) *guard {
 	if l.Guards == nil || u.Get("onlyif") == nil && u.Get("unless") == nil {
 		return nil
@@ -43,8 +43,8 @@ func (l *lowering) decodeGuard(u *use) *guard {
 	return g
 }
 
-// ask returns the answer of the guard. Once it has let the instance act for certain, later
-// resources get a bare yes: what the instance itself changes cannot change that answer.
+// ask runs the guard, or returns its cached result. Once the guard has passed for certain, later resources get a plain pass
+// without details, so that the instance's own changes cannot put the result in doubt.
 func (g *guard) ask(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -62,7 +62,8 @@ func (g *guard) ask(ctx context.Context, ask model.Ask) (model.Decision, error) 
 	return d, a.err
 }
 
-// guarded is a resource with the guards of its instances. It acts when all guards on one of its ways allow that.
+// guarded wraps a resource with the `onlyif` and `unless` of its enclosing instances. The resource runs if all guards pass
+// on at least one chain of instances.
 type guarded struct {
 	model.Spec
 	ways      [][]*use
@@ -70,14 +71,14 @@ type guarded struct {
 	isService bool
 }
 
-// areGuarded reports whether each way has a guard.
+// areGuarded reports whether every instance chain in ways has an `onlyif` or `unless`.
 func areGuarded(ways [][]*use) bool {
 	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil }) }
 	return !slices.ContainsFunc(ways, isOpen)
 }
 
-// markGuardedService gives an empty guard to a service that only its instances guard.
-// With on_refresh: check, a service that knows of no guard would drop each refresh.
+// markGuardedService adds an empty `unless` to a service that is guarded only by its instances. With `on_refresh: check`, a
+// service without its own guard would drop every refresh.
 func (r *resource) markGuardedService() {
 	if r.Type != "service" || r.Get("onlyif") != nil || r.Get("unless") != nil {
 		return
@@ -87,21 +88,21 @@ func (r *resource) markGuardedService() {
 	}
 }
 
-// guardAll returns the Spec of a resource with the guards of its instances.
+// guardAll returns the resource's Spec, wrapped with the guards of its instances if needed.
 func guardAll(r *model.Resource, ways [][]*use) model.Spec {
 	if r.Spec == nil || r.Type == model.FactType || !areGuarded(ways) {
 		return r.Spec
 	}
 	isService := slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit && c.IsExclusive() })
 	g := &guarded{r.Spec, ways, r.OnRefresh, isService}
-	if w, waits := r.Spec.(*model.Waiting); waits { // a run knows it by its type
+	if w, waits := r.Spec.(*model.Waiting); waits { // not wrapped, because the run detects a Waiting by its Go type
 		w.Guard = g.allow
 		return w
 	}
 	return g
 }
 
-// About returns the facts of the resource.
+// About returns the wrapped resource's metadata, marked as guarded.
 func (g *guarded) About() model.About {
 	about := g.Spec.About()
 	about.Guarded, about.Joins = true, false
@@ -111,13 +112,14 @@ func (g *guarded) About() model.About {
 // Unguarded returns the resource without the guards of its instances.
 func (g *guarded) Unguarded() model.Spec { return g.Spec }
 
-// Keeps asks the resource, whatever the guards say.
+// Keeps delegates to the wrapped resource, regardless of the guards.
 func (g *guarded) Keeps(left model.Leftover) bool {
 	keeper, ok := g.Spec.(model.Keeper)
 	return ok && keeper.Keeps(left)
 }
 
-// Check asks the resource when the guards let it act. As with its own guards, a refresh overrules them.
+// Check calls the wrapped resource's Check if the instance guards pass. A refresh overrides them, as it overrides the
+// resource's own guards.
 func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	allowed, err := g.allow(ctx, ask)
 	isRefreshed := ask.Refresh == model.Yes && g.onRefresh == model.RefreshRuns
@@ -125,7 +127,7 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return g.Spec.Check(ctx, ask)
 	}
 	if g.isService && ask.Refresh == model.Yes && !ask.Early && slices.Contains(allowed.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}) {
-		allowed.Causes = append(allowed.Causes, model.Cause{Kind: model.CauseOwed}) // it still runs with its former configuration
+		allowed.Causes = append(allowed.Causes, model.Cause{Kind: model.CauseOwed}) // the service is still running with its previous configuration
 		allowed.Warnings = []string{allowed.Reason + ": the refresh stays owed until the guard passes"}
 	}
 	if err != nil || !allowed.Act {
@@ -139,8 +141,8 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, err
 }
 
-// allow returns the answer of the first way whose guards all allow acting, else that of the last.
-// It asks the guards of every way: each instance gets its answer before any of its resources acts.
+// allow returns the result for the first instance chain whose guards all pass, or else for the last chain. It evaluates
+// every chain, so that each instance's guards run before any of its resources makes a change.
 func (g *guarded) allow(ctx context.Context, ask model.Ask) (result model.Decision, err error) {
 	for _, way := range g.ways {
 		all := model.Decision{Act: true}

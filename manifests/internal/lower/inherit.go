@@ -8,7 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// join lists the instances that a resource is part of.
+// join fills r.instances with the instances that contain the resource.
 func (r *resource) join() {
 	var known map[*instance]bool
 	for _, way := range r.ways {
@@ -23,7 +23,7 @@ func (r *resource) join() {
 	}
 }
 
-// inherit gives a resource the properties of its instances.
+// inherit copies common properties, such as `tags` and `timeout`, from the enclosing instances to the resource.
 func (r *resource) inherit() {
 	hasMore := func(u *use) bool { return len(u.Values) > len(u.Variables) }
 	if r.Type == model.FactType || !slices.ContainsFunc(r.ways, func(way []*use) bool { return slices.ContainsFunc(way, hasMore) }) {
@@ -32,7 +32,7 @@ func (r *resource) inherit() {
 	for _, way := range r.ways {
 		r.inheritOwn(way)
 		for _, u := range way {
-			if r.Listens == nil { // a tag would also select all that notify a handler
+			if r.Listens == nil { // not for handlers: the tag would also select every task that notifies them
 				r.addTags(u.Get("tags"))
 			}
 			if keep := u.Get("keep"); keep != nil && keep.Bool {
@@ -43,13 +43,13 @@ func (r *resource) inherit() {
 			}
 		}
 	}
-	if p := r.Vocabulary.ByName["undo"]; r.staysWithInstance() && p.Purpose != model.ForVariable { // for a rendered manifest
+	if p := r.Vocabulary.ByName["undo"]; r.staysWithInstance() && p.Purpose != model.ForVariable { // only needed for rendering the manifest
 		r.Set("undo", model.Value{Pos: r.Pos, Text: "false"})
 	}
 	r.inheritDefaults()
 }
 
-// inheritOwn gives a resource that has an object the own of its nearest instance.
+// inheritOwn copies `own` from the nearest enclosing instance that sets it, if the resource can be pruned.
 func (r *resource) inheritOwn(way []*use) {
 	if r.Get("own") != nil || r.Vocabulary.Remove == nil || r.Vocabulary.ByName["own"] != schema.OwnProperty {
 		return
@@ -62,7 +62,7 @@ func (r *resource) inheritOwn(way []*use) {
 	}
 }
 
-// inheritDefaults gives a resource the settings that each of its instances has.
+// inheritDefaults copies settings such as `timeout` to the resource, if it lacks them and every instance chain sets them.
 func (r *resource) inheritDefaults() {
 	for _, name := range []string{"timeout", "tries", "try_sleep", "ignore_failure", "on_refresh"} {
 		lacks := func(way []*use) bool { return findIn(way, name) == nil }
@@ -74,7 +74,7 @@ func (r *resource) inheritDefaults() {
 	}
 }
 
-// staysWithInstance reports whether one of the instances of a resource has undo: false.
+// staysWithInstance reports whether an enclosing instance has `undo: false`.
 func (r *resource) staysWithInstance() bool {
 	stays := func(u *use) bool {
 		v := u.Get("undo")
@@ -83,7 +83,8 @@ func (r *resource) staysWithInstance() bool {
 	return slices.ContainsFunc(r.ways, func(way []*use) bool { return slices.ContainsFunc(way, stays) })
 }
 
-// copyGuards gives a resource the guards of its instances, because a rendered manifest has none of them.
+// copyGuards copies `onlyif` and `unless` from the enclosing instances to the resource, because a rendered manifest has no
+// role instances.
 func (r *resource) copyGuards() {
 	if r.isShared() || !r.Vocabulary.Has("onlyif") {
 		return
@@ -103,7 +104,7 @@ func (r *resource) copyGuards() {
 	}
 }
 
-// findIn returns a property of the innermost instance that has it, nil for none.
+// findIn returns the named property from the innermost instance that sets it, or nil.
 func findIn(way []*use, name string) *model.Value {
 	for _, u := range slices.Backward(way) {
 		if v := u.Get(name); v != nil {

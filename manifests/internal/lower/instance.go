@@ -19,8 +19,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// instantiate returns the instances that the declarations of one type make. Those that are off
-// come last, and give way to another one of their name.
+// instantiate creates the instances for the declarations of one type, merging declarations of the same object. A disabled
+// declaration is dropped if another declaration has its name.
 func (l *lowering) instantiate(uses []*use) (made []*instance) {
 	byObject := map[string]*instance{}
 	for _, isOff := range []bool{false, true} {
@@ -66,7 +66,7 @@ func (l *lowering) refuseTwice(u *use, first *instance) {
 	l.refuse(u.Pos, u.id, "", "already defined at "+l.describePlace(first.Pos, first.Declaration, first.in), "give one of them another name")
 }
 
-// give evaluates the properties of a declaration.
+// give evaluates the properties that a declaration passes to its instance.
 func (l *lowering) give(u *use) {
 	since := l.sink.Mark()
 	u.scope = l.env.Instantiate(u.folder.Declared, u.id, u.Pos)
@@ -90,7 +90,7 @@ func (l *lowering) give(u *use) {
 	l.blame(since, u.in)
 }
 
-// identify returns a text that is the same for the declarations of one instance.
+// identify returns a key that is equal for all declarations of the same instance.
 func (l *lowering) identify(u *use) string {
 	if !u.folder.IsObject {
 		return u.id
@@ -106,7 +106,7 @@ func (l *lowering) identify(u *use) string {
 	return b.String()
 }
 
-// show returns a value as a text that is equal for equal values.
+// show formats a value as a string, such that equal values give equal strings.
 func show(v any) string {
 	if text, ok := value.Text(v); ok || v == nil {
 		return text
@@ -114,7 +114,7 @@ func show(v any) string {
 	return value.JSON(v)
 }
 
-// unite gives an instance the properties of its last declaration.
+// unite merges the properties of u, a further declaration of the same instance, into in.
 func (l *lowering) unite(in *instance, u *use) {
 	first := l.describePlace(in.Pos, in.Declaration, in.in)
 	switch {
@@ -147,7 +147,7 @@ func (l *lowering) unite(in *instance, u *use) {
 	in.Found.Add(u.Found)
 }
 
-// check refuses an instance whose properties the type does not accept.
+// check validates an instance's properties against the rules of its type.
 func (l *lowering) check(in *instance) {
 	for _, v := range in.folder.Variables {
 		if _, isGiven := in.given[v.Name]; v.Required && !isGiven && v.Name != "name" {
@@ -183,7 +183,7 @@ func (l *lowering) check(in *instance) {
 	}
 }
 
-// frame returns the frame of a key of the type, for the instance.
+// frame returns the context for evaluating a type.yaml key for this instance.
 func (in *instance) frame(key string) eval.Frame {
 	return eval.Frame{File: in.folder.File, Dir: in.folder.Dir, Scope: in.scope, MayBeOff: true, Subject: entry.Subject{ID: in.id, Property: key}}
 }
@@ -211,7 +211,8 @@ func (l *lowering) checkPattern(in *instance, v folders.Variable) {
 	}
 }
 
-// checkEmpty refuses an empty value of a property with required: nonempty, and notes an empty secret with required: true.
+// checkEmpty reports an empty value: as an error with `required: nonempty`, and as a note for a secret with `required:
+// true`.
 func (l *lowering) checkEmpty(in *instance, v folders.Variable) {
 	needsValue := v.RefusesEmpty || v.Required && v.Secret
 	if !needsValue || in.Off != "" || !l.env.HasEmptyValue(in.scope, v.Name) {
@@ -236,8 +237,8 @@ func firstParagraph(text string) string {
 	return strings.Join(strings.Fields(first), " ")
 }
 
-// evaluateAll returns the strings of a key of the type. It leaves out those that need a property
-// without a value, and adds the facts that they wait for to found, which may be nil.
+// evaluateAll evaluates the nodes of a type.yaml key to strings, omitting any that use an unset property. It adds the
+// unread facts that they depend on to found, which may be nil.
 func (l *lowering) evaluateAll(in *instance, key string, nodes []*yaml.Node, found *eval.Found) (texts []string) {
 	for _, n := range nodes {
 		v, more, ok := l.env.Evaluate(in.frame(key), n)
@@ -251,7 +252,7 @@ func (l *lowering) evaluateAll(in *instance, key string, nodes []*yaml.Node, fou
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
-// prepareProgram gives the resource that runs the program of an instance its values.
+// prepareProgram evaluates the input for the resource that runs an instance's script.
 func (l *lowering) prepareProgram(in *instance) {
 	f, c := in.folder, in.program.Declaration
 	made := program.Instance{Name: in.Frame.Ref.Name, Absent: in.isAbsent}
@@ -296,8 +297,8 @@ func (l *lowering) prepareProgram(in *instance) {
 	f.Decoding = made
 }
 
-// markUnknown adds a placeholder for an unknown value that is a later part of the identity. Instances that
-// differ only there, such as firewall rules for the addresses of hosts, would otherwise seem to declare one object.
+// markUnknown adds a placeholder for an unknown identity property other than the first. Otherwise instances that differ
+// only in that property, such as firewall rules for other hosts' addresses, would seem to declare the same object.
 func (in *instance) markUnknown(values value.Map, name string, known any) value.Map {
 	if known != nil || slices.Index(in.folder.Identity, name) < 1 {
 		return values
@@ -305,7 +306,7 @@ func (in *instance) markUnknown(values value.Map, name string, known any) value.
 	return append(values, value.Entry{Key: name, Value: "(that of " + in.id + ")"})
 }
 
-// cleanPath returns the value of a property of the type path in its shortest spelling. That may be the name of the instance.
+// cleanPath applies path.Clean to a `type: path` value. If the property is `name`, it also cleans made.Name.
 func cleanPath(property string, v any, made *program.Instance) any {
 	if property == "name" {
 		made.Name = path.Clean(made.Name)
@@ -316,7 +317,7 @@ func cleanPath(property string, v any, made *program.Instance) any {
 	return v
 }
 
-// toValue returns the value of a variable as that of a property, for its place and for rendering.
+// toValue converts a variable's value to a model.Value, for error positions and rendering.
 func toValue(pos model.Pos, v any) model.Value {
 	made := model.Value{Pos: pos}
 	switch v := v.(type) {

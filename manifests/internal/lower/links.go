@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// side is one end of a reference: an instance, or a single resource.
+// side is one end of a dependency: an instance, or a single resource.
 type side struct {
 	members  []*resource
 	instance *instance // nil for a single resource
@@ -19,31 +19,31 @@ type side struct {
 func (in *instance) side() side { return side{in.members, in} }
 
 func (s side) has(r *resource) bool {
-	if len(s.members) < len(r.instances) { // a thousand instances may share a resource
+	if len(s.members) < len(r.instances) { // search the shorter list: a thousand instances may share a resource
 		return s.instance != nil && slices.Contains(s.members, r)
 	}
 	return slices.Contains(r.instances, s.instance)
 }
 
-// linker turns the references from and to instances into edges between resources.
+// linker turns references from and to instances into dependencies between resources.
 type linker struct {
 	*lowering
 	out     *entry.Entries
-	byID    map[string]*resource // and by alias
+	byID    map[string]*resource // keyed by id and by alias
 	byIndex []*resource
 	made    [len(entry.LinkProperties)][]entry.References
-	sides   map[string][]side         // by reference
-	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
-	awaited map[*instance]bool        // the instances in these lists
+	sides   map[string][]side         // cache for find
+	loose   map[*instance][]*instance // for each instance, the instances it waits for and shares a resource with
+	awaited map[*instance]bool        // the instances that appear in the lists of loose
 
-	follows    map[*instance][]side // what an instance waits for
+	follows    map[*instance][]side // the direct dependencies of each instance
 	waits      map[wait][]*resource
-	unsure     []connection            // to instances, with edges that may not tell that these are held back
-	requires   map[string][]string     // as in model.Sharing
-	requiredAt map[*instance]model.Pos // the first reference that has added to them
+	unsure     []connection            // dependencies on instances whose resources may not propagate a failure
+	requires   map[string][]string     // see model.Sharing.Requires
+	requiredAt map[*instance]model.Pos // position of each instance's first reference in requires
 }
 
-// link replaces the references to instances and to merged declarations, and adds the edges of instances.
+// link rewrites references to instances and merged declarations, and adds the dependencies that instances declare.
 func (l *lowering) link() {
 	if len(l.all)+len(l.renamed) == 0 {
 		return
@@ -80,9 +80,9 @@ func (l *lowering) link() {
 	}
 }
 
-// rename returns the id of the resource that a declaration has become.
+// rename maps a declaration's id to the id of its merged resource.
 func (k *linker) rename(id string) string {
-	for range 2 { // merged, and then named after its type
+	for range 2 { // an id can change twice: by a merge, and then by renameShared
 		if other, ok := k.renamed[id]; ok {
 			id = other
 		}
@@ -90,7 +90,7 @@ func (k *linker) rename(id string) string {
 	return id
 }
 
-// replace takes the references to instances out of those of a resource, and adds their edges.
+// replace replaces a resource's references to instances with dependencies on the instances' resources.
 func (k *linker) replace(links *entry.References, by model.EdgeKind) {
 	from := k.byIndex[links.From]
 	kept := make([]entry.Reference, 0, len(links.Items))
@@ -105,7 +105,7 @@ func (k *linker) replace(links *entry.References, by model.EdgeKind) {
 			continue
 		}
 		for _, to := range k.find(item.Text) {
-			if from.in == to.instance && from.in.program != nil { // inside, the instance stands for its program
+			if from.in == to.instance && from.in.program != nil { // inside an instance, its own id means its script
 				to = side{members: []*resource{from.in.program}}
 			}
 			if !links.Restart {
@@ -150,7 +150,7 @@ func (k *linker) find(text string) []side {
 	return found
 }
 
-// linkUse adds the edges that the declaration of an instance has.
+// linkUse adds the dependencies, such as `require` and `subscribe`, that an instance declares.
 func (k *linker) linkUse(u *use) {
 	for by, property := range entry.LinkProperties {
 		refs := u.Get(property)
@@ -174,8 +174,8 @@ func (k *linker) linkUse(u *use) {
 	}
 }
 
-// linkUnknown gives the resources of an instance a reference that names nothing so far. It may
-// name a resource that waits for a fact, and is reported otherwise.
+// linkUnknown copies an unresolved reference to the instance's resources. It may name a resource that depends on an unread
+// fact; otherwise it is reported later.
 func (k *linker) linkUnknown(u *use, by model.EdgeKind, ref model.Value) {
 	for _, r := range u.instance.members {
 		if by == model.BySubscribe && !isRefreshed(r) {
@@ -192,14 +192,14 @@ func (k *linker) addLink(r *resource, by model.EdgeKind, text string, at model.P
 	k.made[by] = append(k.made[by], entry.References{From: r.index, File: at.File, Items: []entry.Reference{item}})
 }
 
-// isRefreshed reports whether the refresh of an instance reaches a resource.
+// isRefreshed reports whether refreshing an instance refreshes its resource r, such as a service.
 func isRefreshed(r *resource) bool {
 	only := r.Get("refreshonly")
 	return r.Vocabulary.Refreshed || only != nil && only.Bool && r.Vocabulary.ByName["refreshonly"].Purpose != model.ForVariable
 }
 
-// connect adds the edges of one reference. An edge is only a wish where an instance shares the
-// resource: the other declarations may need the opposite order.
+// connect adds the dependencies for one reference. If the resource is shared with other declarations, which may need the
+// opposite order, the dependency is soft: it is dropped if it would create a cycle.
 func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if by == model.ByBefore || by == model.ByNotify {
 		waiting, first = first, waiting
@@ -226,19 +226,19 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	}
 }
 
-// connection is a reference with both of its sides.
+// connection is a resolved reference: waiting depends on first.
 type connection struct {
 	waiting, first side
 	at             model.Pos
 	isLoose        bool // see admitLoose
 }
 
-// addEdge lets a resource of one side wait for a resource of the other.
+// addEdge makes w, from the waiting side of c, depend on f, from the other side.
 func (k *linker) addEdge(c connection, w, f *resource, kind model.EdgeKind) {
 	isInBoth := c.first.has(w) || c.waiting.has(f)
 	isShared := c.waiting.instance != nil && w.isShared() || c.first.instance != nil && f.isShared()
 	switch isOrder := kind == model.ByRequire; {
-	case isInBoth && isOrder && c.waiting.instance != nil && c.first.instance != nil: // each type orders it
+	case isInBoth && isOrder && c.waiting.instance != nil && c.first.instance != nil: // shared by both instances, whose types already order it
 	case isInBoth || (isShared || c.isLoose) && isOrder:
 		k.wish(w, f, kind)
 	default:
@@ -246,7 +246,8 @@ func (k *linker) addEdge(c connection, w, f *resource, kind model.EdgeKind) {
 	}
 }
 
-// noteIdleRefresh notes the refresh of an instance that reaches none of its resources. in may be nil.
+// noteIdleRefresh reports that refreshing an instance has no effect, because none of its resources can be refreshed. in may
+// be nil.
 func (k *linker) noteIdleRefresh(in *instance, by model.EdgeKind, at model.Pos) {
 	if in != nil && len(in.members) > 0 && !slices.ContainsFunc(in.members, isRefreshed) {
 		message := "a refresh does nothing in " + in.id + ": it has no service, no refreshonly command and no program with refresh"
@@ -254,8 +255,9 @@ func (k *linker) noteIdleRefresh(in *instance, by model.EdgeKind, at model.Pos) 
 	}
 }
 
-// admitLoose reports whether all edges between two instances are wishes. If they share a resource, such as a
-// service, any resource of the first may wait for it. It refuses such instances that wait for each other.
+// admitLoose reports whether two instances share a resource, such as a service. Any of their resources may depend on the
+// shared one, so all ordering between them must be soft (dropped on a cycle). It reports an error if such instances wait
+// for each other.
 func (k *linker) admitLoose(waiting, first side, at model.Pos) bool {
 	if waiting.instance == nil || !slices.ContainsFunc(waiting.members, first.has) {
 		return false
@@ -283,7 +285,7 @@ func (k *linker) wish(waiting, first *resource, by model.EdgeKind) {
 	}
 }
 
-// placeProgram makes the program of an instance wait for its resources, and for a removal the reverse.
+// placeProgram orders an instance's script after its other resources, or before them with `ensure: absent`.
 func (k *linker) placeProgram(in *instance) {
 	for _, r := range in.members {
 		switch {
@@ -296,7 +298,7 @@ func (k *linker) placeProgram(in *instance) {
 	}
 }
 
-// listRefreshed notes the resources that the refresh of an instance reaches.
+// listRefreshed records which resources are refreshed when the instance is.
 func (k *linker) listRefreshed(in *instance) {
 	var ids []string
 	for _, r := range in.members {

@@ -1,9 +1,15 @@
-// Package lower replaces the instances of types that are folders by ordinary resources, and
-// makes one resource of the declarations of one object that agree. It stands between the two
-// stages of package decode, so later stages know no instance.
+// Package lower expands each instance (one use of a role or script type) into ordinary resources, and merges compatible
+// declarations of the same object into one shared resource. Package manifests calls it, and it runs between the two stages
+// of package decode, so later code handles only plain resources.
 //
-// names.go gives a resource its id, and merge.go decides when two declarations merge. Demands and joined lists are in
-// meaning.go and additions.go. [model.Sharing] says what holds a shared resource back.
+// Start with [Lower]. names.go assigns ids, merge.go, meaning.go and additions.go merge declarations, and links.go adds
+// dependencies. Terms:
+//
+//   - A use is one declaration of an instance.
+//   - A way is the chain of nested uses that leads to a declaration.
+//   - A wish is a soft dependency, which is dropped if it would create a cycle.
+//   - A task is a resource in a type with `expressions: jinja`, which follows Ansible's rules.
+//   - An additive list is a property with `adds`, whose items are joined across declarations.
 package lower
 
 import (
@@ -22,8 +28,8 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// Lower is decode.Decode for a manifest that has instances, or resources in several files. It returns
-// no entries when the outputs need another round: see package outputs.
+// Lower replaces decode.Decode for a manifest that has instances, or resources in several files. It returns no entries if
+// instance outputs need another evaluation round; see package outputs.
 func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
 	l := &lowering{
 		Options: opts, env: env, sink: sink, stages: decode.NewStages(sections, env, opts.Options, sink),
@@ -38,7 +44,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 		l.includes = entry.Put(l.includes, origin{s.File, s.Scope}, s.Includes)
 		l.stages.Read(s, nil, func(c *decode.Declaration) { parts = append(parts, l.declare(c, nil)) })
 	}
-	for _, f := range slices.Backward(opts.Folders) { // all declarations of a type are known before its first instance is opened
+	for _, f := range slices.Backward(opts.Folders) { // outer types first, so that all uses of a type are known before it is expanded
 		for _, in := range l.instantiate(l.uses[f.Name]) {
 			l.open(in)
 			l.wantSecrets(in)
@@ -57,7 +63,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	return *l.stages.Entries()
 }
 
-// declare notes a declaration of the manifest, or of an instance.
+// declare registers a resource or instance that is declared by the instance in, or by the manifest if in is nil.
 func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 	folder := l.byName[c.Type]
 	if in != nil && in.folder.IsShipped {
@@ -91,7 +97,7 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 	return part{use: u}
 }
 
-// noteRelative notes a managed path that would be in the folder of the type.
+// noteRelative reports a managed path that is relative, and so would end up inside the type's folder.
 func (l *lowering) noteRelative(c *decode.Declaration) {
 	p := c.Vocabulary.For(model.ForName)
 	if p == nil || !p.Path {
@@ -105,10 +111,10 @@ func (l *lowering) noteRelative(c *decode.Declaration) {
 	}
 }
 
-// open reads the resources of an instance.
+// open expands an instance: it reads the resources, handlers and health checks that its type declares.
 func (l *lowering) open(in *instance) {
 	f := in.folder
-	if f.File.IsJinja && in.Off != "" { // as in Ansible, nothing of it is evaluated
+	if f.File.IsJinja && in.Off != "" { // as in Ansible, a disabled role is not evaluated
 		return
 	}
 	since := l.sink.Mark()
@@ -138,8 +144,8 @@ func (l *lowering) open(in *instance) {
 	l.blame(since, in)
 }
 
-// readParts reads the resources of an instance. One that is the same in all instances, such as the
-// package of a site, is read for the first of them and shared by the others.
+// readParts reads the resources of an instance. A resource that is the same in all instances, such as a web server's
+// package, is read once and shared.
 func (l *lowering) readParts(in *instance, section decode.Section) {
 	mayShare := section.Off == "" && len(section.Waits) == 0 && !strings.Contains(in.folder.File.Text.All, "defaults") && !section.File.IsJinja
 	var current outline.Item
@@ -164,7 +170,7 @@ func (l *lowering) readParts(in *instance, section decode.Section) {
 	})
 }
 
-// isConstant reports whether every instance makes the same resource of an item.
+// isConstant reports whether item yields the same resource in every instance of its type.
 func (r *resource) isConstant(item outline.Item) bool {
 	varies := func(p decode.Property) bool {
 		kind := r.Vocabulary.ByName[p.Name].Kind
@@ -174,12 +180,12 @@ func (r *resource) isConstant(item outline.Item) bool {
 		parse.Lookup(item.Properties, "for_each") == nil && parse.Lookup(item.Properties, "jinja") == nil && !slices.ContainsFunc(r.Values, varies)
 }
 
-// hasBrace reports whether a node, which may be nil, may have an expression.
+// hasBrace reports whether a YAML node might contain an expression. n may be nil.
 func hasBrace(n *yaml.Node) bool {
 	return n != nil && (strings.Contains(parse.Target(n).Value, "{") || slices.ContainsFunc(parse.Target(n).Content, hasBrace))
 }
 
-// collect lists the resources among parts in order. way has the instances that lead to the parts.
+// collect recursively appends the resources in parts to l.resources. way is the chain of instances that encloses parts.
 func (l *lowering) collect(parts []part, way []*use) {
 	kept := slices.Clip(slices.Clone(way))
 	for _, p := range parts {
@@ -195,7 +201,7 @@ func (l *lowering) collect(parts []part, way []*use) {
 	}
 }
 
-// add has the types decode the resources, and adds them to the entries.
+// add decodes each resource with its type, and appends it to the loader's entries.
 func (l *lowering) add() {
 	out := l.stages.Entries()
 	out.Resources = slices.Grow(out.Resources, len(l.resources))

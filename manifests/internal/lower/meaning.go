@@ -11,21 +11,21 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Most properties of two declarations have to be equal. This file has those that say more: a default that
-// is a demand, and a list that only adds. Resources hold them as values, and instances as variables.
+// Merged declarations must usually agree on each property. This file handles two special cases, for resources and
+// instances: `demand` (omitting the property requires its default) and `adds` (lists are joined).
 
-// list is the value of a list that adds, as one declaration gives it.
+// list is one declaration's value for an additive list property.
 type list struct {
 	items   []string
 	isExact bool // the declaration allows no other items
 	pos     model.Pos
 	by      *decode.Declaration
-	in      *instance // that has the declaration; nil for the manifest
+	in      *instance // the enclosing instance; nil for the manifest
 }
 
 func textOf(v model.Value) string { return v.Text }
 
-// joinItems returns the items of ours, followed by those of theirs that it lacks.
+// joinItems returns ours, followed by the items of theirs that are not in ours.
 func joinItems[T any](ours, theirs []T, key func(T) string) []T {
 	joined, has := slices.Clip(ours), map[string]bool{}
 	for _, item := range ours {
@@ -39,8 +39,8 @@ func joinItems[T any](ours, theirs []T, key func(T) string) []T {
 	return joined
 }
 
-// checkExact refuses to join two lists if an exact one lacks an item of the other. ours has the
-// items of all earlier declarations. It returns exact, with theirs if that is exact.
+// checkExact reports an error if an exact list, which allows no other items, lacks an item of the other list. ours contains
+// the items of all earlier declarations. It returns exact, updated with any new exact list.
 func (l *lowering) checkExact(exact map[string]list, id string, p *model.Property, ours, theirs list) map[string]list {
 	refuse := func(whole, other list) {
 		if len(joinItems(whole.items, other.items, func(item string) string { return item })) > len(whole.items) {
@@ -62,7 +62,8 @@ func (l *lowering) checkExact(exact map[string]list, id string, p *model.Propert
 	return exact
 }
 
-// mergeMeanings notes the lists of two declarations of a resource, checks the exact ones, and writes out the defaults that they demand.
+// mergeMeanings applies `adds`, `exact_if` and `demand` to two declarations of a resource: it records additive lists,
+// validates exact lists, and fills in required defaults.
 func (l *lowering) mergeMeanings(first, r *resource) {
 	for i := range r.Vocabulary.Properties {
 		p := &r.Vocabulary.Properties[i]
@@ -77,7 +78,7 @@ func (l *lowering) mergeMeanings(first, r *resource) {
 			l.addDemand(first, r, p)
 		case p.ExactIf != "":
 			ours := first.listOf(p)
-			ours.isExact = ours.isExact && first.last == first // later, the two properties may come from different declarations
+			ours.isExact = ours.isExact && first.last == first // after a merge, the list and its flag may come from different declarations
 			first.exact = l.checkExact(first.exact, r.Ref.String(), p, ours, r.listOf(p))
 		}
 	}
@@ -95,8 +96,8 @@ func (r *resource) listOf(p *model.Property) list {
 	return made
 }
 
-// addDemand gives the default of a property to the declaration that lacks it, if the other one has another
-// value. Before edition 3 that value wins, with a note.
+// addDemand handles a `demand` property that only one declaration sets, to a non-default value. It gives the other
+// declaration the default, so that the merge compares the two. Before edition 3, the explicit value wins, with a note.
 func (l *lowering) addDemand(first, r *resource, p *model.Property) {
 	silent, given := first, r.Get(p.Name)
 	if given == nil {
@@ -122,7 +123,8 @@ func (l *lowering) addDemand(first, r *resource, p *model.Property) {
 	l.sink.Note(note)
 }
 
-// uniteMeanings is mergeMeanings for a further declaration of an instance. It returns the properties whose lists it has joined.
+// uniteMeanings is like mergeMeanings, for a further declaration of an instance. It returns the properties whose lists it
+// joined.
 func (l *lowering) uniteMeanings(in *instance, u *use) (joined []string) {
 	for _, v := range u.folder.Variables {
 		_, isGiven := in.given[v.Name]
@@ -167,7 +169,8 @@ func (l *lowering) listGiven(u *use, v folders.Variable) list {
 	return made
 }
 
-// checkDemand reports a property that one declaration of an instance gives, and whose default the other one demands.
+// checkDemand reports a conflict if one declaration of an instance sets a `demand` property, and the other implies a
+// different default.
 func (l *lowering) checkDemand(in *instance, u *use, name string) {
 	ours, _, isKnown := l.env.Value(in.scope, name)
 	theirs, _, isKnownToo := l.env.Value(u.scope, name)

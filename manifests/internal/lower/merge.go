@@ -13,14 +13,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// object identifies the declarations that become one resource.
+// object is the key by which declarations are merged into one resource.
 type object struct {
 	typ, identity string
-	name          string // for a type whose resources may overlap
+	name          string // set only if differently named resources may manage the same object
 }
 
-// merge makes one resource of the declarations of each object. Any other duplicate, such as two
-// commands of one name, is refused later as it is in a single file.
+// merge combines the declarations of each object into one resource. Other duplicates, such as two commands with the same
+// name, are rejected later.
 func (l *lowering) merge() {
 	byObject := make(map[object]*resource, len(l.resources))
 	hasOff := false
@@ -45,7 +45,7 @@ func (l *lowering) merge() {
 	l.checkAdditions()
 }
 
-// identify returns the object of a declaration. It returns false for one that is never merged.
+// identify returns the merge key of a declaration, or false if it is never merged.
 func (r *resource) identify() (object, bool) {
 	v := r.Vocabulary
 	if len(v.Identity) == 0 || r.Off != "" || r.IsUnnamed() || slices.ContainsFunc(v.Identity, r.IsWrong) {
@@ -70,7 +70,7 @@ func (r *resource) identify() (object, bool) {
 	return key, true
 }
 
-// spell returns a value as a text that is equal for values that mean the same.
+// spell returns a canonical string for a property value, for comparing declarations.
 func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 	var parts []string
 	for i := range v.Items {
@@ -89,7 +89,7 @@ func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 		return fmt.Sprint(v.Bool)
 	case p.Kind == model.Duration:
 		return v.Duration.String()
-	case p.Name == "mode" && text != "" && strings.Trim(text, "01234567") == "": // 755 and 0755
+	case p.Name == "mode" && text != "" && strings.Trim(text, "01234567") == "": // 755 equals 0755
 		return "0" + strings.TrimLeft(text, "0")
 	default:
 		return normalize(c, p, text)
@@ -97,7 +97,7 @@ func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 	return strings.Join(parts, "\x00")
 }
 
-// mergeInto gives a resource the properties and edges of a further declaration of its object.
+// mergeInto merges the properties and dependencies of r into first, an earlier declaration of the same object.
 func (l *lowering) mergeInto(first, r *resource) {
 	if isAbsent(first) != isAbsent(r) && (first.Get("ensure") == nil || r.Get("ensure") == nil) {
 		l.sink.Refuse(l.describeConflict(first, r, "ensure", first.ensure(), r.ensure()))
@@ -109,7 +109,7 @@ func (l *lowering) mergeInto(first, r *resource) {
 	}
 	if r.Ref != first.Ref {
 		l.renamed[r.Ref.String()] = first.Ref.String()
-		if first.Get("alias") == nil && !r.isPrivate { // for --only, and for the refreshes that are owed to that name
+		if first.Get("alias") == nil && !r.isPrivate { // keep the name valid for --only and for pending refreshes
 			first.Set("alias", model.Value{Pos: r.Pos, Text: r.Name, Quoted: true})
 		}
 	}
@@ -118,7 +118,7 @@ func (l *lowering) mergeInto(first, r *resource) {
 	first.last, r.into = r, first
 }
 
-// ensure returns the property ensure. Without it a resource is present.
+// ensure returns the `ensure` property, which defaults to "present".
 func (r *resource) ensure() model.Value {
 	if v := r.Get("ensure"); v != nil {
 		return *v
@@ -151,7 +151,7 @@ func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.
 	}
 }
 
-// mergeValues merges a property that both declarations have.
+// mergeValues merges a property that both declarations set.
 func (l *lowering) mergeValues(first, r *resource, p *model.Property, v model.Value) {
 	ours, other := first.findRival(p)
 	switch {
@@ -165,8 +165,8 @@ func (l *lowering) mergeValues(first, r *resource, p *model.Property, v model.Va
 	}
 }
 
-// findRival returns the value and the property of a resource that set the same as p, nil for none. A
-// content is one property, however it is given.
+// findRival returns the resource's value for p, or nil, and the property that supplies it. All properties that set a file's
+// content count as the same property.
 func (r *resource) findRival(p *model.Property) (*model.Value, *model.Property) {
 	if v := r.Get(p.Name); v != nil || !isContent(p) {
 		return v, p
@@ -193,11 +193,11 @@ func makeAbsolute(c *decode.Declaration, p *model.Property, v model.Value) model
 	return v
 }
 
-// findSetter returns the declaration that has given a merged resource a property.
+// findSetter returns the declaration that set the named property of a merged resource.
 func (r *resource) findSetter(name string) *resource { return cmp.Or(r.setBy[name], r) }
 
-// describeConflict describes a property that two declarations set differently, at the places ours and theirs. The
-// problem stands at the instance or the include that has made the later declaration, where there is one.
+// describeConflict returns the error for a property that two declarations set to the different values ours and theirs. It
+// is positioned at the instance or include that produced the later declaration, if any.
 func (l *lowering) describeConflict(first, r *resource, property string, ours, theirs model.Value) model.Problem {
 	pos, subject := cmp.Or(r.Frame.Scope.At(), theirs.Pos), l.describeSubject(theirs.Pos, r.Declaration, r.in)
 	place := l.describePlace(ours.Pos, first.Declaration, first.in)
@@ -208,7 +208,8 @@ func (l *lowering) describeConflict(first, r *resource, property string, ours, t
 	return entry.Subject{ID: r.Ref.String(), Property: property}.Problem(pos, message, suggestFor(r.Vocabulary.ByName[property], r.Base.Edition))
 }
 
-// suggestFor returns the way out of a conflict. To leave a property out is none if that demands its default.
+// suggestFor returns advice for resolving a conflict. It does not suggest omitting a `demand` property, because that
+// implies the default.
 func suggestFor(p *model.Property, edition int) string {
 	switch {
 	case !p.Demand || !model.EnforcesDemands.In(edition):
@@ -219,8 +220,8 @@ func suggestFor(p *model.Property, edition int) string {
 	return suggestSameValue + ", or write " + p.Name + ": " + p.Neutral + " where it does not matter"
 }
 
-// describeSubject begins the sentence about the later side of a conflict. It names the place where
-// an instance or an include leads there.
+// describeSubject returns the start of a conflict message: "it", preceded by the position if the declaration comes from an
+// instance or include.
 func (l *lowering) describeSubject(pos model.Pos, c *decode.Declaration, in *instance) string {
 	if place := l.describePlace(pos, c, in); place != entry.Line(pos) {
 		return "at " + place + " it"
@@ -235,8 +236,8 @@ func quote(v model.Value) string {
 	return parse.Quote(v.Text)
 }
 
-// dropOff drops each resource that is off where another declaration has its id. The two have to stand
-// in different files or instances, or under different names: a name that is written twice is a mistake.
+// dropOff drops each disabled resource whose id another declaration has. If the same name is written twice in one file and
+// scope, both are kept, so that the duplicate is reported.
 func (l *lowering) dropOff() {
 	byRef := map[model.Ref]*resource{}
 	for _, isOff := range []bool{false, true} {
@@ -254,7 +255,7 @@ func (l *lowering) dropOff() {
 	}
 }
 
-// renameShared names a resource with a private name after its type when several instances declare it.
+// renameShared renames a resource that several instances declare from INSTANCE/NAME to TYPE/NAME.
 func (l *lowering) renameShared() {
 	taken := map[model.Ref]bool{}
 	for _, r := range l.resources {

@@ -10,12 +10,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The resource of an instance is named after its object where one property names that: file#/etc/x,
-// service#nginx. Its id is then the same however many instances declare it, and so are the
-// refreshes that are owed to it. Any other name is private: exec#site#blog/reload.
+// A resource inside an instance is named after its object if one property identifies the object: file#/etc/x,
+// service#nginx. Its id and pending refreshes then do not depend on which instances declare it. Any other resource gets a
+// private name, prefixed with the instance's id: exec#site#blog/reload.
 
-// name gives a part of the instance its name in the manifest: public, or a private one when that is "".
-// It reports whether the name is private.
+// name assigns the manifest-wide name of a declaration inside the instance: public, or if that is "", a name prefixed with
+// the instance's id. It reports whether it used the prefix.
 func (in *instance) name(c *decode.Declaration, public string) (isPrivate bool) {
 	local := c.Ref
 	if c.Name = public; public == "" {
@@ -28,20 +28,21 @@ func (in *instance) name(c *decode.Declaration, public string) (isPrivate bool) 
 		if in.local[model.Ref{Type: c.Type, Name: alias.Text}] = id; c.Name != local.Name {
 			alias.Text = in.id + "/" + alias.Text
 		}
-	} else if former := in.Get("alias"); former != nil && public == "" { // a renamed instance keeps its owed refreshes
+	} else if former := in.Get("alias"); former != nil && public == "" { // so that a renamed instance keeps its pending refreshes
 		c.Set("alias", model.Value{Pos: former.Pos, Text: in.Type + "#" + former.Text + "/" + local.Name, Quoted: true})
 	}
 	return public == ""
 }
 
-// keepNamed sets the property that the former name of a resource has stood for.
+// keepNamed explicitly sets the property that defaults to the resource's name, so that renaming the resource does not
+// change it.
 func keepNamed(c *decode.Declaration, name string) {
 	if p := c.Vocabulary.For(model.ForName); p != nil && c.Get(p.Name) == nil && !c.IsWrong(p.Name) && (!p.Path || path.IsAbs(name)) {
 		c.Set(p.Name, model.Value{Pos: c.Pos, Text: name, Quoted: true})
 	}
 }
 
-// nameObject returns the name of the object of a resource, "" unless a single value names it.
+// nameObject returns the name of the object that a resource manages, or "" if no single value identifies it.
 func nameObject(c *decode.Declaration) string {
 	p := c.Vocabulary.For(model.ForName)
 	if len(c.Vocabulary.Identity) != 1 || p == nil {
@@ -49,7 +50,7 @@ func nameObject(c *decode.Declaration) string {
 	}
 	if c.IsWrong(p.Name) {
 		name := c.WaitingObject()
-		if name == "" || strings.HasPrefix(name, "${") { // the value may be an absolute path
+		if name == "" || strings.HasPrefix(name, "${") { // the unknown value may turn out to be an absolute path
 			return name
 		}
 		return normalize(c, p, name)
@@ -64,7 +65,8 @@ func nameObject(c *decode.Declaration) string {
 	}
 }
 
-// normalize returns the value of a property in the spelling by which declarations are compared.
+// normalize returns the canonical form of a property value: paths become clean and absolute, and suffixes such as .service
+// are removed.
 func normalize(c *decode.Declaration, p *model.Property, text string) string {
 	switch {
 	case !p.Path || strings.Contains(text, "://"):
@@ -75,11 +77,11 @@ func normalize(c *decode.Declaration, p *model.Property, text string) string {
 	return path.Join(c.Base.Dir, text)
 }
 
-// localize replaces the references of a part that name other parts of the instance by their ids.
+// localize rewrites c's references to other resources in the same instance as manifest-wide ids.
 func (in *instance) localize(c *decode.Declaration) {
 	for i := range c.Values {
 		refs := &c.Values[i]
-		if p := c.Vocabulary.ByName[refs.Name]; p == nil || p.Kind != model.Refs { // a fact has no property alias
+		if p := c.Vocabulary.ByName[refs.Name]; p == nil || p.Kind != model.Refs { // p is nil for `alias` on a fact
 			continue
 		}
 		var items []model.Value
@@ -95,7 +97,8 @@ func (in *instance) localize(c *decode.Declaration) {
 	}
 }
 
-// find returns the ids that a reference inside the instance stands for. One that names no part is the manifest's.
+// find resolves a reference written inside the instance to manifest-wide ids. If nothing in the instance matches, the
+// reference is returned unchanged.
 func (in *instance) find(text string) (ids []string) {
 	ref, _ := model.ParseRef(text)
 	if id, ok := in.local[ref]; ok {
@@ -115,7 +118,7 @@ func (in *instance) find(text string) (ids []string) {
 	return ids
 }
 
-// describePlace says where a value of a declaration stands, and for which instances and includes.
+// describePlace formats a source position, followed by the instances and includes that lead to it.
 func (l *lowering) describePlace(pos model.Pos, c *decode.Declaration, in *instance) string {
 	text := entry.Line(pos)
 	for ; in != nil; c, in = in.Declaration, in.in {
@@ -131,8 +134,8 @@ func (l *lowering) describePlace(pos model.Pos, c *decode.Declaration, in *insta
 	return text + " (included from " + strings.Join(lines, ", from ") + ")"
 }
 
-// haveOneOrigin reports whether two declarations stand in one file, with the same values. To
-// declare something twice there is a mistake, except among tasks.
+// haveOneOrigin reports whether two declarations are in the same file and variable scope, where a duplicate is an error. It
+// is false for Ansible-style tasks, which may repeat.
 func haveOneOrigin(a, b *decode.Declaration) bool {
 	return a.Frame.File == b.Frame.File && a.Frame.Scope == b.Frame.Scope && !a.Frame.File.IsJinja
 }
@@ -140,7 +143,7 @@ func haveOneOrigin(a, b *decode.Declaration) bool {
 // variableName matches a variable in an expression or a condition.
 var variableName = model.Pattern(`\bvar\??\.(\w+)`)
 
-// findGiven returns the first variable in a text that the caller of the instance has given.
+// findGiven returns the first variable mentioned in text that the instance's declaration sets.
 func (in *instance) findGiven(text string) (given, bool) {
 	for _, m := range variableName().FindAllStringSubmatch(text, -1) {
 		if g, ok := in.given[m[1]]; ok {
@@ -150,8 +153,8 @@ func (in *instance) findGiven(text string) (given, bool) {
 	return given{}, false
 }
 
-// blame leads the problems since a mark to the caller of an instance, which may be nil. A
-// problem of a given value moves to that value. Any other in the type's files names the instance.
+// blame points the errors reported since the mark at the instance's declaration. An error caused by a passed value moves to
+// that value's position. Other errors in the type's files get the instance's id appended. in may be nil.
 func (l *lowering) blame(since entry.Mark, in *instance) {
 	if in == nil {
 		return

@@ -9,14 +9,15 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// orderer adds the edges of the keys after and before of the types.
+// orderer adds the dependencies from the `after` and `before` keys of a type.yaml.
 type orderer struct {
 	*linker
-	byObject map[model.Object][]*resource // those that own or provide it
-	paths    []string                     // of these objects, sorted
+	byObject map[model.Object][]*resource // the resources that own or provide each object
+	paths    []string                     // the paths in byObject, sorted
 }
 
-// order adds the edges of after and before. They hold where the other side is declared.
+// order adds the dependencies from each type's `after` and `before`. Targets that the manifest does not declare are
+// ignored.
 func (k *linker) order() {
 	if !slices.ContainsFunc(k.all, func(in *instance) bool { return len(in.after)+len(in.before) > 0 }) {
 		return
@@ -61,8 +62,9 @@ func (o *orderer) addOwner(object model.Object, r *resource) {
 	}
 }
 
-// findAll returns the sides that an entry of after or before names: all resources of a type, those of a
-// reference or of its object, or those at and below a path. withParent adds the directory above a path.
+// findAll resolves an item of `after` or `before`. A type name matches all resources of the type, a reference matches the
+// resource and the owners of its object, and a path matches the resources at or below it. With withParent, an unmanaged
+// path also matches its nearest managed ancestor.
 func (o *orderer) findAll(in *instance, text string, withParent bool) (found []side) {
 	if path.IsAbs(text) {
 		return o.findPath(path.Clean(text), withParent)
@@ -97,7 +99,7 @@ func (o *orderer) appendOwners(found []side, object model.Object) []side {
 	return found
 }
 
-// orderPair lets one side wait for the other. A side that is removed goes last.
+// orderPair adds soft dependencies of waiting on first. If first has `ensure: absent`, the order is reversed.
 func (o *orderer) orderPair(waiting, first side, by model.EdgeKind) {
 	if waiting.instance == first.instance || !o.sink.Spend(model.Pos{}, budget.References, len(waiting.members)*len(first.members)) {
 		return

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// wantSecrets has the secret outputs of an instance evaluated, so that they are redacted also without a reader.
+// wantSecrets forces evaluation of an instance's secret outputs, so that they are redacted even if nothing reads them.
 func (l *lowering) wantSecrets(in *instance) {
 	for _, out := range in.folder.Outputs {
 		if out.IsSecret {
@@ -24,7 +24,7 @@ func (l *lowering) wantSecrets(in *instance) {
 	}
 }
 
-// evaluateOutput evaluates an output that its type declares. All instances are open.
+// evaluateOutput evaluates a declared output of an instance. All instances must be expanded first.
 func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 	id := key.Instance.String()
 	if reader := l.instances[key.Reader]; reader != nil {
@@ -36,7 +36,7 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 	}
 	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
 	waits := in.ListWaits()
-	if declared.IsSecret && (in.Off != "" || len(waits) > 0) { // reports show the values of such an instance too
+	if declared.IsSecret && (in.Off != "" || len(waits) > 0) { // reports also show the values of disabled and waiting instances
 		v, _, _ := l.env.Evaluate(in.frame("outputs"), declared.Value)
 		l.env.Hide(v)
 	}
@@ -71,7 +71,8 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 	return out
 }
 
-// describeAbsent returns the output of an instance that is not there, unless it is one whose name waits.
+// describeAbsent returns the result of reading an output of an undeclared instance. If an instance's name depends on an
+// unread fact, the result waits for that fact.
 func (l *lowering) describeAbsent(ref model.Ref) outputs.Output {
 	l.sink.Budget.Spend(budget.Steps, len(l.uses[ref.Type]))
 	if l.sink.Budget.IsExhausted() {
@@ -87,7 +88,8 @@ func (l *lowering) describeAbsent(ref model.Ref) outputs.Output {
 	if len(waits) > 0 {
 		return outputs.Waiting(waits)
 	}
-	// web2 is no misspelling of web1, and the private instance of another type may have the very name.
+	// Do not suggest names that differ only in trailing digits: web2 is not a typo for web1. That also excludes the
+	// identical name, which an instance private to another type may have.
 	const digits = "0123456789"
 	names = slices.DeleteFunc(names, func(name string) bool { return strings.TrimRight(name, digits) == strings.TrimRight(ref.Name, digits) })
 	if meant := spelling.Suggest(ref.Name, names); meant != "" {

@@ -13,31 +13,31 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Options are the options of the stages, and the types that are folders.
+// Options extends decode.Options with the folder-defined types.
 type Options struct {
 	decode.Options
-	Folders []*folders.Folder // each after those that it uses
-	// Guards decodes onlyif and unless of an instance. It may be nil.
+	Folders []*folders.Folder // each type after the types it uses
+	// Guards decodes an instance's `onlyif` and `unless`. It may be nil.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
 }
 
-// use is one declaration of an instance.
+// use is one declaration of an instance of a role or script type.
 type use struct {
 	*decode.Declaration
 	id       string
 	folder   *folders.Folder
-	in       *instance // that declares it; nil for the manifest
-	instance *instance // that it declares; nil when it gives way to another declaration
+	in       *instance // the enclosing instance; nil for the manifest
+	instance *instance // the declared instance; nil if this declaration was dropped
 	scope    *eval.Scope
 	given    map[string]given
-	guard    *guard // nil without onlyif and unless
+	guard    *guard // nil without `onlyif` and `unless`
 
-	declared model.Digest // of the common properties, such as require; zero unless the manifest declares the instance
+	declared model.Digest // digest of common properties such as `require`; zero inside a role
 
-	notices []model.Value // the names of handlers that its notify had
+	notices []model.Value // handler names removed from its `notify`
 }
 
-// given is a variable as the declaration of an instance gives it.
+// given is a property value that a declaration passes to an instance.
 type given struct {
 	by *use
 	decode.Variable
@@ -45,27 +45,28 @@ type given struct {
 
 func (g given) pos() model.Pos { return g.by.Frame.File.Pos(g.Node) }
 
-// instance is an instance of a type. Its first declaration has the values of all.
+// instance is an instance of a role or script type. The embedded use is its first declaration, into which the others are
+// merged.
 type instance struct {
 	*use
 	uses    []*use
 	parts   []part
-	local   map[model.Ref]string // the ids of its parts, by their names and aliases inside
-	members []*resource          // also those of the instances within it
-	program *resource            // nil without one
-	role    *model.RoleInstance  // nil unless it is the role of a resource
+	local   map[model.Ref]string // maps names and aliases inside the instance to manifest-wide ids
+	members []*resource          // its resources, including those of nested instances
+	program *resource            // the resource that runs the type's script, or nil
+	role    *model.RoleInstance  // set by findRole if reports group resources under this instance
 
-	digest model.Digest // see digestInstance; zero until it is needed
+	digest model.Digest // cache for digestInstance
 
-	exact map[string]list       // as in resource
-	added map[string][]addition // as in resource
-	ways  [][]*use              // that lead to its declarations; nil without added
-	place []int                 // the least key that locate gives its declarations; nil until it is needed
+	exact map[string]list       // see resource.exact
+	added map[string][]addition // see resource.added
+	ways  [][]*use              // the instance chains that lead to its declarations; nil if added is nil
+	place []int                 // cached sort key of its earliest declaration; see locate
 
-	declared map[model.Ref]bool // of a type with Jinja: the names in its file, also of the resources that are off
+	declared map[model.Ref]bool // in a Jinja type, the names of all tasks, including disabled ones
 
 	isAbsent          bool
-	hasSensitiveCheck bool // its type has one, or that of an instance within it
+	hasSensitiveCheck bool // it or a nested instance has a health check with `sensitive`
 	after, before     []string
 }
 
@@ -78,51 +79,51 @@ type part struct {
 // resource is the declaration of an ordinary resource.
 type resource struct {
 	*decode.Declaration
-	in        *instance // nil for the manifest
-	isPrivate bool      // its name begins with the id of that instance
+	in        *instance // the enclosing instance; nil for the manifest
+	isPrivate bool      // its name is prefixed with the enclosing instance's id
 
-	into      *resource   // that it was merged into; nil for none
-	last      *resource   // the last one that was merged into it; nil for none
-	isDropped bool        // it is off, and gives way to another one of its name
-	ways      [][]*use    // for each time that it is declared, the instances that lead there
-	instances []*instance // of all ways
-	index     int         // in the entries; -1 before it is added
+	into      *resource   // the resource that it was merged into, or nil
+	last      *resource   // the last declaration merged into it; itself or nil if none
+	isDropped bool        // it is disabled, and another declaration has its name
+	ways      [][]*use    // for each of its declarations, the chain of enclosing instances
+	instances []*instance // all instances in ways
+	index     int         // index in Entries.Resources; -1 until it is added
 
-	hasUndecided bool // an unread fact decides one of the merged declarations
+	hasUndecided bool // a merged declaration's condition depends on an unread fact
 
-	setBy map[string]*resource  // the merged declarations that have given it a property, by name
-	exact map[string]list       // the lists that a declaration has made the whole list, by property
-	added map[string][]addition // the lists that add, of each merged declaration, by property
+	setBy map[string]*resource  // for each property set by a merge, the declaration that set it
+	exact map[string]list       // by property, the list that allows no other items (`exact_if`)
+	added map[string][]addition // by property, the list items that each merged declaration adds
 }
 
 // isShared reports whether the resource is declared in several places.
 func (r *resource) isShared() bool { return len(r.ways) > 1 }
 
-// origin is a file together with the values that hold in it.
+// origin is a file together with its variable scope.
 type origin struct {
 	file  *parse.File
 	scope *eval.Scope
 }
 
-// lowering is the state of one manifest.
+// lowering is the state for expanding the instances of one manifest.
 type lowering struct {
 	Options
 	env    *eval.Env
 	sink   *entry.Sink
 	stages decode.Stages
 
-	includes  map[origin][]model.Pos // as in decode.Section
+	includes  map[origin][]model.Pos // see decode.Section.Includes
 	byName    map[string]*folders.Folder
-	uses      map[string][]*use    // by type
-	instances map[string]*instance // by the ids and aliases of their declarations
+	uses      map[string][]*use    // by type name
+	instances map[string]*instance // keyed by id and by alias
 	all       []*instance
-	resources []*resource              // in the order of the manifest
-	renamed   map[string]string        // the ids of merged declarations, with that of their resource
-	taskIDs   map[model.Ref]bool       // that tasks have got so far
-	constant  map[*yaml.Node]*resource // the resources that are the same in all instances of their type, by their names
+	resources []*resource              // in manifest order
+	renamed   map[string]string        // maps a merged declaration's id to its resource's id
+	taskIDs   map[model.Ref]bool       // the ids assigned to tasks so far
+	constant  map[*yaml.Node]*resource // resources that are identical in all instances, by name node
 
 	own       []ownDeclaration
-	variables model.Digest // of the manifest's variables; zero until it is needed
+	variables model.Digest // cached digest of the manifest's variables
 }
 
 func (p part) declaration() *decode.Declaration {

@@ -9,18 +9,18 @@ import (
 	"github.com/settle-cm/settle/model/program"
 )
 
-// This file resolves the properties with type: file. Their values stay as written, so that
-// digests and saved plans do not depend on the location of the checkout.
+// This file resolves properties with `type: file`. Their values stay as written, so that digests and saved plans do not
+// depend on the location of the checkout.
 
-// addProjectFile gives the program the file that a property names. An absent object needs no file.
+// addProjectFile passes the script the file that a `type: file` property names, unless the instance has `ensure: absent`.
 func (in *instance) addProjectFile(made *program.Instance, v folders.Variable, written any) {
 	if v.IsFile && show(written) != "" && !in.isAbsent {
 		made.ProjectFiles = entry.Put(made.ProjectFiles, v.Name, in.locateFile(v.Name, show(written)))
 	}
 }
 
-// locateFile returns the absolute path for the value of a property with type: file. A relative
-// path starts at the directory of the manifest file that declares the outermost instance.
+// locateFile returns the absolute path for a `type: file` value. A relative path starts at the directory of the manifest
+// file that declares the outermost instance.
 func (in *instance) locateFile(property, written string) string {
 	if filepath.IsAbs(written) {
 		return filepath.Clean(written)
@@ -35,8 +35,8 @@ func (in *instance) locateFile(property, written string) string {
 	return filepath.Join(declaration.Base.Dir, written)
 }
 
-// redirectSource makes a source that repeats a property with type: file lead to that file.
-// The source would otherwise start at the folder of the type.
+// redirectSource points a resource's `source` at the project file if it equals one of the instance's `type: file` values.
+// Otherwise `source` would be relative to the type's folder.
 func (l *lowering) redirectSource(c *decode.Declaration, in *instance) {
 	source := c.Get("source")
 	if source == nil || source.Text == "" || filepath.IsAbs(source.Text) {

@@ -12,9 +12,10 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// A report for people speaks of the roles that the manifest declares, with the properties that it gives them.
+// This file collects what text reports show about roles: the role instances that the manifest declares, and the properties
+// passed to them.
 
-// findRole returns the first role that declares a resource, or nil when the manifest declares it too.
+// findRole returns the first role instance that declares the resource, or nil if the manifest also declares it directly.
 func (r *resource) findRole() *model.RoleInstance {
 	if slices.ContainsFunc(r.ways, func(way []*use) bool { return findOutermost(way) == nil }) {
 		return nil
@@ -26,8 +27,8 @@ func (r *resource) findRole() *model.RoleInstance {
 	return in.role
 }
 
-// findOutermost returns the role at the beginning of a way, or nil. An imported play counts as a
-// part of the manifest, and a shipped type as an ordinary resource.
+// findOutermost returns the outermost role in a chain of instances, or nil. An imported Ansible play counts as part of the
+// manifest, and a built-in type as an ordinary resource.
 func findOutermost(way []*use) *instance {
 	at := slices.IndexFunc(way, func(u *use) bool { return !u.folder.IsPlay })
 	if at < 0 || way[at].folder.IsShipped {
@@ -36,7 +37,7 @@ func findOutermost(way []*use) *instance {
 	return way[at].instance
 }
 
-// listDefaulted returns the properties that the instance of a program leaves out. It is nil for another resource.
+// listDefaulted returns the properties that an instance of a script type does not set. It returns nil for other resources.
 func (r *resource) listDefaulted() (names []string) {
 	if r.in == nil || r.in.program != r {
 		return nil
@@ -49,7 +50,7 @@ func (r *resource) listDefaulted() (names []string) {
 	return names
 }
 
-// describeRoles gives each role its properties.
+// describeRoles records the properties passed to each role instance, for reports.
 func (l *lowering) describeRoles() {
 	for _, in := range l.all {
 		if in.role != nil {
@@ -58,7 +59,8 @@ func (l *lowering) describeRoles() {
 	}
 }
 
-// noteSensitiveChecks looks at the checks as they are written, because a load does not keep those that are off.
+// noteSensitiveChecks flags the instance and its ancestors if a health check has `sensitive`. It inspects the raw YAML,
+// because loading drops disabled checks.
 func (in *instance) noteSensitiveChecks() {
 	for _, check := range parse.Pairs(parse.Lookup(in.folder.File.Root, "checks")) {
 		flag := parse.Lookup(check, "sensitive")
@@ -71,20 +73,21 @@ func (in *instance) noteSensitiveChecks() {
 	}
 }
 
-// hidesValues reports whether any property of an instance may be meant for something sensitive.
+// hidesValues reports whether reports must mask the instance's properties, because it has a sensitive resource or health
+// check.
 func (l *lowering) hidesValues(in *instance) bool {
 	added := l.stages.Entries().Resources
 	return in.hasSensitiveCheck || slices.ContainsFunc(in.members, func(r *resource) bool { return added[r.index].Sensitive })
 }
 
-// secretName matches the name of a property whose value a row does not show, whether or not its type calls it secret.
+// secretName matches property names whose values reports mask, even if the type does not mark them as secret.
 var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
 
-// maxValue bounds a value, which each changed resource of the role carries. No value is cut, because the
-// redactor would not find a part of a secret.
+// maxValue limits the length of a reported value, because every changed resource of the role carries it. A longer value is
+// omitted, not truncated, because the redactor would miss a partial secret.
 const maxValue = 2000
 
-// listGiven returns the given properties in the order of the manifest.
+// listGiven formats the properties passed to the instance, in manifest order and with secrets masked.
 func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	names := slices.SortedFunc(maps.Keys(in.given), func(a, b string) int {
 		first := in.given[a].pos()
@@ -106,7 +109,8 @@ func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	return list
 }
 
-// writeFlow returns a value in one line. Of a map it has only the keys, because people put passwords into an environment.
+// writeFlow formats a value on one line. For a map it shows only the keys, because environment maps often contain
+// passwords.
 func writeFlow(v any) string {
 	switch v := v.(type) {
 	case []any:

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// noteRequired notes the resources of one side as requirements of the other, if that is an instance.
+// noteRequired records that the waiting side of c requires the other side's resources, for building model.Sharing.
 func (k *linker) noteRequired(c connection) {
 	isPrivate := func(r *resource) bool { return !r.isShared() }
 	if c.first.instance != nil && (c.isLoose || !slices.ContainsFunc(c.first.members, isPrivate)) {
@@ -40,10 +40,10 @@ func (k *linker) noteRequired(c connection) {
 type wait struct {
 	instance *instance
 	resource *resource
-	within   *instance // only its declarations within this instance wait; nil for all
+	within   *instance // the wait applies only to declarations inside this instance; nil for all
 }
 
-// noteWait notes a resource that w waits for. isLocal says that the edge belongs to the instances of that resource.
+// noteWait records that w waits for first. If isLocal is true, that applies only within the instances that contain first.
 func (k *linker) noteWait(w wait, first *resource, isLocal bool) {
 	if first.index < 0 || first == w.resource || w.instance == nil && (w.resource == nil || !w.resource.isShared()) {
 		return
@@ -59,8 +59,8 @@ func (k *linker) noteWait(w wait, first *resource, isLocal bool) {
 	}
 }
 
-// passRequirementsOn lets what waits for an instance wait for its requirements too, where its resources
-// do not pass their failure on: they are shared, so they may run for another instance.
+// passRequirementsOn makes anything that depends on an instance also depend on that instance's dependencies. This is needed
+// if the instance's resources are shared: they may run for another instance, and so not propagate a failure.
 func (k *linker) passRequirementsOn() {
 	for _, c := range k.unsure {
 		if !model.SeparatesSharingInstances.In(c.first.instance.Base.Edition) {
@@ -80,7 +80,7 @@ func (k *linker) passRequirementsOn() {
 	}
 }
 
-// wishAll adds the edges of a connection that close no cycle.
+// wishAll adds soft dependencies, which are dropped on a cycle, between all resources of the two sides.
 func (k *linker) wishAll(c connection) {
 	if !k.sink.Spend(c.at, budget.References, len(c.waiting.members)*len(c.first.members)) {
 		return
@@ -93,8 +93,8 @@ func (k *linker) wishAll(c connection) {
 	}
 }
 
-// isDeclaredBeside reports whether an instance is declared by one that has a resource. An edge between
-// the two belongs to that outer instance, such as a site that notifies its web server.
+// isDeclaredBeside reports whether an instance that encloses r directly declares in. A dependency between the two is then
+// internal to that outer instance, as when a site notifies its web server.
 func isDeclaredBeside(in *instance, r *resource) bool {
 	for outer := r.in; outer != nil; outer = outer.in {
 		if slices.ContainsFunc(outer.parts, func(p part) bool { return p.use != nil && p.use.instance == in }) {
@@ -104,11 +104,11 @@ func isDeclaredBeside(in *instance, r *resource) bool {
 	return false
 }
 
-// share describes the resources whose declarations have different requirements. Before edition 3
-// such a resource needs them all, and the first instance of each type gets a note.
+// share sets model.Sharing on each shared resource whose declarations have different dependencies. Before edition 3, such a
+// resource needs all of them, and share reports one note per type instead.
 func (k *linker) share() {
 	noted := map[*folders.Folder]bool{}
-	byItems := map[*resource][]string{} // the requirements of the instances that add to its lists
+	byItems := map[*resource][]string{} // dependencies of the instances that add to each resource's lists
 	for _, in := range k.all {
 		ids := k.listRequiredByItems(in.added, in.ways)
 		for i := 0; ids != nil && i < len(in.members); i++ {
@@ -134,9 +134,9 @@ func (k *linker) share() {
 	}
 }
 
-// findUnequal returns an instance of a resource with a requirement that some declaration lacks, nil for none.
+// findUnequal returns an enclosing instance of r with a dependency that another declaration of r lacks, or nil.
 func (k *linker) findUnequal(r *resource) *instance {
-	count := map[string]int{} // of the ways that have a requirement
+	count := map[string]int{} // number of instance chains that have each dependency
 	for _, way := range r.ways {
 		var ids []string
 		for _, u := range way {
@@ -148,7 +148,7 @@ func (k *linker) findUnequal(r *resource) *instance {
 		}
 	}
 	isUnequal := func(id string) bool {
-		owner := k.byID[id].in // where it shares the resource too, its type orders the two
+		owner := k.byID[id].in // if owner also contains r, its type already orders the two
 		return count[id] < len(r.ways) && (owner == nil || !owner.side().has(r))
 	}
 	for _, in := range r.instances {
@@ -174,7 +174,7 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 		if refs := r.Get(property); refs != nil {
 			for _, ref := range refs.Each() {
 				if property == "require" || !k.isInner(ref) {
-					s.Own = append(append(s.Own, k.rename(ref.Text)), k.requires[ref.Text]...) // of an instance that it requires
+					s.Own = append(append(s.Own, k.rename(ref.Text)), k.requires[ref.Text]...) // a required instance's own dependencies count too
 				}
 			}
 		}
@@ -202,7 +202,7 @@ func (k *linker) listAwaited(r *resource, way []*use) (ids []string) {
 	return ids
 }
 
-// isInner reports whether a reference stands in a type, and names a part of an instance.
+// isInner reports whether a reference is written in a type.yaml and names something inside an instance.
 func (k *linker) isInner(ref model.Value) bool {
 	r, in := k.byID[k.rename(ref.Text)], k.instances[ref.Text]
 	isPart := r != nil && r.in != nil || in != nil && in.in != nil

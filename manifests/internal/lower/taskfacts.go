@@ -10,16 +10,16 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// placedFact is an unread fact among tasks that a later resource reads.
+// placedFact is an unread fact in a task list that a later resource uses.
 type placedFact struct {
 	id         string
-	lastReader int             // an index of the resources
-	stopped    map[string]bool // the results of joinTags for which a resource waits for it
+	lastReader int             // index in lowering.resources
+	stopped    map[string]bool // the tag sets (see joinTags) in which a resource already waits for the fact
 }
 
-// placeFacts lets each unread fact among tasks wait for all resources before it, and the next resource wait for the
-// fact. So the fact is read at its place, and not when it is first used. Tags may leave that resource out, so
-// the next one with each other set of tags waits too.
+// placeFacts orders each unread fact in a task list after all earlier resources and before the next one. The fact is thus
+// read at its position, not on first use. Because tag filters may skip the next resource, the first resource of every other
+// tag set waits too.
 func (l *lowering) placeFacts() {
 	var lastReaders map[string]int
 	for at, r := range l.resources {
@@ -35,7 +35,7 @@ func (l *lowering) placeFacts() {
 		switch {
 		case r.Off != "":
 		case r.Type != model.FactType:
-			if n := len(open); n > 0 && len(open[n-1].stopped) == 0 { // this resource waits for that fact, and so for all before it
+			if n := len(open); n > 0 && len(open[n-1].stopped) == 0 { // r will wait for the last fact, and so for everything before it
 				earlier = nil
 			}
 			r.waitFor(open)
@@ -48,7 +48,7 @@ func (l *lowering) placeFacts() {
 	}
 }
 
-// waitFor lets a resource wait for those facts for which no earlier resource with its tags waits.
+// waitFor makes r wait for each unread fact, unless an earlier resource with the same tags already does.
 func (r *resource) waitFor(facts []placedFact) {
 	tags := r.joinTags()
 	for _, f := range facts {
@@ -59,7 +59,7 @@ func (r *resource) waitFor(facts []placedFact) {
 	}
 }
 
-// joinTags returns a text that is equal only for resources with the same tags, also from their instances.
+// joinTags returns a key for the resource's tags, including tags inherited from instances.
 func (r *resource) joinTags() (text string) {
 	lists := []*model.Value{r.Get("tags")}
 	for _, u := range r.ways[0] {

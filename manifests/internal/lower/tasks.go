@@ -13,9 +13,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// This file gives the resources of types with Jinja the order of Ansible's tasks.
+// This file orders the resources of types with `expressions: jinja` like Ansible's tasks and handlers.
 
-// findPlay returns the outermost instance with Jinja that leads to a resource, nil for none.
+// findPlay returns the outermost enclosing instance of a Jinja type, or nil.
 func (r *resource) findPlay() *instance {
 	for _, u := range r.ways[0] {
 		if u.folder.File.IsJinja {
@@ -25,7 +25,7 @@ func (r *resource) findPlay() *instance {
 	return nil
 }
 
-// findTask returns the declaration in a type with Jinja that has made a resource, nil for none.
+// findTask returns the task (a declaration in a Jinja type) that produced the resource, or nil.
 func (r *resource) findTask() *decode.Declaration {
 	if r.Frame.File.IsJinja {
 		return r.Declaration
@@ -38,13 +38,13 @@ func (r *resource) findTask() *decode.Declaration {
 	return nil
 }
 
-// isLaterTask reports whether a resource belongs to a later task than another one. Their order is then fixed.
+// isLaterTask reports whether r comes from a later task than other, in which case their order is fixed.
 func isLaterTask(r, other *resource) bool {
 	task, others := r.findTask(), other.findTask()
 	return task != nil && others != nil && task != others && r.index > other.index
 }
 
-// findItems returns the ids of the resources that a task has made: one for each item, and none where it is off.
+// findItems returns the ids of the resources that a task produced: one per loop item, and none if the task is disabled.
 func (in *instance) findItems(task model.Ref) (ids []string) {
 	for _, p := range in.parts {
 		if c := p.declaration(); c.Type == task.Type && c.Written == task.Name {
@@ -54,7 +54,8 @@ func (in *instance) findItems(task model.Ref) (ids []string) {
 	return ids
 }
 
-// arrangeTasks puts the handlers in their places, ends the run at a fail, and ties each fact to its place.
+// arrangeTasks inserts handlers at their flush points, processes `fail` tasks, and orders facts by their position in the
+// task list.
 func (l *lowering) arrangeTasks() {
 	if !slices.ContainsFunc(l.Folders, func(f *folders.Folder) bool { return f.File.IsJinja }) {
 		return
@@ -77,26 +78,26 @@ func (l *lowering) arrangeTasks() {
 	l.placeFacts()
 }
 
-// play is the state of the tasks of one play.
+// play is the state for placing the handlers of one Ansible-style play.
 type play struct {
 	*lowering
 	handlers []*resource
-	answers  map[string][]*resource // the handlers for each name of a notify
-	pending  map[*resource][]notice // by handler
+	answers  map[string][]*resource // the handlers that each `notify` name triggers
+	pending  map[*resource][]notice // notifications since the last flush, by handler
 	placed   []*resource
 	flushes  int
 }
 
-// notice is the notify of a task for a handler.
+// notice is a task's notification of a handler.
 type notice struct {
 	from *resource
 	at   model.Value
 }
 
-// lateFlushes follow the end of a play, for the handlers that a later handler notifies.
+// lateFlushes is the maximum number of extra flushes after a play, for handlers that a later handler notifies.
 const lateFlushes = 2
 
-// placeHandlers returns the tasks of a play, with its handlers at each flush and at its end.
+// placeHandlers returns a play's tasks, with its handlers inserted at each `flush_handlers` and at the end.
 func (l *lowering) placeHandlers(tasks []*resource) []*resource {
 	p := &play{lowering: l, answers: map[string][]*resource{}, pending: map[*resource][]notice{}}
 	p.findHandlers(tasks)
@@ -116,8 +117,8 @@ func (l *lowering) placeHandlers(tasks []*resource) []*resource {
 	return p.placed
 }
 
-// findHandlers notes which handlers answer each name. Of two with one name, the later one gets that name. Both get
-// their topics, unless they are one handler of a type that the play uses twice.
+// findHandlers indexes the handlers by name and `listen` topic. If two handlers share a name, the later one gets the name.
+// Both keep their topics, unless they are the same handler of a role that the play uses twice.
 func (p *play) findHandlers(tasks []*resource) {
 	last := map[string]*resource{}
 	for _, r := range tasks {
@@ -141,7 +142,7 @@ func (p *play) findHandlers(tasks []*resource) {
 	}
 }
 
-// place appends a task. It takes the names of handlers out of its notify, and out of that of the instances around it.
+// place appends a task, and queues the handlers named in its `notify` or in the `notify` of an enclosing instance.
 func (p *play) place(r *resource) {
 	p.placed = append(p.placed, r)
 	names := takeHandlerNames(r.Get("notify"))
@@ -163,7 +164,8 @@ func (p *play) place(r *resource) {
 	}
 }
 
-// takeHandlerNames removes the items of a notify, which may be nil, that are no references, and returns them.
+// takeHandlerNames removes and returns the handler names in a `notify`, leaving the TYPE#NAME references. notify may be
+// nil.
 func takeHandlerNames(notify *model.Value) (names []model.Value) {
 	if notify == nil {
 		return nil
@@ -182,14 +184,14 @@ func takeHandlerNames(notify *model.Value) (names []model.Value) {
 
 var reference = model.Pattern(`^[a-z][a-z0-9_]*#`)
 
-// nameFlush returns the end of the names of the handlers at the next flush.
+// nameFlush returns the name suffix for the handler copies of the next flush.
 func (p *play) nameFlush() string {
 	p.flushes++
 	return fmt.Sprintf(" (flush %d)", p.flushes)
 }
 
-// flush places a copy of each handler, which the tasks so far refresh. A handler that nothing notifies is
-// placed too if it can run, because an earlier run may have left its refresh owed.
+// flush appends a copy of each handler, subscribed to the tasks that notified it. A handler without notifications is also
+// appended if it can run, because an earlier run may have left it a pending refresh.
 func (p *play) flush(suffix string) {
 	for _, h := range p.handlers {
 		notices, isCommand := p.pending[h], h.Vocabulary.IsCommand()
@@ -207,7 +209,7 @@ func (p *play) flush(suffix string) {
 	}
 }
 
-// addReference adds another resource to a property of references.
+// addReference appends the id of to to a reference property of r, such as `subscribe`.
 func addReference(r *resource, property string, to *resource, at model.Pos) {
 	list := model.Value{Pos: r.Pos, Shape: model.List}
 	if given := r.Get(property); given != nil {
@@ -217,7 +219,8 @@ func addReference(r *resource, property string, to *resource, at model.Pos) {
 	r.Set(property, list)
 }
 
-// refuseNoHandler refuses a notify that no type answers. A handler that is only off on this machine is no mistake.
+// refuseNoHandler reports a `notify` name that matches no handler in any type. A handler that is merely disabled on this
+// host is not an error.
 func (l *lowering) refuseNoHandler(n notice) {
 	name := n.at.Text
 	hasName := func(f *folders.Folder) bool { return f.HasHandler(name) }
@@ -226,8 +229,9 @@ func (l *lowering) refuseNoHandler(n notice) {
 	}
 }
 
-// endAtFail refuses the manifest at a fail or a decision, and reports whether the resource is used up. One that
-// waits for a fact becomes a command that never runs: the load with that fact drops it, or fails.
+// endAtFail reports a `fail` or `decision` task as an error, and returns whether to drop the resource. If the task depends
+// on an unread fact, it becomes a placeholder command that never runs: once the fact is read, the reload drops the task or
+// fails.
 func (l *lowering) endAtFail(r *resource) bool {
 	if r.Type != schema.Fail && r.Type != schema.Decision {
 		return false
@@ -248,7 +252,8 @@ func (l *lowering) endAtFail(r *resource) bool {
 	return true
 }
 
-// name is instance.name, which gives each task an id of its own. Several tasks may be about one object, and each acts at its place.
+// name wraps instance.name to give each task a unique id. Several tasks may manage the same object, and each runs at its
+// own position.
 func (l *lowering) name(in *instance, c *decode.Declaration, public string) (isPrivate bool) {
 	if !c.Frame.File.IsJinja || l.isSingle(c.Type) {
 		return in.name(c, public)
@@ -265,13 +270,13 @@ func (l *lowering) name(in *instance, c *decode.Declaration, public string) (isP
 	return isPrivate
 }
 
-// isSingle reports whether a machine has one instance of a type, such as the firewall. The tasks about it are merged.
+// isSingle reports whether a host has only one instance of a type, such as the firewall. Tasks of such a type are merged.
 func (l *lowering) isSingle(typ string) bool {
 	f := l.byName[typ]
 	return f != nil && f.IsObject && len(f.Identity) == 0
 }
 
-// areTasks reports whether two declarations are tasks that stay apart.
+// areTasks reports whether two declarations are Ansible-style tasks that must not be merged.
 func (l *lowering) areTasks(a, b *decode.Declaration) bool {
 	return a.Frame.File.IsJinja && b.Frame.File.IsJinja && !l.isSingle(a.Type)
 }

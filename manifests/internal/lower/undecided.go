@@ -10,8 +10,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// awaitCondition makes a shared resource wait for the facts that decide one of two declarations, if that one would
-// change it. Before edition 3 it waits only to join a list: a fact may require the resource.
+// awaitCondition handles two merged declarations of which one has a condition on unread facts. If that declaration would
+// change the shared resource, the resource waits for the facts. Before edition 3 it waits only when lists are joined,
+// because a fact may require the resource.
 func (l *lowering) awaitCondition(first, r *resource) {
 	undecided, certain := first, r
 	if r.IsUndecided() {
@@ -21,7 +22,7 @@ func (l *lowering) awaitCondition(first, r *resource) {
 	if !undecided.IsUndecided() || certain.IsUndecided() {
 		return
 	}
-	if areGuarded(certain.ways) { // the undecided declaration would lift the guards
+	if areGuarded(certain.ways) { // the conditional declaration could bypass the instance guards
 		l.await(first.Declaration, undecided.Declaration, "", undecided.Pos, false)
 	}
 	for i := range undecided.Values {
@@ -32,8 +33,8 @@ func (l *lowering) awaitCondition(first, r *resource) {
 	}
 }
 
-// awaitConditionOfUse is awaitCondition for a further declaration of an instance. An instance whose first
-// declaration is undecided waits in any case.
+// awaitConditionOfUse is like awaitCondition, for a further declaration of an instance. If the first declaration's
+// condition depends on unread facts, the instance waits anyway.
 func (l *lowering) awaitConditionOfUse(in *instance, u *use) {
 	if !u.IsUndecided() || in.IsUndecided() {
 		return
@@ -49,13 +50,14 @@ func (l *lowering) awaitConditionOfUse(in *instance, u *use) {
 		}
 	}
 	for _, v := range u.folder.Variables {
-		if _, isGiven := u.given[v.Name]; v.Adds && v.Demand && !isGiven { // it adds the default
+		if _, isGiven := u.given[v.Name]; v.Adds && v.Demand && !isGiven { // omitting the property adds its default items
 			l.await(in.Declaration, u.Declaration, v.Name, u.Pos, true)
 		}
 	}
 }
 
-// await makes what is shared wait for the facts of a declaration that sets a property at a place.
+// await makes the shared declaration wait for the facts that undecided depends on. Before edition 3, it only reports a note
+// at pos, unless isJoined is true.
 func (l *lowering) await(shared, undecided *decode.Declaration, property string, pos model.Pos, isJoined bool) {
 	if model.SharedResourcesAwaitFacts.In(undecided.Base.Edition) || isJoined {
 		shared.Found.Add(eval.Found{Missing: ownfacts.Unread(undecided.ListWaits()...)})
@@ -65,7 +67,7 @@ func (l *lowering) await(shared, undecided *decode.Declaration, property string,
 		"with edition: 3, it waits for the fact"))
 }
 
-// isChangedBy reports whether a property of another declaration makes the resource do something else.
+// isChangedBy reports whether merging the value v for property p from other would change what r does.
 func (r *resource) isChangedBy(other *resource, p *model.Property, v *model.Value) bool {
 	isAside := p.Kind == model.Refs || p.Purpose == model.ForValues || slices.Contains(r.Vocabulary.Identity, p.Name)
 	if isAside || slices.Contains([]string{"when", "control", "tags", "description", "alias"}, p.Name) {
