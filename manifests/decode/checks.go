@@ -19,14 +19,14 @@ import (
 
 const maxPasses = 100
 
-// ReadChecks adds the checks and the alerts of an instance to the entries, and returns them there.
+// ReadChecks appends an instance's health checks and alerts to Entries.Checks, and returns the appended subslice.
 func (s Stages) ReadChecks(section Section, instance string) []entry.Check {
 	first := len(s.d.out.Checks)
 	s.d.decodeChecks(s.d.newFile(section), instance+"/")
 	return s.d.out.Checks[first:]
 }
 
-// decodeChecks decodes the checks and the alerts of a file. Their names begin with prefix.
+// decodeChecks decodes a file's health checks and alerts, and prepends prefix to their names.
 func (d *decoder) decodeChecks(f file, prefix string) {
 	for _, k := range schema.QuestionKeys {
 		d.decodeQuestions(f, k, prefix)
@@ -64,8 +64,8 @@ func (d *decoder) decodeQuestions(f file, k schema.QuestionKey, prefix string) {
 	}
 }
 
-// decodeCheck decodes the check in the body as a resource is decoded, and adds it unless it is off.
-// isBare says that the check is written as its command or its URL alone.
+// decodeCheck decodes the health check in d.body like a resource, and adds it unless it is disabled. isBare is true for the
+// short form, which is just a command or a URL.
 func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, isBare bool) {
 	body, since, unread := &d.body, d.sink.Mark(), d.env.MarkReads()
 	d.readProperties(frame, item, body, r)
@@ -124,7 +124,8 @@ func newCheck(id string, body *model.Body) entry.Check {
 	return c
 }
 
-// addCheck adds a check. Two may have one name as long as an unread fact decides whether one of them exists.
+// addCheck adds a health check. A duplicate name is allowed while an unread fact determines whether one of the two checks
+// exists.
 func (d *decoder) addCheck(c entry.Check) {
 	at, isTaken := d.checks[c.ID]
 	subject := entry.Subject{ID: c.ID}
@@ -144,7 +145,7 @@ func (d *decoder) addCheck(c entry.Check) {
 	}
 }
 
-// takeForURL returns a command line as a URL, with its values. It returns false for a line that begins otherwise.
+// takeForURL fills in a command's placeholders, and returns the result and whether it is an HTTP or HTTPS URL.
 func takeForURL(command model.Value) (model.Value, bool) {
 	text := model.Fill(command.Text, command.Placeholders.Each(), func(p model.Placeholder) string { return p.Text })
 	return model.Value{Pos: command.Pos, Text: strings.TrimSpace(text), Quoted: true}, webURL().MatchString(text)
@@ -152,7 +153,7 @@ func takeForURL(command model.Value) (model.Value, bool) {
 
 var webURL = model.Pattern(`^(?i)https?://`)
 
-// decodeQuestion refuses properties that do not go together, and lets the program decode the command or the URL.
+// decodeQuestion validates the combination of properties of a health check or alert, and passes it to Options.DecodeFact.
 func (d *decoder) decodeQuestion(b *model.Body, k schema.QuestionKey) model.Spec {
 	if b.Values["passes"].Int > maxPasses {
 		b.Refuse("passes", fmt.Sprintf("%s is asked at most %d times in a row", k.Noun, maxPasses), "write a smaller number")
@@ -173,7 +174,7 @@ func (d *decoder) decodeQuestion(b *model.Body, k schema.QuestionKey) model.Spec
 	return d.decodeReader(b)
 }
 
-// refuseProperties refuses the properties of the other kind of check.
+// refuseProperties rejects each of the given properties, which are valid only for another kind of health check.
 func refuseProperties(b *model.Body, properties []string, kind string) {
 	for _, property := range properties {
 		if b.Has(property) {

@@ -8,11 +8,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// decryptSource decrypts the source of a resource that asks for it. The clear text becomes the item of the
-// property that is ForDecrypt. A resource that is off needs no key: its file may be for other machines only.
+// decryptSource decrypts a resource's `source` if requested, and stores the plaintext as the only item of `decrypt`. A
+// disabled resource needs no key, since its file may be meant for other hosts.
 func (d *decoder) decryptSource(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) {
 	asked, source := body.Values["decrypt"], body.Values["source"]
-	mayBeOn := len(r.deciding) > 0 && d.env.MayLackKeys() // the operator of a run over ssh has to open it for the host
+	mayBeOn := len(r.deciding) > 0 && d.env.MayLackKeys() // over ssh, the controller must decrypt the file for the target host
 	switch {
 	case source.Text == "", strings.Contains(source.Text, "://"), body.Off && !mayBeOn:
 		return

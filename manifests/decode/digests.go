@@ -16,7 +16,7 @@ func (d *decoder) digestProperties(ref model.Ref, off string, values map[string]
 	return d.digests.Finish()
 }
 
-// Digest returns the digest of a declaration's properties. It leaves out the variables of an instance.
+// Digest returns the digest of a declaration's properties, excluding an instance's Variables.
 func (s Stages) Digest(c *Declaration) model.Digest {
 	values := make(map[string]model.Value, len(c.Values))
 	for i := range c.Values {

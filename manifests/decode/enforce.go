@@ -13,7 +13,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// enforce does what the table of properties says of presets, required properties and secrets.
+// enforce applies the type's property table: it fills in preset defaults, reports missing required properties, and
+// registers secrets.
 func (d *decoder) enforce(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) {
 	for _, p := range v.Enforced() {
 		given, ok := body.Values[p.Name]
@@ -36,7 +37,7 @@ func (d *decoder) enforce(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	}
 }
 
-// addSecret makes secrets of the strings in a value. A shorter one, such as * for no password, cannot be hidden.
+// addSecret registers the strings in v for redaction. Very short strings, such as * for no password, cannot be redacted.
 func addSecret(body *model.Body, v model.Value) {
 	const shortest = 4
 	if len(strings.TrimSpace(v.Text)) >= shortest {

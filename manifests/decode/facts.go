@@ -13,15 +13,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// decodeFacts decodes the facts of a file as resources, so that their commands, references and
-// cycles are checked as those of resources are. The loader takes them out again.
+// decodeFacts decodes a file's facts as resources, so that their commands, references and cycles get the same validation.
+// The loader later removes them from the resources.
 func (d *decoder) decodeFacts(f file) {
 	declared := parse.Lookup(f.Root, "facts")
 	if declared == nil || d.namesOnly || f.scope.IsClosed() && f.off != "" {
 		return
 	}
 	v := schema.NewFactVocabulary(d.decodeFact)
-	f.off, f.waits = "", nil // other files may use the facts of an include that is off
+	f.off, f.waits = "", nil // other files may use the facts of a disabled include
 	for key, under := range parse.Pairs(declared) {
 		switch {
 		case !d.env.DeclaresFact(f.scope, key), f.scope == nil && d.facts[key]:
@@ -39,7 +39,8 @@ func (d *decoder) decodeFacts(f file) {
 	}
 }
 
-// checkShare refuses to share a secret, and a share that could differ between hosts.
+// checkShare rejects `share` on a secret fact, and a `share` that is not a literal boolean and so could differ between
+// hosts.
 func (d *decoder) checkShare(f file, key, properties *yaml.Node) {
 	share := parse.Lookup(properties, "share")
 	subject := entry.Subject{ID: model.Ref{Type: model.FactType, Name: key.Value}.String(), Property: "share"}
@@ -53,7 +54,7 @@ func (d *decoder) checkShare(f file, key, properties *yaml.Node) {
 	}
 }
 
-// checkSourceOfFact refuses a fact without one source, and the properties of another source.
+// checkSourceOfFact requires exactly one of `command` and `file`, and rejects properties that do not apply to it.
 func checkSourceOfFact(b *model.Body) {
 	switch {
 	case b.Has("command") && b.Has("file"):
@@ -70,7 +71,7 @@ func checkSourceOfFact(b *model.Body) {
 	}
 }
 
-// decodeFact refuses properties that do not go together, and lets the program decode the rest.
+// decodeFact validates the combination of a fact's properties, and passes the fact to Options.DecodeFact.
 func (d *decoder) decodeFact(b *model.Body) model.Spec {
 	checkSourceOfFact(b)
 	if source := map[string]string{"result": "file", "stat": "command"}[b.Text("format")]; source != "" && b.Has(source) {

@@ -11,12 +11,11 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// The resources of a file whose include is off are skipped, as with a when of their own, so that
-// references to them hold. But debian.yaml and rhel.yaml may use the same names: a resource that is
-// off gives way to one that is not.
+// If an include is disabled, its resources are kept but skipped, as with `when: false`, so that references to them stay
+// valid. But debian.yaml and rhel.yaml may use the same names, so a disabled resource is dropped if an enabled one has its
+// name.
 
-// listTaken returns the names and aliases of the resources in the files that are not off. It
-// returns nil when no file is off.
+// listTaken returns the names and aliases of the resources in enabled files. It returns nil if no file is disabled.
 func listTaken(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) map[model.Ref]bool {
 	if !slices.ContainsFunc(sections, func(s Section) bool { return s.Off != "" && !s.IsAbsent }) {
 		return nil
@@ -30,7 +29,7 @@ func listTaken(sections []Section, env *eval.Env, opts Options, sink *entry.Sink
 	return d.taken
 }
 
-// take notes the name and the alias of a resource.
+// take marks a resource's name and alias as taken.
 func (d *decoder) take(frame eval.Frame, item outline.Item, name string) {
 	frame.Ref = &model.Ref{Type: item.Type.Name, Name: name}
 	d.taken[*frame.Ref] = true
@@ -39,7 +38,7 @@ func (d *decoder) take(frame eval.Frame, item outline.Item, name string) {
 	}
 }
 
-// readAlias returns the alias of a resource, with an empty name for none.
+// readAlias evaluates a resource's `alias`. The result's Name is "" if there is none.
 func (d *decoder) readAlias(frame eval.Frame, item outline.Item) model.Ref {
 	alias := model.Ref{Type: item.Type.Name}
 	if n := parse.Lookup(item.Properties, "alias"); n != nil && !parse.IsNull(n) {
@@ -50,7 +49,7 @@ func (d *decoder) readAlias(frame eval.Frame, item outline.Item) model.Ref {
 	return alias
 }
 
-// givesWay reports whether a resource of a file that is off is left out for another of its name.
+// givesWay reports whether to drop a resource of a disabled file because another resource has its name.
 func (d *decoder) givesWay(frame eval.Frame, item outline.Item, name string) bool {
 	frame.Ref = &model.Ref{Type: item.Type.Name, Name: name}
 	if !d.taken[*frame.Ref] {
@@ -62,7 +61,7 @@ func (d *decoder) givesWay(frame eval.Frame, item outline.Item, name string) boo
 	return true
 }
 
-// turnOff makes a resource one that is skipped because of the include of its file.
+// turnOff sets `when: false` on a resource whose file's include is disabled.
 func (d *decoder) turnOff(body *model.Body) {
 	alias := model.Ref{Type: body.Type, Name: body.Text("alias")}
 	if d.taken[alias] {

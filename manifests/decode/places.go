@@ -12,7 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// notePlaces notes where the resource in the body acts. It evaluates nothing, so the load is the same without it.
+// notePlaces adds the paths that the current resource changes to Entries.Places. It evaluates nothing, so it does not
+// affect loading.
 func (d *decoder) notePlaces(v *schema.Vocabulary, properties *yaml.Node, r *resource, spec model.Spec) {
 	_, waits := spec.(*model.Waiting)
 	switch p := v.For(model.ForName); {
@@ -24,14 +25,14 @@ func (d *decoder) notePlaces(v *schema.Vocabulary, properties *yaml.Node, r *res
 	case v.Name != "exec":
 		d.notePaths("path", "")
 		d.notePaths("extract_parent", "")
-	case d.body.Values["cwd"].Default: // the type may ignore it
+	case d.body.Values["cwd"].Default: // the type may ignore a `cwd` that comes from `defaults`
 		d.notePaths("creates", "")
 	default:
 		d.notePaths("creates", fillText(d.body.Values["cwd"]))
 	}
 }
 
-// notePaths notes the paths in a property. Relative ones start at base, which may be "".
+// notePaths adds the paths in a property to Entries.Places. Relative paths are joined to base, which may be "".
 func (d *decoder) notePaths(property, base string) {
 	for _, item := range d.body.Values[property].Each() {
 		path := fillText(item)
@@ -45,7 +46,8 @@ func (d *decoder) notePaths(property, base string) {
 	}
 }
 
-// noteAwaitedPlace notes a path that may need a fact. It then takes the text before the first expression.
+// noteAwaitedPlace records a path that may depend on an unread fact. If it does, only the prefix before the first
+// expression is recorded.
 func (d *decoder) noteAwaitedPlace(property string, properties *yaml.Node, r *resource) {
 	n := parse.Lookup(properties, property)
 	if n == nil {

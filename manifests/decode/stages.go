@@ -14,8 +14,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Stages is Decode in two steps. Between them the caller may replace instances by their
-// resources, and merge declarations.
+// Stages splits Decode into two steps, Read and Add. Between them, the caller can expand role instances and merge
+// declarations.
 type Stages struct{ d *decoder }
 
 // NewStages returns the stages for a manifest with these sections.
@@ -23,21 +23,21 @@ func NewStages(sections []Section, env *eval.Env, opts Options, sink *entry.Sink
 	return Stages{newDecoder(sections, env, opts, sink)}
 }
 
-// Declaration is a resource whose properties are read, and which its type has yet to decode.
+// Declaration is a resource whose properties have been read, but which its type has not decoded yet.
 type Declaration struct {
 	model.Ref
 	model.Pos
 	Vocabulary *schema.Vocabulary
 	Base       model.Base
-	Frame      eval.Frame // in which it stands, with the name as it is written
+	Frame      eval.Frame // evaluation context; Frame.Ref keeps the original name
 	Values     []Property
-	Variables  []Variable // of an instance
+	Variables  []Variable // the properties passed to a role or script type
 	Found      eval.Found
-	Off        string   // why it is not for this machine, else ""
-	Settings   []string // as in model.Resource, without those of its objects
-	Serial     int      // rises in the order in which declarations are read
-	Written    string   // its name as the file has it, which is the same for all items of a loop
-	Listens    []string // the names by which a handler is notified; nil for another resource
+	Off        string   // why it is disabled on this host, or ""
+	Settings   []string // the env.NAME and var.NAME inputs that determine whether it exists
+	Serial     int      // sequence number, in reading order
+	Written    string   // the unevaluated name, which is the same for all items of a loop
+	Listens    []string // for a handler, the names that notify it; otherwise nil
 
 	named      model.Value
 	wrong      map[string]bool
@@ -52,7 +52,7 @@ type Property struct {
 	model.Value
 }
 
-// Get returns the value of a property, nil when it is absent.
+// Get returns the value of a property, or nil if it is not set.
 func (c *Declaration) Get(name string) *model.Value {
 	for i := range c.Values {
 		if c.Values[i].Name == name {
@@ -62,7 +62,7 @@ func (c *Declaration) Get(name string) *model.Value {
 	return nil
 }
 
-// Set gives a property a value.
+// Set adds or replaces a property.
 func (c *Declaration) Set(name string, v model.Value) {
 	if old := c.Get(name); old != nil {
 		*old = v
@@ -71,24 +71,24 @@ func (c *Declaration) Set(name string, v model.Value) {
 	c.Values = append(c.Values, Property{name, v})
 }
 
-// IsWrong reports whether a property could not be read. "" stands for one that the type lacks.
+// IsWrong reports whether a property could not be read. The name "" stands for any property that the type does not define.
 func (c *Declaration) IsWrong(name string) bool { return c.wrong[name] }
 
-// SetWrong notes a property whose value is wrong or not known.
+// SetWrong marks a property's value as invalid or unknown.
 func (c *Declaration) SetWrong(name string) { c.wrong = entry.Put(c.wrong, name, true) }
 
-// IsUnnamed reports whether the name of the resource has an expression that waits for a fact.
+// IsUnnamed reports whether the resource's name depends on a fact that has not been read yet.
 func (c *Declaration) IsUnnamed() bool { return c.waiting.isUnnamed }
 
-// WaitingObject returns the value of the property that names the object, as far as it is known, and makes the
-// resource one whose name waits. It returns "" unless that value waits for a fact.
+// WaitingObject returns "" unless the property that names the managed object depends on an unread fact. In that case it
+// returns the partly evaluated value, and makes IsUnnamed true.
 func (c *Declaration) WaitingObject() string {
 	c.waiting.isUnnamed = c.waiting.isUnnamed || c.object != ""
 	return c.object
 }
 
-// ListWaits returns the ids of the unread facts that all resources of an instance wait for: those in its
-// condition, its name, its edges and its guards.
+// ListWaits returns the ids of the unread facts in the declaration's condition, name, dependencies and guards. All
+// resources of an instance must wait for them.
 func (c *Declaration) ListWaits() []string {
 	if len(c.waiting.deciding) > 0 || c.Off != "" {
 		return c.waiting.deciding
@@ -96,29 +96,29 @@ func (c *Declaration) ListWaits() []string {
 	return c.Found.ListUnreadFacts()
 }
 
-// IsUndecided reports whether an unread fact decides if the declaration counts.
+// IsUndecided reports whether an unread fact determines if the declaration is enabled.
 func (c *Declaration) IsUndecided() bool { return len(c.waiting.deciding) > 0 }
 
-// Absorb takes over the missing values and the settings of a further declaration of the same resource.
+// Absorb merges in the unresolved expressions, errors and Settings of another declaration of the same resource.
 func (c *Declaration) Absorb(other *Declaration) {
 	c.Found.Add(eval.Found{Missing: other.Found.Missing, After: other.Found.After})
 	for name := range other.wrong {
 		c.SetWrong(name)
 	}
 	c.AddSettings(other.Settings)
-	if len(other.waiting.deciding) == 0 { // it exists whatever the facts are
+	if len(other.waiting.deciding) == 0 { // the resource exists regardless of any fact
 		c.waiting.deciding = nil
 	}
 }
 
-// RequireOutputs makes an instance require what the outputs in its name, its condition and its guards do.
+// RequireOutputs adds to an instance's `require` the dependencies of the outputs used in its name, condition and guards.
 func (c *Declaration) RequireOutputs() {
 	for _, ref := range c.Found.After {
 		c.Set("require", addRequired(*cmp.Or(c.Get("require"), &model.Value{}), c.Pos, ref))
 	}
 }
 
-// AddSettings adds settings that decide whether the resource is there.
+// AddSettings adds names to Settings, keeping it sorted and free of duplicates.
 func (c *Declaration) AddSettings(names []string) {
 	for _, name := range names {
 		if at, has := slices.BinarySearch(c.Settings, name); !has {
@@ -127,7 +127,8 @@ func (c *Declaration) AddSettings(names []string) {
 	}
 }
 
-// AsResource returns a resource of a type with the name, the alias and the condition of an instance.
+// AsResource returns a copy of an instance's declaration as a resource of type v, keeping only the properties `alias`,
+// `description` and `when`.
 func (c *Declaration) AsResource(v *schema.Vocabulary) *Declaration {
 	r := *c
 	r.Vocabulary, r.Variables, r.wrong = v, nil, maps.Clone(c.wrong)
@@ -144,8 +145,8 @@ func (c *Declaration) Copy(name string) *Declaration {
 	return &other
 }
 
-// Read reads the resources of a section, and calls visit for each. It leaves out the items for which skip,
-// which may be nil, returns true.
+// Read reads the resources of a section, and calls visit for each. It omits items for which skip returns true. skip may be
+// nil.
 func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*Declaration)) {
 	d := s.d
 	d.skip = skip
@@ -161,7 +162,7 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 		c.Serial = d.serial
 		c.Frame.Ref, c.object = new(body.Ref), d.nameWaitingObject(frame, item, &r)
 		for name, v := range body.Values {
-			if item.Type.ByName[name].Kind == model.Refs { // the next resource uses the memory again
+			if item.Type.ByName[name].Kind == model.Refs { // copy, because the next resource reuses the slice
 				v.Items = slices.Clone(v.Items)
 			}
 			c.Values = append(c.Values, Property{name, v})
@@ -171,14 +172,14 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 		}
 		visit(c)
 	}
-	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // the names of an instance are its own
+	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // an instance has its own namespace
 		d.taken = map[model.Ref]bool{}
 		defer func() { d.taken = taken }()
 	}
 	d.decodeSection(section)
 }
 
-// Add has the type of a declaration decode it, and adds the resource to the entries.
+// Add decodes a declaration with its type, and appends the resource to the entries.
 func (s Stages) Add(c *Declaration) {
 	d := s.d
 	body := d.resetBody(c.Ref, c.Pos, c.Base)
@@ -204,7 +205,7 @@ func (s Stages) Add(c *Declaration) {
 	}
 }
 
-// RefuseMissing reports the expressions of an instance that lead to nothing, as Add does for a resource.
+// RefuseMissing reports an instance's expressions that refer to missing values, as Add does for a resource.
 func (s Stages) RefuseMissing(c *Declaration) {
 	if c.Off == "" && len(c.waiting.deciding) == 0 {
 		s.d.refuseMissing(c.Found)

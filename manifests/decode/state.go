@@ -12,13 +12,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Options are what Decode knows of the manifest around the resources.
+// Options are the manifest-wide settings for Decode.
 type Options struct {
 	Types       schema.Types
 	CleanEnv    bool
 	Secrets     []string // names of secrets
-	KeepBodies  bool     // for rendering
-	ListsPlaces bool     // asks for Entries.Places
+	KeepBodies  bool     // fill Entries.Bodies, for rendering the manifest
+	ListsPlaces bool     // fill Entries.Places
 
 	DecodeFact func(*model.Body) model.Spec // may be nil
 }
@@ -29,29 +29,29 @@ type decoder struct {
 	env      *eval.Env
 	sink     *entry.Sink
 	out      entry.Entries
-	applied  map[string][]string // the resources that a reference to an applied file stands for
-	unrolled int                 // resources made by for_each
-	serial   int                 // of the last Declaration
-	// body serves one resource after the other. A new one for each, with its map,
-	// would take a third of the time of loading.
+	applied  map[string][]string // for each CCM resource that applies a file, the resources in that file
+	unrolled int                 // number of resources created by `for_each`
+	serial   int                 // the last Declaration.Serial assigned
+	// body is reused for every resource. Allocating a new Body and map each time would take a third of the load time.
 	body model.Body
 
 	digests digests.Builder
 
-	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
+	unknown map[[2]string]schema.Unknown // cached errors by type and property, since loops and aliases repeat them
 
-	taken     map[model.Ref]bool  // names and aliases that a resource which is off cannot have
-	facts     map[*yaml.Node]bool // the keys of the facts that are decoded: a file may be included both on and off
-	checks    map[string]int      // indexes of out.Checks, by id
-	ofTasks   schema.Types        // see selectTypes
+	taken     map[model.Ref]bool  // names and aliases that a disabled resource cannot use
+	facts     map[*yaml.Node]bool // key nodes of decoded facts; a file may be included both enabled and disabled
+	checks    map[string]int      // indexes into out.Checks, by id
+	ofTasks   schema.Types        // cache for selectTypes
 	namesOnly bool                // the decoder only fills taken
 
-	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
+	// hold, if set, receives each resource after its properties are read into body. If it is nil, the resource's type
+	// decodes it immediately.
 	hold func(eval.Frame, outline.Item, resource)
 	skip func(outline.Item) bool // may be nil
 }
 
-// file is one file while its resources are decoded.
+// file is the decoding state of one manifest file.
 type file struct {
 	*parse.File
 	base     model.Base
@@ -59,67 +59,67 @@ type file struct {
 	defaults map[string]*defaults // by type
 	off      string
 	isAbsent bool
-	settings []string      // as in model.Resource, of the includes and of the present entry
-	waits    []string      // as in Section
-	after    []model.Value // as in eval.Found, of the for_each of the present entry
+	settings []string      // see model.Resource.Settings; from the includes and the current entry
+	waits    []string      // see Section.Waits
+	after    []model.Value // see eval.Found.After; from the current entry's `for_each`
 
 	hasHandlers bool // see Section.HasHandlers
 }
 
-// resource is one resource while it is decoded.
+// resource is the decoding state of one resource.
 type resource struct {
 	name  eval.Name
-	each  *eval.Item      // the item of for_each that it is made for; nil for none
-	found eval.Found      // values in its name and its properties
-	wrong map[string]bool // properties that could not be read, with "" for an unknown one
-	off   string          // why the include of its file is off, and once its conditions are evaluated why it is
-	with  *yaml.Node      // the values for its Jinja template; nil for none
+	each  *eval.Item      // the current `for_each` item, or nil
+	found eval.Found      // the values that its name and properties refer to
+	wrong map[string]bool // properties that could not be read; "" marks an unknown property
+	off   string          // why it is disabled: by its file's include, or later by its own conditions
+	with  *yaml.Node      // variables for its Jinja template, or nil
 
-	variables []Variable   // of an instance
-	settings  []string     // as in model.Resource
-	digest    model.Digest // of its properties
+	variables []Variable // the properties passed to a role or script type
+	settings  []string   // see model.Resource.Settings
+	digest    model.Digest
 	task      task
 	waiting
 }
 
-// waiting says how a resource depends on facts that were not read.
+// waiting describes how a resource depends on facts that have not been read yet.
 type waiting struct {
 	deciding  []string        // ids of the facts that decide whether the resource exists
-	isUnnamed bool            // its name has an expression in the place of a value
-	excused   map[string]bool // properties whose problems may follow from an unknown value
+	isUnnamed bool            // its name still contains an unevaluated expression
+	excused   map[string]bool // properties whose errors are suppressed, since an unknown value may cause them
 }
 
-// Variable is a property of an instance, as it is written.
+// Variable is an unevaluated property passed to an instance of a role or script type.
 type Variable struct {
 	Name string
 	Node *yaml.Node
 
-	IsDefault bool // the defaults of the manifest give it
+	IsDefault bool // it comes from the manifest's `defaults`
 }
 
-// defaults are values for the properties of many resources. Nil means no defaults.
+// defaults are the default property values for many resources. A nil pointer means none.
 type defaults struct {
 	values map[string]model.Value
-	uses   map[string][]model.ValueUse // values that were put into them, by property
+	uses   map[string][]model.ValueUse // the values interpolated into each default, by property
 	later  map[string]later            // defaults whose value differs from resource to resource
 }
 
-// later is a default with ${self.…} or ${each.…} in it, or a template, which may
-// have them. It is read again for every resource.
+// later is a default that is evaluated again for every resource, because it contains ${self.…} or ${each.…}, or is a
+// template that might.
 type later struct {
 	p          *model.Property
 	key, under *yaml.Node
 }
 
-// addUnread notes a resource that exists but cannot be read.
+// addUnread records a resource that is declared but cannot be read, so that references to it cause no errors.
 func (d *decoder) addUnread(ref model.Ref) { d.out.Unread = entry.Put(d.out.Unread, ref, true) }
 
-// refuse records a problem. uses are named in its message where they caused it.
+// refuse records a validation error. Its message names any interpolated values in uses that caused it.
 func (d *decoder) refuse(s entry.Subject, pos model.Pos, uses []model.ValueUse, message, suggestion string) {
 	d.sink.RefuseValue(s.Problem(pos, message, suggestion), uses)
 }
 
-// refuseMissing reports the expressions of a resource that lead to nothing.
+// refuseMissing reports expressions that refer to missing values, except for unread facts.
 func (d *decoder) refuseMissing(found eval.Found) {
 	for _, p := range found.Missing {
 		if !eval.IsUnreadFact(p) {
@@ -128,7 +128,7 @@ func (d *decoder) refuseMissing(found eval.Found) {
 	}
 }
 
-// refuseProperty reports a property that the type lacks.
+// refuseProperty reports a property that the type does not define.
 func (d *decoder) refuseProperty(frame eval.Frame, v *schema.Vocabulary, key *yaml.Node) {
 	if d.sink.SkipProblem(frame.File.Pos(key)) {
 		return

@@ -18,22 +18,22 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// A task is a resource of a type with expressions: jinja. As in Ansible, its conditions come first,
-// and nothing else is evaluated where they are false.
+// A task is a resource in a type with `expressions: jinja`. As in Ansible, its conditions are evaluated first, and nothing
+// else is evaluated if they are false.
 
-// task holds the keys of a task that are no properties of its type. The zero value stands for another resource.
+// task stores the Ansible-style keys of a task. It is zero for an ordinary resource.
 type task struct {
 	isTask  bool
-	with    *yaml.Node // nil for none
+	with    *yaml.Node // the `with` map, or nil
 	listens []string   // see Declaration.Listens
 }
 
-// hasRead reports whether decodeTask reads the key of a resource.
+// hasRead reports whether decodeTask has already handled key.
 func (t task) hasRead(key string) bool {
 	return t.isTask && (key == "with" || key == "when" || key == "for_each" || key == "listen" && t.listens != nil)
 }
 
-// selectTypes returns the types that the entries of a file can have.
+// selectTypes returns the resource types that a file may use.
 func (d *decoder) selectTypes(f file) schema.Types {
 	if !f.IsJinja {
 		return d.Types
@@ -44,9 +44,9 @@ func (d *decoder) selectTypes(f file) schema.Types {
 	return d.ofTasks
 }
 
-// decodeTask is decodeAll for a task.
+// decodeTask is like decodeAll, for an Ansible-style task.
 func (d *decoder) decodeTask(f file, item outline.Item, defs *defaults) {
-	d.out.HasHiddenEdges = true // the tasks that notify a command may all be off
+	d.out.HasHiddenEdges = true // disabled tasks are dropped, and may have notified a handler
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
 	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, MayBeOff: true, Subject: entry.Subject{ID: id}}
 	t, ok := d.readTask(f, frame, item)
@@ -63,7 +63,7 @@ func (d *decoder) decodeTask(f file, item outline.Item, defs *defaults) {
 			continue
 		}
 		r := resource{each: frame.Item, found: found, task: t}
-		if unlisted.Missing != nil && found.ListUnreadFacts() == nil { // the condition may have missed the item
+		if unlisted.Missing != nil && found.ListUnreadFacts() == nil { // `when` may have failed only because the loop item is unknown
 			r.found = unlisted
 		}
 		r.deciding = slices.Concat(f.waits, r.found.ListUnreadFacts())
@@ -72,7 +72,7 @@ func (d *decoder) decodeTask(f file, item outline.Item, defs *defaults) {
 	}
 }
 
-// listDecidingNodes returns the values of a task that decide which objects it has. Each may be nil.
+// listDecidingNodes returns the YAML nodes that determine which objects a task manages. Each may be nil.
 func listDecidingNodes(item outline.Item) []*yaml.Node {
 	nodes := []*yaml.Node{item.Name, parse.Lookup(item.Properties, "when"), parse.Lookup(item.Properties, "for_each")}
 	for _, name := range item.Type.Identity {
@@ -81,7 +81,7 @@ func listDecidingNodes(item outline.Item) []*yaml.Node {
 	return nodes
 }
 
-// readTask reads with and listen. It returns false after reporting a mistake.
+// readTask reads a task's `with` and `listen`. It returns false after reporting an error.
 func (d *decoder) readTask(f file, frame eval.Frame, item outline.Item) (task, bool) {
 	t := task{isTask: true, with: parse.Lookup(item.Properties, "with")}
 	read := func(key string) shape.Reader {
@@ -112,8 +112,8 @@ func (d *decoder) readTask(f file, frame eval.Frame, item outline.Item) (task, b
 	return t, ok
 }
 
-// listItemsOfTask returns the items of a for_each, and one nil where n is nil. If the list cannot be
-// evaluated, one unknown item stands for it, and unlisted says why.
+// listItemsOfTask returns the items of the `for_each` node n, or a single nil item if n is nil. If the list cannot be
+// evaluated, it returns one unknown item, and the reason in unlisted.
 func (d *decoder) listItemsOfTask(frame eval.Frame, n *yaml.Node) (items []*eval.Item, unlisted eval.Found) {
 	if n == nil {
 		return []*eval.Item{nil}, unlisted
@@ -132,7 +132,7 @@ func (d *decoder) listItemsOfTask(frame eval.Frame, n *yaml.Node) (items []*eval
 	return items, unlisted
 }
 
-// nameTask gives a task its name. A name without Jinja gets the number of the item.
+// nameTask evaluates a task's name. In a loop, a name without Jinja gets the item's number appended.
 func (d *decoder) nameTask(frame eval.Frame, item outline.Item, r *resource) {
 	name, found, ok := d.env.ReadName(frame.In("name"), item.Name, false)
 	if r.found.Add(found); !ok {
@@ -157,8 +157,8 @@ func keyOf(item *eval.Item) (key int, isListed bool) {
 	return key, isListed
 }
 
-// completeTask adds what follows from the place of a task. It returns false for a task that has
-// nothing to do, because the list of its objects is empty.
+// completeTask sets `refreshonly` on a handler. It returns false if the task has nothing to do, because its list of objects
+// is empty.
 func (d *decoder) completeTask(v *schema.Vocabulary, body *model.Body, r *resource) bool {
 	if r.task.listens != nil && v.IsCommand() {
 		body.Values["refreshonly"] = model.Value{Pos: body.Pos, Text: "true", Bool: true}

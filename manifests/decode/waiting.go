@@ -17,8 +17,8 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// A resource that uses a fact which was not read is decoded as far as it is known. It gets a
-// model.Waiting as its Spec, and requires the fact.
+// A resource that uses a fact that has not been read yet is decoded as far as possible. Its Spec is a model.Waiting, and it
+// depends on the fact.
 
 // listDeciding returns the unread facts that decide whether the resources of an item exist.
 func listDeciding(f file, each *eval.Item) []string {
@@ -28,8 +28,7 @@ func listDeciding(f file, each *eval.Item) []string {
 	return each.ListUnreadFacts()
 }
 
-// nameAsFarAsKnown returns the name of a resource with the values that are known, and with the
-// other expressions as they are written.
+// nameAsFarAsKnown evaluates a resource's name partially, leaving expressions with unknown values as written.
 func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
 	if frame.File.IsJinja {
 		frame.MayBeOff = true
@@ -54,7 +53,7 @@ func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
 	return eval.Name{Text: name, Value: model.Value{Pos: frame.File.Pos(n), Text: name, Quoted: true}}
 }
 
-// nameWaitingObject returns Declaration.WaitingObject.
+// nameWaitingObject computes the value for Declaration.WaitingObject.
 func (d *decoder) nameWaitingObject(frame eval.Frame, item outline.Item, r *resource) string {
 	p := item.Type.For(model.ForName)
 	if p == nil || !r.wrong[p.Name] || len(r.deciding) == 0 && r.found.ListUnreadFacts() == nil {
@@ -66,8 +65,8 @@ func (d *decoder) nameWaitingObject(frame eval.Frame, item outline.Item, r *reso
 	return ""
 }
 
-// wait returns the Spec of a resource after its type has decoded it, and why the resource is off.
-// For a resource that waits it changes the body to what is certain.
+// wait returns spec and off (why the resource is disabled) unchanged, unless the resource depends on unread facts. In that
+// case it returns a model.Waiting, and reduces body to what is certain.
 func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off string) (model.Spec, string) {
 	facts := r.deciding
 	if len(facts) == 0 && off == "" {
@@ -84,7 +83,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil
 	for _, id := range facts {
-		if outside.IsPeerFact(id) { // nothing on this host provides it
+		if outside.IsPeerFact(id) { // another host's fact, so there is no local resource to require
 			continue
 		}
 		body.Values["require"] = addRequired(body.Values["require"], body.Pos, model.Value{Pos: body.Pos, Text: id})
@@ -97,7 +96,8 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	return w, ""
 }
 
-// keepCertainObjects drops the objects of a waiting resource if a fact may decide them, and else notes its path.
+// keepCertainObjects clears a waiting resource's managed objects if an unread fact may change them. Otherwise it sets
+// w.Path.
 func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
@@ -108,7 +108,7 @@ func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	}
 }
 
-// addRequired returns the property require of a resource at a place with a further reference. It may be the zero value.
+// addRequired returns a `require` value with ref appended and the position pos. require may be zero.
 func addRequired(require model.Value, pos model.Pos, ref model.Value) model.Value {
 	var items []model.Value
 	if require.Pos != (model.Pos{}) {
@@ -117,8 +117,8 @@ func addRequired(require model.Value, pos model.Pos, ref model.Value) model.Valu
 	return model.Value{Pos: pos, Shape: model.List, Items: append(items, ref), Default: require.Default}
 }
 
-// joinUnnamed gives the edges of a resource without a known name to an earlier one that is written
-// alike, and reports whether there is one. Their names differ only in the values that are not known.
+// joinUnnamed merges a resource whose name depends on an unread fact into an earlier resource with the same partly
+// evaluated name. It reports whether there is such a resource.
 func (d *decoder) joinUnnamed(body *model.Body, spec model.Spec, r *resource) bool {
 	w, waits := spec.(*model.Waiting)
 	if !waits || !r.isUnnamed {
@@ -138,8 +138,8 @@ func (d *decoder) joinUnnamed(body *model.Body, spec model.Spec, r *resource) bo
 	return true
 }
 
-// excuseUnknown marks the properties that a waiting resource lacks as wrong, so that problems
-// which follow from an unknown value are not reported.
+// excuseUnknown marks the unset properties of a resource that depends on unread facts, to suppress errors caused by unknown
+// values.
 func excuseUnknown(v *schema.Vocabulary, body *model.Body, r *resource) {
 	r.wrong = entry.Put(r.wrong, "", true)
 	r.excused = map[string]bool{"name": r.isUnnamed}
@@ -148,7 +148,8 @@ func excuseUnknown(v *schema.Vocabulary, body *model.Body, r *resource) {
 	}
 }
 
-// noteUnrendered notes the path of the resource in the body if it waits, or is a fact that generates its file.
+// noteUnrendered adds the current resource's path to Entries.Unrendered if the resource depends on an unread fact, or is a
+// fact with `generate`.
 func (d *decoder) noteUnrendered(frame eval.Frame, v *schema.Vocabulary, properties *yaml.Node, spec model.Spec) {
 	property := "file"
 	_, waits := spec.(*model.Waiting)
