@@ -11,11 +11,11 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// An archive without creates remembers the entries at the top of its tree, and is unpacked again
-// when one is gone. Only those count that the whole run has left: a later command may move a
-// program to its place, or remove the sources that it has built.
+// An archive without `creates` records the top-level names that it unpacked, and is unpacked again if one goes missing.
+// Only names that still exist at the end of the run are recorded, because a later command may move a binary or delete the
+// sources.
 
-// hiddenMark begins the fingerprint that stands for a name which may be a secret. No escaped name has it.
+// hiddenMark prefixes the fingerprint that is stored instead of a possibly secret name. An escaped name never contains it.
 const hiddenMark = "#"
 
 // listNames returns the names in a directory, sorted.
@@ -27,7 +27,8 @@ func listNames(dir fs.FS) (names []string, err error) {
 	return names, err
 }
 
-// keepPresent returns the words for those names that are in a directory.
+// keepPresent returns the names that exist in dir, encoded for the state: URL-escaped, or fingerprinted if they may be
+// secret.
 func (a *archive) keepPresent(dir string, names []string) (words []string) {
 	for _, name := range names {
 		switch _, err := os.Lstat(filepath.Join(dir, name)); {
@@ -41,8 +42,8 @@ func (a *archive) keepPresent(dir string, names []string) (words []string) {
 	return words
 }
 
-// findGone returns the path of a remembered entry that is missing, "" when none is. For one
-// whose name is hidden it returns the directory, and the property content.
+// findGone returns the path of a recorded top-level file that is now missing, or "". If only its fingerprint was recorded,
+// it returns the extraction directory and the property "content".
 func (a *archive) findGone(v *view) (path, property string) {
 	if len(a.creates) > 0 || len(v.last.entries) == 0 {
 		return "", ""
@@ -52,7 +53,7 @@ func (a *archive) findGone(v *view) (path, property string) {
 	}
 	names, err := listNames(os.DirFS(v.into))
 	if err != nil {
-		return "", "" // without the right to list it, nothing is known
+		return "", "" // an unreadable directory is not evidence of a missing file
 	}
 	present := map[string]bool{}
 	hidden := slices.ContainsFunc(v.last.entries, isHidden)
@@ -76,8 +77,8 @@ func (a *archive) findGone(v *view) (path, property string) {
 
 func isHidden(word string) bool { return strings.HasPrefix(word, hiddenMark) }
 
-// rememberEntries returns a function for the end of the run, which adds the entries that are left
-// to a last state.
+// rememberEntries returns a function to call at the end of the run. It returns l, encoded with the unpacked top-level names
+// that still exist.
 func (t *attempt) rememberEntries(l lastState) func() string {
 	return func() string {
 		l.entries = t.keepPresent(t.view.into, t.names)

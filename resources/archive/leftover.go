@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// traces returns what the resource leaves behind when it leaves the manifest. It is reported and
-// never removed: programs keep their data among unpacked files.
+// traces returns the archive's ownership records. If the resource is deleted from the manifest, these paths are reported as
+// orphaned but never pruned, because applications keep data among unpacked files.
 func (a *archive) traces() (list []model.Trace) {
 	switch {
 	case a.absent:
@@ -22,7 +22,7 @@ func (a *archive) traces() (list []model.Trace) {
 	return list
 }
 
-// leftover is such a path. Its check only finds out whether someone else has removed it.
+// leftover is an orphaned path of an archive. Its Check only detects whether the path has been removed.
 type leftover struct {
 	*types
 	path string

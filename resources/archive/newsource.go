@@ -9,14 +9,14 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// noteNewSource adds a note if a file resource writes the file of a file:// URL, and that file is not the
-// archive that was unpacked. Only a new checksum unpacks again, so the old version would stay without a message.
+// noteNewSource adds a note if a file resource manages the file behind a file:// URL, and that file differs from the
+// unpacked archive. Only a new `checksum` triggers unpacking, so the old version would silently remain.
 func (a *archive) noteNewSource(ctx context.Context, v *view, d *model.Decision) {
 	if a.extract == "" || a.absent || v.last == nil {
 		return
 	}
 	unpacked, err := download.ParseChecksum(v.last.unpacked)
-	if err != nil || len(d.Warnings) > 0 { // the warning about a new url gives the same advice
+	if err != nil || len(d.Warnings) > 0 { // the warning about a changed `url` gives the same advice
 		return
 	}
 	source := a.findCopiedSource()

@@ -14,19 +14,20 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// The bounds of what purge removes, as it is shown.
+// Limits on how many paths removed by `purge` are shown.
 const (
-	maxPurgeNamed  = 10  // in the reason
-	maxPurgeListed = 100 // in the diff
+	maxPurgeNamed  = 10  // in Decision.Reason
+	maxPurgeListed = 100 // in Decision.Diff
 )
 
-// showPurge adds to the decision of a plan what purge removes. Run finds that out for itself.
+// showPurge adds the paths that `purge` would remove to a plan's decision. Run computes its own list.
 func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, ask model.Ask) {
-	unpacks := v.unpack || v.fetch && a.request.Checksum.Hex == "" // the new download may be another archive
+	unpacks := v.unpack || v.fetch && a.request.Checksum.Hex == "" // without a checksum, the download may be a different archive
 	if !a.purge || !unpacks || v.tree.Kind != disk.Directory {
 		return
 	}
-	// Without steps, a saved plan is not held to the list: a program that runs there may write a log.
+	// An empty SharedWork keeps a saved plan valid if the list changes, as when an application writes a log into the
+	// directory.
 	if d.Shared = (&model.SharedWork{}); !ask.Preview {
 		return
 	}
@@ -48,33 +49,32 @@ func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, ask
 	}
 }
 
-// readNames returns the names in the archive that Run will unpack, if it is on this machine.
-// A check downloads nothing.
+// readNames lists the archive that Run will unpack, if it is already on this host. Check never downloads.
 func (a *archive) readNames(ctx context.Context, v *view, isEarly bool) ([]string, bool) {
 	var path string
 	switch u, err := url.Parse(a.request.URL); {
 	case a.keeps() && !v.fetch && a.request.Checksum.Hex != "":
 		path = a.path
-	case err == nil && u.Scheme == "file" && !isEarly: // an earlier resource may replace it
+	case err == nil && u.Scheme == "file" && !isEarly: // if isEarly, an earlier resource may still replace the file
 		path = u.Path
 	default:
 		return nil, false
 	}
 	file, err := a.openFile(path)
 	if err != nil {
-		return nil, false // Run reports it
+		return nil, false // Run reports the error
 	}
-	defer file.Close() // it was read
+	defer file.Close()
 	read, err := a.Unpack(ctx, file, nil, a.unpacking(v))
 	return read.Names, err == nil
 }
 
-// findPurged returns the paths that go when a tree with these names takes the place of the old one.
+// findPurged returns the existing paths that `purge` removes when an archive with these names is unpacked.
 func (t *attempt) findPurged(names []string) []string {
 	if !t.purge || t.view.tree.Kind != disk.Directory {
 		return nil
 	}
-	paths, _ := t.listTree(&t.view) // only the report lacks them
+	paths, _ := t.listTree(&t.view) // an error only makes the report incomplete
 	return sortByLoss(subtract(paths, names), &t.view)
 }
 
@@ -85,7 +85,7 @@ func (t *attempt) reportPurged(paths []string) {
 	}
 }
 
-// listTree returns all paths in the tree, relative to it.
+// listTree returns all paths in the extraction directory, relative to it.
 func (a *archive) listTree(v *view) ([]string, error) {
 	paths, _, err := a.Disk.Contents(v.into, math.MaxInt)
 	for i, path := range paths {
@@ -94,7 +94,7 @@ func (a *archive) listTree(v *view) ([]string, error) {
 	return paths, err
 }
 
-// subtract returns the paths without the names, and without the directories above these.
+// subtract removes names and their parent directories from paths.
 func subtract(paths, names []string) []string {
 	stays := map[string]bool{".": true}
 	for _, name := range names {
@@ -105,7 +105,7 @@ func subtract(paths, names []string) []string {
 	return slices.DeleteFunc(paths, func(path string) bool { return stays[path] })
 }
 
-// namePurged names the paths for a reason. A directory stands for all that is in it.
+// namePurged summarizes purged paths for Decision.Reason, omitting the contents of purged directories.
 func (a *archive) namePurged(paths []string) string {
 	var top []string
 	goes := map[string]bool{}
@@ -121,7 +121,7 @@ func (a *archive) namePurged(paths []string) string {
 	return named + " from " + a.extract
 }
 
-// listPurged lists the paths for a diff.
+// listPurged formats purged paths for Decision.Diff.
 func (a *archive) listPurged(label string, paths []string) (diff string) {
 	for _, path := range paths[:min(len(paths), maxPurgeListed)] {
 		diff += fmt.Sprintf("%s: %q\n", label, filepath.Join(a.extract, path))
@@ -132,13 +132,12 @@ func (a *archive) listPurged(label string, paths []string) (diff string) {
 	return diff
 }
 
-// sortByLoss puts the paths at the top of the tree first, and on each level those that the last
-// archive did not bring.
+// sortByLoss sorts purged paths by depth. At each depth, paths that did not come from the previous archive are first.
 func sortByLoss(paths []string, v *view) []string {
 	unpacked := map[string]int{}
 	if v.last != nil {
 		for _, word := range v.last.entries {
-			name, _ := url.PathUnescape(word) // a wrong name changes only the order
+			name, _ := url.PathUnescape(word) // an error only affects the order
 			unpacked[name] = 1
 		}
 	}

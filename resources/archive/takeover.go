@@ -6,8 +6,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// takeOver returns the traces that end the records of the paths which the archive has written.
-// Pruning would else remove them for a former file resource.
+// takeOver returns traces that delete existing ownership records for the unpacked paths. Otherwise pruning would remove a
+// path that a file resource used to manage.
 func (a *archive) takeOver(names []string) []model.Trace {
 	traces := make([]model.Trace, 0, len(names))
 	for _, name := range names {

@@ -7,13 +7,13 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// decideUnknownTree decides about a tree when no earlier unpacking is remembered. It returns
-// why the archive has to be unpacked, or "" when the paths of creates are enough.
+// decideUnknownTree handles an archive with no record of an earlier unpacking. It returns the reason to unpack, or "" if it
+// is enough that the `creates` paths exist.
 func (a *archive) decideUnknownTree(v *view) (reason string) {
 	switch {
 	case len(a.creates) == 0:
 		return "nothing is known of an earlier unpacking"
-	case v.due(): // Check adopts a tree only when nothing is due
+	case v.due(): // Check adopts existing files only if nothing else needs a change
 		return "it is not known which archive creates " + a.creates[0] + " is from"
 	}
 	v.adopt = a.request.Checksum.Hex != ""
@@ -21,8 +21,8 @@ func (a *archive) decideUnknownTree(v *view) (reason string) {
 	return ""
 }
 
-// lookTree looks whether the archive has to be unpacked. Below its top, the tree
-// is not compared: it belongs to the programs that use it.
+// lookTree determines whether the archive must be unpacked. It does not compare files below the top level, because
+// applications may modify them.
 func (a *archive) lookTree(v *view, unfinished string) error {
 	if err := a.findTree(v); err != nil {
 		return err
@@ -41,7 +41,7 @@ func (a *archive) lookTree(v *view, unfinished string) error {
 	return nil
 }
 
-// decideTree takes the first reason to unpack that holds. missing is a path of creates, or "".
+// decideTree records the first reason to unpack that applies. missing is a `creates` path that does not exist, or "".
 func (a *archive) decideTree(v *view, unfinished, missing string) {
 	var reason, property string
 	kind, gone := model.CauseMissing, ""
@@ -73,8 +73,7 @@ func (a *archive) decideTree(v *view, unfinished, missing string) {
 	}
 }
 
-// findTree looks at the directory to unpack into. A link there is followed, as a link on
-// the way is.
+// findTree inspects the extraction directory. It follows a symlink there, as it does in parent directories.
 func (a *archive) findTree(v *view) error {
 	v.into = a.extract
 	var err error
@@ -94,8 +93,8 @@ func (a *archive) findTree(v *view) error {
 	return disk.CheckLinkOwner(a.extract, v.tree.LinkOwner, v.uid)
 }
 
-// missing returns the first path of creates that is missing. A dangling link counts as
-// there: the archive has made it, and its target may come later.
+// missing returns the first `creates` path that does not exist. A dangling symlink counts as existing, because its target
+// may be created later.
 func (a *archive) missing() (string, error) {
 	for _, path := range a.creates {
 		s, err := a.Disk.Look(path)
