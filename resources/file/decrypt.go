@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// decodeDecrypt makes the clear text of an encrypted source the content. The loader has decrypted it.
+// decodeDecrypt uses the plaintext of an encrypted `source` as the file's content. The loader has already decrypted it.
 func (f *file) decodeDecrypt(b *model.Body) {
 	f.keepsVaults = b.Has("decrypt") && !b.Bool("decrypt")
 	switch v := b.Values["decrypt"]; {
@@ -26,7 +26,8 @@ func (f *file) decodeDecrypt(b *model.Body) {
 	}
 }
 
-// checkVault reports a vault in a tree, because Ansible would copy its clear text. The loader reports a single file.
+// checkVault reports an ansible-vault file in a recursive copy, because Ansible would decrypt it. The loader handles a
+// single-file `source`.
 func (f *file) checkVault(s *summary, c *comparison) error {
 	const advice = "; for its clear text, move it out of the directory, and give it a resource of its own with decrypt: true"
 	if !f.recurse || f.keepsVaults || c.source == "" || !c.showsContent || !f.copiesVault(c) {
@@ -42,7 +43,7 @@ func (f *file) checkVault(s *summary, c *comparison) error {
 func (f *file) copiesVault(c *comparison) bool {
 	r, _, err := c.open(&f.w.Disk)
 	if err != nil {
-		return false // the copy reports it
+		return false // copying the file reports the error
 	}
 	defer r.Close()
 	start, _ := io.ReadAll(io.LimitReader(r, int64(len(kit.VaultHeader))))

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// noteExposure returns a note when a new file has a secret and everyone may read it.
+// noteExposure returns a note if a new file contains a secret and would be world-readable.
 func (f *file) noteExposure(c *comparison) []string {
 	const readByOthers = 0o004
 	if c.kind != disk.Regular || !f.declaresSecret() {
@@ -26,10 +26,11 @@ func (f *file) noteExposure(c *comparison) []string {
 	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "%04o", and as owner the user who reads it`, *mode, *mode&0o700)}
 }
 
-// umask returns that of this process. The system call cannot read it without changing it for all threads.
+// umask returns the process's umask. It reads /proc, because the system call can only read the umask by changing it for all
+// threads.
 var umask = sync.OnceValue(func() uint32 {
 	mask := uint32(0o022)
-	status, _ := os.ReadFile("/proc/self/status") // without it, the usual mask is assumed
+	status, _ := os.ReadFile("/proc/self/status") // on error, assume 022
 	_, rest, _ := strings.Cut(string(status), "\nUmask:")
 	_, _ = fmt.Sscanf(rest, "%o", &mask)
 	return mask

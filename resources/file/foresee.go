@@ -10,8 +10,8 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// foreseeEntry decides for a directory or file that an earlier resource of the plan creates, as a
-// user does with its home. It returns false when the disk decides.
+// foreseeEntry plans for a file or directory that an earlier resource will create, such as a new user's home. It returns
+// false if the caller should compare with the disk instead.
 func (f *file) foreseeEntry(ask model.Ask, d *model.Decision) bool {
 	ahead := ask.Ahead
 	o := model.PathObject(f.path)
@@ -22,7 +22,7 @@ func (f *file) foreseeEntry(ask model.Ask, d *model.Decision) bool {
 	have, err := f.w.Disk.Look(f.path)
 	switch {
 	case err == nil && have.Kind == disk.Regular && outcome.Content != nil && f.hasOnlyAttributes():
-		return false // an edit keeps the attributes
+		return false // an edit by an earlier resource keeps owner, group and mode
 	case err != nil || have.Kind != disk.Missing || f.recurse:
 	case outcome.Directory && (f.kind == disk.Directory || f.hasOnlyAttributes()), f.foreseeContent(ask, outcome, d):
 		f.compareOutcome(outcome, d)
@@ -32,7 +32,8 @@ func (f *file) foreseeEntry(ask model.Ask, d *model.Decision) bool {
 	return false
 }
 
-// foreseeContent compares the content of a future file. It returns false when it cannot.
+// foreseeContent compares the declared content with what an earlier resource in the plan will write. It returns false if it
+// cannot.
 func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Decision) bool {
 	switch {
 	case outcome.Content == nil || outcome.Values == nil || f.kind != disk.Regular || f.download != nil:
@@ -59,7 +60,7 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 	return true
 }
 
-// compareOutcome compares the attributes of a future entry, and completes the decision.
+// compareOutcome compares the declared attributes with the planned state, and completes the decision.
 func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 	o := outcome.Object
 	for _, want := range f.foreseeAttributes(outcome) {
@@ -76,8 +77,8 @@ func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 	}
 }
 
-// foreseeAttributes returns the declared attributes of a future entry. A symbolic mode stays
-// in symbols when the mode that it changes is not known.
+// foreseeAttributes returns the declared attributes for a file that does not exist yet. A symbolic mode stays symbolic if
+// the initial mode is unknown.
 func (f *file) foreseeAttributes(outcome model.Outcome) []model.Cause {
 	if f.symbolic == nil {
 		return f.attributes(f.desired().mode)
@@ -95,7 +96,7 @@ func (f *file) foreseeAttributes(outcome model.Outcome) []model.Cause {
 
 func isNumber(name string) bool { return name[0] >= '0' && name[0] <= '9' }
 
-// attributes returns the declared owner and group, and a mode, as causes of a new entry.
+// attributes returns the declared owner, group and SELinux type, and mode, as the initial values of a new file.
 func (f *file) attributes(mode *uint32) (causes []model.Cause) {
 	add := func(property, value string) {
 		if value != "" {
@@ -113,7 +114,7 @@ func (f *file) attributes(mode *uint32) (causes []model.Cause) {
 	return causes
 }
 
-// outcome returns what the change of a comparison will leave at the path of the resource.
+// outcome predicts the state of the resource's path after the change, for later resources in the plan.
 func (f *file) outcome(c *comparison) model.Outcome {
 	o := model.Outcome{Object: model.PathObject(f.path)}
 	switch {
@@ -126,7 +127,7 @@ func (f *file) outcome(c *comparison) model.Outcome {
 	case c.showsContent:
 		r, size, err := c.open(&f.w.Disk)
 		if err == nil {
-			_ = r.Close() // nothing was read
+			_ = r.Close()
 		}
 		o.Unknown, o.Content = err != nil || size > kit.MaxEdit, f.readLater(c.desired)
 	}
@@ -134,7 +135,7 @@ func (f *file) outcome(c *comparison) model.Outcome {
 	return o
 }
 
-// isPrivate reports whether other users may not read a file, before or after its change.
+// isPrivate reports whether a file is sensitive, or unreadable by other users before or after the change.
 func (c *comparison) isPrivate() bool {
 	if c.kind != disk.Regular {
 		return false
@@ -143,7 +144,7 @@ func (c *comparison) isPrivate() bool {
 	return c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
 }
 
-// readLater returns a function that reads the declared content. Most are never asked for.
+// readLater returns a function that reads the declared content lazily, because it is rarely needed.
 func (f *file) readLater(p desired) func() (string, error) {
 	return func() (string, error) {
 		r, size, err := p.open(&f.w.Disk)

@@ -21,7 +21,8 @@ func (f *file) decodeSetype(b *model.Body) {
 	}
 }
 
-// compareLabel compares the SELinux type: the declared one, and in edition 3 otherwise that of the policy.
+// compareLabel compares the file's SELinux type with `setype`. Without `setype`, edition 3 compares it with the policy's
+// type.
 func (f *file) compareLabel(c *comparison) (err error) {
 	if f.w.Disk.FindDrift == nil {
 		return nil
@@ -38,8 +39,8 @@ func (f *file) compareLabel(c *comparison) (err error) {
 	return err
 }
 
-// findSetype returns the declared type of a path. A tree and a resource with only attributes may
-// share the path, and both have to want the same.
+// findSetype returns the `setype` declared for a path. A recursive copy and an attributes-only resource may both manage the
+// path, and must use the same type.
 func (f *file) findSetype(path string) string {
 	if other := f.w.declaredAt(path); other != nil && other.setype != "" {
 		return other.setype
@@ -52,7 +53,7 @@ func (f *file) findSetype(path string) string {
 	return f.setype
 }
 
-// listLabelled returns the declared entries for which the policy may be asked.
+// listLabelled returns the managed paths whose SELinux type may have to be looked up in the policy.
 func (w *world) listLabelled() (list []disk.Entry) {
 	w.paths.Range(func(_, declared any) bool {
 		f := declared.(*file)

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	shortChecksum = 6       // bytes of a SHA-256 that are shown
+	shortChecksum = 6       // number of SHA-256 bytes shown
 	maxHashed     = 1 << 30 // a larger file is shown by its size, because hashing it would delay the plan
 )
 
-// hidesChecksums reports whether a large file has a secret. A checksum would let a reader of the report test guesses of it.
-// starts has the beginning of the old and of the new content.
+// hidesChecksums reports whether a large file contains a secret. A checksum in the report would let a reader test guesses
+// of the secret. starts are the beginnings of the old and new content.
 func (f *file) hidesChecksums(c *comparison, lastState string, starts ...string) bool {
 	isSecret := func(text string) bool { return f.w.Redact.Redact(text) != text }
 	return f.hasSecret(c, lastState) || slices.ContainsFunc(starts, isSecret)
@@ -44,8 +44,8 @@ func (f *file) describeLarge(ctx context.Context, c *comparison) string {
 	return lines + formatChecksum(ctx, declared, size, err) + "\n"
 }
 
-// formatChecksum returns the short checksum of a file, and closes it. openErr is the error of opening the file.
-// An error does not fail the check: the apply reports it if it needs the content.
+// formatChecksum returns the short checksum of r, and closes it. openErr is the error from opening r. Errors do not fail
+// Check: the apply reports them if it needs the content.
 func formatChecksum(ctx context.Context, r io.ReadCloser, size int64, openErr error) string {
 	if openErr != nil {
 		return "unreadable"

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// warnOfLogins says that the new owner, group or mode of a path ends logins by key, or rules of sudo.
+// warnOfLogins warns if a path's new owner, group or mode would break ssh key logins or sudo rules.
 func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	if f.w.EndsLogins == nil || c.kind != disk.Regular && c.kind != disk.Directory {
 		return
@@ -22,7 +22,7 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	if isNew {
 		next = disk.State{UID: uint32(os.Geteuid()), GID: uint32(os.Getegid()), Mode: f.firstMode(c)}
 	}
-	if isNew && isSudoers(c.path) { // root creates it, whoever plans
+	if isNew && isSudoers(c.path) { // root will create the file, even if another user runs the plan
 		next.UID, next.GID = 0, 0
 	}
 	next.Mode = *cmp.Or(c.mode, &next.Mode)
@@ -35,14 +35,15 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	}
 }
 
-// judgeLogins says why an entry ends logins by key or rules of sudo, or returns "". An empty owner or group is that of the state.
+// judgeLogins returns why a path's attributes break ssh key logins or sudo rules, or "". An empty owner or group is taken
+// from have.
 func (f *file) judgeLogins(ctx context.Context, path, owner, group string, have disk.State) string {
 	id := func(n uint32) string { return strconv.FormatUint(uint64(n), 10) }
 	owner, group = cmp.Or(owner, id(have.UID)), cmp.Or(group, id(have.GID))
 	if isSudoers(path) {
 		return judgeSudoers(path, owner, group, have.Mode)
 	}
-	const byGroup, byOthers = 0o070, 0o007 // Red Hat's sshd lets the group ssh_keys read
+	const byGroup, byOthers = 0o070, 0o007 // Red Hat lets the group ssh_keys read host keys
 	isOpen := have.Mode&byOthers != 0 || have.Mode&byGroup != 0 && (group == "root" || group == "0")
 	if isOpen && isHostKey(path) {
 		return "sshd ignores the host key " + path + ` while others have access to it, and takes no login without one; set mode: "0600"`
@@ -54,14 +55,15 @@ func isHostKey(path string) bool {
 	return strings.HasPrefix(path, "/etc/ssh/ssh_host_") && strings.HasSuffix(path, "_key")
 }
 
-// isSudoers reports whether sudo reads rules from a path. In its directory, it skips names with a dot, or a tilde at their end.
+// isSudoers reports whether sudo reads rules from a path. In /etc/sudoers.d, sudo skips names that contain a dot or end in
+// a tilde.
 func isSudoers(path string) bool {
 	const directory = "/etc/sudoers.d"
 	isSkipped := strings.Contains(filepath.Base(path), ".") || strings.HasSuffix(path, "~")
 	return path == "/etc/sudoers" || path == directory || filepath.Dir(path) == directory && !isSkipped
 }
 
-// judgeSudoers says why sudo distrusts an entry, or returns "".
+// judgeSudoers returns why sudo would ignore a path with this owner, group and mode, or "".
 func judgeSudoers(path, owner, group string, mode uint32) string {
 	const byGroup, byOthers = 0o020, 0o002
 	ignores := "sudo ignores the rules in " + path
@@ -74,7 +76,8 @@ func judgeSudoers(path, owner, group string, mode uint32) string {
 	return ""
 }
 
-// warnOfLogins names for each file of keys or of sudo in the tree the first of the changing paths that ends its logins.
+// warnOfLogins warns if a recursive owner or mode change would make sshd or sudo ignore a key or sudoers file. For each
+// file, it names the topmost offending path in changing.
 func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, changing []string) {
 	if t.dir.w.KeyFiles == nil {
 		return
@@ -98,7 +101,7 @@ func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, cha
 	}
 }
 
-// judgeLogins says why an entry ends logins by key once it has all attributes of the tree, or returns "".
+// judgeLogins returns why the recursive owner and mode would break ssh key logins or sudo rules at path, or "".
 func (t *treeAttribute) judgeLogins(ctx context.Context, path string) string {
 	f := t.dir
 	next, err := f.w.Disk.Look(path)

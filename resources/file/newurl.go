@@ -10,17 +10,17 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// downloaded is a file whose checksum decides. It remembers its URL, and downloads a new one once:
-// otherwise a forgotten checksum would keep the old version in silence.
+// downloaded is a file with a URL `source` and a `checksum`. It records the URL, and downloads once when the URL changes.
+// Otherwise, forgetting to update `checksum` would silently keep the old version.
 type downloaded struct {
 	*file
-	compares bool // Run has to compare the new URL, as Check has found
+	compares bool // Check found a changed URL, which Run must download and compare
 }
 
-// urlMark begins the word before the last state of the file, which identifies its checksum and its URL.
+// urlMark starts the prefix of the stored last state that identifies the checksum and the URL.
 const urlMark = "url="
 
-// spec returns the file, as a download where its checksum decides.
+// spec returns f, wrapped in downloaded if a checksum determines whether to download.
 func (f *file) spec() model.Spec {
 	if f.download == nil || f.download.Checksum.Hex == "" || f.onlyCreate {
 		return f
@@ -28,8 +28,8 @@ func (f *file) spec() model.Spec {
 	return &downloaded{file: f}
 }
 
-// splitState returns the source in a last state, and the state of the file. The source is "" unless
-// the state is of the declared checksum.
+// splitState splits a stored last state into the URL's hash and the file's own state. source is "" if the state was stored
+// for another checksum.
 func (f *downloaded) splitState(state string) (source, rest string) {
 	if !strings.HasPrefix(state, urlMark) {
 		return "", state
@@ -49,13 +49,13 @@ func (f *downloaded) mark() string {
 	return urlMark + f.w.env.Sum(f.download.Checksum.String()) + ":"
 }
 
-// Check is that of the file, and also finds a new URL.
+// Check runs the file's Check, and also detects a changed URL.
 func (f *downloaded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	whole := ask.LastState
 	var source string
 	source, ask.LastState = f.splitState(whole)
 	d, err := f.file.Check(ctx, ask)
-	// With a diff, the content is downloaded in any case.
+	// If there is a diff, the content is downloaded anyway.
 	f.compares = d.Diff == "" && download.IsOtherSource(source, f.download.Source(f.w.Redact))
 	switch state := f.joinState(cmp.Or(d.LastState, ask.LastState)); {
 	case err != nil || d.Act:
@@ -68,7 +68,7 @@ func (f *downloaded) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	return d, err
 }
 
-// Run compares a new URL before it changes anything.
+// Run verifies a changed URL against the checksum before it changes anything.
 func (f *downloaded) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	if f.compares {
 		if again, err := f.compareURL(ctx, stage); err != nil {

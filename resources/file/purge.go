@@ -18,30 +18,30 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// purger is a directory with purge: true. Its check finds the undeclared entries, and a purge
-// removes them later in the run.
+// purger wraps a directory with `purge: true`. Its Check finds the undeclared entries, and a separate purge step removes
+// them later in the run.
 type purger struct {
 	model.Spec
 	dir    *file
-	found  []entry // the undeclared entries at the turn of the directory
+	found  []entry // the undeclared entries when the directory was checked
 	unread error   // why Check could not list them
 }
 
-// entry is a path with the time of its last change.
+// entry is a path with its modification time.
 type entry struct {
 	path     string
 	modified time.Time
 }
 
-// purge removes the entries that its directory has found, as far as they are still undeclared. A file
-// that a later resource has written again stays, as a new one does.
+// purge removes the entries that its purger found, if they are still undeclared. Files that were created or rewritten since
+// then are kept.
 type purge struct {
 	of *purger
-	// entries are those that Check has named. Run removes no others, so a saved plan binds them.
+	// entries are the paths that Check reported. Run removes no others, so it cannot exceed a saved plan.
 	entries []string
 }
 
-// withPurge returns the spec of a resource together with its property purge.
+// withPurge decodes `purge` and `spare`, and wraps spec in a purger if `purge` is set.
 func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
 	f.decodeSpared(b)
 	switch {
@@ -79,7 +79,7 @@ func (f *file) decodeSpared(b *model.Body) {
 
 func (f *file) isSpared(path string) bool {
 	return slices.ContainsFunc(f.spared, func(pattern string) bool {
-		matches, _ := filepath.Match(pattern, filepath.Base(path)) // decodeSpared has seen it
+		matches, _ := filepath.Match(pattern, filepath.Base(path)) // decodeSpared validated the pattern
 		return matches
 	})
 }
@@ -89,10 +89,10 @@ func isNearRoot(path string) bool {
 	return parent == filepath.Dir(parent)
 }
 
-// Keeps asks the directory, which may be a tree.
+// Keeps delegates to the directory's resource, which may be a recursive copy.
 func (p *purger) Keeps(left model.Leftover) bool { return p.dir.Keeps(left) }
 
-// Check also finds the undeclared entries.
+// Check runs the directory's Check, and finds the undeclared entries.
 func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := p.Spec.Check(ctx, ask)
 	if p.found = nil; err != nil || len(d.Unread) > 0 {
@@ -106,13 +106,13 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 			p.found = append(p.found, entry{path, info.ModTime()})
 		}
 	}
-	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // it may be a former name of this one
+	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // the other manifest may be this one under a previous name
 		d.Notes = append(d.Notes, fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
 	}
 	if s.hasEmptySource {
 		d.Notes = append(d.Notes, "purge leaves the copies, because "+p.dir.source+" is empty; --prune confirms their removal")
 	}
-	if errors.Is(err, fs.ErrPermission) { // a plan says that it could not read it, and Run fails
+	if errors.Is(err, fs.ErrPermission) { // a plan reports the directory as unreadable, and Run fails
 		p.unread = model.NotPermitted(err)
 		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("purge (%s)", err)}
 		return d, nil
@@ -120,7 +120,7 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	return d, err
 }
 
-// Run makes the directory as declared.
+// Run applies the directory's own changes. It removes no entries.
 func (p *purger) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	if p.unread != nil {
 		return model.Effect{}, p.unread
@@ -128,10 +128,10 @@ func (p *purger) Run(ctx context.Context, stage model.Stage) (model.Effect, erro
 	return p.Spec.Run(ctx, stage)
 }
 
-// About says that the purge reads and changes only its entries.
+// About marks the purge as independent, because it touches only its own entries.
 func (*purge) About() model.About { return model.About{Independent: true} }
 
-// Check names the entries that go.
+// Check lists the entries to remove.
 func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	s := &search{file: p.of.dir, ask: ask, leftTo: map[string][]string{}}
 	for _, e := range p.of.found {
@@ -171,7 +171,7 @@ func (p *purge) Run(ctx context.Context, _ model.Stage) (effect model.Effect, er
 		if err == nil {
 			done, err = env.Disk.Remove(p.entries[i], p.of.dir.force)
 		} else if have, lookErr := env.Disk.Look(p.entries[i]); lookErr == nil && have.Kind == disk.Missing {
-			err = nil // an earlier attempt or another program has removed it
+			err = nil // an earlier attempt or another program already removed it
 		}
 		effect.Began, effect.Unchanged = effect.Began || done, effect.Unchanged && !done
 	}
@@ -185,18 +185,18 @@ type search struct {
 	*file
 	ask       model.Ask
 	entries   []string
-	names     []string // of the entries, as they are shown
+	names     []string // display names of entries
 	warnings  []string
 	obstacles []error
-	leftTo    map[string][]string // the entries that only another manifest declares, by that manifest
+	leftTo    map[string][]string // entries that only another manifest declares, by manifest
 
-	hasEmptySource bool // it has left copies of its own tree for that reason
+	hasEmptySource bool // copied files were kept because the `source` directory is empty
 }
 
 func (s *search) start() error {
 	have, err := s.w.Disk.Look(s.path)
 	switch resolved := s.w.Disk.Real(s.path); {
-	case err != nil || have.Kind != disk.Directory: // the directory is new, or a link
+	case err != nil || have.Kind != disk.Directory: // the directory does not exist yet, or is a symlink
 		return err
 	case isNearRoot(resolved):
 		return fmt.Errorf("refusing to purge %s: it is %s, which is directly below /", s.path, resolved)
@@ -207,7 +207,8 @@ func (s *search) start() error {
 	case s.ask.Owner == nil:
 		return errors.New("purge: this run does not know the entries of other resources")
 	}
-	// Only a resource that may make any entry, such as an archive, owns a name that cannot be declared.
+	// No resource can declare a name with a NUL byte. If that name has an owner, it is a resource that may create any file
+	// here, such as an archive.
 	if owner := s.ask.Owner(model.PathObject(filepath.Join(s.path, "\x00"))); owner != "" {
 		s.warnings = []string{fmt.Sprintf("purge removes nothing: %s puts files into %s that it does not name", owner, s.path)}
 		return nil
@@ -231,7 +232,7 @@ func (s *search) visitEntries(dir string) error {
 	return err
 }
 
-// isMounted reports whether something is mounted at a path or below it, and warns of that.
+// isMounted reports whether there is a mount point at or below path, and adds a warning if so.
 func (s *search) isMounted(path string) bool {
 	err := s.w.Disk.Obstacle(path)
 	if errors.Is(err, disk.ErrMountPoint) {
@@ -244,7 +245,8 @@ func (s *search) isMounted(path string) bool {
 	return false
 }
 
-// isDeclared reports whether an entry belongs to a resource or to settle, or is removed by now.
+// isDeclared reports whether purge must skip a path: it matches `spare`, belongs to a resource or to settle, or an earlier
+// resource removes it.
 func (s *search) isDeclared(path string) bool {
 	if s.isSpared(path) || s.isCopied(path) {
 		return true
@@ -257,7 +259,7 @@ func (s *search) isDeclared(path string) bool {
 		return true
 	}
 	if name := filepath.Base(path); strings.HasPrefix(name, ".") && strings.HasSuffix(name, ".settle-new") {
-		return true // another run may be writing it
+		return true // a temporary file that another run may be writing
 	}
 	resolved := filepath.Join(s.w.Disk.Real(filepath.Dir(path)), filepath.Base(path))
 	if disk.IsWithin(s.base.Dir, path) || disk.IsWithin(s.w.Disk.Real(s.base.Dir), resolved) || s.w.Disk.CheckOutsideState(path, s.w.StateDir, true) != nil {
@@ -267,7 +269,7 @@ func (s *search) isDeclared(path string) bool {
 	return outcome.Absent
 }
 
-// isCopied reports whether a tree of the manifest has an entry, or may have it once its source exists.
+// isCopied reports whether a recursive copy in the manifest provides path, or might once its `source` exists.
 func (s *search) isCopied(path string) bool {
 	for dir := filepath.Dir(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if tree := s.w.declaredAt(dir); tree != nil && tree.recurse {
@@ -297,8 +299,8 @@ func (s *search) add(path string, isDir bool) {
 	s.entries, s.names = append(s.entries, path), append(s.names, name)
 }
 
-// describe returns the decision to remove the entries. The diff names each, and shows no content: an
-// undeclared file may hold a secret that settle does not know.
+// describe returns the decision to remove the entries. The diff shows only names, because an undeclared file may contain a
+// secret that settle cannot redact.
 func (s *search) describe() model.Decision {
 	d := model.Decision{Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names), Warnings: s.warnings}
 	d.Diff = fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// withTreeMode returns the spec of a resource together with its property recurse_mode. It follows
-// recurse_owner, because a new owner takes setuid away.
+// withTreeMode decodes `recurse_mode`, and wraps spec if it is set. The mode is applied after `recurse_owner`, because
+// chown clears setuid.
 func (f *file) withTreeMode(b *model.Body, spec model.Spec) model.Spec {
 	const property = "recurse_mode"
 	fits := f.kind == disk.Directory && b.Has("mode")
@@ -31,8 +31,8 @@ func (f *file) withTreeMode(b *model.Body, spec model.Spec) model.Spec {
 	return spec
 }
 
-// modeBelow returns the mode for an undeclared entry of the tree. No file gains setuid or setgid:
-// anyone who may write to the tree could have put it there.
+// modeBelow returns the mode that `recurse_mode` gives an undeclared file or directory. A file never gains setuid or
+// setgid, because anyone with write access to the tree could have planted it.
 func (f *file) modeBelow(have uint32, kind disk.Kind) uint32 {
 	var want uint32
 	if f.symbolic != nil {
@@ -49,8 +49,8 @@ func (f *file) modeBelow(have uint32, kind disk.Kind) uint32 {
 	return want
 }
 
-// isModeDeclared reports whether a resource gives a mode to an entry of the tree under another path,
-// or by a copy from above the tree. The two would change it in every run.
+// isModeDeclared reports whether another resource sets the mode of path, through a symlinked path or a recursive copy into
+// a parent directory. The two resources would otherwise undo each other in every run.
 func (f *file) isModeDeclared(path, resolved string) bool {
 	w := f.w
 	w.indexModes.Do(w.findModes)
@@ -65,7 +65,7 @@ func (f *file) isModeDeclared(path, resolved string) bool {
 	return false
 }
 
-// findModes notes where the paths lead for which a mode is declared.
+// findModes fills w.modes with the symlink-resolved paths that have a declared `mode`.
 func (w *world) findModes() {
 	w.modes = map[string]bool{}
 	for _, value := range w.paths.Range {
@@ -75,19 +75,20 @@ func (w *world) findModes() {
 	}
 }
 
-// exposes reports whether everyone could then read a file that only its owner or group can read now.
+// exposes reports whether `recurse_mode` would make a private file world-readable.
 func (f *file) exposes(s disk.Stray) bool {
 	return s.Kind == disk.Regular && s.Mode&0o004 == 0 && f.modeBelow(s.Mode, s.Kind)&0o004 != 0
 }
 
-// isTracked reports whether git would take the new mode of an entry for a local change in a declared checkout.
+// isTracked reports whether `recurse_mode` would flip a file's execute bit in a managed git checkout, which git treats as a
+// local change.
 func (t *treeAttribute) isTracked(s disk.Stray) bool {
 	const executable = 0o100
 	return s.Kind == disk.Regular && (s.Mode^t.dir.modeBelow(s.Mode, s.Kind))&executable != 0 && t.isInCheckout(s.Path)
 }
 
-// skipsMode reports whether recurse_mode leaves out a directory. git replaces files in .git even when it only reads.
-// A wider mode in .ssh would show private keys, and make sshd ignore the authorized ones.
+// skipsMode reports whether `recurse_mode` skips a directory. It skips .git because even read-only git commands replace
+// files there. It skips .ssh because a wider mode would expose private keys, and make sshd ignore authorized_keys.
 func (t *treeAttribute) skipsMode(dir string) bool {
 	other := t.dir.w.declaredAt(dir)
 	return other != nil && other.setsTreeMode || filepath.Base(dir) == ".ssh" || filepath.Base(dir) == ".git" && t.isInCheckout(dir)

@@ -15,23 +15,23 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// systemTrees are the directories whose files belong to many accounts. A path such as
-// /var/${var.name} becomes one of them when the value is empty.
+// systemTrees are the system directories whose owner and mode are never changed recursively. A path such as
+// /var/${var.name} becomes one of them if the variable is empty.
 var systemTrees = []string{
 	"/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/proc", "/run", "/sbin", "/sys", "/tmp", "/usr",
 	"/usr/bin", "/usr/lib", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/spool", "/var/tmp",
 }
 
-// treeAttribute is a directory with recurse_owner or recurse_mode. It adds that attribute of
-// everything below the directory to the work of the directory itself.
+// treeAttribute wraps a directory with `recurse_owner` or `recurse_mode`, and also sets that attribute on everything below
+// it.
 type treeAttribute struct {
 	model.Spec
 	dir   *file
 	name  string                    // propOwner or propMode
-	owner func(model.Object) string // Ask.Owner of the check, for Run
+	owner func(model.Object) string // Ask.Owner, saved by Check for Run
 }
 
-// withTreeOwner returns the spec of a resource together with its property recurse_owner.
+// withTreeOwner decodes `recurse_owner`, and wraps spec if it is set.
 func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
 	const property = "recurse_owner"
 	fits := f.kind == disk.Directory && f.owner+f.group != ""
@@ -52,22 +52,22 @@ func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
 	return spec
 }
 
-// Keeps asks the directory, which may be a tree.
+// Keeps delegates to the directory's resource, which may be a recursive copy.
 func (t *treeAttribute) Keeps(left model.Leftover) bool { return t.dir.Keeps(left) }
 
-// strays are the undeclared entries that lack the owner, the group or the mode.
+// strays are the undeclared files and directories whose owner, group or mode is wrong.
 type strays struct {
 	paths   []string          // sorted
-	shared  []string          // files that also have a name outside of the tree
-	inside  map[uint64]bool   // inodes of the files with several names that are all in the tree
-	changes map[string]string // of the modes, in words
+	shared  []string          // files that also have a hard link outside the tree
+	inside  map[uint64]bool   // inodes whose hard links are all inside the tree
+	changes map[string]string // formatted mode change, by path
 
-	checkouts []string // declared ones of another user
-	tracked   []string // files of declared checkouts whose execute bit would change
-	exposed   []string // private files that everyone could then read
+	checkouts []string // managed git checkouts that belong to another user
+	tracked   []string // files in managed git checkouts whose execute bit would change
+	exposed   []string // private files that would become world-readable
 }
 
-// Check adds the entries that differ to the decision of the directory.
+// Check runs the directory's Check, and adds the entries below it that need a change.
 func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	t.owner = ask.Owner
 	d, err := t.Spec.Check(ctx, ask)
@@ -76,13 +76,13 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	}
 	search, ok, err := t.prepare(ask.Ahead)
 	if !ok {
-		if have, _ := t.dir.w.Disk.Look(t.dir.path); have.Kind == disk.Link { // the directory has reported an error
+		if have, _ := t.dir.w.Disk.Look(t.dir.path); have.Kind == disk.Link { // the directory's own Check reports any error
 			d.Notes = append(d.Notes, fmt.Sprintf("recurse_%s does not follow the link %s; declare the directory that it leads to", t.name, t.dir.path))
 		}
 		return d, err
 	}
 	found, err := t.find(ctx, search)
-	if errors.Is(err, model.ErrNotPermitted) { // a plan says that it could not read it, and Run fails
+	if errors.Is(err, model.ErrNotPermitted) { // a plan reports the tree as unreadable, and Run fails
 		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("recurse_%s (%s)", t.name, err)}
 		return d, nil
 	}
@@ -101,7 +101,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	return t.describe(d, found), nil
 }
 
-// noteFindings names the entries that the change leaves out, or exposes.
+// noteFindings adds warnings and notes about files that the change skips or makes world-readable.
 func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
 	if len(found.shared) > 0 {
 		d.Warnings = append(d.Warnings, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
@@ -117,8 +117,8 @@ func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
 	}
 }
 
-// prepare returns the search for the tree. It returns false when there is no tree yet, or no such
-// account: the directory reports that.
+// prepare returns the parameters for searching the tree. It returns false if the directory, user or group does not exist
+// yet, which the directory's own Check reports.
 func (t *treeAttribute) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool, err error) {
 	f := t.dir
 	if s.UID, ok = foreseeID(ahead, model.UserObject(f.owner)); !ok {
@@ -148,7 +148,8 @@ func (t *treeAttribute) prepare(ahead *model.Foresight) (s disk.StraySearch, ok 
 	return s, err == nil, err
 }
 
-// foreseeID returns nil for an account without a name. A new account gets an id that no file has.
+// foreseeID returns the uid or gid of account, or nil if its name is empty. An account that the plan has yet to create gets
+// an id that no file has.
 func foreseeID(ahead *model.Foresight, account model.Object) (*uint32, bool) {
 	if account.Name == "" {
 		return nil, true
@@ -160,7 +161,8 @@ func foreseeID(ahead *model.Foresight, account model.Object) (*uint32, bool) {
 	return id, err == nil
 }
 
-// find lists the strays. A file with a name outside of the tree may be anyone's, so it stays.
+// find lists the entries whose owner, group or mode is wrong. A file with a hard link outside the tree is not changed,
+// because it may belong to anyone.
 func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (strays, error) {
 	found := strays{inside: map[uint64]bool{}, changes: map[string]string{}}
 	resolved := t.dir.w.Disk.Real(t.dir.path)
@@ -190,7 +192,7 @@ func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (stra
 	return found, err
 }
 
-// finish adds the files that have several names, and sorts the lists.
+// finish classifies the hard-linked files, and sorts the lists.
 func (found *strays) finish(linked map[uint64][]disk.Stray) {
 	for inode, names := range linked {
 		list := &found.shared
@@ -208,8 +210,8 @@ func (found *strays) finish(linked map[uint64][]disk.Stray) {
 	slices.Sort(found.exposed)
 }
 
-// isDeclared reports whether another resource decides the attributes of an entry. Edits keep them,
-// and an archive sets them only while it unpacks.
+// isDeclared reports whether another resource manages the entry's owner and mode. `line` and `block` resources do not count
+// because they preserve both, and archives set them only while unpacking.
 func (t *treeAttribute) isDeclared(s disk.Stray) bool {
 	w := t.dir.w
 	if w.declaredAt(s.Path) != nil {
@@ -220,7 +222,7 @@ func (t *treeAttribute) isDeclared(s disk.Stray) bool {
 			return true
 		}
 	}
-	if t.owner == nil || s.Kind == disk.Directory && filepath.Base(s.Path) != ".ssh" { // Owner also answers for the paths below
+	if t.owner == nil || s.Kind == disk.Directory && filepath.Base(s.Path) != ".ssh" { // Ask.Owner would also match the paths below a directory
 		return false
 	}
 	owner := t.owner(model.PathObject(s.Path))
@@ -228,8 +230,8 @@ func (t *treeAttribute) isDeclared(s disk.Stray) bool {
 	return owner != "" && ref.Type != "line" && ref.Type != "block" && owner != t.owner(model.PathObject(filepath.Join(filepath.Dir(s.Path), "\x00")))
 }
 
-// isCheckout reports whether an entry is a declared checkout of another user. git refuses to work in
-// a directory that its user does not own.
+// isCheckout reports whether an entry is a managed git checkout of another user. git refuses to work in a directory that
+// its user does not own.
 func (t *treeAttribute) isCheckout(s disk.Stray, uid *uint32) bool {
 	if s.Kind != disk.Directory || t.owner == nil {
 		return false
@@ -242,9 +244,8 @@ func (t *treeAttribute) isCheckout(s disk.Stray, uid *uint32) bool {
 	return ref.Type == "git"
 }
 
-// describe adds the entries to a decision: their number, and the first few.
+// describe adds the number of entries to change, and the first few paths, to a decision.
 func (t *treeAttribute) describe(d model.Decision, found strays) model.Decision {
-	// A plan names the first five entries, and counts the rest.
 	const listed = 5
 	f, paths := t.dir, found.paths
 	to := strings.TrimSuffix(f.owner+":"+f.group, ":")
@@ -268,7 +269,7 @@ func (t *treeAttribute) describe(d model.Decision, found strays) model.Decision 
 	return d
 }
 
-// Run makes the directory as declared, and gives it the entries below it.
+// Run applies the directory's own changes, and then sets the owner or mode of the entries below it.
 func (t *treeAttribute) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := t.Spec.Run(ctx, stage)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// addSubjects adds what the change of one path touches to a reversal, which may be nil.
+// addSubjects adds the undo targets for the change of one path to r, which may be nil.
 func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	if r == nil {
 		return
@@ -39,18 +39,18 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	}
 }
 
-// hasSecret reports whether the declared content of a path has a secret, or the content of the last apply had one.
+// hasSecret reports whether a path's declared content contains a secret, or did at the last apply.
 func (f *file) hasSecret(c *comparison, lastState string) bool {
 	return c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
 }
 
-// onlyCreates reports whether no resource decides the content of a file once it exists.
+// onlyCreates reports whether settle only creates the file, and no resource manages its content afterwards.
 func (f *file) onlyCreates(c *comparison) bool {
 	isEdited := f.w.EditedBy != nil && f.w.EditedBy(c.path) != ""
 	return c.kind == disk.Regular && (!c.hasContent() || c.keepsContent) && !isEdited
 }
 
-// sumGoal adds what is declared for one path to a Reversal.Goal.
+// sumGoal extends goal, a Reversal.Goal digest, with the declared state of one path.
 func (f *file) sumGoal(goal string, c *comparison) string {
 	h, mode := sha256.New(), ""
 	if f.symbolic != nil {
@@ -66,7 +66,7 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 		_, _ = fmt.Fprintf(h, "%q", []string{c.download.URL, c.download.Checksum.Hex})
 	}
 	if c.showsContent && (c.content != nil || c.source != "") {
-		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports an error
+		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports the error
 			defer r.Close()
 			_, _ = io.Copy(h, r)
 		}
@@ -74,10 +74,10 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// addSubjects adds the entries below the directory to its reversal, which is nil when the directory is as declared.
+// addSubjects adds the entries below the directory to r as undo targets. r is nil if the directory itself needs no change.
 func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Reversal {
 	r = cmp.Or(r, &model.Reversal{})
-	if r.Goal != "" { // that of the directory alone is another change
+	if r.Goal != "" { // distinguish this from a change of the directory alone
 		r.Goal += t.name
 	}
 	switch {
@@ -87,18 +87,18 @@ func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Re
 		r.Lasting = fmt.Sprintf("it changes the mode of more than %d entries", kit.MaxKeptEntries)
 	default:
 		for _, path := range paths {
-			have, _ := t.dir.w.Disk.Look(path) // Describe reports the error
+			have, _ := t.dir.w.Disk.Look(path) // taking the snapshot reports the error
 			r.Subjects = append(r.Subjects, kit.AttributeSubject(path, have.Kind))
 		}
 	}
 	return r
 }
 
-// listSubjects returns the reversal of a purge.
+// listSubjects returns the undo targets of a purge.
 func (s *search) listSubjects() *model.Reversal {
 	r := &model.Reversal{}
 	for _, path := range s.entries {
-		have, _ := s.w.Disk.Look(path) // Describe reports the error
+		have, _ := s.w.Disk.Look(path) // taking the snapshot reports the error
 		s.w.env.AddLoss(r, kit.PathSubject(path), have)
 	}
 	kit.MarkRemoved(r)

@@ -21,9 +21,9 @@ type symbolicMode struct {
 	steps []modeStep
 }
 
-// modeStep is one operator with its letters.
+// modeStep is one operation of a symbolic mode, such as +rw.
 type modeStep struct {
-	classes  uint32 // the bits of u, g and o; 0: none is named, and the umask decides
+	classes  uint32 // mask of the named classes (u, g, o); if 0, the umask applies
 	operator byte
 	letters  string
 }
@@ -31,13 +31,13 @@ type modeStep struct {
 var (
 	modeClause = model.Pattern(`^([ugoa]*)((?:[-+=](?:[ugo]|[rwxXst]+)|=)+)$`)
 	modeAction = model.Pattern(`[-+=][^-+=]*`)
-	// chmod would read -rwxr-xr-x as three removals.
+	// modeListing matches ls output such as -rwxr-xr-x, which chmod would read as three removals.
 	modeListing = model.Pattern(`^-?([r-][w-][xsStT-]){3}$`)
 
-	symbolicModes sync.Map // text -> *symbolicMode, of those that were accepted
+	symbolicModes sync.Map // cache of valid modes: string -> *symbolicMode
 )
 
-// decodeAnyMode reads a mode in octal or in symbols. At most one result is not nil.
+// decodeAnyMode decodes an octal or symbolic `mode`. At most one result is non-nil.
 func decodeAnyMode(b *model.Body) (*uint32, *symbolicMode) {
 	text := b.Text("mode")
 	if !strings.ContainsAny(text, "+-=") || modeListing().MatchString(text) {
@@ -59,7 +59,7 @@ func decodeAnyMode(b *model.Body) (*uint32, *symbolicMode) {
 	return nil, nil
 }
 
-// parseSymbolic returns nil for a string that is no symbolic mode.
+// parseSymbolic parses a symbolic mode. It returns nil if text is invalid.
 func parseSymbolic(text string) *symbolicMode {
 	m := &symbolicMode{text: text}
 	for clause := range strings.SplitSeq(text, ",") {
@@ -78,7 +78,8 @@ func parseSymbolic(text string) *symbolicMode {
 	return m
 }
 
-// converges reports whether a second application changes no mode. No step reads the upper three bits.
+// converges reports whether m is idempotent. It only tests the nine permission bits, because no step reads setuid, setgid
+// or sticky.
 func (m *symbolicMode) converges() bool {
 	for mode := range uint32(0o1000) {
 		for _, kind := range []disk.Kind{disk.Regular, disk.Directory} {
@@ -90,14 +91,14 @@ func (m *symbolicMode) converges() bool {
 	return true
 }
 
-// apply returns the mode that an entry gets.
+// apply returns the result of applying m to mode.
 func (m *symbolicMode) apply(mode uint32, kind disk.Kind) uint32 {
 	for _, s := range m.steps {
 		bits, cleared := s.selectBits(mode, kind)&s.classes, s.classes
 		if s.classes == 0 {
 			bits, cleared = s.selectBits(mode, kind)&^umask(), 0o7777
 		}
-		if kind == disk.Directory { // it loses these only by -s
+		if kind == disk.Directory { // a directory loses setuid and setgid only through -s
 			cleared &^= setID
 		}
 		switch s.operator {
@@ -112,7 +113,7 @@ func (m *symbolicMode) apply(mode uint32, kind disk.Kind) uint32 {
 	return mode
 }
 
-// selectBits returns the bits that the letters stand for, in all classes.
+// selectBits returns the bits that the step's letters select, for user, group and others alike.
 func (s modeStep) selectBits(mode uint32, kind disk.Kind) (bits uint32) {
 	for _, letter := range s.letters {
 		switch letter {
@@ -133,7 +134,7 @@ func (s modeStep) selectBits(mode uint32, kind disk.Kind) (bits uint32) {
 	return bits
 }
 
-// firstMode returns the mode that a new entry would get without a declared one.
+// firstMode returns the mode that a new file or directory gets if `mode` is unset.
 func (f *file) firstMode(c *comparison) uint32 {
 	mode := c.bits
 	switch {
@@ -146,11 +147,11 @@ func (f *file) firstMode(c *comparison) uint32 {
 	}
 	for dir := filepath.Dir(c.path); c.kind == disk.Directory; dir = filepath.Dir(dir) {
 		if above, err := f.w.Disk.Look(f.w.Disk.Real(dir)); err != nil || above.Kind != disk.Missing {
-			return mode&^umask() | above.Mode&setGID // a directory inherits it
+			return mode&^umask() | above.Mode&setGID // a directory inherits setgid from its parent
 		}
 	}
 	return mode &^ umask()
 }
 
-// enterable returns the mode of a directory in a tree with an octal mode: whoever may read it may enter it.
+// enterable adds the execute bit wherever mode has the read bit, for directories that get an octal mode recursively.
 func enterable(mode uint32) uint32 { return mode | mode&0o444>>2 }

@@ -14,10 +14,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// appendTraces adds the traces that the change of a path will leave.
+// appendTraces appends the ownership records that changing a path will produce.
 func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
 	isOwn := c.path == f.path
-	if !c.showsContent || !isOwn && (!f.recurse || !disk.IsWithin(c.path, f.path)) { // else a link leads there
+	if !c.showsContent || !isOwn && (!f.recurse || !disk.IsWithin(c.path, f.path)) { // a path outside the resource's own tree was reached through a symlink
 		return traces
 	}
 	trace := model.Trace{Object: model.PathObject(c.path)}
@@ -37,7 +37,8 @@ func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
 	return append(traces, trace)
 }
 
-// appendSeen adds the trace of an entry whose content is as declared. Only own needs a digest, or the entries of a tree.
+// appendSeen appends the ownership record for a path whose content is already as declared. Files are hashed, and a copied
+// tree's children recorded, only with `own: true`.
 func (f *file) appendSeen(traces []model.Trace, c *comparison, ask model.Ask) []model.Trace {
 	if c.showsContent || c.kind == disk.Missing || c.have.Kind != c.kind {
 		return traces
@@ -55,13 +56,13 @@ func (f *file) appendSeen(traces []model.Trace, c *comparison, ask model.Ask) []
 	case f.own, c.kind == disk.Directory:
 		trace.Proof = f.prove(c)
 	}
-	if f.own && c.keepsContent && ask.Proof != nil { // settle may have created it with an earlier content
+	if f.own && c.keepsContent && ask.Proof != nil { // settle may have created the file with earlier content
 		trace.Proof = cmp.Or(ask.Proof(trace.Object), trace.Proof)
 	}
 	return append(traces, trace)
 }
 
-// appendParents adds the missing directories above the path.
+// appendParents appends an ownership record for each missing parent directory.
 func (f *file) appendParents(traces []model.Trace) []model.Trace {
 	for dir := filepath.Dir(f.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if have, err := f.w.Disk.Look(dir); err != nil || have.Kind != disk.Missing {
@@ -72,10 +73,10 @@ func (f *file) appendParents(traces []model.Trace) []model.Trace {
 	return traces
 }
 
-// Keeps reports whether an entry is in the source of the tree, also one that another resource has
-// made. A source that is missing or empty keeps all copies: the run may fill it.
+// Keeps reports whether a path still exists in the `source` of a recursive copy, and so must not be pruned, even if another
+// resource created it. If `source` is missing or empty, all copies are kept, because the run may still fill it.
 func (f *file) Keeps(left model.Leftover) bool {
-	rel, _ := filepath.Rel(f.path, left.Name) // both are absolute
+	rel, _ := filepath.Rel(f.path, left.Name) // both paths are absolute
 	if _, err := os.Lstat(filepath.Join(f.source, rel)); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
 		return true
 	}
@@ -91,7 +92,8 @@ func (f *file) Keeps(left model.Leftover) bool {
 	return err != nil
 }
 
-// prove returns the proof of the declared entry. Of a sensitive file the state has a digest only with own.
+// prove returns the fingerprint of the declared file, directory or symlink, or "". A sensitive file gets one only with
+// `own: true`.
 func (f *file) prove(c *comparison) string {
 	switch {
 	case c.kind == disk.Directory:
@@ -108,7 +110,7 @@ func (f *file) prove(c *comparison) string {
 	}
 	r, size, err := c.open(&f.w.Disk)
 	if err != nil {
-		return "" // Run reports it
+		return "" // Run reports the error
 	}
 	defer r.Close()
 	if size > sumBytes {
@@ -121,7 +123,7 @@ func (f *file) prove(c *comparison) string {
 	return f.w.env.ProveFile(c.path, digest, c.sensitive || f.declaresSecret() || f.copiesSecret(c))
 }
 
-// proveDownload returns the trace of a file that was just downloaded, and whose SHA-256 is not declared.
+// proveDownload returns the ownership record for a file that was just downloaded without a declared SHA-256.
 func (f *file) proveDownload(c *comparison) []model.Trace {
 	if c.download == nil || !c.showsContent || f.prove(c) != "" {
 		return nil
@@ -133,7 +135,7 @@ func (f *file) proveDownload(c *comparison) []model.Trace {
 	return []model.Trace{{Object: model.PathObject(c.path), Proof: proof}}
 }
 
-// proveInPlace returns the proof of the content that a file has now, or "".
+// proveInPlace returns the fingerprint of the file's current content, or "".
 func (f *file) proveInPlace(c *comparison) string {
 	if c.sensitive && !f.own {
 		return ""
