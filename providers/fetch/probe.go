@@ -15,23 +15,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// maxProbed is how many bytes a probe reads of an answer, and of its file of authorities.
+// maxProbed limits how many bytes a probe reads from a response body or a CA file.
 const maxProbed = 1 << 20
 
-// Probe is one request that tells whether a site works.
+// Probe is an HTTP request that serves as a health check.
 type Probe struct {
-	URL      string // may have a user and a password
+	URL      string // may include a user and password
 	Header   http.Header
-	Address  string // HOST or HOST:PORT that gets all connections; "" for the hosts of the URLs
-	CA       string // path of the only certificates to trust; "" for those of the machine
-	Statuses []int  // that pass; nil for any 2xx
+	Address  string // HOST or HOST:PORT to connect to instead of the URL's host; may be ""
+	CA       string // path of the only CA certificates to trust; "" for the system's
+	Statuses []int  // accepted status codes; nil for any 2xx
 	Contains string
 	Timeout  time.Duration
-	// Read gets the start of an answer that passes, and the host that has given it. It may be nil.
+	// Read, if not nil, receives the host and the start of the body of a successful response.
 	Read func(host string, body []byte)
 }
 
-// CheckProbeURL returns an error when a text is no URL that a probe accepts. The error never holds the text.
+// CheckProbeURL returns an error if text is not a valid Probe.URL. The error never includes text.
 func CheckProbeURL(text string) error {
 	_, err := parseProbeURL(text)
 	return err
@@ -54,7 +54,8 @@ func parseProbeURL(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// Probe sends a probe over new connections, and returns why it fails. The error has no query and no header.
+// Probe sends the request p over new connections, and returns an error if the health check fails. The error omits the URL's
+// query and the headers.
 func (c *Client) Probe(ctx context.Context, p Probe) error {
 	u, err := parseProbeURL(p.URL)
 	if err != nil {
@@ -80,7 +81,7 @@ func (c *Client) Probe(ctx context.Context, p Probe) error {
 	return v.judge(ctx, response)
 }
 
-// readCA reads the file for each probe, because a resource of the run may create or replace it.
+// readCA reads a CA file. It is not cached, because a resource may create or replace the file during the run.
 func (c *Client) readCA(path string) (*x509.CertPool, error) {
 	f, _, err := c.openLocal(path)
 	if err != nil {
@@ -98,11 +99,11 @@ func (c *Client) readCA(path string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// visit is a probe on its way through the redirects.
+// visit is the state of one probe as it follows redirects.
 type visit struct {
 	probe       Probe
 	first, last *url.URL
-	hasLeft     bool // a redirect has led to another server, or from https to http
+	hasLeft     bool // a redirect went to another server, or from https to http
 }
 
 func (v *visit) send(ctx context.Context, roots *x509.CertPool) (*http.Response, error) {
@@ -117,13 +118,14 @@ func (v *visit) send(ctx context.Context, roots *x509.CertPool) (*http.Response,
 	v.setHeader(request)
 	transport := newTransport()
 	transport.TLSClientConfig = &tls.Config{RootCAs: roots}
-	transport.TLSHandshakeTimeout = 0 // the probe has a limit of its own
+	transport.TLSHandshakeTimeout = 0 // Probe.Timeout applies instead
 	transport.Proxy = v.findProxy
 	transport.DialContext = v.dial
 	return (&http.Client{Transport: escapingLocations{transport}, CheckRedirect: v.follow}).Do(request)
 }
 
-// setHeader gives a request its headers. Those of the probe may hold credentials, and stay with the first server.
+// setHeader sets a request's headers. The probe's own headers may contain credentials, so only the first server receives
+// them.
 func (v *visit) setHeader(request *http.Request) {
 	request.Header = http.Header{"User-Agent": {"settle"}, "Accept": {"*/*"}}
 	request.Host = ""
@@ -140,7 +142,8 @@ func (v *visit) setHeader(request *http.Request) {
 	request.Host = request.Header.Get("Host")
 }
 
-// follow decides about a redirect. Unlike a download it goes from https to http, as the browser of a visitor does.
+// follow is the http.Client's CheckRedirect. Unlike a download, a probe follows redirects from https to http, as a browser
+// does.
 func (v *visit) follow(next *http.Request, before []*http.Request) error {
 	switch {
 	case slices.Contains(v.probe.Statuses, next.Response.StatusCode):
@@ -155,7 +158,7 @@ func (v *visit) follow(next *http.Request, before []*http.Request) error {
 	return nil
 }
 
-// judge reads an answer, and returns why it does not pass.
+// judge reads a response, and returns an error if its status or body fails the probe.
 func (v *visit) judge(ctx context.Context, response *http.Response) error {
 	if !v.probe.accepts(response.StatusCode) {
 		return v.describeStatus(response)

@@ -14,12 +14,13 @@ import (
 	"syscall"
 )
 
-// maxListedStatuses is how many expected statuses a message names. A longer list would bury the status that came.
+// maxListedStatuses is the most expected status codes that an error lists. A longer list is omitted, because it would
+// obscure the actual status.
 const maxListedStatuses = 4
 
 var errNoCertificate = errors.New("it holds no certificate in PEM format")
 
-// describePlace names the URL that was asked last, and how the probe came there.
+// describePlace formats the last requested URL for an error, with any address override and redirect.
 func (v *visit) describePlace() string {
 	place := show(v.last)
 	if v.probe.Address != "" {
@@ -33,7 +34,7 @@ func (v *visit) describePlace() string {
 
 func (v *visit) describeStatus(response *http.Response) error {
 	text := fmt.Sprintf("status %d from %s", response.StatusCode, v.describePlace())
-	if proxy, _ := v.findProxy(response.Request); proxy != nil { // it answers in the place of a server that is down
+	if proxy, _ := v.findProxy(response.Request); proxy != nil { // the status may come from the proxy, if the server is down
 		text += " through the proxy " + proxy.Host
 	}
 	var expected []string
@@ -50,13 +51,13 @@ func (v *visit) describeStatus(response *http.Response) error {
 	return errors.New(text)
 }
 
-// describeFailure describes a probe without a whole answer.
+// describeFailure returns the error for a probe that got no complete response.
 func (v *visit) describeFailure(ctx context.Context, err error) error {
 	cause := v.describeCause(err)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		cause = "timed out after " + v.probe.Timeout.String()
 	}
-	if v.first.RawQuery != "" { // the error may quote a server that has repeated the request
+	if v.first.RawQuery != "" { // hide the query, since the error may quote a server that echoed the request
 		cause = strings.ReplaceAll(cause, "?"+v.first.RawQuery, "")
 	}
 	return errors.New(v.describePlace() + ": " + cause)
@@ -82,7 +83,7 @@ func (v *visit) describeCause(err error) string {
 	case lacksAuthority(err):
 		return "this machine does not trust the certificate; write ca: with the file of the certificate or of its authority"
 	}
-	if wrapped, ok := errors.AsType[*url.Error](err); ok { // its URL may be the target of a redirect that was not followed
+	if wrapped, ok := errors.AsType[*url.Error](err); ok { // drop its URL, which may be the target of a redirect that was not followed
 		err = wrapped.Err
 	}
 	return describe(err, v.last).Error()
@@ -96,7 +97,7 @@ func (v *visit) describeLookup(err *net.DNSError) string {
 	return text
 }
 
-// describeMismatch describes a certificate that is not for the host of the URL.
+// describeMismatch describes a certificate that does not match the URL's host.
 func describeMismatch(err x509.HostnameError) string {
 	names := append([]string(nil), err.Certificate.DNSNames...)
 	for _, ip := range err.Certificate.IPAddresses {

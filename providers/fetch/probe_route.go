@@ -15,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CheckAddress returns an error when a text is no Probe.Address.
+// CheckAddress returns an error if text is not a valid Probe.Address.
 func CheckAddress(text string) error {
 	host, port := splitAddress(text)
 	_, err := netip.ParseAddr(host)
@@ -27,7 +27,7 @@ func CheckAddress(text string) error {
 	return nil
 }
 
-// hostName matches a name. A number alone is a port that has lost its host.
+// hostName matches a host name. It requires a letter, because a bare number is probably a port.
 var hostName = model.Pattern(`^[\w.-]*[A-Za-z][\w.-]*$`)
 
 func isPort(text string) bool {
@@ -47,8 +47,8 @@ func (v *visit) dial(ctx context.Context, network, target string) (net.Conn, err
 	return new(net.Dialer).DialContext(ctx, network, v.route(target))
 }
 
-// route returns where a connection to HOST:PORT goes. The port of the address stands for that of the first URL,
-// so a redirect from http to https does not arrive at the port for http.
+// route returns the address to dial for target, a HOST:PORT. The port in Probe.Address replaces only the first URL's port,
+// so that a redirect to https does not reach the http port.
 func (v *visit) route(target string) string {
 	name, port := splitAddress(target)
 	switch {
@@ -64,8 +64,8 @@ func (v *visit) route(target string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// isNamedInHeader reports whether the header Host says that the server of the first URL has a name. A redirect to that
-// name stays with that server: DNS may lead to another machine, which would answer for this one.
+// isNamedInHeader reports whether name matches the probe's Host header. A redirect to that name goes to the first server
+// again, because DNS may point to another machine.
 func (v *visit) isNamedInHeader(name string) bool {
 	host, _ := splitAddress(v.probe.Header.Get("Host"))
 	return host != "" && strings.EqualFold(host, name)
@@ -78,12 +78,12 @@ func portOf(u *url.URL) string {
 	return cmp.Or(u.Port(), "80")
 }
 
-// findProxy returns the proxy of the environment, unless the request is meant for this machine or for the address.
+// findProxy returns the proxy configured in the environment, or nil if Probe.Address is set or the host is local.
 func (v *visit) findProxy(request *http.Request) (*url.URL, error) {
 	if v.probe.Address != "" {
 		return nil, nil
 	}
-	if v.isNamedInHeader(request.URL.Hostname()) { // it takes the way of the first request
+	if v.isNamedInHeader(request.URL.Hostname()) { // use the same proxy as for the first request
 		request = request.Clone(request.Context())
 		request.URL.Host = v.first.Host
 	}
@@ -94,10 +94,10 @@ func (v *visit) findProxy(request *http.Request) (*url.URL, error) {
 	return proxy, nil
 }
 
-// isLoopback reports whether a host is this machine, also by a line in /etc/hosts.
+// isLoopback reports whether host resolves to a loopback or unspecified address, including through /etc/hosts.
 func isLoopback(ctx context.Context, host string) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Second) // behind a proxy, no name server may answer
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // behind a proxy, DNS may be unreachable
 	defer cancel()
-	addresses, _ := net.DefaultResolver.LookupIP(ctx, "ip", host) // the proxy may know a name that is unknown here
+	addresses, _ := net.DefaultResolver.LookupIP(ctx, "ip", host) // the name may resolve only on the proxy
 	return slices.ContainsFunc(addresses, func(ip net.IP) bool { return ip.IsLoopback() || ip.IsUnspecified() })
 }

@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// maxRetryAfter is the longest wait that a server can ask for. A run does not wait for hours.
+// maxRetryAfter is the longest Retry-After delay that settle honours.
 const maxRetryAfter = 5 * time.Minute
 
-// pauses holds the times before which servers do not want to be asked again, by URL. The next
-// attempt waits, not the one that failed: there may be no other.
+// pauses stores the Retry-After deadline for each URL. The wait happens before the next attempt, not after the failed one,
+// because there may be no retry.
 type pauses struct {
 	mu    sync.Mutex
 	until map[string]time.Time
 }
 
-// note records the Retry-After of a response, and adds it to the error about that response.
+// note records a response's Retry-After, and returns err with the delay added to its message.
 func (p *pauses) note(address string, r *http.Response, err error) error {
 	wait := retryAfter(r.Header, time.Now())
 	switch {
@@ -53,8 +53,8 @@ func (p *pauses) wait(ctx context.Context, address string) error {
 	}
 }
 
-// retryAfter returns how long a response asks to wait: seconds or a date (RFC 9110, 10.2.3).
-// A date is compared with the server's own, because the clocks may differ.
+// retryAfter parses the Retry-After header, which is seconds or a date (RFC 9110, 10.2.3). A date is compared with the
+// server's Date header, because the clocks may differ.
 func retryAfter(h http.Header, now time.Time) time.Duration {
 	text := h.Get("Retry-After")
 	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {

@@ -7,8 +7,7 @@ import (
 	"path/filepath"
 )
 
-// bundles are the files in which distributions keep their certificate authorities. The first
-// one that exists counts.
+// bundles are the CA bundle paths of common distributions. The first that exists is used.
 var bundles = []string{
 	"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
 	"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem",
@@ -19,8 +18,8 @@ func lacksAuthority(err error) bool {
 	return errors.As(err, new(x509.UnknownAuthorityError)) || errors.As(err, new(x509.SystemRootsError))
 }
 
-// readAuthorities reads the authorities that the machine trusts now. The standard library reads
-// them once for a process, and misses one that an earlier resource has installed.
+// readAuthorities reloads the system's CA certificates. crypto/x509 loads them once per process, and so misses a CA that an
+// earlier resource installed.
 func readAuthorities() *x509.CertPool {
 	pool := x509.NewCertPool()
 	add := func(path string) bool {
@@ -41,7 +40,7 @@ func readAuthorities() *x509.CertPool {
 		}
 	}
 	for _, dir := range dirs {
-		entries, _ := os.ReadDir(dir) // a missing directory has no authorities
+		entries, _ := os.ReadDir(dir) // the directory is optional
 		for _, e := range entries {
 			add(filepath.Join(dir, e.Name()))
 		}
