@@ -13,41 +13,41 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// BackupIndex is the file in a backup that has a line with the attributes of each entry. The
-// copies themselves are private.
+// BackupIndex is the name of the file in a backup that lists each entry's original attributes, one per line. The copies
+// themselves have private permissions.
 const BackupIndex = ownPrefix + "index"
 
-// BackupRecords is the file in a backup that has the creation records of the removed entries.
+// BackupRecords is the name of the file in a backup that stores the ownership records of the removed files.
 const BackupRecords = ownPrefix + "records"
 
-// BackupDumps is the directory in a backup for data that was no file, such as a database.
+// BackupDumps is the name of the directory in a backup for non-file data, such as database dumps.
 const BackupDumps = ownPrefix + "dumps"
 
 const (
-	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, time of modification, path
-	labelFormat = "label %q %q\n"       // SELinux label, path; before the line of that path. settle 0.3 passes over it
-	ownPrefix   = ".settle-"            // of the files at the top of a backup that are no copies
+	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, mtime, path
+	labelFormat = "label %q %q\n"       // SELinux label, path; precedes the path's index line. settle 0.3 ignores it
+	ownPrefix   = ".settle-"            // prefix of settle's own files at the top of a backup
 
 	roleCopy  = "copy"
-	roleAbove = "above" // a directory that only leads to copies
+	roleAbove = "above" // a parent directory of a copy, not itself backed up
 )
 
-// Saved is an entry of a backup.
+// Saved is a file, directory or symlink in a backup.
 type Saved struct {
-	Path    string // where it was
+	Path    string // the original path
 	Kind    disk.Kind
 	Size    int64
-	IsAbove bool // a directory that only leads to other entries
-	// Attributes is nil in a backup of settle 0.2.
+	IsAbove bool // only a parent directory of other entries, not itself backed up
+	// Attributes is nil in a backup made by settle 0.2.
 	Attributes *Attributes
 }
 
-// Attributes are what a copy in a backup does not have itself.
+// Attributes are the original metadata of a backed-up file, which are stored in the index and not on the copy.
 type Attributes struct {
 	Mode, UID, GID uint32
 	Modified       time.Time
-	Owner, Group   Holder // of UID and GID
-	Label          string // of SELinux; "" without one
+	Owner, Group   Holder // the accounts that had UID and GID
+	Label          string // SELinux label, or ""
 }
 
 // ReadBackup returns the entries of the backup in dir. A directory comes before its entries.
@@ -83,8 +83,8 @@ func ReadBackup(dir string) (list []Saved, err error) {
 	return list, err
 }
 
-// readIndex returns the entries of an index by path. The first copy of a path counts, and a line
-// that a crash has cut is passed over.
+// readIndex returns the entries of a backup's index by path. The first copy of a path wins, and a line truncated by a crash
+// is ignored.
 func readIndex(dir string) (map[string]Saved, error) {
 	file, err := os.Open(filepath.Join(dir, BackupIndex))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// The index names the account of each id, because the id may have another holder by the time of a
-// restoration. Such a line counts for the lines after it. settle 0.3 passes over it.
+// A backup's index records the account name for each uid and gid, because the id may belong to another account at restore
+// time. Such a line applies to the lines after it. settle 0.3 ignores it.
 const (
 	holderFormat = "%s %d %q\n" // kind, id, name
 
@@ -21,7 +21,7 @@ type account struct {
 	id   uint32
 }
 
-// findName returns the name of the account that holds the id now, or "".
+// findName returns the name of the user or group that currently has the id, or "".
 func (a account) findName() string {
 	id := strconv.FormatUint(uint64(a.id), 10)
 	if a.kind == kindUser {
@@ -34,7 +34,7 @@ func (a account) findName() string {
 	return ""
 }
 
-// findID returns the id that a name has now.
+// findID returns the current id of the named user or group.
 func findID(kind, name string) (uint32, bool) {
 	var text string
 	if kind == kindUser {
@@ -54,7 +54,7 @@ type indexLines struct {
 	named map[account]bool
 }
 
-// name adds the holder of an id, once.
+// name appends a line with the account's name, once per id.
 func (l *indexLines) name(a account) {
 	if l.named == nil {
 		l.named = map[account]bool{}
@@ -64,15 +64,16 @@ func (l *indexLines) name(a account) {
 	}
 }
 
-// Holder is the account that an id stood for when a backup was made.
+// Holder is the user or group that had an id when a backup was made.
 type Holder struct {
 	account
 	name    string // "" for an id without an account
 	isKnown bool   // the index has a line for it
 }
 
-// Follow returns the id that the holder has now. Otherwise it returns why the former id must not get a file: its
-// account is gone, or the id had none and has one now. A backup of settle 0.3 knows only the id.
+// Follow returns the account's current id, for restoring ownership. It returns an objection instead if the account no
+// longer exists, or if a then unused id now belongs to an account. For a backup made by settle 0.3, which has no names, it
+// returns the stored id.
 func (h Holder) Follow() (id uint32, objection string) {
 	if !h.isKnown {
 		return h.id, ""

@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// Dated is an entry with its times. A link is not followed.
+// Dated is a file's metadata, including its timestamps. Symlinks are not followed.
 type Dated struct {
 	Kind              disk.Kind
 	Mode, UID, GID    uint32
@@ -15,7 +15,8 @@ type Dated struct {
 	Born              time.Time // zero where the file system does not record it
 }
 
-// Written returns when the content came to this machine. A copy or an archive may keep an older time of modification.
+// Written estimates when the content arrived on this machine: the later of birth time and mtime. Copying or unpacking may
+// preserve an older mtime.
 func (d Dated) Written() time.Time {
 	if d.Born.After(d.Modified) {
 		return d.Born
@@ -23,7 +24,7 @@ func (d Dated) Written() time.Time {
 	return d.Modified
 }
 
-// Made returns the birth, and without one the last modification.
+// Made returns the birth time, or the mtime if the birth time is unknown.
 func (d Dated) Made() time.Time {
 	if d.Born.IsZero() {
 		return d.Modified

@@ -6,7 +6,7 @@ import (
 	"os"
 )
 
-// Exists reports whether a path has an entry, or may have one that settle cannot see.
+// Exists reports whether path exists. It also returns true if that cannot be determined, as on a permission error.
 func Exists(path string) bool {
 	_, err := os.Lstat(path)
 	return !errors.Is(err, fs.ErrNotExist)

@@ -4,14 +4,14 @@ package files
 
 import "os"
 
-// LinkOut links nothing: this system does not tell whether a file has a writer.
+// LinkOut always returns false, because this system cannot detect whether a file is open for writing.
 func LinkOut(_, _ string) bool { return false }
 
-// LinkBack links nothing.
+// LinkBack does nothing on this system.
 func LinkBack(_, _ string) (done bool, err error) { return false, nil }
 
-// MoveToBackup moves nothing.
+// MoveToBackup does nothing on this system.
 func MoveToBackup(_, _ string, _ int) (done bool, err error) { return false, nil }
 
-// SyncData is Sync.
+// SyncData calls file.Sync.
 func SyncData(file *os.File) error { return file.Sync() }

@@ -19,18 +19,19 @@ import (
 
 const labelAttribute = "security.selinux"
 
-// readLabel returns the SELinux label of the entry at a path, or "".
+// readLabel returns the SELinux label of path, or "".
 func readLabel(path string) string {
-	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, labelAttribute, buf) }) // nil without one
+	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, labelAttribute, buf) }) // nil if there is no label
 	return strings.TrimRight(string(value), "\x00")
 }
 
-// pathOf returns a path that leads to an open entry itself, whatever happens to its name.
+// pathOf returns a /proc path for an open descriptor, which stays valid if the file is renamed or replaced.
 func pathOf(fd int) string { return "/proc/self/fd/" + strconv.Itoa(fd) }
 
-// setLabel gives an open entry the former label, and then the type. Setting an equal label may need more rights.
+// setLabel sets an open file's SELinux label to l.Former, with its type overridden by l.Type. It does not rewrite an
+// unchanged label, which could need extra permissions.
 func (i *entry) setLabel(l disk.Labelling) (err error) {
-	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Getxattr(pathOf(i.fd), labelAttribute, buf) }) // nil without one
+	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Getxattr(pathOf(i.fd), labelAttribute, buf) }) // nil if there is no label
 	have := strings.TrimRight(string(value), "\x00")
 	want := cmp.Or(l.Former, have)
 	if l.Type != "" && l.Type != disk.TypeOf(want) {
@@ -47,7 +48,7 @@ func (i *entry) setLabel(l disk.Labelling) (err error) {
 	return nil
 }
 
-// relabel gives an entry that exists a former label or a type.
+// relabel restores a previous SELinux label, or sets the SELinux type, on an existing path.
 func relabel(path string, l disk.Labelling) error {
 	p, base, err := openParent(path)
 	if err != nil {
@@ -65,13 +66,13 @@ func relabel(path string, l disk.Labelling) error {
 	return fail("change", path, i.setLabel(l))
 }
 
-// chosenLabel is the label of a new entry.
+// chosenLabel is the SELinux label for a new file, directory or symlink.
 type chosenLabel struct {
 	disk.Labelling
-	isDeclared bool // the type is not that of the policy
+	isDeclared bool // the caller requested the type; it does not come from the policy
 }
 
-// chooseLabel returns the label for the entry that is going to have a name.
+// chooseLabel returns the SELinux label for the new file that will be named base.
 func (p *parent) chooseLabel(base string, n *disk.NewFile) (c chosenLabel, err error) {
 	if !selinux.IsOn() {
 		c.Former = n.Labelling.Former
@@ -79,7 +80,7 @@ func (p *parent) chooseLabel(base string, n *disk.NewFile) (c chosenLabel, err e
 	}
 	c = chosenLabel{n.Labelling, n.Labelling.Type != ""}
 	if c.Former != "" && !selinux.IsValid(c.Former) {
-		c.Former = "" // its module is gone
+		c.Former = "" // the label's policy module was removed
 	}
 	dir := cmp.Or(p.real, p.path)
 	if old, err := p.stat(base); err == nil && kind(&old) == n.Kind && c.Former == "" {
@@ -91,9 +92,8 @@ func (p *parent) chooseLabel(base string, n *disk.NewFile) (c chosenLabel, err e
 	return c, c.judge(err)
 }
 
-// judge returns an error of labelling if the entry must not take its place with the label that it has.
-// copyAttributes reports a former label that a file has lost.
-// Before edition 3, a new entry inherits its label if the type of the policy cannot be set.
+// judge returns a labelling error if it must fail the write, and nil if it can be ignored. copyAttributes reports a lost
+// previous label separately. Before edition 3, a new file inherits its label if the policy's type cannot be set.
 func (c chosenLabel) judge(err error) error {
 	if c.isDeclared || c.ByPolicy && c.Former == "" && !errors.Is(err, unix.ENOTSUP) {
 		return err
@@ -101,7 +101,8 @@ func (c chosenLabel) judge(err error) error {
 	return nil
 }
 
-// give labels a new entry. made is nil in a private directory.
+// give sets the SELinux label of a new file, after verifying that name still refers to made. made is nil in a private
+// directory.
 func (c chosenLabel) give(dir int, name string, made *newEntry) error {
 	if c.Former == "" && c.Type == "" {
 		return nil
@@ -117,16 +118,17 @@ func (c chosenLabel) give(dir int, name string, made *newEntry) error {
 	return c.judge(i.setLabel(c.Labelling))
 }
 
-// stagedEntry is an entry of a staged tree.
+// stagedEntry is a file, directory or symlink in an unpacked tree that has not been moved into place yet.
 type stagedEntry struct {
-	disk.Entry // with its final path
+	disk.Entry // Path is the final destination
 	name       string
-	label      string // of the entry that it replaces, until it has its own
+	label      string // SELinux label of the entry it replaces; for a new directory, the assigned label
 	replaces   bool
 	above      *stagedEntry
 }
 
-// label gives each entry of the tree the label of the entry that it replaces, or that of a new entry.
+// label sets the SELinux labels in the staged tree. An entry that replaces another keeps the old label, and the rest are
+// labelled as new files.
 func (s *Staging) label(n Placement) error {
 	top := filepath.Join(cmp.Or(s.p.real, s.p.path), s.base)
 	if !selinux.IsOn() && readLabel(top) == "" {
@@ -149,7 +151,7 @@ func (s *Staging) label(n Placement) error {
 		if e.label == "" && selinux.IsOn() {
 			c.Type, err = selinux.ChooseType(e.Entry, e.above.label, n.ByPolicy)
 		}
-		if e.label == "" && c.Type == "" && selinux.IsOn() && e.name != stagedTree { // the kernel has not seen its real directory
+		if e.label == "" && c.Type == "" && selinux.IsOn() && e.name != stagedTree { // created in staging, so it did not inherit its final parent's type
 			c.Type = disk.TypeOf(e.above.label)
 		}
 		if err := cmp.Or(c.judge(err), c.give(s.made.hold, e.name, nil)); err != nil {
@@ -162,7 +164,7 @@ func (s *Staging) label(n Placement) error {
 	return nil
 }
 
-// listMissingParents returns the missing directories above a path, where SELinux is on.
+// listMissingParents returns the missing parent directories of path, or nil if SELinux is off.
 func listMissingParents(path string) (list []string) {
 	for dir := filepath.Dir(path); selinux.IsOn() && dir != filepath.Dir(dir) && !Exists(dir); dir = filepath.Dir(dir) {
 		list = append(list, dir)
@@ -170,7 +172,7 @@ func listMissingParents(path string) (list []string) {
 	return list
 }
 
-// labelParents makes up for ByPolicy, which NewStaging has not known.
+// labelParents applies n.ByPolicy to the parent directories, which NewStaging created before that option was known.
 func (s *Staging) labelParents(n Placement) error {
 	for _, dir := range *s.parents {
 		want, err := selinux.FindDrift(disk.Entry{Path: Real(dir), Kind: disk.Directory}, readLabel(dir), "")
@@ -184,14 +186,14 @@ func (s *Staging) labelParents(n Placement) error {
 	return nil
 }
 
-// listEntries returns the entries of the tree, a directory before its contents.
+// listEntries lists the staged tree, with each directory before its contents.
 func (s *Staging) listEntries(top string, purge bool) (list []*stagedEntry) {
 	outside := &stagedEntry{Entry: disk.Entry{Path: filepath.Dir(top)}, label: readLabel(filepath.Dir(top)), replaces: true}
 	dirs := map[string]*stagedEntry{}
 	staging := pathOf(s.made.hold) + "/"
 	_ = filepath.WalkDir(staging+stagedTree, func(at string, d fs.DirEntry, err error) error {
 		if err != nil {
-			return fs.SkipDir // without root, a directory of the archive may be closed
+			return fs.SkipDir // without root, an unpacked directory may be unreadable
 		}
 		name := strings.TrimPrefix(at, staging)
 		e := &stagedEntry{Entry: disk.Entry{Path: top, Kind: disk.Regular}, name: name, above: outside}
@@ -204,7 +206,7 @@ func (s *Staging) listEntries(top string, purge bool) (list []*stagedEntry) {
 			e.Kind = disk.Link
 		}
 		if d.IsDir() && !purge && e.above.replaces {
-			e.Path = Real(e.Path) // merge writes through a link, or refuses it
+			e.Path = Real(e.Path) // merge either follows a symlink here or rejects it
 		}
 		var old unix.Stat_t
 		if e.above.replaces && unix.Lstat(e.Path, &old) == nil && kind(&old) == e.Kind {

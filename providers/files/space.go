@@ -4,7 +4,8 @@ package files
 
 import "golang.org/x/sys/unix"
 
-// ReadFreeSpace returns how many bytes any user may still write to the file system of a path, if that tells.
+// ReadFreeSpace returns the bytes available to unprivileged users on the file system of path, if the file system reports
+// that.
 func ReadFreeSpace(path string) (bytes int64, isKnown bool) {
 	var st unix.Statfs_t
 	if unix.Statfs(path, &st) != nil || st.Blocks == 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// FindStrays visits the entries below a directory that have another owner, group or mode. An entry that
-// disappears meanwhile is no error: the tree may be in use.
+// FindStrays calls s.Visit for each entry below a directory whose owner, group or mode does not match s. Entries that
+// disappear meanwhile are ignored, because the tree may be in use.
 func FindStrays(ctx context.Context, path string, s disk.StraySearch) error {
 	p, base, err := openParent(path)
 	if err != nil {
@@ -32,7 +32,7 @@ func (p *parent) findStrays(ctx context.Context, name string, s *disk.StraySearc
 	}
 	defer dir.Close()
 	below := &parent{fd: int(dir.Fd()), path: p.join(name)}
-	if !isTop && isMount(below.fd, ".") { // asked of the open directory, which no later mount can replace
+	if !isTop && isMount(below.fd, ".") { // test the open descriptor, which a later mount cannot replace
 		return nil
 	}
 	names, err := dir.Readdirnames(-1)
@@ -68,7 +68,7 @@ func (p *parent) judge(ctx context.Context, name string, s *disk.StraySearch) er
 	return err
 }
 
-// findNewMode returns the mode that an entry has to get, or nil.
+// findNewMode returns the mode that an entry should get, or nil if it needs no change.
 func findNewMode(st *unix.Stat_t, s *disk.StraySearch) *uint32 {
 	if s.Mode == nil || kind(st) != disk.Regular && kind(st) != disk.Directory {
 		return nil
@@ -80,7 +80,7 @@ func findNewMode(st *unix.Stat_t, s *disk.StraySearch) *uint32 {
 	return nil
 }
 
-// give changes the entry that was found, and no other that has taken its name.
+// give sets the owner, group and mode of found. It fails if another inode now has that name.
 func (p *parent) give(name string, found disk.Stray, s *disk.StraySearch) error {
 	i, err := openEntry(p.fd, name)
 	if errors.Is(err, unix.ENOENT) {

@@ -13,15 +13,15 @@ import (
 	"github.com/settle-cm/settle/model/units"
 )
 
-// isUnitName reports whether a name ends as that of a systemd unit does.
+// isUnitName reports whether name has a systemd unit suffix, such as .service.
 func isUnitName(name string) bool { return units.Suffix(name) != "" }
 
-// nameCopyDirectory returns the name whose temporary name the directory with the copy of a unit has.
+// nameCopyDirectory returns the name, to be passed to temporary, of the directory in which a systemd unit's copy is
+// validated.
 func nameCopyDirectory(base string) string { return base + ".copy" }
 
-// checkCopy runs a check on a copy of the new file under its final name, because systemd-analyze
-// takes the kind of a unit from the name. The copy is in a directory of its own, which lies
-// beside the file so that the next run finds it after a kill.
+// checkCopy validates a copy of the new file that has the final name, because systemd-analyze infers the unit type from the
+// name. The copy is in a temporary directory next to the file, so that the next run can clean it up after a kill.
 func (p *parent) checkCopy(made *newEntry, base string, check func(path string) error) error {
 	name := nameCopyDirectory(base)
 	dir, err := p.make(name, &disk.NewFile{Kind: disk.Directory, Mode: new(uint32(0o700))})
@@ -32,7 +32,7 @@ func (p *parent) checkCopy(made *newEntry, base string, check func(path string) 
 	own := &parent{fd: dir.hold, path: p.join(temporary(name))}
 	err = own.writeCopy(made, base)
 	if err == nil {
-		_ = unix.Fchmod(dir.hold, 0o711) // a check may change to a user whom the file's mode lets read
+		_ = unix.Fchmod(dir.hold, 0o711) // the validator may switch to another user who can read the file
 		err = own.checkReady(base, check)
 	}
 	if left := p.removeAll(temporary(name)); err == nil {
@@ -41,13 +41,13 @@ func (p *parent) checkCopy(made *newEntry, base string, check func(path string) 
 	return err
 }
 
-// writeCopy creates a file with the content, the owner and the mode of a new entry.
+// writeCopy creates the file name with the content, owner and mode of made.
 func (p *parent) writeCopy(made *newEntry, name string) error {
 	var st unix.Stat_t
 	if err := unix.Fstat(made.hold, &st); err != nil {
 		return err
 	}
-	// The descriptor of the lock can read the entry whatever its mode is.
+	// Read through the lock's descriptor, which works regardless of the file's mode.
 	held, err := unix.FcntlInt(uintptr(made.hold), unix.F_DUPFD_CLOEXEC, 0)
 	if err != nil {
 		return err
@@ -60,7 +60,7 @@ func (p *parent) writeCopy(made *newEntry, name string) error {
 	}
 	file := os.NewFile(uintptr(fd), p.join(name))
 	_, err = io.Copy(file, io.NewSectionReader(source, 0, st.Size))
-	// Some file systems have neither owners nor modes, and the copy serves without them.
+	// Ignore errors: some file systems have no owners or modes, and the copy works without them.
 	_ = file.Chown(int(st.Uid), int(st.Gid))
 	_ = file.Chmod(os.FileMode(st.Mode).Perm())
 	return errors.Join(err, file.Close())
