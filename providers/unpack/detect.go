@@ -13,9 +13,8 @@ import (
 // compressed are the formats that wrap a tar archive or a single file.
 var compressed = []string{"tar.gz", "tar.bz2", "tar.zst", "tar.xz"}
 
-// detect returns the format of a file by its content, as tar does: a server may store an
-// archive under any name, or decompress it. named is the format that its name suggests. It
-// decides only when the content does not.
+// detect returns a file's format based on its content, as tar does, because a server may rename or decompress an archive.
+// named is the format that the file name suggests, and is used only if the content is inconclusive.
 func detect(archive *os.File, named string) (string, error) {
 	start := make([]byte, tarBlock)
 	n, err := archive.ReadAt(start, 0)
@@ -23,7 +22,7 @@ func detect(archive *os.File, named string) (string, error) {
 		return "", err
 	}
 	start = start[:n]
-	if isTarHeader(start) { // first, because it begins with a name, which may look like any magic
+	if isTarHeader(start) { // test first: a tar header begins with a file name, which could match any magic number
 		return "tar", nil
 	}
 	for _, format := range compressed {
@@ -36,24 +35,24 @@ func detect(archive *os.File, named string) (string, error) {
 		return "zip", nil
 	case named == "tar" && n == tarBlock:
 		return "tar", nil
-	case hasZipDirectory(archive): // after a program, as in an executable jar
+	case hasZipDirectory(archive): // zip data after an executable prefix, as in an executable jar
 		return "zip", nil
 	}
 	return "", describeStart(start, named)
 }
 
-// hasMagic reports whether a file begins as a format does.
+// hasMagic reports whether start begins with the format's magic number.
 func hasMagic(start []byte, format string) bool {
-	const skippable = "\x2a\x4d\x18" // follows 0x50 to 0x5f in the frames that pzstd writes first
+	const skippable = "\x2a\x4d\x18" // rest of a zstd skippable frame's magic number; pzstd writes such a frame first
 	if format == "tar.zst" && len(start) > 0 && start[0]&0xf0 == 0x50 && bytes.HasPrefix(start[1:], []byte(skippable)) {
 		return true
 	}
 	return bytes.HasPrefix(start, magics[format])
 }
 
-// isTarHeader reports whether a block has the checksum of a tar header. Old archives have no magic.
+// isTarHeader reports whether a block has a valid tar header checksum. Old tar formats have no magic number.
 func isTarHeader(block []byte) bool {
-	const from, to = 148, 156 // the field of the checksum, which counts as blanks
+	const from, to = 148, 156 // offsets of the checksum field, which is summed as spaces
 	if len(block) < tarBlock {
 		return false
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-// The tar of macOS and FreeBSD fills the last block with zeros, after the compressed data,
-// when it writes to standard output. The libraries take these zeros for a damaged member.
+// When writing to standard output, the tar of macOS and FreeBSD pads the compressed data with zeros to a full block. The
+// decompression libraries mistake that padding for a corrupt stream.
 
 // paddedGzip reads the members of a gzip file that may end in zeros.
 type paddedGzip struct {
@@ -33,7 +33,7 @@ func (g *paddedGzip) Read(p []byte) (int, error) {
 	if !errors.Is(err, io.EOF) {
 		return n, err
 	}
-	if next, _ := g.in.Peek(1); len(next) == 0 || next[0] == 0 { // skipZeros meets an error again
+	if next, _ := g.in.Peek(1); len(next) == 0 || next[0] == 0 { // if Peek failed, skipZeros gets the error again
 		return n, skipZeros(g.in)
 	}
 	err = g.member.Reset(g.in)
@@ -47,7 +47,7 @@ type paddedBzip2 struct {
 	content io.Reader
 }
 
-// afterStream is the error of the library when no other stream follows a complete one.
+// afterStream is compress/bzip2's error for trailing data after a complete stream.
 const afterStream = bzip2.StructuralError("bad magic value in continuation file")
 
 func (b *paddedBzip2) Read(p []byte) (int, error) {
@@ -58,7 +58,7 @@ func (b *paddedBzip2) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// skipZeros reads to the end. It returns io.EOF when there were only zeros.
+// skipZeros reads to the end of in. It returns io.EOF if all bytes were zero.
 func skipZeros(in io.Reader) error {
 	for block := make([]byte, 4<<10); ; {
 		n, err := in.Read(block)

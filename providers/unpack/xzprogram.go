@@ -10,18 +10,18 @@ import (
 	"strings"
 )
 
-// errXZFilter reports blocks that the library cannot read, as those of xz --x86.
+// errXZFilter is returned if an archive uses a filter that the Go library lacks, such as xz --x86, and xz is not installed.
 var errXZFilter = errors.New("it was made with an xz filter that only the program xz reads: install xz")
 
-// xzProgram reads the output of the program xz, as tar does.
+// xzProgram decompresses by running the external xz command, as tar does.
 type xzProgram struct {
 	command *exec.Cmd
 	output  io.Reader
 	said    strings.Builder
-	end     error // of the content, once it was reached
+	end     error // the error or io.EOF that ended the output
 }
 
-// startXZ returns the content of an xz file with filters, and a function that ends reading.
+// startXZ starts xz to decompress archive. It returns the output, and a function that stops the process.
 func startXZ(ctx context.Context, archive io.ReaderAt, memory int) (io.Reader, func(), error) {
 	ctx, cancel := context.WithCancel(ctx)
 	x := &xzProgram{command: exec.CommandContext(ctx, "xz", "--decompress", "--stdout", fmt.Sprint("--memlimit=", memory))}
@@ -39,7 +39,7 @@ func startXZ(ctx context.Context, archive io.ReaderAt, memory int) (io.Reader, f
 	}
 	return x, func() {
 		cancel()
-		_ = x.command.Wait() // Read has reported how it ended, or the unpacking has failed
+		_ = x.command.Wait() // Read already reported the exit status, or unpacking has failed
 	}, nil
 }
 

@@ -20,8 +20,8 @@ func isFromWindows(h *zip.FileHeader) bool {
 	return false
 }
 
-// zipName returns the name of an entry in UTF-8 and with slashes. A name from Unix stays as
-// it is: there, a backslash is a character like any other.
+// zipName returns an entry's name in UTF-8 with forward slashes. A name written on Unix is not converted, because a
+// backslash is an ordinary character there.
 func zipName(h *zip.FileHeader) string {
 	name, found := findUnicodePath(h)
 	if !found {
@@ -30,16 +30,16 @@ func zipName(h *zip.FileHeader) string {
 	if !isFromWindows(h) {
 		return name
 	}
-	if !utf8.ValidString(name) { // many programs write UTF-8 without the flag for it
+	if !utf8.ValidString(name) { // many programs write UTF-8 without setting the UTF-8 flag
 		name = fromCP437(name)
 	}
 	return strings.ReplaceAll(name, `\`, "/")
 }
 
-// findUnicodePath returns the name in Info-ZIP's extra field. The field holds the checksum of
-// the plain name, and is void after a program has changed only that.
+// findUnicodePath returns the name from Info-ZIP's Unicode Path extra field. The field includes a checksum of the plain
+// name, and is ignored if that no longer matches.
 func findUnicodePath(h *zip.FileHeader) (string, bool) {
-	const id, head, prefix = 0x7075, 4, 5 // prefix: a version and the checksum
+	const id, head, prefix = 0x7075, 4, 5 // prefix is the size of the version byte and the checksum
 	for extra := h.Extra; len(extra) >= head; {
 		kind, size := binary.LittleEndian.Uint16(extra), int(binary.LittleEndian.Uint16(extra[2:]))
 		if size > len(extra)-head {
@@ -54,7 +54,7 @@ func findUnicodePath(h *zip.FileHeader) (string, bool) {
 	return "", false
 }
 
-// cp437 is the upper half of the code page that the zip format takes for names by default.
+// cp437 is the upper half of code page 437, the default encoding of names in zip files.
 const cp437 = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐" +
 	"└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0"
 
@@ -71,7 +71,7 @@ func fromCP437(name string) string {
 	return text.String()
 }
 
-// zipMode returns the mode of an entry. One without Unix modes gets the usual ones.
+// zipMode returns an entry's mode. An entry without Unix permissions gets 0755, 0644 or 0444.
 func zipMode(h *zip.FileHeader, name string) fs.FileMode {
 	const unix, macOS, readOnly = 3, 19, 0x1
 	mode, system := h.Mode(), h.CreatorVersion>>8
