@@ -9,17 +9,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// KeyKind is a kind of secret key, as a message names it.
+// KeyKind is a kind of secret key. Its value is the name shown in messages.
 type KeyKind string
 
-// The kinds of keys that FindKeys knows.
+// The kinds of keys that FindKeys detects.
 const (
-	PrivateKey KeyKind = "private key" // of OpenSSH, TLS, OpenPGP or PuTTY
+	PrivateKey KeyKind = "private key" // OpenSSH, TLS, OpenPGP or PuTTY
 	AgeKey     KeyKind = "age key"
 	NATSKey    KeyKind = "NATS credential"
 )
 
-// Key is a file that holds a secret key.
+// Key is a file that contains a secret key.
 type Key struct {
 	Name string
 	Kind KeyKind
@@ -28,7 +28,7 @@ type Key struct {
 // keyHead is how many bytes of a file are searched. A key may follow a chain of certificates.
 const keyHead = 64 << 10
 
-// FindKeys returns the files with a secret key among the entries of a directory's bundle.
+// FindKeys returns the entries that contain a secret key. dir is the directory being bundled.
 func FindKeys(dir string, entries []Entry) ([]Key, error) {
 	var keys []Key
 	for _, e := range entries {
@@ -55,8 +55,8 @@ func ReadKeyKind(path string) (KeyKind, error) {
 	return findKey(head), nil
 }
 
-// findKey returns the kind of key in a text, or "". Key files have it at the start of a line;
-// a manifest or a page that mentions one does not.
+// findKey returns the kind of key in text, or "". It matches only at the start of a line, so that a manifest or document
+// that mentions a key does not count.
 func findKey(text []byte) KeyKind {
 	for raw := range bytes.Lines(bytes.TrimPrefix(text, []byte("\uFEFF"))) {
 		line := strings.TrimRight(string(raw), " \r\n")
@@ -73,7 +73,7 @@ func findKey(text []byte) KeyKind {
 	return ""
 }
 
-// isSeed reports whether a line is the seed of a NATS user, account or operator.
+// isSeed reports whether line is a NATS seed (private key) for a user, account or operator.
 func isSeed(line string) bool {
 	const length, base32 = 58, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
 	return len(line) == length && line[0] == 'S' && strings.Contains("UAO", line[1:2]) && strings.Trim(line, base32) == ""

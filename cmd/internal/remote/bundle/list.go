@@ -13,21 +13,20 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// IgnoreFile stands at the top of a directory, and names what its bundle leaves out. It is
-// written like .gitignore.
+// IgnoreFile is the file, at the top of a directory, that lists what to exclude from the bundle. It uses .gitignore syntax.
 const IgnoreFile = ".settleignore"
 
-// Entry is a file, a directory or a link of a bundle.
+// Entry is a file, directory or symlink in a bundle.
 type Entry struct {
-	Name string      // from the top, with slashes
+	Name string      // slash-separated path from the bundle's root
 	Type fs.FileMode // the type bits
 
-	From string `json:"-"` // where it is read, through links, if that is not its place in the directory
-	Link string `json:"-"` // the target of a link that exists only in the bundle
+	From string `json:"-"` // if set, the path to read instead of Name, following symlinks
+	Link string `json:"-"` // target of a symlink that exists only in the bundle
 }
 
-// List returns the entries that a bundle of a directory holds, in their order: all but .git
-// at the top and what the ignore file names.
+// List returns the entries to bundle from root, in walk order. It excludes the top-level .git and whatever .settleignore
+// matches.
 func List(root *os.Root, limits Limits) ([]Entry, error) {
 	patterns, err := ReadPatterns(root, IgnoreFile)
 	if err != nil {
@@ -56,8 +55,8 @@ func List(root *os.Root, limits Limits) ([]Entry, error) {
 // pattern is one line of the ignore file.
 type pattern struct {
 	glob        string
-	keeps       bool // it began with !
-	directories bool // it ended with /
+	keeps       bool // the line began with !
+	directories bool // the line ended with /
 }
 
 // Patterns are the lines of an ignore file.
@@ -81,7 +80,7 @@ func ReadPatterns(root *os.Root, file string) (Patterns, error) {
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", file, model.WithoutPath(err))
-	case strings.Contains(text, "\x00"): // no pattern would match, and everything would be sent
+	case strings.Contains(text, "\x00"): // no pattern would match, so all files would be sent
 		return nil, fmt.Errorf("%s is not UTF-8 text: save it as UTF-8", file)
 	}
 	var patterns []pattern
@@ -105,20 +104,20 @@ func parsePattern(line string) pattern {
 	if !strings.Contains(line, "/") {
 		line = "**/" + line
 	}
-	if strings.HasSuffix(line, "/**") { // the entries, and not the directory itself
+	if strings.HasSuffix(line, "/**") { // match the contents, but not the directory itself
 		line += "/*"
 	}
 	p.glob = strings.TrimPrefix(strings.TrimPrefix(line, "./"), "/")
 	return p
 }
 
-// Ignore reports whether the last pattern that matches leaves an entry out.
+// Ignore reports whether name is excluded. The last matching pattern decides.
 func (ps Patterns) Ignore(name string, isDir bool) bool {
 	p := ps.last(name, isDir)
 	return p != nil && !p.keeps
 }
 
-// Keep reports whether the last pattern that matches begins with !.
+// Keep reports whether name is explicitly included: the last matching pattern begins with !.
 func (ps Patterns) Keep(name string, isDir bool) bool {
 	p := ps.last(name, isDir)
 	return p != nil && p.keeps

@@ -5,14 +5,15 @@ import (
 	"path/filepath"
 )
 
-// Listing is what settle tells settle-fleet about a directory, because only settle can load its manifest.
+// Listing is the list of files that a manifest needs. settle prints it for settle-fleet, which cannot load manifests
+// itself.
 type Listing struct {
 	Entries  []Listed `json:"entries"`
 	Warnings []string `json:"warnings"`
 	Error    string   `json:"error"`
 }
 
-// Listed is an Entry with all its fields in JSON.
+// Listed is like Entry, but its JSON includes all fields.
 type Listed struct {
 	Name string      `json:"name"`
 	Type fs.FileMode `json:"type"`
@@ -20,7 +21,7 @@ type Listed struct {
 	Link string      `json:"link"`
 }
 
-// Path returns where the content of an entry of a directory's bundle is read.
+// Path returns the path from which to read e's content. dir is the directory being bundled.
 func (e Entry) Path(dir string) string {
 	if e.From != "" {
 		return e.From

@@ -9,26 +9,25 @@ import (
 	"strings"
 )
 
-// Outside is the directory of a bundle for the files that its manifest finds outside of its own
-// directory. It stands for the nearest directory above all of them, and has a link to the top of
-// the bundle in the place of the manifest's directory. A manifest that is loaded through that link
-// finds ../roles as it does in its checkout.
+// Outside is the bundle subdirectory for files from outside the manifest's directory. It mirrors the nearest common
+// ancestor of those files, with a symlink to the bundle's root in place of the manifest's directory. A manifest loaded
+// through that symlink finds a path such as ../roles just as in the checkout.
 const Outside = ".settle-outside"
 
-// entrance is the link to that link.
+// entrance is a symlink with a fixed name. It points to the symlink through which the manifest must be loaded.
 const entrance = Outside + "/.entrance"
 
-// Enclose renames the entries whose names begin with ../ into Outside, and adds the directories and
-// links that lead there. dir is the manifest's directory, and levels the most ../ of a name. The
-// link gets the name alias if that is free, because programs such as docker compose go by the name
-// of their working directory.
+// Enclose moves entries whose names begin with ../ under Outside, and adds the directories and symlinks needed to reach
+// them. dir is the manifest's directory, and levels is the largest number of ../ in any name. If the name alias is free,
+// the manifest is loaded through a symlink of that name, because programs such as docker compose use the name of their
+// working directory.
 func Enclose(entries []Entry, dir string, levels int, alias string) []Entry {
 	if levels == 0 {
 		return entries
 	}
 	top := filepath.Join(dir, strings.Repeat("../", levels))
 	inside := func(name string) string {
-		below, _ := filepath.Rel(top, filepath.Join(dir, name)) // both are absolute
+		below, _ := filepath.Rel(top, filepath.Join(dir, name)) // cannot fail: both paths are absolute
 		return path.Join(Outside, filepath.ToSlash(below))
 	}
 	entries = slices.Clone(entries)
@@ -50,7 +49,7 @@ func Enclose(entries []Entry, dir string, levels int, alias string) []Entry {
 	return append(entries, Entry{Name: entrance, Type: fs.ModeSymlink, Link: strings.TrimPrefix(own, Outside+"/")})
 }
 
-// Entrance returns the directory from which the manifest of an unpacked bundle has to be loaded.
+// Entrance returns the directory from which to load the manifest of the bundle unpacked in dir.
 func Entrance(dir string) string {
 	target, err := os.Readlink(filepath.Join(dir, entrance))
 	if err != nil {

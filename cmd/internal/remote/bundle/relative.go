@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// placed is a resource of a rendered manifest, with the properties that say where it acts.
+// placed is a resource in a rendered manifest, reduced to the properties that determine which paths it changes.
 type placed struct {
 	kind, name string
 
@@ -20,14 +20,14 @@ type placed struct {
 	Cwd           string          `json:"cwd"`
 	User          string          `json:"user"`
 	When          string          `json:"when"`
-	Creates       json.RawMessage `json:"creates"` // a path or a list
+	Creates       json.RawMessage `json:"creates"` // a path or a list of paths
 }
 
 // listPlaced returns the resources of a manifest that settle has rendered as JSON.
 func listPlaced(rendered []byte) ([]placed, error) {
 	var manifest struct {
 		Resources []map[string][]map[string]json.RawMessage `json:"resources"`
-		Waiting   []map[string][]map[string]json.RawMessage `json:"x-waiting"` // the paths of those that use a fact
+		Waiting   []map[string][]map[string]json.RawMessage `json:"x-waiting"` // resources that depend on an unread fact
 	}
 	if err := json.Unmarshal(rendered, &manifest); err != nil {
 		return nil, fmt.Errorf("read rendered manifest: %w", err)
@@ -38,7 +38,7 @@ func listPlaced(rendered []byte) ([]placed, error) {
 			for _, resource := range resources {
 				for name, text := range resource {
 					p := placed{kind: kind, name: name}
-					_ = json.Unmarshal(text, &p) // a property of another kind is not a path
+					_ = json.Unmarshal(text, &p) // ignore properties of an unexpected type: they are not paths
 					all = append(all, p)
 				}
 			}
@@ -47,9 +47,8 @@ func listPlaced(rendered []byte) ([]placed, error) {
 	return all, nil
 }
 
-// CheckRelative refuses relative paths and commands without cwd in a manifest that settle has
-// rendered as JSON. Each release has a directory of its own, so anything that is made in it
-// would begin anew. The error names every such resource.
+// CheckRelative returns an error listing every relative path, and every command without `cwd`, in a manifest rendered as
+// JSON. Each fleet release is unpacked into a new directory, so files created there would be lost at the next release.
 func CheckRelative(rendered []byte) error {
 	all, err := listPlaced(rendered)
 	problems := []error{err}
@@ -66,11 +65,11 @@ func CheckRelative(rendered []byte) error {
 	return errors.Join(problems...)
 }
 
-// FindManaged is CheckRelative for a directory that keeps its path: a command may run there, and
-// only paths that a resource manages are problems. Those of included files are rendered as
-// absolute ones, and are found when they are below dir, which may be "".
+// FindManaged returns a validation error for each managed path inside the manifest's directory. Unlike CheckRelative, it
+// allows commands to run there, because the directory keeps its path between runs. Paths from included manifests are
+// rendered as absolute, and are detected only if they are under dir, which may be "".
 func FindManaged(rendered []byte, dir string) (problems model.Problems) {
-	all, _ := listPlaced(rendered) // a manifest that cannot be rendered has problems of its own
+	all, _ := listPlaced(rendered) // rendering errors are reported elsewhere
 	for _, p := range all {
 		check := func(property, base, path string) {
 			whole := path
@@ -86,7 +85,7 @@ func FindManaged(rendered []byte, dir string) (problems model.Problems) {
 		if p.kind != "exec" {
 			check("path", "", p.Path)
 			check("extract_parent", "", p.ExtractParent)
-		} else if p.Cwd != "" || p.User == "" { // else it runs in the home of the user
+		} else if p.Cwd != "" || p.User == "" { // with `user` and no `cwd`, the command runs in that user's home
 			for _, path := range p.listCreated() {
 				check("creates", p.Cwd, path)
 			}
@@ -98,7 +97,7 @@ func FindManaged(rendered []byte, dir string) (problems model.Problems) {
 func (p *placed) listCreated() []string {
 	paths := make([]string, 1)
 	if json.Unmarshal(p.Creates, &paths[0]) != nil {
-		_ = json.Unmarshal(p.Creates, &paths) // without the property there is one empty path
+		_ = json.Unmarshal(p.Creates, &paths) // if `creates` is absent, paths is [""]
 	}
 	return paths
 }
