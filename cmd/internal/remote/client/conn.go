@@ -1,6 +1,8 @@
-// Package client is the operator's end of an ssh connection. It runs the user's own ssh once
-// for each host, starts settle there, and reads what it reports. All that a host sends is data,
-// and bounded: see conn.next and Session.
+// Package client is the controller's end of an ssh connection. (The controller is the machine where the user starts
+// settle.) It runs the user's ssh command for each host, starts settle there, and reads its messages. Packages rollout,
+// operator and payload use it. Start at Dialer.Connect and Session.Run.
+//
+// Host output is treated only as data, and its size is limited: see conn.next and Session.
 package client
 
 import (
@@ -23,36 +25,36 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
-// Bounds on the output of a host, in bytes.
+// Limits on a host's output, in bytes.
 const (
 	maxLine  = 16 << 20
-	maxNoise = 16 << 20 // of all lines that are not settle's
+	maxNoise = 16 << 20 // total for lines that are not protocol messages
 )
 
-// endTime is how long ssh may take to end by itself.
+// endTime is how long to wait for ssh to exit before killing it.
 const endTime = 2 * time.Second
 
 // sshFailed is the exit code of ssh for its own errors.
 const sshFailed = 255
 
-// batchMode is the option of an ssh that asks no questions.
+// batchMode is the ssh option that disables prompts.
 const batchMode = "-oBatchMode=yes"
 
-// conn is one process of ssh.
+// conn is a running ssh process.
 type conn struct {
 	cmd    *exec.Cmd
 	done   <-chan struct{}
 	kill   context.CancelFunc
 	lines  *bufio.Scanner
-	writes chan io.Reader // nil closes the input
-	stderr tail           // of ssh
-	noise  tail           // of the host, between the lines of settle
-	noisy  int            // bytes of it so far
-	master *conn          // the connection through which this one was made; may be nil
+	writes chan io.Reader // data for ssh's stdin; nil closes stdin
+	stderr tail
+	noise  tail  // host output that is not a protocol message
+	noisy  int   // total bytes written to noise
+	master *conn // the connection that this one is multiplexed over; may be nil
 }
 
-// sshArgs returns the arguments of ssh. Of two values of an option ssh takes the first, so
-// those in the user's command win. None of these concerns host keys.
+// sshArgs returns the arguments for ssh. ssh uses the first value of a repeated option, so options in the user's command
+// take precedence. None of the defaults affects host key checking.
 func sshArgs(l hosts.Login, isBatch bool) []string {
 	args := []string{"-T", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oConnectTimeout=" + strconv.Itoa(cmp.Or(l.Timeout, 30)), "-oServerAliveInterval=20"}
 	if isBatch {
@@ -71,33 +73,33 @@ func sshArgs(l hosts.Login, isBatch bool) []string {
 	return append(args, l.Address, "sh")
 }
 
-// shellText returns the text that runs a command with the shell's arguments. Ctrl-C reaches ssh
-// too, which has to stay: it carries the interrupt to the host, and the report back.
+// shellText returns a script that runs the ssh command with the shell's arguments. It ignores Ctrl-C, because ssh must stay
+// alive to forward the interrupt to the host and return the report.
 func shellText(command string) string {
 	command = cmp.Or(strings.TrimSpace(command), "ssh")
 	if !strings.ContainsAny(command, ";&|(\n") && !strings.Contains(strings.Fields(command)[0], "=") {
-		command = "exec " + command // then a signal to the process ends ssh itself
+		command = "exec " + command // so that signals reach ssh, not the shell
 	}
 	return `trap '' INT QUIT; ` + command + ` "$@"`
 }
 
-// dial starts ssh. It ends with the context.
+// dial starts ssh. Canceling ctx terminates the process.
 func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	ctx, kill := context.WithCancel(ctx)
 	c := &conn{done: ctx.Done(), kill: kill, writes: make(chan io.Reader, 16)}
 	c.cmd = exec.CommandContext(ctx, "sh", append([]string{"-c", shellText(command), "SETTLE_SSH"}, args...)...)
 	in, noInput := c.cmd.StdinPipe()
 	out, noOutput := c.cmd.StdoutPipe()
-	if slices.Contains(args, batchMode) { // the option does not reach the ssh of a jump host, and that of a ControlMaster catches INT
+	if slices.Contains(args, batchMode) { // a jump host's ssh can still prompt, and a ControlMaster client catches SIGINT
 		c.cmd.SysProcAttr, c.cmd.Env = withoutTerminal(), append(os.Environ(), "SSH_ASKPASS_REQUIRE=never")
 	}
-	c.cmd.Stderr, c.cmd.WaitDelay = &c.stderr, endTime // a master of ControlPersist may keep standard error
+	c.cmd.Stderr, c.cmd.WaitDelay = &c.stderr, endTime // a ControlPersist master may keep stderr open
 	c.cmd.Cancel = func() error { return c.cmd.Process.Signal(syscall.SIGTERM) }
 	if err := cmp.Or(noInput, noOutput, c.cmd.Start()); err != nil {
 		kill()
 		return nil, err
 	}
-	context.AfterFunc(ctx, func() { _ = out.Close() }) // a child of the command may hold the other end
+	context.AfterFunc(ctx, func() { _ = out.Close() }) // a child process may keep the pipe open
 	c.lines = bufio.NewScanner(out)
 	c.lines.Buffer(nil, maxLine)
 	c.lines.Split(splitLines)
@@ -105,7 +107,7 @@ func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	return c, nil
 }
 
-// splitLines is bufio.ScanLines that keeps a carriage return, which may be output of settle run.
+// splitLines is like bufio.ScanLines, but keeps a trailing carriage return, which may be part of `settle run` output.
 func splitLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	advance, line, err = bufio.ScanLines(data, atEOF)
 	if advance > 0 {
@@ -114,7 +116,7 @@ func splitLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
 	return advance, line, err
 }
 
-// write is apart from reading, so that neither end can block the other.
+// write copies queued data to ssh's stdin. It runs in its own goroutine, so that neither end can block the other.
 func (c *conn) write(in io.WriteCloser) {
 	defer in.Close()
 	for {
@@ -123,8 +125,8 @@ func (c *conn) write(in io.WriteCloser) {
 			if data == nil {
 				return
 			}
-			if _, err := io.Copy(in, data); err != nil { // reading finds out why ssh has ended
-				_ = in.Close() // the host must not wait for the rest
+			if _, err := io.Copy(in, data); err != nil { // the reading side reports why ssh exited
+				_ = in.Close() // so that the host does not wait for the remaining data
 			}
 		case <-c.done:
 			return
@@ -134,7 +136,7 @@ func (c *conn) write(in io.WriteCloser) {
 
 func (c *conn) send(data []byte) { c.stream(bytes.NewReader(data)) }
 
-// stream sends all bytes of a reader after the earlier writes. nil closes the input.
+// stream queues data to be written to ssh's stdin. nil closes stdin.
 func (c *conn) stream(data io.Reader) {
 	select {
 	case c.writes <- data:
@@ -142,11 +144,11 @@ func (c *conn) stream(data io.Reader) {
 	}
 }
 
-// next returns what follows the mark in the next line that has one, or io.EOF.
+// next returns the text after wire.Mark on the next line that contains the mark, or io.EOF.
 func (c *conn) next() ([]byte, error) {
 	for c.lines.Scan() {
 		line := bytes.TrimSuffix(c.lines.Bytes(), []byte("\r"))
-		if _, text, ok := bytes.Cut(line, []byte(wire.Mark)); ok { // sudo puts words before its prompt
+		if _, text, ok := bytes.Cut(line, []byte(wire.Mark)); ok { // not a prefix test: sudo prints text before its prompt
 			return text, nil
 		}
 		_, _ = c.noise.Write(append(line[:len(line):len(line)], '\n'))
@@ -160,12 +162,12 @@ func (c *conn) next() ([]byte, error) {
 	return nil, io.EOF
 }
 
-// close ends the input of the host, and returns the exit code of ssh; -1 after a signal.
+// close closes ssh's stdin, waits, and returns its exit code, or -1 if a signal killed it.
 func (c *conn) close() int {
 	if c.cmd.ProcessState == nil {
 		late := time.AfterFunc(endTime, c.kill)
 		c.stream(nil)
-		_ = c.cmd.Wait() // the state has the exit code
+		_ = c.cmd.Wait() // the exit code is in ProcessState
 		late.Stop()
 		if c.kill(); c.master != nil {
 			c.master.close()
@@ -174,8 +176,8 @@ func (c *conn) close() int {
 	return c.cmd.ProcessState.ExitCode()
 }
 
-// explain closes a connection after an error, and returns that with the last words of those who
-// know the cause. doing is what the host was asked to do, and lost the stage if ssh has failed.
+// explain closes the connection after err, and returns an Error with the last output of ssh or the host. doing describes
+// the failed step, and lost is the Stage to report if ssh itself failed.
 func (c *conn) explain(err error, doing string, lost Stage) *Error {
 	if !errors.Is(err, io.EOF) {
 		c.kill()

@@ -21,28 +21,27 @@ import (
 //go:embed start.sh
 var startScript string
 
-// loginTime bounds a login without questions. The timeout of ssh ends when the server has greeted.
+// loginTime limits a non-interactive login. ssh's own ConnectTimeout ends once the server has sent its greeting.
 const loginTime = 2 * time.Minute
 
 // Dialer connects to hosts.
 type Dialer struct {
-	Command  string  // in place of ssh, as shell text; may be empty
-	Password *string // for sudo where a login has none; nil when it must not ask
+	Command  string  // shell command that replaces ssh; may be empty
+	Password *string // default sudo password; if nil, sudo must not prompt
 	Programs *Programs
 
-	// Terminal waits until the terminal is free, so that ssh can ask there. It is
-	// nil when there is no person to ask.
+	// Terminal waits for exclusive use of the terminal, so that ssh can prompt. It is nil in a non-interactive run.
 	Terminal func() (release func())
-	Alone    bool // there is one host
+	Alone    bool // the run has only one host
 
 	Beat wire.Beat
 
-	probes   bool     // the login only shows that it is possible
-	executes []string // the arguments of execute.sh, which then runs in place of settle
+	probes   bool     // only test the login; do not start settle
+	executes []string // if set, run execute.sh with these arguments instead of settle
 }
 
-// Connect logs in to a host and starts settle there. The context ends only the connecting: a
-// session stays until it is closed. Every error is an *Error.
+// Connect logs in to a host and starts settle there. ctx applies only while connecting; the session lasts until it is
+// closed. Every error is an *Error.
 func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, error) {
 	c, failure := d.logIn(ctx, login)
 	if failure != nil {
@@ -59,7 +58,7 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 	return &Session{conn: c, beat: d.Beat}, nil
 }
 
-// explainStart is explain for a login that may have failed at sudo.
+// explainStart is like conn.explain, but improves the message for common sudo failures.
 func (d *Dialer) explainStart(c *conn, err error, doing string, login hosts.Login) *Error {
 	failure := c.explain(err, doing, Unreachable)
 	switch {
@@ -73,14 +72,14 @@ func (d *Dialer) explainStart(c *conn, err error, doing string, login hosts.Logi
 	return failure
 }
 
-// UsesSudo reports whether settle runs behind sudo for a login that is not root.
+// UsesSudo reports whether settle runs under sudo if the login user is not root.
 func (d *Dialer) UsesSudo(login hosts.Login) bool { return login.Sudo == "true" }
 
-// PasswordFor returns the password for the sudo of a login, nil for none.
+// PasswordFor returns the sudo password for login, or nil.
 func (d *Dialer) PasswordFor(login hosts.Login) *string { return cmp.Or(login.Password, d.Password) }
 
-// logIn lets ssh ask its questions for one host at a time. All hosts are first tried without
-// questions, and those that need one are tried again.
+// logIn connects to a host. With several hosts, it first tries with ssh prompts disabled. Hosts that need a prompt are then
+// retried one at a time.
 func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	if d.Terminal == nil || !d.Alone {
 		limited, cancel := context.WithTimeout(ctx, loginTime)
@@ -101,8 +100,8 @@ func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	return d.leaveTerminal(ctx, c, login), failure
 }
 
-// leaveTerminal exchanges a connection for one without a terminal, if a ControlMaster gives that
-// without a login. The client of such a master ends at Ctrl-C, and could not carry the interrupt.
+// leaveTerminal replaces c with a connection detached from the terminal, if a ControlMaster provides one without a new
+// login. A multiplexed ssh client exits on Ctrl-C, so it could not forward the interrupt.
 func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) *conn {
 	if slices.Contains(login.Options, unshared) {
 		return c
@@ -118,16 +117,16 @@ func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) 
 	if failure != nil {
 		return c
 	}
-	c.stream(nil) // without ControlPersist it is the master, and ends after the other
+	c.stream(nil) // without ControlPersist, c is the master, and exits after the new connection
 	other.master = c
 	return other
 }
 
-// dropped matches all that ssh says when a server closes a connection before it has greeted.
+// dropped matches ssh's entire error output when the server closes the connection before its greeting.
 var dropped = model.Pattern(`\A(((kex|ssh)_exchange_identification: .*|banner exchange: .*: Broken pipe|Connection (closed|reset) by \S+ port \d+)\n?)+\z`)
 
-// greetPatiently tries again when the connection is dropped. By default sshd drops some of
-// more than ten logins at once (MaxStartups), and a jump host sees those of all hosts.
+// greetPatiently is like greet, but retries dropped connections. By default sshd drops some logins when more than ten are
+// pending (MaxStartups), and a jump host receives the logins for all hosts.
 func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	const firstPause, lastPause = 250 * time.Millisecond, 4 * time.Second
 	for pause := firstPause; ; pause *= 2 {
@@ -143,14 +142,14 @@ func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, 
 	}
 }
 
-// needsPerson reports whether ssh may succeed when it can ask: for a password or a passphrase,
-// or about a host that it does not know. Its exit code is the same for all failures.
+// needsPerson reports whether ssh might succeed if it could prompt for a password, a passphrase or an unknown host key. It
+// checks the output, because ssh has one exit code for all failures.
 func needsPerson(e *Error) bool {
 	return e.Stage == Unreachable && (strings.Contains(e.Said, "Permission denied") ||
 		strings.Contains(e.Said, "Host key verification failed") && !strings.Contains(e.Said, "HAS CHANGED"))
 }
 
-// greet starts ssh, and returns when a shell on the host has read the script.
+// greet starts ssh, and returns once a shell on the host has read the startup script.
 func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*conn, *Error) {
 	if ctx.Err() != nil {
 		return nil, &Error{Stage: Unreachable, Message: context.Cause(ctx).Error()}
@@ -167,15 +166,15 @@ func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*
 			return nil, c.explain(err, "start a shell", Unreachable)
 		}
 		if string(word) == "connected" {
-			c.noise.take()  // what the login scripts print
-			c.stderr.take() // and the banner
+			c.noise.take()  // discard the output of login scripts
+			c.stderr.take() // discard the ssh banner
 			return c, nil
 		}
 	}
 }
 
-// script returns what sh reads from its input. So the account's own shell, which may be csh
-// or fish, has only the word sh to read. It is one command, because sh reads ahead.
+// script returns the startup script, which sh reads from stdin. That way the user's login shell, which may be csh or fish,
+// only has to parse the word "sh". The script is a single command, because sh reads ahead.
 func (d *Dialer) script(login hosts.Login) string {
 	var lines []string
 	script := startScript
@@ -186,7 +185,7 @@ func (d *Dialer) script(login hosts.Login) string {
 		script = executeScript
 	}
 	for line := range strings.Lines(script) {
-		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
+		if line = strings.TrimLeft(line, " "); line[0] != '#' { // strip comments, because sudo logs its command line
 			lines = append(lines, line)
 		}
 	}
@@ -204,8 +203,8 @@ func (d *Dialer) script(login hosts.Login) string {
 	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + posix.Join(append([]string{strings.Join(lines, "")}, d.executes...)) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
 }
 
-// awaitSystem answers sudo, and returns the words with which the script describes the host.
-// The password is sent only when sudo asks: else it would be read as an order.
+// awaitSystem answers sudo's password prompt, and returns the fields of the startup script's "system" line, which describes
+// the host. The password is sent only after a prompt, because the script would otherwise read it as a command.
 func (d *Dialer) awaitSystem(c *conn, login hosts.Login) ([]string, error) {
 	password := d.PasswordFor(login)
 	for isAnswered := false; ; isAnswered = true {

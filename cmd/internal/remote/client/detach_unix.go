@@ -4,5 +4,5 @@ package client
 
 import "syscall"
 
-// withoutTerminal returns the attributes of a process that has no terminal to ask on, and that no Ctrl-C reaches.
+// withoutTerminal returns attributes that detach a process from the terminal, so that it cannot prompt or receive Ctrl-C.
 func withoutTerminal() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }

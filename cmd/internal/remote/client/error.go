@@ -6,32 +6,32 @@ import (
 	"sync"
 )
 
-// Stage says how far a host had come when something went wrong.
+// Stage classifies an Error by how far the connection to the host got.
 type Stage int
 
 // The stages of an Error.
 const (
-	Unreachable Stage = iota + 1 // ssh has no connection, or lost it before the run began
-	Unusable                     // the host answers, and settle cannot work there
-	Broken                       // the connection ended while settle ran there
-	Stopped                      // the inventory gives no login that settle can use
+	Unreachable Stage = iota + 1 // ssh could not connect, or lost the connection before the run
+	Unusable                     // the host was reached, but settle cannot run there
+	Broken                       // the connection ended during the run
+	Stopped                      // the inventory has no usable login for the host
 )
 
-// Error is why a host has no report.
+// Error describes a failure that prevented a host from returning a report.
 type Error struct {
 	Stage   Stage
 	Message string // one line
-	Said    string // the last words of ssh, the host's shell or sudo; several lines
+	Said    string // last lines of output from ssh, the host's shell or sudo
 
-	isDeniedBySudoers bool // Message says so in place of Said
+	isDeniedBySudoers bool // sudoers denied the command; Said is cleared
 }
 
-// IsOfSudo reports whether the login has failed at sudo.
+// IsOfSudo reports whether sudo caused the failure.
 func (e *Error) IsOfSudo() bool {
 	return e.isDeniedBySudoers || strings.Contains(lastLine(e.Said), "sudo")
 }
 
-// Error returns the message. Said may be long, and is left to the caller.
+// Error returns Message. It omits Said, which may be long.
 func (e *Error) Error() string { return e.Message }
 
 // tail keeps the last bytes that are written to it.
@@ -50,7 +50,7 @@ func (t *tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// take returns the lines that are not empty, and forgets them.
+// take returns the non-empty lines, and clears the buffer.
 func (t *tail) take() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -15,24 +15,23 @@ import (
 //go:embed execute.sh
 var executeScript string
 
-// maxOutput is how many bytes are kept of the output of settle run, for each host.
-// A single line of this size is an error.
+// maxOutput is how many bytes of `settle run` output are kept per host. A single line of this size is an error.
 const maxOutput = 16 << 20
 
-// Executed is how the command of settle run has ended on a host.
+// Executed is the result of a `settle run` command on one host.
 type Executed struct {
 	Exit      *int   `json:"exit"`   // nil when the connection broke
 	Output    string `json:"output"` // standard output and standard error
 	Truncated bool   `json:"output_truncated"`
 }
 
-// Shell is a login that waits to run one command, without settle.
+// Shell is an ssh session that is ready to run one shell command, without starting settle on the host.
 type Shell struct {
 	*Session
-	end string // begins the line after the output; no output has it by accident
+	end string // random marker that ends the command's output
 }
 
-// OpenShell is Connect for shell text.
+// OpenShell is like Connect, but prepares to run the shell command text instead of settle.
 func (d *Dialer) OpenShell(ctx context.Context, login hosts.Login, text string) (*Shell, error) {
 	own, end := *d, rand.Text()
 	own.executes = []string{"sh", text, end}
@@ -49,13 +48,13 @@ func (d *Dialer) OpenShell(ctx context.Context, login hosts.Login, text string) 
 
 // Execute runs the command. After an error, the result has the output so far.
 func (s *Shell) Execute() (e Executed, err error) {
-	s.order(wire.Order{Request: &wire.Request{}}) // the script only waits for a line
+	s.order(wire.Order{Request: &wire.Request{}}) // any line makes execute.sh start the command
 	var out []byte
 	lines := s.conn.lines
 	for lines.Scan() {
 		if code, isEnd := bytes.CutPrefix(lines.Bytes(), []byte(s.end+" ")); isEnd {
 			if !e.Truncated {
-				out = bytes.TrimSuffix(out, []byte("\n")) // the script has added it
+				out = bytes.TrimSuffix(out, []byte("\n")) // execute.sh added this newline
 			}
 			status, err := strconv.Atoi(string(bytes.TrimSpace(code)))
 			e.Output, e.Exit = string(out), &status

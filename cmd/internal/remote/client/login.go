@@ -14,18 +14,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// unshared keeps ssh from using a ControlMaster. Unlike -oControlPath it wins over an earlier option.
+// unshared disables ssh's ControlMaster connection sharing. Unlike -oControlPath, it overrides an earlier option.
 const unshared = "-Snone"
 
-// probeScript names the boot of the host, in the form of start.sh. It writes no file.
+// probeScript prints the host's boot id, formatted like the "system" line of start.sh. It writes no files.
 const probeScript = `printf '\n@%s system boot id =%s\n' settle "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"` + "\n"
 
 var errSilent = errors.New("the host sends no heartbeat")
 
-// Config is what ssh says about its options for a login. It is empty for a command that does not know -G.
+// Config is the effective ssh configuration for a login, as printed by ssh -G. It is empty if the ssh command does not
+// support -G.
 type Config map[string]string
 
-// ReadConfig asks ssh, which makes no connection for that.
+// ReadConfig runs ssh -G, which does not connect to the host.
 func (d *Dialer) ReadConfig(ctx context.Context, login hosts.Login) Config {
 	ctx, cancel := context.WithTimeout(ctx, loginTime)
 	defer cancel()
@@ -40,11 +41,11 @@ func (d *Dialer) ReadConfig(ctx context.Context, login hosts.Login) Config {
 	return config
 }
 
-// MayShare reports whether the login may have used the connection of an earlier one.
+// MayShare reports whether ssh may have reused an existing connection (ControlMaster) for the login.
 func (c Config) MayShare() bool { return c["hostname"] == "" || c["controlpath"] != "" }
 
-// Move returns the next login of the login whose options these are. At a new address or port, ssh
-// expects the key that it knows for the old one.
+// Move returns the login to use after the run (--next-login), given that c is the configuration for login. If the address
+// or port changes, it sets HostKeyAlias so that ssh expects the same host key.
 func (c Config) Move(login hosts.Login) hosts.Login {
 	next, known := login.Moved(), c["hostkeyalias"]
 	switch {
@@ -60,13 +61,13 @@ func (c Config) Move(login hosts.Login) hosts.Login {
 	return next
 }
 
-// anew returns a login that makes a connection of its own, and does not wait long for it.
+// anew returns login with connection sharing disabled and a short connect timeout.
 func (d *Dialer) anew(login hosts.Login) hosts.Login {
 	login.Options, login.Timeout = slices.Concat(login.Options, []string{unshared}), int(math.Ceil(d.Beat.Pace().Seconds()))
 	return login
 }
 
-// Probe logs in anew, and has to find the machine with this boot id.
+// Probe tests that a fresh login works, and that it reaches the machine with the given boot id.
 func (d *Dialer) Probe(ctx context.Context, login hosts.Login, boot string) *Error {
 	prober := *d
 	prober.probes = true
@@ -86,7 +87,7 @@ func (d *Dialer) Probe(ctx context.Context, login hosts.Login, boot string) *Err
 	return nil
 }
 
-// Reconnect is Connect with a connection of its own.
+// Reconnect is like Connect, but never reuses an existing ssh connection.
 func (d *Dialer) Reconnect(ctx context.Context, login hosts.Login) (*Session, *Error) {
 	s, err := d.Connect(ctx, d.anew(login))
 	failure, _ := errors.AsType[*Error](err)
@@ -95,10 +96,10 @@ func (d *Dialer) Reconnect(ctx context.Context, login hosts.Login) (*Session, *E
 
 var refusal = model.Pattern(`Permission denied \(|Too many authentication failures|Host key verification failed`)
 
-// IsRefusal reports whether the host was reached, and has said no.
+// IsRefusal reports whether the host was reached, but the login was rejected.
 func (e *Error) IsRefusal() bool { return e.Stage != Unreachable || refusal().MatchString(e.Said) }
 
-// Rejoin follows a run whose connection was lost, and returns its report.
+// Rejoin reattaches to a run whose connection was lost, and returns its report.
 func (s *Session) Rejoin(w wire.Watched, with Partner) (Result, error) {
 	s.order(wire.Order{Rejoin: &w})
 	s.startBeat()
@@ -129,7 +130,8 @@ func (s *Session) startBeat() {
 	}()
 }
 
-// listen returns the next line of settle. Only the time in which it waits counts as silence.
+// listen returns the next protocol line. If heartbeats are on, it fails when the host is silent for too long. Only time
+// spent in listen counts.
 func (s *Session) listen() ([]byte, error) {
 	if !s.isBeating {
 		return s.conn.next()

@@ -22,10 +22,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// DistVariable names a directory with the archives of a release.
+// DistVariable is the environment variable that names a directory of release archives, for hosts on other platforms.
 const DistVariable = "SETTLE_DIST_DIR"
 
-// Programs finds the settle for each host. Each program is read once.
+// Programs finds a suitable settle binary for each host. Each binary is read once.
 type Programs struct {
 	version, dist string
 	own           func() (*program, error)
@@ -34,26 +34,26 @@ type Programs struct {
 	others map[platform]func() (*program, error)
 }
 
-// NewPrograms returns the programs of a version: this one, and those in the directory dist,
-// which may be "". It begins to read this one, which takes less time than a login.
-// project is the directory that the hosts get.
+// NewPrograms returns a Programs that offers the running binary, and the release archives for version in dist, which may be
+// "". It starts hashing the running binary in the background, which is faster than a login. project is the directory sent
+// to the hosts.
 func NewPrograms(version, dist, project string) *Programs {
 	own := sync.OnceValues(func() (*program, error) { return readOwn(project) })
 	p := &Programs{version: version, dist: dist, own: own, others: map[platform]func() (*program, error){}}
-	go func() { _, _ = p.own() }() // start reports the error
+	go func() { _, _ = p.own() }() // Programs.start reports the error
 	return p
 }
 
-// platform is a system and an architecture, by the names that Go has for them.
+// platform is a GOOS and GOARCH pair.
 type platform struct{ os, arch string }
 
 var platformWord = model.Pattern(`^[a-z0-9_]{1,20}$`)
 
-// parsePlatform reads the words of uname -sm.
+// parsePlatform parses the output of uname -sm.
 func parsePlatform(system, machine string) (platform, error) {
 	names := map[string]string{"x86_64": "amd64", "aarch64": "arm64", "armv6l": "arm", "armv7l": "arm", "i686": "386", "loongarch64": "loong64"}
 	p := platform{strings.ToLower(system), cmp.Or(names[machine], machine)}
-	if !platformWord().MatchString(p.os) || !platformWord().MatchString(p.arch) { // they become a path
+	if !platformWord().MatchString(p.os) || !platformWord().MatchString(p.arch) { // both become part of a file path
 		return p, fmt.Errorf("settle does not run on %.40q", system+" "+machine)
 	}
 	return p, nil
@@ -61,7 +61,7 @@ func parsePlatform(system, machine string) (platform, error) {
 
 type program struct {
 	digest     string
-	read       func() io.Reader // returns a new reader of its bytes
+	read       func() io.Reader // returns a new reader for the binary
 	size       int64
 	compressed func() (*spool.Spool, error)
 }
@@ -72,7 +72,7 @@ func newProgram(read func() io.Reader, size int64, digest string) *program {
 	return p
 }
 
-// open returns a reader of the program and the number of its bytes.
+// open returns a reader for the binary, and its size.
 func (p *program) open(isCompressed bool) (io.Reader, int64, error) {
 	if !isCompressed {
 		return p.read(), p.size, nil
@@ -85,7 +85,7 @@ func (p *program) open(isCompressed bool) (io.Reader, int64, error) {
 }
 
 func readOwn(project string) (*program, error) {
-	var file *os.File // it is kept open, because an upgrade may replace the program during a run
+	var file *os.File // kept open, because an upgrade may replace the binary during a run
 	path, err := os.Executable()
 	if err == nil {
 		file, err = os.Open(path)
@@ -102,7 +102,7 @@ func readOwn(project string) (*program, error) {
 	return newProgram(read, info.Size(), digest), err
 }
 
-// archive returns the name that .packaging/build gives the archive of a platform.
+// archive returns the base name of a platform's release archive, as written by .packaging/build.
 func (p *Programs) archive(of platform) string {
 	return fmt.Sprintf("settle_%s_%s_%s", p.version, of.os, of.arch)
 }
@@ -146,14 +146,14 @@ func copyFromArchive(w io.Writer, path, name string) error {
 			return fmt.Errorf("%s is larger than %d MiB", name, bounded.Data>>20)
 		case header.Name == name:
 			_, err := io.CopyN(w, archive, header.Size)
-			_, damage := io.Copy(io.Discard, plain) // the checksum is at the end
+			_, damage := io.Copy(io.Discard, plain) // read to the end to verify the gzip checksum
 			return cmp.Or(err, damage)
 		}
 	}
 }
 
-// start starts the first program that runs on a host: this one, an installed one of the same
-// version, or one of a release. system is what the script has said of the host.
+// start launches settle on a host. It tries the running binary, then an installed binary of the same version, then a
+// release archive. system is the host description that start.sh printed.
 func (p *Programs) start(c *conn, system []string) error {
 	host, err := parsePlatform(system[0], system[1])
 	if err != nil {
@@ -177,12 +177,12 @@ func (p *Programs) start(c *conn, system []string) error {
 		host.os, host.arch, runtime.GOOS, runtime.GOARCH, p.version, DistVariable, p.archive(host))
 }
 
-// starter gives orders to start.sh, until settle runs or an error ends it.
+// starter sends commands to start.sh until settle is running or an error occurs.
 type starter struct {
 	*conn
 	hasGzip bool
 	isReady bool
-	refusal string // why a program that was sent did not run
+	refusal string // why an uploaded binary did not run
 	err     error
 }
 

@@ -15,33 +15,33 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Bounds on the messages of one host, in bytes of memory.
+// Limits on one host's messages, in bytes of memory.
 const (
 	maxMessage  = 64 << 20
 	maxReport   = 256 << 20
-	maxProgress = 256 << 20 // further progress is dropped, and the run goes on
-	itemSize    = 400       // a decoded item of a list may take so much, however short its text is
+	maxProgress = 256 << 20 // further progress is dropped, but the run continues
+	itemSize    = 400       // memory that a decoded list item may use, however short its JSON
 )
 
-// Session is settle running on a host. Signal and Abandon are for any goroutine.
+// Session is a connection to settle running on a host. Signal and Abandon may be called from any goroutine.
 type Session struct {
 	conn      *conn
-	progress  int // bytes so far
+	progress  int // bytes of progress messages received
 	beat      wire.Beat
 	isBeating bool // both ends send heartbeats
 
-	sending   sync.Mutex // nothing comes between an order and its data
-	isBegun   bool       // the request is sent
-	isDropped bool       // a signal came before the request, so that is never sent
+	sending   sync.Mutex // keeps an order and its trailing data together
+	isBegun   bool       // the request was sent
+	isDropped bool       // a signal arrived first, so the request is never sent
 }
 
-// Partner is the operator's side of a run.
+// Partner contains the controller's callbacks for the messages that a host sends during a run.
 type Partner struct {
 	Site    func() (*spool.Spool, error)   // returns the tar.gz of the manifest's directory
-	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
+	Decrypt func(digest string) wire.Clear // returns a file's plaintext, if the host may have it
 	Redact  func(*wire.Message)            // may be nil
 	Answer  func(wire.Question) wire.Answer
-	Login   func(wire.LoginQuestion) *wire.LoginAnswer // nil is no answer
+	Login   func(wire.LoginQuestion) *wire.LoginAnswer // returns nil to send no answer
 	Reboot  func(wire.Reboot)
 	Output  func(wire.Output)
 	Plan    func(*wire.Plan)
@@ -49,15 +49,15 @@ type Partner struct {
 	Log     func(line string)
 	JobLog  func(runinfo.LogEntry)
 	Secrets func(wire.Secrets)
-	Notes   func() model.Problems // of the operator, for the report; may be nil
-	// CommonNotes are further notes of the operator, which the host may have made too. It may be nil.
+	Notes   func() model.Problems // the controller's notes for the report; may be nil
+	// CommonNotes is like Notes, but notes that the host also produced are dropped. It may be nil.
 	CommonNotes func() model.Problems
 
-	WillChange func() bool // reports whether the host may begin to change
+	WillChange func() bool // reports whether the host may start making changes
 	Drained    func(wire.Drained)
 }
 
-// revise adds to a message what only the operator knows.
+// revise redacts a host's message, and adds the controller's notes if it is a report.
 func (p *Partner) revise(m *wire.Message) {
 	if p.Redact != nil {
 		p.Redact(m)
@@ -70,7 +70,8 @@ func (p *Partner) revise(m *wire.Message) {
 	}
 }
 
-// dropKnown returns the notes that a host has not made. Its messages differ, because it knows files by other paths.
+// dropKnown returns the notes that are not also in ofHost. It does not compare messages, because the file paths in them
+// differ on the host.
 func dropKnown(notes, ofHost model.Problems) model.Problems {
 	return slices.DeleteFunc(slices.Clone(notes), func(note model.Problem) bool {
 		return slices.ContainsFunc(ofHost, func(known model.Problem) bool {
@@ -82,7 +83,7 @@ func dropKnown(notes, ofHost model.Problems) model.Problems {
 // Result is the report of a host.
 type Result struct {
 	Report model.Report
-	Asks   bool // it is a plan, and the host waits for Confirm
+	Asks   bool // Report is a plan, and the host is waiting for Confirm
 }
 
 func (s *Session) order(o wire.Order) {
@@ -95,7 +96,7 @@ func (s *Session) order(o wire.Order) {
 	s.isBegun = s.isBegun || o.Request != nil || o.Rejoin != nil
 	line, err := json.Marshal(o)
 	if err != nil {
-		panic(err) // only a mistake in the declaration of our own types can fail
+		panic(err) // only a programming error in the wire types can cause this
 	}
 	s.conn.send(append(line, '\n'))
 	if o.SiteSize > 0 {
@@ -103,7 +104,7 @@ func (s *Session) order(o wire.Order) {
 	}
 }
 
-// receive returns the next message, and about how much memory it takes.
+// receive returns the next message, and an estimate of its size in memory.
 func (s *Session) receive() (m wire.Message, size int, err error) {
 	line, err := s.listen()
 	if err != nil {
@@ -118,8 +119,8 @@ func (s *Session) receive() (m wire.Message, size int, err error) {
 	return m, size, nil
 }
 
-// countItems counts the items of the lists in a line of JSON: each item of a list or an object
-// follows a bracket or a comma, and each key of an object has a colon.
+// countItems estimates the number of array elements in a line of JSON. It counts opening brackets and commas, and subtracts
+// one for each colon, to exclude object members.
 func countItems(line []byte) int {
 	n, inString := 0, false
 	for i := 0; i < len(line); i++ {
@@ -138,12 +139,12 @@ func countItems(line []byte) int {
 	return max(n, 0)
 }
 
-// Describe returns the facts and the environment of the host, with some facts for Jinja.
+// Describe returns the host's facts and environment, plus the named Ansible facts.
 func (s *Session) Describe(ansible ...string) (wire.Machine, error) {
 	return s.describe(wire.Order{Describe: true, Ansible: ansible})
 }
 
-// Identify is Describe, with the names that the host remembers in a state.
+// Identify is like Describe, but also returns the inventory names recorded in the given state on the host.
 func (s *Session) Identify(state wire.State) (wire.Machine, error) {
 	return s.describe(wire.Order{Describe: true, State: state})
 }
@@ -160,22 +161,22 @@ func (s *Session) describe(order wire.Order) (wire.Machine, error) {
 	return *m.Machine, nil
 }
 
-// Run has the host plan or apply, and returns its report. Every error is an *Error.
+// Run sends a request, such as a plan or apply, and returns the host's report. Every error is an *Error.
 func (s *Session) Run(r *wire.Request, with Partner) (Result, error) {
 	s.order(wire.Order{Request: r})
 	return s.follow(with)
 }
 
-// Confirm has the host apply the plan that it has reported.
+// Confirm makes the host apply the plan that it reported.
 func (s *Session) Confirm(with Partner) (Result, error) {
 	s.order(wire.Order{Confirm: true})
 	return s.follow(with)
 }
 
-// Release tells a host that has reported that the command after is no longer owed to it.
+// Release notifies the host, after its report, that the `after` hook is no longer pending.
 func (s *Session) Release() { s.order(wire.Order{Release: true}) }
 
-// follow answers the host until it has sent a report.
+// follow handles the host's messages until the report arrives.
 func (s *Session) follow(with Partner) (Result, error) {
 	var resources, undone []model.ResourceReport
 	var times []model.Times
@@ -260,13 +261,13 @@ func (s *Session) showProgress(m *wire.Message, size int, with Partner) {
 	}
 }
 
-// Signal sends a signal to the run on the host. Before the run has begun it ends the connection.
+// Signal forwards a signal to the run on the host. If the run has not begun, it ends the connection instead.
 func (s *Session) Signal(by syscall.Signal) {
 	go s.order(wire.Order{Signal: int(by)}) // the connection may hang
 }
 
-// Abandon ends the connection at once. A run on the host goes on.
+// Abandon kills the connection immediately. A run on the host continues.
 func (s *Session) Abandon() { s.conn.kill() }
 
-// Close ends the connection. A host that waits for Confirm applies nothing.
+// Close ends the connection. A host that is waiting for Confirm applies nothing.
 func (s *Session) Close() { s.conn.close() }

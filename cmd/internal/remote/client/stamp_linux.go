@@ -13,7 +13,7 @@ func readStamp(file *os.File) stamp {
 	if syscall.Fstat(int(file.Fd()), &stat) != nil {
 		return stamp{}
 	}
-	if stat.Ctim.Sec <= 1 { // an image that is built reproducibly gives all versions of a file such a time
+	if stat.Ctim.Sec <= 1 { // reproducible images give every version of a file this ctime
 		return stamp{}
 	}
 	return stamp{

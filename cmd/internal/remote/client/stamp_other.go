@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// readStamp knows no inode here, so each command hashes the program.
+// readStamp returns no file metadata on this platform, so the binary's digest is never cached.
 func readStamp(*os.File) stamp { return stamp{} }
 
 func isOwn(fs.FileInfo) bool { return false }

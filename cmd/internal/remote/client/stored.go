@@ -6,8 +6,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// DecodeReport returns the report that a host has printed as JSON. It returns nil for any other text,
-// and for a report that is too large, or that could not be printed again.
+// DecodeReport parses a JSON report printed by a host. It returns nil if text is not a report, is too large, or cannot be
+// encoded again.
 func DecodeReport(text []byte) *model.Report {
 	var report model.Report
 	if !Decode(text, &report) || report.Schema != model.ReportSchema {
@@ -16,11 +16,12 @@ func DecodeReport(text []byte) *model.Report {
 	return &report
 }
 
-// Decode reads the JSON that a host has printed, and reports whether it is valid, within the limit, and can be printed again.
+// Decode parses JSON printed by a host. It reports whether the JSON is valid, within the size limit, and can be encoded
+// again.
 func Decode[T any](text []byte, into *T) bool {
 	if len(text)+itemSize*countItems(text) > maxReport || json.Unmarshal(text, into) != nil {
 		return false
 	}
-	_, err := json.Marshal(into) // more time zones can be read than written
+	_, err := json.Marshal(into) // time.Time parses zone offsets that it cannot marshal
 	return err == nil
 }
