@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// listAnsibleLayers returns the layers of Ansible that the selected hosts have, each once.
+// listAnsibleLayers returns the selected hosts' Ansible variable sources, such as group_vars files, without duplicates.
 func (p *Payload) listAnsibleLayers() (layers []*hosts.Layer) {
 	seen := map[*hosts.Layer]bool{}
 	for i := range p.selected {
@@ -27,8 +27,8 @@ func (p *Payload) listAnsibleLayers() (layers []*hosts.Layer) {
 	return layers
 }
 
-// WarnOfInventory returns a warning for each variable of an Ansible inventory that would have
-// mattered, and that settle does not read. Most of them are notes, which do not fail --strict.
+// WarnOfInventory returns a warning for each Ansible inventory variable that would matter, but that settle does not read.
+// Most are notes, which do not fail --strict.
 func (p *Payload) WarnOfInventory(isSudo bool) model.Problems {
 	warnings, layers := slices.Concat(p.inventory.Notes, p.noteStale()), p.listAnsibleLayers()
 	if p.site.HasHosts && p.Sources == nil {
@@ -54,7 +54,7 @@ func (p *Payload) WarnOfInventory(isSudo bool) model.Problems {
 	return warnings
 }
 
-// WarnOfVaults returns a warning for each vault of the inventory that stays closed.
+// WarnOfVaults returns a warning for each inventory vault that was not decrypted.
 func (p *Payload) WarnOfVaults() (warnings model.Problems) {
 	for _, l := range p.listAnsibleLayers() {
 		if l.Locked() != nil && (!model.ReadsInventoryValues.In(p.site.Edition) || !l.IsSpared()) {
@@ -66,12 +66,13 @@ func (p *Payload) WarnOfVaults() (warnings model.Problems) {
 	return warnings
 }
 
-// StopForVaults stops each host on which a default or a lower value might take the place of one in a vault that stays closed.
+// StopForVaults blocks the run on each host where an undecrypted vault might override a variable. Otherwise a default or
+// lower-precedence value would be used instead.
 func (p *Payload) StopForVaults() {
 	if !model.StopsForClosedVaults.In(p.site.Edition) {
 		return
 	}
-	given := p.findGiven(nil) // the inventory wins over the environment
+	given := p.findGiven(nil) // nil: the inventory overrides environment variables
 	for i := range p.selected {
 		h := &p.selected[i]
 		if h.Stopped != nil {
@@ -90,7 +91,8 @@ var (
 	passwordName = model.Pattern(`^ansible_\w*pass`)
 )
 
-// warnOfVariable returns the zero value for a variable that settle reads, or that does not matter.
+// warnOfVariable returns a warning that settle ignores v. It returns the zero value if settle reads v, or v does not
+// matter.
 func (p *Payload) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []string, isSudo bool) model.Problem {
 	problem := model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}}
 	if l.IsFile {
@@ -103,7 +105,7 @@ func (p *Payload) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []st
 		problem.Suggestion = "ssh asks on a terminal, or use a key"
 	case model.ReadsInventoryValues.In(p.site.Edition):
 		return p.noteNearMiss(v, declared)
-	case v.HasSops() && p.isGivenElsewhere(v.Name): // no edition would take this value
+	case v.HasSops() && p.isGivenElsewhere(v.Name): // the value is overridden in every edition
 		return model.Problem{}
 	case isDeclared:
 		problem.Note, problem.Suggestion = false, "write edition: 2, or give it with --var"
@@ -117,7 +119,7 @@ func (p *Payload) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []st
 	return problem
 }
 
-// isGivenElsewhere reports whether a variable has a value on every host that is neither a default nor the inventory's.
+// isGivenElsewhere reports whether, on every host, the variable is set by something other than a default or the inventory.
 func (p *Payload) isGivenElsewhere(name string) bool {
 	for _, found := range p.checked {
 		if found != nil && !slices.Contains(found.GivenNames, name) {
@@ -127,7 +129,8 @@ func (p *Payload) isGivenElsewhere(name string) bool {
 	return true
 }
 
-// noteNearMiss notes a variable that stays behind, and is one letter away from one that no host has.
+// noteNearMiss returns a note if an unused inventory variable looks like a misspelling of a declared variable, and no host
+// sets both.
 func (p *Payload) noteNearMiss(v hosts.Variable, declared []string) model.Problem {
 	const shortest = 5
 	if len(v.Name) < shortest || p.inspector.isUsed(v.Name) || slices.Contains(declared, v.Name) {
@@ -142,7 +145,7 @@ func (p *Payload) noteNearMiss(v hosts.Variable, declared []string) model.Proble
 	return model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "no variable is called " + v.Name, Suggestion: entry.DidYouMean(meant)}}
 }
 
-// findGiven returns the variables that have a value from the operator, which would win anyway.
+// findGiven returns the variables set by --var, --var-file or environ.
 func (p *Payload) findGiven(environ []string) map[string]bool {
 	given := map[string]bool{}
 	for _, v := range p.Inputs.Vars {
@@ -153,7 +156,7 @@ func (p *Payload) findGiven(environ []string) map[string]bool {
 		given[name] = true
 	}
 	for _, file := range p.Inputs.VarFiles {
-		variables, _ := hosts.ListVariables(file.Path, file.Bytes) // loading reports a mistake
+		variables, _ := hosts.ListVariables(file.Path, file.Bytes) // errors are reported when the manifest is loaded
 		for _, v := range variables {
 			given[v.Name] = true
 		}

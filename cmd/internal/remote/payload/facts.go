@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/providers/facts"
 )
 
-// findMentioned returns a function that reports whether a text occurs in the files or the values that a host gets.
+// findMentioned returns a function that reports whether a string occurs in the files or variables sent to a host.
 func (f *inspection) findMentioned(r *wire.Request, pack *site.Pack) func(text string) bool {
 	texts := f.listJinja()
 	for _, file := range r.VarFiles {
@@ -28,7 +28,8 @@ func (f *inspection) findMentioned(r *wire.Request, pack *site.Pack) func(text s
 	}
 }
 
-// listAnsibleFacts returns the facts for Jinja that the files of a host name. Some take long to gather.
+// listAnsibleFacts returns the Ansible facts that the host's files mention. Only these are gathered, because some facts are
+// slow.
 func listAnsibleFacts(isMentioned func(text string) bool) []string {
 	if !isMentioned("ansible_") {
 		return nil
@@ -43,7 +44,7 @@ func listAnsibleFacts(isMentioned func(text string) bool) []string {
 	})
 }
 
-// giveFacts gives a load the facts of a host in place of those of this machine.
+// giveFacts makes a load use the host's facts instead of the local machine's.
 func (f *inspection) giveFacts(in *manifests.Inputs, machine *wire.Machine) {
 	in.Host = func() (all map[string]any, err error) {
 		err = yaml.Unmarshal(machine.Facts, &all) // encoding/json would turn integers into floats
@@ -63,12 +64,14 @@ func (f *inspection) giveFacts(in *manifests.Inputs, machine *wire.Machine) {
 	}
 }
 
-// mayDiffer reports whether a load has lacked something that the host has, or whether the host loads again under a new name.
+// mayDiffer reports whether the manifest may load differently on the host, because the local load lacked data or the run
+// changes the hostname.
 func (f *inspection) mayDiffer() bool {
 	return f.Incomplete || f.NeedsHost || f.lacksFact || f.findNewName() != ""
 }
 
-// findNewName returns the name under which the host loads the manifest again, or "".
+// findNewName returns the new hostname if the manifest changes it, or "". The host then reloads the manifest with that
+// name.
 func (f *inspection) findNewName() string {
 	if f.hostname == "" || f.Manifest == nil || !model.UsesNewHostname.In(f.Manifest.Edition) {
 		return ""
@@ -80,7 +83,8 @@ func (f *inspection) findNewName() string {
 	return r.Name
 }
 
-// followRename returns the load under the new name of a host, if that uses the same encrypted values. Otherwise it returns its arguments.
+// followRename reloads the manifest with the host's new hostname, and returns the result if it uses the same encrypted
+// values. Otherwise it returns found and machine unchanged.
 func (p *Payload) followRename(ctx context.Context, h *hosts.Host, found *inspection, machine *wire.Machine) (*inspection, *wire.Machine) {
 	renamed := *machine
 	renamed.NewName = found.findNewName()

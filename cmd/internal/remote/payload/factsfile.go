@@ -8,10 +8,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Facts returns the file of facts. Its values may be replaced while no host is running; call Check after that.
+// Facts returns the file of gathered facts. Its values may be replaced while no host is running; call Check again
+// afterwards.
 func (p *Payload) Facts() *factsfile.File { return p.inspector.peers.facts }
 
-// ForeseePeers returns what a host reads of the others, as far as Check could tell without the host.
+// ForeseePeers returns the data about other hosts that h is predicted to read, based on the local load in Check.
 func (p *Payload) ForeseePeers(h *hosts.Host) manifests.Peers {
 	if found := p.checked[h.Name]; found != nil {
 		return found.Peers
@@ -19,7 +20,7 @@ func (p *Payload) ForeseePeers(h *hosts.Host) manifests.Peers {
 	return manifests.Peers{}
 }
 
-// readFacts returns the gathered values of one fact.
+// readFacts returns the gathered value of a fact for each host in ids.
 func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue {
 	values := make([]manifests.InventoryValue, len(ids))
 	for i, id := range ids {
@@ -31,8 +32,8 @@ func (p *peers) readFacts(name string, ids []string) []manifests.InventoryValue 
 	return values
 }
 
-// CheckWithoutHosts refuses a manifest for which facts have been gathered, in a run without its file of hosts.
-// A load cannot tell: without the groups, a template never comes to another host.
+// CheckWithoutHosts returns an error if the manifest has gathered facts. It is for runs without the inventory file. Loading
+// cannot detect this, because without groups a template never reaches another host's facts.
 func CheckWithoutHosts(manifest string, head project.Head) model.Problems {
 	f := factsfile.Open(head.Hosts, manifest, head.Name).Inherit(head.FormerName)
 	if f.IsOurs && (len(f.Values) > 0 || len(f.Problems) > 0) {
@@ -41,7 +42,7 @@ func CheckWithoutHosts(manifest string, head project.Head) model.Problems {
 	return nil
 }
 
-// checkFacts returns the problems that stop all hosts, and from which their other problems may follow.
+// checkFacts returns errors about gathered facts that affect all hosts, and that may cause their other errors.
 func (p *Payload) checkFacts() model.Problems {
 	switch f := p.Facts(); {
 	case f.IsOurs:
@@ -57,7 +58,7 @@ func (p *Payload) checkFacts() model.Problems {
 	return CheckWithoutHosts(p.Path, p.site.Head)
 }
 
-// ListMissingFacts returns a problem for each value that a host needs, and that the file lacks.
+// ListMissingFacts returns an error for each fact that a host needs but the facts file lacks.
 func (p *Payload) ListMissingFacts() (problems model.Problems) {
 	seen := map[model.Problem]bool{}
 	for i := range p.selected {

@@ -20,41 +20,41 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// inspector loads a manifest on this machine as a host will load it.
+// inspector loads a manifest locally in the same way that a host will.
 type inspector struct {
 	src     manifests.Source
 	site    *site.Site
-	given   manifests.Inputs // of the command line
-	environ []string         // the values in the operator's environment
+	given   manifests.Inputs // from the command line
+	environ []string         // the controller's SETTLE_VAR_ environment variables
 	peers   *peers
 	vault   *vault.Passwords
 	isLocal bool // as in Options
 
-	refusesRelative bool // managed paths in the directory are problems
+	refusesRelative bool // managing a path inside the manifest's directory is an error
 
 	mu      sync.Mutex
-	files   map[string][]byte // of values, by path
-	words   map[string]bool   // in the files that loads have read
-	usesAll bool              // a host may read any variable, as with files of its own
+	files   map[string][]byte // contents of variable files, by path
+	words   map[string]bool   // all words in the files read so far
+	usesAll bool              // a host may read any variable, for example from its own files
 	asked   map[askedName]bool
 }
 
-// inspection is what one such load has found.
+// inspection is the result of loading the manifest locally on behalf of a host.
 type inspection struct {
 	*site.Inspection
-	relative model.Problems        // managed paths in the directory
-	opened   map[string]openedFile // the encrypted files that it reads, by digest
-	answers  []wire.Answer         // to its questions about the inventory
-	isOwn    bool                  // it has looked at the inventory or asked for a name, so it holds for this host alone
+	relative model.Problems        // errors for managed paths inside the manifest's directory
+	opened   map[string]openedFile // encrypted files that the load read, by digest
+	answers  []wire.Answer         // answers to the load's inventory queries
+	isOwn    bool                  // the load read the inventory or used lookup('vars'), so hosts cannot share it
 
-	valueTexts [][]byte // of the files of values that it was given
+	valueTexts [][]byte // contents of the variable files
 
-	hostname  string // of the host; "" unless the load has read its facts
-	lacksFact bool   // a template has read a fact for which the host was not asked
+	hostname  string // "" unless the load read the host's facts
+	lacksFact bool   // a template read an Ansible fact that was not gathered
 
 	sharing   sync.Once
 	whole     *wholeShare
-	redactors sync.Map // see Payload.Redactor
+	redactors sync.Map // cache for Payload.Redactor
 }
 
 type openedFile struct {
@@ -62,14 +62,14 @@ type openedFile struct {
 	err  error
 }
 
-// varFiles returns the files of values of a host. Those of the command line come last, and win.
+// varFiles returns a host's variable files. Files from the command line come last, and take precedence.
 func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 	isUsed := i.findUsed(h, false)
 	if !model.ReadsInventoryValues.In(i.site.Edition) {
 		isUsed = nil
 	}
 	var files []manifests.ValueFile
-	if h.MergedBy != "" { // also without values of the inventory, because those of roles merge too
+	if h.MergedBy != "" { // needed even without inventory variables, because role variables merge too
 		files = append(files, manifests.ValueFile{Path: h.MergedBy, Bytes: []byte("{}"), Ansible: true, Shared: true, MergesMaps: true})
 	}
 	for _, v := range h.ListValues(isUsed) {
@@ -81,7 +81,8 @@ func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 	return append(files, i.given.VarFiles...)
 }
 
-// readValues returns a file of values. Open has reported those of the selected hosts that cannot be read.
+// readValues returns the content of a variable file, cached. It ignores errors, which Open has reported for the selected
+// hosts.
 func (i *inspector) readValues(path string) []byte {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -91,19 +92,19 @@ func (i *inspector) readValues(path string) []byte {
 	return i.files[path]
 }
 
-// isUsed reports whether the manifest may use a variable of an Ansible inventory.
+// isUsed reports whether the manifest may use the named Ansible inventory variable.
 func (i *inspector) isUsed(name string) bool {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.words[name] || i.usesAll && !passwordName().MatchString(name)
 }
 
-// selectsVariables reports whether the hosts get only the variables of the inventory that the manifest may use.
+// selectsVariables reports whether hosts receive only the inventory variables that the manifest may use.
 func (i *inspector) selectsVariables() bool {
 	return model.ReadsInventoryValues.In(i.site.Edition) && i.peers.inventory.IsAnsible
 }
 
-// learn notes the words of the files that a load has read, and reports whether some are new.
+// learn records every word in the files that a load read, as a possible variable name. It reports whether any are new.
 func (i *inspector) learn(found *inspection) (isNew bool) {
 	if !i.selectsVariables() {
 		return false
@@ -116,7 +117,7 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 		for word := range bytes.FieldsFuncSeq(bytes.ReplaceAll(text, []byte{0}, nil), func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 			if !i.words[string(word)] {
 				i.words[string(word)], isNew = true, true
-				for part := range bytes.SplitSeq(word, []byte("-")) { // it may be a minus
+				for part := range bytes.SplitSeq(word, []byte("-")) { // the hyphen may be a minus sign
 					i.words[string(part)] = true
 				}
 			}
@@ -125,10 +126,9 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 	return isNew
 }
 
-// inspect loads the manifest with the values of a host. Without a machine, what depends on its
-// facts and its environment stays unknown. It loads again when that has shown which values the
-// manifest uses, or that it has read a secret one of another host. The first load that reads closed vaults only lists
-// them, so that they are opened side by side.
+// inspect loads the manifest with a host's variables. If machine is nil, values that depend on the host's facts or
+// environment stay unknown. It reloads whenever a load finds more used variables, or turns out to have read another host's
+// secret. The first load that needs undecrypted vaults only collects them, so that they can be decrypted in parallel.
 func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Machine, keys *encrypted.Keys) (*inspection, error) {
 	for hasListed := false; ; {
 		var closed []string
@@ -157,7 +157,7 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 	}
 }
 
-// inventory returns the inventory for a load, and notes what the load asks.
+// inventory returns the inventory for a load, and records the load's queries in found.
 func (i *inspector) inventory(h *hosts.Host, found *inspection) func() *manifests.Inventory {
 	return sync.OnceValue(func() *manifests.Inventory {
 		found.isOwn = true
@@ -179,7 +179,7 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	for _, file := range in.VarFiles {
 		found.valueTexts = append(found.valueTexts, file.Bytes)
 	}
-	if machine != nil { // it cannot choose values, and with them the levels of other hosts
+	if machine != nil { // drop the host's SETTLE_VAR_ values, which could select other hosts' data
 		own := slices.DeleteFunc(slices.Clone(machine.Environ), isValue)
 		found.giveFacts(&in, machine)
 		src.Environ = append(own, i.environ...)
@@ -202,17 +202,17 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 	if site.MayBeInside(found.Places, "") {
 		found.relative, err = site.ExplainInside(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
-			return found.Incomplete && p.Property == "creates" // its cwd may be unknown
+			return found.Incomplete && p.Property == "creates" // the command's `cwd` may be unknown
 		})
 	}
 	return found, err
 }
 
-// isValue reports whether a variable of the environment gives a value.
+// isValue reports whether an environment entry sets a manifest variable.
 func isValue(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_") }
 
-// mayNeedMore reports whether the manifest may name further files or variables that stay behind, once the
-// facts of a host are known.
+// mayNeedMore reports whether, once the host's facts are known, the manifest may need files or variables that are not sent
+// by default.
 func (i *inspector) mayNeedMore(found *inspection) bool {
 	if i.selectsVariables() && found.mayLookUpMore() {
 		return true
@@ -221,7 +221,7 @@ func (i *inspector) mayNeedMore(found *inspection) bool {
 		slices.ContainsFunc([]string{"../", "group_vars", "host_vars"}, found.Mentions))
 }
 
-// listProblems returns what every host with these values would refuse.
+// listProblems returns the errors that every host with these variables would report.
 func (f *inspection) listProblems(strict bool) model.Problems {
 	if f.NeedsHost {
 		return nil

@@ -21,22 +21,22 @@ var (
 	jinjaComment   = model.Pattern(`(?s)(^|[^$])\{#.*?#\}`)
 )
 
-// mayLookUpMore reports whether a host may read a variable that a load has not come across. With
-// a further fact, the lookup vars may compute another name, and the lookup template may find another file.
+// mayLookUpMore reports whether the host may read a variable that the local load did not. With more facts, lookup('vars')
+// may compute a different name, and lookup('template') may find a different file.
 func (f *inspection) mayLookUpMore() bool {
 	return f.mayDiffer() && slices.ContainsFunc(slices.Concat(f.Texts, f.listJinja(), f.valueTexts), func(text []byte) bool {
 		return bytes.ContainsRune(text, '(') && variableLookup().Match(text) && variableLookup().Match(jinjaComment().ReplaceAll(text, nil))
 	})
 }
 
-// askedName is a variable that the lookup vars asks for on a host, or with isAny each variable of that host.
+// askedName is a variable that lookup('vars') requests on a host. isAny means all of the host's variables.
 type askedName struct {
 	host, name string
 	isAny      bool
 }
 
-// learnAsked notes the names that the lookups of a host ask for, and reports whether some are
-// new. isLast says that no later load on this machine will know more of the host.
+// learnAsked records the variable names that a host's lookups request, and reports whether any are new. isLast means that
+// no later local load will have more data about the host.
 func (i *inspector) learnAsked(h *hosts.Host, found *inspection, isLast bool) (isNew bool) {
 	if !i.selectsVariables() {
 		return false
@@ -59,7 +59,7 @@ func (i *inspector) isAsked(name askedName) bool {
 	return i.asked[name]
 }
 
-// findUsed returns isUsed with the names that the lookups of a host ask for.
+// findUsed returns a predicate like isUsed that also accepts the variables requested by h's lookups.
 func (i *inspector) findUsed(h *hosts.Host, asksAny bool) func(name string) bool {
 	asksAny = asksAny || i.isAsked(askedName{host: h.Name, isAny: true})
 	return func(name string) bool {
@@ -68,7 +68,7 @@ func (i *inspector) findUsed(h *hosts.Host, asksAny bool) func(name string) bool
 	}
 }
 
-// noteAllVariables returns the note for a host whose lookups cannot be foreseen.
+// noteAllVariables returns a note if h receives all its inventory variables because its lookups cannot be predicted.
 func (p *Payload) noteAllVariables(h *hosts.Host) model.Problems {
 	if !p.inspector.isAsked(askedName{host: h.Name, isAny: true}) {
 		return nil
@@ -79,12 +79,12 @@ func (p *Payload) noteAllVariables(h *hosts.Host) model.Problems {
 	}}}
 }
 
-// keepOffFilesBehind takes the files out of the needs of a host that only resources look up which
-// are off. The host still gets them if the manifest does not have the same resources without them.
+// keepOffFilesBehind avoids sending files that only disabled resources look up. The files are still sent if omitting them
+// would change the manifest's list of resources.
 func (i *inspector) keepOffFilesBehind(ctx context.Context, src manifests.Source, found *inspection) {
 	held := map[string]bool{}
 	for _, path := range found.OffFiles {
-		path, _ = site.Local(path) // no file of the host was read
+		path, _ = site.Local(path) // always local: the load read no files on the host
 		if _, fate := i.site.Find(path); fate != site.Sent {
 			held[path] = true
 		}
@@ -104,8 +104,8 @@ func (i *inspector) keepOffFilesBehind(ctx context.Context, src manifests.Source
 	}
 }
 
-// readShared returns a file for a lookup in the value of another host. Any host may ask for such a
-// value, so the file has to be one that all hosts get.
+// readShared reads a file for a lookup inside another host's variable. Any host may request that variable, so the file must
+// be sent to all hosts anyway.
 func readShared(ctx context.Context, s *site.Site, path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NoteEdition returns the notes on what edition 1 sends, and on the inventories that it does not send.
+// NoteEdition returns notes for edition 1 manifests: about git-ignored files that are sent, and other inventories that are
+// not.
 func (p *Payload) NoteEdition() (notes model.Problems) {
 	note := func(message, suggestion string) {
 		notes = append(notes, model.Problem{Pos: model.Pos{File: p.Path}, Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}})
@@ -31,7 +32,7 @@ func (p *Payload) NoteEdition() (notes model.Problems) {
 	return notes
 }
 
-// noteStale returns a note for each encrypted file of the selected hosts that other keys open than its list of recipients has.
+// noteStale returns a note for each of the selected hosts' encrypted files whose keys differ from its recipients list.
 func (p *Payload) noteStale() model.Problems {
 	var paths []string
 	for i := range p.selected {
@@ -44,18 +45,19 @@ func (p *Payload) noteStale() model.Problems {
 	return encrypted.NoteStale(paths)
 }
 
-// isOwnValues reports whether an entry is a directory of values that has never been sent.
+// isOwnValues reports whether name is a group_vars or host_vars directory next to the manifest or this run's inventory. No
+// release sends these.
 func (p *Payload) isOwnValues(name string) bool {
 	dir := filepath.Join(p.site.Dir, path.Dir(name))
 	return strings.HasSuffix(name, "_vars") && (dir == p.site.Dir || slices.ContainsFunc(p.Sources, func(source string) bool {
-		abs, _ := filepath.Abs(source) // without a working directory the note says too much
+		abs, _ := filepath.Abs(source) // on error, the note merely lists too much
 		return dir == abs || dir == filepath.Dir(abs)
 	}))
 }
 
-// isNamedFile reports whether the manifest reads a file, or one below a directory.
+// isNamedFile reports whether the manifest reads file or, for a directory, anything under it.
 func (p *Payload) isNamedFile(file string) bool {
-	file, _ = filepath.Abs(file) // the manifest was found from the working directory
+	file, _ = filepath.Abs(file) // the working directory is known to be valid
 	for _, found := range p.checked {
 		if slices.ContainsFunc(found.Named, func(named string) bool { return site.IsBelow(named, file) }) {
 			return true
@@ -72,8 +74,8 @@ func listNames(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// noteHeld returns a note for each kind of file that a host does not get, and that a command or a
-// copied directory would have on this machine.
+// noteHeld returns notes about files that are not sent, but that a command or directory copy would see in a local run.
+// There is one note per reason.
 func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Problems) {
 	missed := map[site.Fate][]string{}
 	by := map[site.Fate]*model.Resource{}
@@ -95,8 +97,8 @@ func (p *Payload) noteHeld(found *inspection, pack *site.Pack) (notes model.Prob
 	return append(notes, p.findMissedCopies(found, pack)...)
 }
 
-// findMissedCopies returns a problem for each file of a copied directory that stays behind as a password. That may
-// be a wrong guess, and the copy would then lack the file, or purge it. Before edition 3 it is a note.
+// findMissedCopies returns an error (a note before edition 3) for each file in a copied directory that is withheld as a
+// suspected password. If the suspicion is wrong, the copy would omit or purge the file.
 func (p *Payload) findMissedCopies(found *inspection, pack *site.Pack) (problems model.Problems) {
 	for _, r := range p.listReaders(found.Manifest) {
 		for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
@@ -115,8 +117,8 @@ func (p *Payload) findMissedCopies(found *inspection, pack *site.Pack) (problems
 // reader is a resource that may read any file below a directory.
 type reader struct {
 	*model.Resource
-	dir      string // from the manifest's directory
-	isCopied bool   // else a command runs there
+	dir      string // relative to the manifest's directory
+	isCopied bool   // dir is copied; if false, a command runs in it
 }
 
 func (r reader) misses(name string, fate site.Fate) bool {
@@ -129,11 +131,11 @@ func (r reader) misses(name string, fate site.Fate) bool {
 	return fate == site.Key || fate == site.Untracked || fate == site.Linked
 }
 
-// listReaders returns one reader for each directory.
+// listReaders returns the resources that copy a project directory or run a command in one, without duplicates.
 func (p *Payload) listReaders(m *model.Manifest) (readers []reader) {
 	add := func(r *model.Resource, dir string, isCopied bool) {
 		dir, isLocal := site.Local(dir)
-		name, _ := filepath.Rel(p.site.Dir, dir) // both are absolute
+		name, _ := filepath.Rel(p.site.Dir, dir) // cannot fail: both paths are absolute
 		if isLocal && !slices.ContainsFunc(readers, func(other reader) bool { return other.dir == name && other.isCopied == isCopied }) {
 			readers = append(readers, reader{r, name, isCopied})
 		}
@@ -152,7 +154,8 @@ func (p *Payload) listReaders(m *model.Manifest) (readers []reader) {
 	return readers
 }
 
-// hasKeyBeside reports whether the host gets another key of the same directory. Then each host has its own.
+// hasKeyBeside reports whether the host receives another key from the same directory as name, which suggests one key per
+// host.
 func (p *Payload) hasKeyBeside(name string, pack *site.Pack) bool {
 	return slices.ContainsFunc(p.site.Held(site.Key), func(key string) bool {
 		_, isHeld := pack.Held[key]
@@ -160,8 +163,8 @@ func (p *Payload) hasKeyBeside(name string, pack *site.Pack) bool {
 	})
 }
 
-// readInventory returns the function for site.Options. Beside the manifest in dir, a list of plain
-// words may be anything, so it counts only under a usual name.
+// readInventory returns an implementation of site.Options.ReadInventory. In dir, the manifest's directory, a plain list of
+// words could be anything, so it counts as an inventory only if it has a conventional name.
 func readInventory(dir string) func(file string, isLikely bool) ([]string, bool) {
 	return func(file string, isLikely bool) ([]string, bool) {
 		const largest = 4 << 20
@@ -169,7 +172,7 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 		if text == nil {
 			return nil, false
 		}
-		if hosts.IsFactsFile(file) { // it belongs to an inventory
+		if hosts.IsFactsFile(file) { // a facts file counts as part of an inventory
 			return nil, true
 		}
 		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})
@@ -179,7 +182,7 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 		stem, _, _ := strings.Cut(filepath.Base(file), ".")
 		hasGroups := len(inv.Groups) > 2
 		isUsual := isLikely && (stem == "hosts" || stem == "inventory" || inv.IsAnsible && (hasGroups || filepath.Dir(file) != dir))
-		// The line "export A=b" of a script would be a host with a value, but in no group.
+		// A script line such as "export A=b" parses as an ungrouped host with a variable.
 		mayBeScript := inv.IsAnsible && !hasGroups && filepath.Ext(file) == ""
 		if isUsual || !mayBeScript && slices.ContainsFunc(inv.Hosts, func(h hosts.Host) bool { return len(h.Layers) > 0 }) {
 			return inv.Files, true
@@ -188,12 +191,12 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 	}
 }
 
-// FindDoubles returns a problem for each selected host that has the login of an earlier one. Before edition 3 it is a note.
+// FindDoubles returns an error (a note before edition 3) for each selected host that has the same login as an earlier host.
 func (p *Payload) FindDoubles() (problems model.Problems) {
 	first := map[string]string{}
 	for i := range p.selected {
 		h := &p.selected[i]
-		login := fmt.Sprintf("%q", append([]string{strings.ToLower(h.Address), h.Port, h.User}, h.Options...)) // an option may name a jump host
+		login := fmt.Sprintf("%q", append([]string{strings.ToLower(h.Address), h.Port, h.User}, h.Options...)) // include the options, which may name a jump host
 		switch other := first[login]; {
 		case h.Stopped != nil:
 		case other == "":

@@ -1,5 +1,9 @@
-// Package payload decides what each host of a run over ssh gets: files, values, private keys, and
-// the clear text of encrypted files. It finds that out by loading the manifest as the host will.
+// Package payload decides what is sent to each host in a run over ssh: files, variables, private keys and decrypted
+// secrets. To find out what a host needs, it loads the manifest on the controller (the machine where settle was started) as
+// that host will. Such a load is called an inspection. A share is the set of decrypted secrets that a host may request.
+//
+// Package operator calls Open, Payload.Check and then Payload.Prepare for each host; start there. cmd/settle also calls
+// ListRelease for settle-fleet.
 package payload
 
 import (
@@ -32,42 +36,42 @@ import (
 
 // Options come from the command line.
 type Options struct {
-	Path          string           // of the manifest
-	Args          []string         // the command and the flags for the hosts
-	Inputs        manifests.Inputs // the values and facts that it gives
+	Path          string           // path of the manifest
+	Args          []string         // subcommand and flags to run on the hosts
+	Inputs        manifests.Inputs // variables and facts from the command line
 	Identities    []string
 	Vault         *vault.Passwords
-	Sources       []string // the files and directories that list the hosts
-	Private       []string // files that no host gets
+	Sources       []string // inventory files and directories
+	Private       []string // files that are never sent
 	Strict        bool
 	AllowRelative bool
-	Words         []string // the arguments of the command before the manifest
-	IsLenient     bool     // the command works for a manifest with problems, or reports them itself
+	Words         []string // positional arguments before the manifest
+	IsLenient     bool     // the command tolerates an invalid manifest, or reports the errors itself
 	IsLocal       bool     // the only host is this machine, so nothing is sent
 
-	// CheckSelection refuses names of resources in flags that a manifest does not have.
+	// CheckSelection returns an error if a flag names a resource that is not in the manifest.
 	CheckSelection func(*model.Manifest) *exit.Refusal
 }
 
-// Payload is all that the hosts of a run may get. Each gets its own part.
+// Payload is everything that may be sent to the hosts in a run. Each host receives only its own part.
 type Payload struct {
-	// Terminal waits until the terminal is free for a question. Prepare needs it.
+	// Terminal waits for exclusive use of the terminal, for a prompt. It must be set before Prepare is called.
 	Terminal func() (release func())
 
 	Options
 	inspector *inspector
 	site      *site.Site
 	keys      *encrypted.Keys
-	checked   map[string]*inspection // by host
-	inspected sync.Map               // by host: the *inspection with its facts, if one was needed
+	checked   map[string]*inspection // results of Check, by host name
+	inspected sync.Map               // host name to *inspection loaded with that host's facts, if needed
 	inventory *hosts.Inventory
 	selected  []hosts.Host
 	checkout  checkout.Dir
-	findEdit  func() string // asks the checkout once for all hosts
+	findEdit  func() string // returns a file with uncommitted changes; cached for all hosts
 	began     time.Time
 }
 
-// Open reads the manifest and the values of some hosts, and lists the manifest's directory.
+// Open reads the manifest and the selected hosts' variables, and lists the manifest's directory.
 func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Payload, *exit.Refusal) {
 	managed := o.findManaged(inv)
 	o.Inputs.AnsibleManaged = func(string) outside.Managed { return managed }
@@ -76,7 +80,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
 	i.refusesRelative = !o.IsLocal && !o.AllowRelative && !o.IsLenient
-	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
+	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // never prompts: the hosts may have their own keys
 	i.peers = &peers{inventory: inv, managed: managed, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
 	if refused := i.readLayers(ctx, selected); refused != nil {
 		return nil, refused
@@ -114,7 +118,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	return p, nil
 }
 
-// readLayers reads the files under vars_from of some hosts.
+// readLayers reads the `vars_from` files of the selected hosts.
 func (i *inspector) readLayers(ctx context.Context, selected []hosts.Host) *exit.Refusal {
 	for n := range selected {
 		for _, l := range selected[n].Layers {
@@ -129,25 +133,25 @@ func (i *inspector) readLayers(ctx context.Context, selected []hosts.Host) *exit
 	return nil
 }
 
-// listHostFiles returns the files under the key hosts, and those of the inventory of an ansible.cfg among them.
-// They stay behind also when the flags name other hosts.
+// listHostFiles returns the inventory files under the manifest's `hosts` key, including those named by an ansible.cfg
+// there. They are not sent, even if flags select other hosts.
 func listHostFiles(head project.Head) []string {
 	files := slices.Clone(head.Hosts)
 	for _, path := range head.Hosts {
 		if !ansiblecfg.IsConfig(path) {
 			continue
 		}
-		config, _ := ansiblecfg.Read(path) // reading the hosts reports a mistake
+		config, _ := ansiblecfg.Read(path) // errors are reported when the inventory is read
 		for _, named := range config.Inventory {
-			inside, _ := hosts.ListDirectory(named, *config) // none for a file
+			inside, _ := hosts.ListDirectory(named, *config) // empty if named is a file
 			files = append(append(files, named), inside...)
 		}
 	}
 	return files
 }
 
-// hasHome reports whether a directory is or contains the operator's home directory, and has no
-// .settleignore. One without .ssh does not count: CI systems make the checkout the home.
+// hasHome reports whether dir is or contains the user's home directory, and has no .settleignore. A home without .ssh does
+// not count, because CI systems set HOME to the checkout.
 func hasHome(dir string) bool {
 	exists := func(dir, name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))
@@ -166,8 +170,8 @@ func hasHome(dir string) bool {
 	return false
 }
 
-// Check loads the manifest once for each set of values that hosts have, and returns the problems
-// that do not depend on a host's facts or environment.
+// Check loads the manifest once for each distinct set of host variables. It returns the validation errors that do not
+// depend on a host's facts or environment.
 func (p *Payload) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 	var problems model.Problems
 	shared := map[string]*inspection{}
@@ -228,7 +232,7 @@ func (p *Payload) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.
 	return found, nil
 }
 
-// Supply gives a load on this machine the values and the inventory of the first host that has a login.
+// Supply fills in, for a local load, with the variables and inventory of the first host that has a usable login.
 func (p *Payload) Supply(in *manifests.Inputs) {
 	h := &p.selected[max(0, slices.IndexFunc(p.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
 	if found := p.checked[h.Name]; found != nil {
@@ -238,13 +242,13 @@ func (p *Payload) Supply(in *manifests.Inputs) {
 	in.AnsibleManaged = p.Inputs.AnsibleManaged
 }
 
-// Prepare returns the request for a host. Which further files it gets, and which are opened for
-// it, follows from the manifest as it loads with the host's facts.
+// Prepare returns the request and callbacks for a host. If necessary, it loads the manifest with the host's facts to decide
+// which extra files to send and which secrets to decrypt.
 func (p *Payload) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 	return p.prepare(ctx, h, s.Describe)
 }
 
-// prepare is Prepare without a connection. describe returns the facts of the host, with some facts for Jinja.
+// prepare implements Prepare without a connection. describe returns the host's facts, plus the named Ansible facts.
 func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansible ...string) (wire.Machine, error)) (*wire.Request, client.Partner, error) {
 	request := &wire.Request{
 		Args: p.Args, Words: p.Words, Environ: p.inspector.environ, VarFiles: p.inspector.varFiles(h), FactFiles: p.Inputs.FactFiles,
@@ -259,7 +263,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		machine, err = describe(listAnsibleFacts(found.findMentioned(request, pack))...)
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
-		defer p.Terminal()() // a key may ask for its passphrase
+		defer p.Terminal()() // decrypting may prompt for a passphrase
 		withFacts, err := p.inspector.inspect(ctx, h, &machine, p.keys)
 		if err == nil {
 			p.inspected.Store(h.Name, withFacts)
@@ -275,7 +279,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 		return nil, client.Partner{}, err
 	}
 	request.Site = wire.Site{Name: name, Manifest: filepath.Base(p.Path), Digest: pack.Digest, Origin: p.site.Origin(), Entries: pack.Entries, Held: map[string]string{}}
-	if found.Manifest != nil { // its names may have expressions
+	if found.Manifest != nil { // use the loaded names, because they may contain expressions
 		request.Project = wire.Project{Name: found.Manifest.Name, FormerName: found.Manifest.FormerName, Edition: found.Manifest.Edition}
 	}
 	request.VarFiles, request.Inventory.Answers = p.inspector.varFiles(h), found.answers
@@ -303,7 +307,7 @@ func (p *Payload) prepare(ctx context.Context, h *hosts.Host, describe func(ansi
 	}, nil
 }
 
-// findInspection returns the most complete load for a host, or nil.
+// findInspection returns the most complete local load of the manifest for h, or nil.
 func (p *Payload) findInspection(h *hosts.Host) *inspection {
 	if withFacts, ok := p.inspected.Load(h.Name); ok {
 		return withFacts.(*inspection)
@@ -311,7 +315,7 @@ func (p *Payload) findInspection(h *hosts.Host) *inspection {
 	return p.checked[h.Name]
 }
 
-// Locate returns the path by which the operator knows a file of the manifest's directory.
+// Locate converts a path relative to the manifest's directory into the path to show to the user.
 func (p *Payload) Locate(file string) string {
 	dir := filepath.Dir(p.Path)
 	isGiven := func(f manifests.ValueFile) bool { return f.Path == file }
@@ -321,7 +325,7 @@ func (p *Payload) Locate(file string) string {
 	return filepath.Join(dir, file)
 }
 
-// findManaged returns ansible_managed. Without a file of hosts, it is that of the manifest's own ansible.cfg.
+// findManaged returns the ansible_managed setting. Without an inventory file, it comes from the manifest's own ansible.cfg.
 func (o *Options) findManaged(inv *hosts.Inventory) outside.Managed {
 	if o.Sources == nil && o.Inputs.AnsibleManaged != nil {
 		return o.Inputs.AnsibleManaged(o.Path)

@@ -15,25 +15,25 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 )
 
-// peers tells each host of the others. No secret and no encrypted value is among the answers.
+// peers answers a host's queries about other hosts. It never returns secret or encrypted values.
 type peers struct {
 	managed   outside.Managed
 	inventory *hosts.Inventory
-	files     func(path string) []byte // returns a file of values
+	files     func(path string) []byte // reads a variable file
 	keys      *encrypted.Keys
 	facts     *factsfile.File
-	isListed  bool // a file lists the hosts, and not --ssh
+	isListed  bool // the hosts come from an inventory file, not --ssh
 
-	dir        string // of the manifest
+	dir        string // the manifest's directory
 	readShared func(path string) ([]byte, error)
 
 	mu        sync.Mutex
 	reader    *hosts.Reader
-	secrets   map[string]bool     // the variables that the manifest declares as secret
-	encrypted map[string][]string // the names in an encrypted file, by its path; nil if no key opens it
+	secrets   map[string]bool     // variables that the manifest declares secret
+	encrypted map[string][]string // variable names by encrypted file; nil if it cannot be decrypted
 }
 
-// setSecrets adds variables that are never to be read.
+// setSecrets marks variables as secret, so that queries never return them. It reports whether any are new.
 func (p *peers) setSecrets(names []string) (isNew bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -80,7 +80,7 @@ func (p *peers) listEncrypted(path string) []string {
 		return names
 	}
 	if text, err := p.keys.Decrypt(p.files(path)); err == nil {
-		variables, _ := hosts.ListVariables(path, text) // the host that reads the file reports a mistake
+		variables, _ := hosts.ListVariables(path, text) // the host that reads the file reports any error
 		names = []string{}
 		for _, v := range variables {
 			names = append(names, v.Name)
@@ -90,7 +90,7 @@ func (p *peers) listEncrypted(path string) []string {
 	return names
 }
 
-// describe returns the part of the inventory that a host gets without a question.
+// describe returns the inventory data that is sent to h up front.
 func (p *peers) describe(h *hosts.Host) wire.Inventory {
 	inv := wire.Inventory{Name: h.ID, Managed: p.managed, Names: h.Names(), IsListed: p.isListed, FactsFile: p.facts.Path, Gathered: p.facts.Values[h.ID]}
 	inv.HasGroups = len(p.inventory.Hosts) > 1 || !slices.Contains(h.Groups, "ungrouped")
@@ -111,7 +111,7 @@ func (p *peers) describe(h *hosts.Host) wire.Inventory {
 	return inv
 }
 
-// answer returns the answer to a question of a load.
+// answer resolves an inventory query for groups, a gathered fact or a variable.
 func (p *peers) answer(q wire.Question) wire.Answer {
 	if q.Name == "" {
 		return wire.Answer{Question: q, Groups: p.inventory.Groups}
@@ -122,23 +122,23 @@ func (p *peers) answer(q wire.Question) wire.Answer {
 	return wire.Answer{Question: q, Values: p.values(q.Name, q.Hosts)}
 }
 
-// answersAlike reports whether the questions of a load would get the same answers now.
+// answersAlike reports whether earlier inventory queries would still get the same answers.
 func (p *peers) answersAlike(earlier []wire.Answer) bool {
 	return !slices.ContainsFunc(earlier, func(a wire.Answer) bool { return !slices.Equal(a.Values, p.answer(a.Question).Values) })
 }
 
-// answerHost is answer for a question that a host has sent. It gets only what its files name.
+// answerHost is like answer, for a query sent by a host. The host gets only variables that its files mention.
 func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, found *inspection) wire.Answer {
 	isMentioned := found.findMentioned(r, pack)
 	mentions := func(text string) bool { return found.NeedsHost || isMentioned(text) }
 	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
 	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
-	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable)       // the file has only facts that hosts read
-	isAboutHost = isAboutHost || q.Name == "playbook_dir" && mentions("inventory_dir") // a lookup finds its file by both
+	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable)       // only facts that hosts read are stored
+	isAboutHost = isAboutHost || q.Name == "playbook_dir" && mentions("inventory_dir") // lookups use both to find files
 	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {
 		return p.answer(q)
 	}
-	if strings.HasPrefix(q.Name, "ansible_") { // a fact with a computed name, such as that of an interface
+	if strings.HasPrefix(q.Name, "ansible_") { // may be a fact with a computed name, such as an interface's
 		if a := p.answer(q); !slices.ContainsFunc(a.Values, isSet) {
 			return a
 		}
@@ -149,7 +149,7 @@ func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, fo
 
 func isSet(v manifests.InventoryValue) bool { return v != manifests.InventoryValue{} }
 
-// stopHidden stops the hosts whose login an encrypted file of Ansible's variables would change.
+// stopHidden blocks the run on hosts whose login settings, such as ansible_host, are in an encrypted Ansible variable file.
 func (p *peers) stopHidden(selected []hosts.Host) {
 	for n := range selected {
 		for _, l := range selected[n].Layers {

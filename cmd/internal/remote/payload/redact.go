@@ -7,14 +7,14 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// Redactor returns what hides the secrets of a host in the texts that it sends: the host cannot hide those that it has not got.
-// With isThorough it also opens the !vault values that nothing reads, which takes milliseconds for each.
+// Redactor returns a redactor for h's output, because a host cannot redact secrets that it never received. If isThorough is
+// set, it also decrypts unused !vault values, which takes milliseconds each.
 func (p *Payload) Redactor(h *hosts.Host, isThorough bool) *secret.Redactor {
 	found := p.findInspection(h)
 	if found == nil {
 		return nil
 	}
-	key := "" // hosts may share the load, but not the values that it has left out
+	key := "" // hosts may share a load, but their unused secrets differ
 	if isThorough {
 		key = h.Name
 	}
@@ -28,12 +28,12 @@ func (p *Payload) Redactor(h *hosts.Host, isThorough bool) *secret.Redactor {
 	if isThorough {
 		values = slices.Concat(values, p.openAll(h, found))
 	}
-	redactor, _ := secret.New(values) // nothing can hide those that are too short
+	redactor, _ := secret.New(values) // secrets that are too short cannot be redacted
 	found.redactors.Store(key, redactor)
 	return redactor
 }
 
-// openAll returns the clear text of the !vault values of a host, as far as there are passwords.
+// openAll returns the plaintext of every !vault value of h that can be decrypted.
 func (p *Payload) openAll(h *hosts.Host, found *inspection) (values []string) {
 	vaults := h.ListVaultValues()
 	for _, v := range found.Encrypted {
@@ -44,7 +44,7 @@ func (p *Payload) openAll(h *hosts.Host, found *inspection) (values []string) {
 	if len(vaults) == 0 {
 		return nil
 	}
-	defer p.Terminal()() // a password may be asked for
+	defer p.Terminal()() // decrypting may prompt for a password
 	p.Vault.Prepare(vaults)
 	for _, data := range vaults {
 		text, err := p.Vault.Decrypt([]byte(data))

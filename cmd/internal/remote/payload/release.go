@@ -20,8 +20,8 @@ import (
 
 var errNoPeers = errors.New("the manifest reads facts of other hosts, which the machines of a fleet do not get: apply it over ssh, or by timers with --as")
 
-// ListRelease returns the files that a release of a fleet needs: those of the manifest with each of
-// some lists of files of values. Edition 1 keeps back only the links that lead out of the directory.
+// ListRelease returns the files that a settle-fleet release needs. Each variant is a list of variable files to load the
+// manifest with. Edition 1 does not exclude git-ignored files or other inventories.
 func ListRelease(ctx context.Context, o Options, variants [][]string) (listing bundle.Listing, err error) {
 	src, _, err := argfiles.ReadManifest(ctx, o.Path, nil)
 	if err != nil {
@@ -60,7 +60,8 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	return listing, err
 }
 
-// findNeeds loads the manifest with each list of files. It gives the listing a warning for a template that may miss other hosts.
+// findNeeds returns the paths that the manifest needs in any variant. It adds a warning to listing if a template expects to
+// find other hosts.
 func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string, listing *bundle.Listing) (needs site.Needs, err error) {
 	for _, files := range variants {
 		src, _, err := argfiles.ReadManifest(ctx, o.Path, nil)
@@ -71,12 +72,12 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
 		in.MaySkip = encrypted.IsLocked
 		for _, path := range files {
-			text, _ := argfiles.ReadFile(ctx, path, nil) // the check of the release reports it
+			text, _ := argfiles.ReadFile(ctx, path, nil) // errors are reported when the release is validated
 			in.VarFiles = append(slices.Clip(in.VarFiles), manifests.ValueFile{Path: path, Bytes: text})
-			abs, _ := filepath.Abs(path) // the manifest was found from the working directory
+			abs, _ := filepath.Abs(path) // the working directory is known to be valid
 			needs.Named = append(needs.Named, abs)
 		}
-		var managed outside.Managed // if a template reads it
+		var managed outside.Managed // set if a template reads ansible_managed
 		if find := in.AnsibleManaged; find != nil && s.Ansible != "" {
 			in.AnsibleManaged = func(manifest string) outside.Managed {
 				managed = find(manifest)
@@ -99,19 +100,19 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		}
 		needs = needs.Join(found.Needs)
 		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {
-			break // other values cannot name more
+			break // other variants cannot need more files
 		}
 	}
 	return needs, nil
 }
 
-// checkManaged refuses an ansible_managed from an ansible.cfg that is not in the release.
+// checkManaged returns an error if ansible_managed comes from an ansible.cfg that is not in the release.
 func checkManaged(s *site.Site, managed outside.Managed) error {
 	end := strings.LastIndexByte(managed.Place, ':')
 	if end < 0 {
 		return nil
 	}
-	config, _ := filepath.Abs(managed.Place[:end]) // the manifest was found from the working directory
+	config, _ := filepath.Abs(managed.Place[:end]) // the working directory is known to be valid
 	if _, fate := s.Find(config); fate == site.Sent {
 		return nil
 	}

@@ -22,17 +22,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// share is the clear text that one host may ask for, by the digest of the ciphertext.
+// share contains the decrypted secrets that one host may request, keyed by the digest of the ciphertext.
 type share struct {
 	files  map[string]openedFile
-	values map[string]wire.Clear // those with !vault
-	spare  []string              // what the host gets although no use of it is known
-	cause  string                // of that
+	values map[string]wire.Clear // inline !vault values
+	spare  []string              // names of secrets that are sent although the host may not use them
+	cause  string                // why the spare secrets are sent
 }
 
 var errNotShared = errors.New("settle decrypts only files in the manifest's directory, and only those of this host; move a lookup out of a branch that depends on a declared fact")
 
-// answer returns the answer to a host that asks for a digest. One !vault value brings the others, which saves a round trip for each.
+// answer returns the plaintext for a digest that a host requested. A request for one !vault value returns all of them, to
+// save round trips.
 func (s *share) answer(digest string) wire.Clear {
 	if value, ok := s.values[digest]; ok {
 		value.Others = s.values
@@ -54,7 +55,7 @@ func (f openedFile) clear() wire.Clear {
 	return wire.Clear{Text: f.text}
 }
 
-// decrypt is Inputs.Decrypt for a load that has only the share.
+// decrypt implements Inputs.Decrypt using only the secrets in s, as a host would.
 func (s *share) decrypt(data []byte) ([]byte, error) {
 	answer := s.answer(site.Digest(data))
 	if answer.Error != "" {
@@ -63,11 +64,11 @@ func (s *share) decrypt(data []byte) ([]byte, error) {
 	return answer.Text, nil
 }
 
-// newShare returns the files that a load has opened, with only the variables that have a filter.
-// The entries of maps whose keys are foreign have the text outside.Withheld.
+// newShare collects the secrets that a load decrypted, keeping only variables for which filterOf returns a filter. Map
+// values whose key matches isForeign (another host or group) are replaced by outside.Withheld.
 func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Encrypted) hosts.Filter, isForeign func(key string) bool) *share {
 	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]hosts.Filter{}
-	isDecided := map[string]bool{} // the digests of all but files of values
+	isDecided := map[string]bool{} // true for digests that are not variable files
 	var last []byte
 	var digest string
 	for _, v := range found.Encrypted {
@@ -108,10 +109,10 @@ func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Enc
 	return s
 }
 
-// addValue adds a !vault value, or outside.Withheld in its place.
+// addValue adds a decrypted !vault value, or outside.Withheld if the host must not get it.
 func (s *share) addValue(digest string, v outside.Encrypted, keys *encrypted.Keys, gets hosts.Filter, isForeign func(key string) bool) {
 	text, err := keys.Decrypt(v.Data)
-	_, isKnown := s.values[digest] // an alias may have it under another key
+	_, isKnown := s.values[digest] // a YAML alias may repeat the value under another key
 	if !slices.ContainsFunc(v.Keys, isForeign) && gets(string(text)) {
 		s.values[digest] = openedFile{text: text, err: err}.clear()
 	} else if !isKnown {
@@ -119,8 +120,8 @@ func (s *share) addValue(digest string, v outside.Encrypted, keys *encrypted.Key
 	}
 }
 
-// findShare decides which encrypted values a host gets: those that the resources read which are on there.
-// If the host may load the manifest in another way than this machine has, it gets those that its files name.
+// findShare decides which secrets a host may receive: those that its enabled resources read. If the manifest may load
+// differently on the host, it receives every secret that its files mention.
 func (p *Payload) findShare(ctx context.Context, h *hosts.Host, machine *wire.Machine, found *inspection, pack *site.Pack) *share {
 	found, machine = p.followRename(ctx, h, found, machine)
 	load := func(s *share) *model.Manifest {
@@ -142,7 +143,7 @@ func (p *Payload) findShare(ctx context.Context, h *hosts.Host, machine *wire.Ma
 	if found.Manifest == nil || !slices.ContainsFunc(whole.mapKeys, isForeign) {
 		return whole.share
 	}
-	// The entries of other hosts stay here if the manifest is the same without them.
+	// Withhold other hosts' map entries if the manifest is the same without them.
 	narrow := newShare(found, p.keys, whole.filterOf, isForeign)
 	with, without := load(whole.share), load(narrow)
 	if haveSameResources(with, without) && with.Hash == without.Hash {
@@ -152,10 +153,10 @@ func (p *Payload) findShare(ctx context.Context, h *hosts.Host, machine *wire.Ma
 	return whole.share
 }
 
-// wholeShare is a share whose maps have all their entries. Hosts with equal values have it in common.
+// wholeShare is a set of secrets whose maps still include other hosts' entries. Hosts with identical variables share it.
 type wholeShare struct {
 	*share
-	whileOff hosts.Filter // for the values that only resources read which are off; nil for none of them
+	whileOff hosts.Filter // filters secrets that only disabled resources read; nil sends none
 	mapKeys  []string
 }
 
@@ -172,8 +173,8 @@ func (w *wholeShare) filterOf(v outside.Encrypted) hosts.Filter {
 	}
 }
 
-// findWhole returns the smallest share with which the host has the same resources. Those of a loop that is off still
-// count for references, selections and pruning, so the host may need the texts that their names are made of.
+// findWhole returns the smallest set of secrets with which the host loads the same resources. Resources in a disabled loop
+// still matter for references, selection and pruning, so the host may need the secrets that their names are built from.
 func (p *Payload) findWhole(found *inspection, load func(*share) *model.Manifest) *wholeShare {
 	w := &wholeShare{}
 	noteKey := func(key string) (isForeign bool) {
@@ -202,7 +203,7 @@ func (p *Payload) findWhole(found *inspection, load func(*share) *model.Manifest
 	return w
 }
 
-// findNamedShare returns the share of a host whose reads cannot be foreseen.
+// findNamedShare returns the secrets for a host whose reads cannot be predicted: all that its files mention.
 func (p *Payload) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack, skipsOff bool) *share {
 	var spare []string
 	isNamed := p.findNamed(h, found, pack)
@@ -226,12 +227,12 @@ func (p *Payload) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pa
 	return s
 }
 
-// haveSameResources is false if a manifest is nil.
+// haveSameResources reports whether a and b have the same resource ids, enabled alike. It is false if either is nil.
 func haveSameResources(a, b *model.Manifest) bool {
 	return a != nil && b != nil && listResources(a) == listResources(b)
 }
 
-// listResources returns a line for each resource, with its id and whether it is on.
+// listResources returns one line per resource, with its id and whether it is enabled.
 func listResources(m *model.Manifest) string {
 	var lines strings.Builder
 	for i := range m.Resources {
@@ -240,7 +241,7 @@ func listResources(m *model.Manifest) string {
 	return lines.String()
 }
 
-// findNamed returns a function that reports whether a host may come across the name of a variable.
+// findNamed returns a function that reports whether a variable name may appear in the host's files.
 func (p *Payload) findNamed(h *hosts.Host, found *inspection, pack *site.Pack) func(name string) bool {
 	texts := found.listJinja()
 	for _, file := range p.inspector.varFiles(h) {
@@ -253,7 +254,7 @@ func (p *Payload) findNamed(h *hosts.Host, found *inspection, pack *site.Pack) f
 
 var jinjaCode = model.Pattern(`(?s)\{\{.*?\}\}|\{%.*?%\}`)
 
-// listJinja returns the Jinja in the files that a load has decrypted. It may name further variables.
+// listJinja returns the Jinja code in the decrypted files, which may refer to more variables.
 func (f *inspection) listJinja() (code [][]byte) {
 	for _, file := range f.opened {
 		if bytes.ContainsRune(file.text, '{') {
@@ -263,7 +264,8 @@ func (f *inspection) listJinja() (code [][]byte) {
 	return code
 }
 
-// offerSecrets returns the functions that answer a host which cannot decrypt something, and that return the notes on that.
+// offerSecrets returns two functions. The first answers a host's decryption requests. The second returns notes about
+// secrets that were sent but may be unused.
 func (p *Payload) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack) (func(digest string) wire.Clear, func() model.Problems) {
 	var notes model.Problems
 	find := sync.OnceValues(func() (*share, error) {
@@ -274,7 +276,7 @@ func (p *Payload) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire
 		if err != nil {
 			return nil, err
 		}
-		defer p.Terminal()() // loads take turns, and a password may be asked for
+		defer p.Terminal()() // serializes loads, and allows a password prompt
 		s := p.findShare(ctx, h, machine, found, pack)
 		if len(s.spare) > 0 && model.NotesSpareSecrets.In(p.site.Edition) {
 			notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(p.Path)}, Note: true, Advice: model.Advice{
@@ -294,7 +296,7 @@ func (p *Payload) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire
 	return answer, func() model.Problems { return notes }
 }
 
-// needsMachine reports whether a load without the facts of a host, and without a passphrase, has left something open.
+// needsMachine reports whether the manifest must be loaded again with the host's facts, or with passphrase prompts enabled.
 func (f *inspection) needsMachine() bool {
 	for _, file := range f.opened {
 		if file.err != nil {
@@ -304,7 +306,7 @@ func (f *inspection) needsMachine() bool {
 	return f.mayDiffer()
 }
 
-// mayAsk reports whether a host gets something that is encrypted.
+// mayAsk reports whether the host receives encrypted data, and so may request decryption.
 func mayAsk(r *wire.Request, pack *site.Pack) bool {
 	return pack.HasEncrypted() || slices.ContainsFunc(r.VarFiles, func(f manifests.ValueFile) bool {
 		return f.IsSecret() || bytes.Contains(f.Bytes, []byte(parse.VaultTag))

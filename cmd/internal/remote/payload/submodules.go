@@ -11,16 +11,16 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NoteSubmodules returns a note for each outdated submodule that a checked host gets files from.
+// NoteSubmodules returns a note for each outdated git submodule whose files are sent to a host.
 func (p *Payload) NoteSubmodules(ctx context.Context) model.Problems {
-	if p.IsLocal { // the load of the run gives these notes
+	if p.IsLocal { // a local run produces these notes when it loads the manifest
 		return nil
 	}
 	return checkout.NoteSubmodules(ctx, p.Path, p.joinNeeds().Named)
 }
 
-// NoteIgnoredBySubmodules returns a note on the files that the hosts get although a submodule ignores them.
-// It writes their names as lines of the ignore file. Call it after Check.
+// NoteIgnoredBySubmodules returns a note listing files that are sent although a git submodule ignores them. The names are
+// escaped for .settleignore. Call it after Check.
 func (p *Payload) NoteIgnoredBySubmodules(ctx context.Context, listsAll bool) model.Problems {
 	var lines []string
 	for _, name := range p.site.ListIgnoredBySubmodules(ctx, p.joinNeeds()) {
@@ -40,7 +40,7 @@ func (p *Payload) NoteIgnoredBySubmodules(ctx context.Context, listsAll bool) mo
 	}}}
 }
 
-// joinNeeds returns what the manifest names on any of the hosts.
+// joinNeeds returns the paths that the manifest needs on any host.
 func (p *Payload) joinNeeds() (needs site.Needs) {
 	for _, found := range p.checked {
 		needs = needs.Join(found.Needs)
