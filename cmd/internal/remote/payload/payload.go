@@ -232,7 +232,7 @@ func (p *Payload) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.
 	return found, nil
 }
 
-// Supply fills in, for a local load, with the variables and inventory of the first host that has a usable login.
+// Supply sets the inputs of a local load to the variables and inventory of the first host that has a usable login.
 func (p *Payload) Supply(in *manifests.Inputs) {
 	h := &p.selected[max(0, slices.IndexFunc(p.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
 	if found := p.checked[h.Name]; found != nil {
