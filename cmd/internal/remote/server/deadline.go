@@ -19,14 +19,15 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// unitDir outlasts a boot. systemd finds new units there without a daemon-reload, which would
-// also load the files that the run is still changing.
+// unitDir survives a reboot. systemd finds new units there without a daemon-reload, which would also load unit files that
+// the run is still changing.
 const unitDir = "/etc/systemd/system"
 
-// deadline is when a run that has ended without a verdict is undone. Only the program that has stored it reads it.
+// deadline is the time at which to roll back a run that ended without a confirmed ssh login. Only the binary that wrote the
+// file reads it.
 type deadline struct {
 	wire.Watched
-	At time.Time `json:"at,omitzero"` // zero while the run is not known to wait
+	At time.Time `json:"at,omitzero"` // zero until the run is known to be waiting for a login
 }
 
 func hasSystemd() bool {
@@ -49,7 +50,7 @@ func (p place) unitFiles() (service, timer, link string) {
 	return path + ".service", path + ".timer", filepath.Join(unitDir, "timers.target.wants", p.unit()+".timer")
 }
 
-// arm starts a timer that calls EnforceDeadline at short intervals.
+// arm installs a systemd timer that calls EnforceDeadline at short intervals.
 func (p place) arm(w wire.Watched) error {
 	program, err := os.Executable()
 	if err != nil {
@@ -59,7 +60,7 @@ func (p place) arm(w wire.Watched) error {
 		return strings.NewReplacer("%", "%%", "$", "$$").Replace(strconv.Quote(word))
 	}
 	head := "[Unit]\nDescription=Undo a run of settle if it has closed the login\n"
-	// SELinux does not let systemd start a program of /var/lib by itself.
+	// Use env, because SELinux does not let systemd execute a binary in /var/lib directly.
 	serviceText := fmt.Sprintf("%s[Service]\nType=oneshot\nExecStart=-/usr/bin/env %s %s deadline %s\n", head, quote(program), wire.Command, quote(string(p)))
 	timerText := fmt.Sprintf("%s[Timer]\nOnActiveSec=%dms\nOnUnitInactiveSec=%[2]dms\nAccuracySec=100ms\n", head, w.Beat.Pace().Milliseconds())
 	service, timer, link := p.unitFiles()
@@ -71,7 +72,7 @@ func (p place) arm(w wire.Watched) error {
 	return sshd.Systemctl("start", p.unit()+".timer")
 }
 
-// disarm removes the timer. A timer that stays finds no deadline, and tries this again.
+// disarm removes the rollback timer. If that fails, the timer finds no deadline file and calls disarm again.
 func (p place) disarm() {
 	_ = os.Remove(p.file("deadline"))
 	_ = sshd.Systemctl("stop", p.unit()+".timer")
@@ -81,7 +82,8 @@ func (p place) disarm() {
 	}
 }
 
-// lock keeps the timer and a new login apart, until the process ends or calls release.
+// lock provides mutual exclusion between the rollback timer and a reconnecting login, until release is called or the
+// process exits.
 func (p place) lock(kind lockKind) (release func(), err error) {
 	file, err := os.OpenFile(p.file("lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
@@ -90,7 +92,8 @@ func (p place) lock(kind lockKind) (release func(), err error) {
 	return func() { _ = file.Close() }, setLock(file, kind)
 }
 
-// EnforceDeadline undoes the run of a directory if that run has ended and its deadline has passed.
+// EnforceDeadline rolls back the run recorded in dir if the run has ended and no ssh login confirmed it before its
+// deadline.
 func EnforceDeadline(dir string) error {
 	p := place(dir)
 	if !strings.HasPrefix(filepath.Base(dir), placePrefix) {
@@ -99,13 +102,13 @@ func EnforceDeadline(dir string) error {
 	if p.isRunning() {
 		return nil
 	}
-	release, _ := p.lock(exclusive) // a full disk must not keep the operator out
+	release, _ := p.lock(exclusive) // continue on error: a full disk must not prevent the rollback
 	defer release()
 	var d deadline
 	err := json.Unmarshal(readOrNil(p.file("deadline")), &d)
 	switch left := time.Until(d.At); {
 	case err != nil:
-	case d.At.IsZero() || left > d.Beat.Wait(): // a boot may have set the clock back
+	case d.At.IsZero() || left > d.Beat.Wait(): // a reboot may have set the clock back
 		if p.store(deadline{d.Watched, time.Now().Add(d.Beat.Wait())}) == nil {
 			return nil
 		}
@@ -116,7 +119,7 @@ func EnforceDeadline(dir string) error {
 			return nil
 		}
 		if d.Boot != proc.BootID() || wasUndone(d.Watched) {
-			_ = sshd.Reload() // the host may have another server
+			_ = sshd.Reload() // may fail if the host uses another ssh server
 		}
 	default:
 		return nil

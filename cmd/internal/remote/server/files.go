@@ -16,16 +16,16 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// sentFiles lets the loader see only what the operator has sent: what else is in the directory
-// is no level, no type and no template.
+// sentFiles restricts the loader to the files that the controller sent. Other files in the directory are never loaded as
+// variables, types or templates.
 type sentFiles struct {
 	root  string
 	names map[string]fs.FileMode
-	held  map[string]string // why the operator has kept an entry back
+	held  map[string]string // why each withheld path was not sent
 }
 
-// ReadManifest is argfiles.ReadManifest for the manifest of the operator. The manifest keeps the
-// identity that it has in the site, from wherever it is loaded.
+// ReadManifest is like argfiles.ReadManifest, for the manifest that the controller sent. The manifest's identity is always
+// its path in Site.Dir, even if it is loaded from a temporary copy.
 func (g *Guest) ReadManifest(ctx context.Context, name string) (manifests.Source, *argfiles.Files, error) {
 	return g.readManifest(ctx, g.site.Root, name)
 }
@@ -54,7 +54,7 @@ func (g *Guest) readManifest(ctx context.Context, root, name string) (manifests.
 	return src, files, nil
 }
 
-// check returns why the loader must not read a file, or nil.
+// check returns an error if the loader must not read file.
 func (f sentFiles) check(file string) error {
 	name, ok := nameIn(f.root, file)
 	if !ok {
@@ -77,7 +77,7 @@ func (f sentFiles) check(file string) error {
 	return fs.ErrNotExist
 }
 
-// nameIn returns the name of the entry that a path has in a site, and false for a path outside of it.
+// nameIn returns file's path relative to the project directory root, or false if file is outside it.
 func nameIn(root, file string) (string, bool) {
 	name, err := filepath.Rel(root, file)
 	if err != nil || !filepath.IsLocal(name) {
@@ -89,7 +89,7 @@ func nameIn(root, file string) (string, bool) {
 	return name, true
 }
 
-// findUses implements Site.FindUses. A manifest with problems uses nothing: its run will not begin.
+// findUses implements Site.FindUses. It returns nothing for an invalid manifest, because that run will not start.
 func (g *Guest) findUses(root string) (uses Uses) {
 	src, _, err := g.readManifest(g.signals, root, filepath.Join(bundle.Entrance(root), g.Site.Manifest))
 	if err != nil {
@@ -116,8 +116,8 @@ func (g *Guest) findUses(root string) (uses Uses) {
 	return uses
 }
 
-// Settled returns the path that a file of this run has in the site. The state knows a file by that
-// path, whether a run reaches it in a copy or through the link beside the files from outside.
+// Settled returns the canonical path of a project file, under Site.Dir. The state records that path, even if the run
+// accesses the file in a temporary copy or through bundle.Outside.
 func (g *Guest) Settled(file string) string {
 	if name, ok := nameIn(g.site.Root, file); ok {
 		return filepath.Join(g.site.Dir, name)

@@ -13,15 +13,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// drainedFile exists from the operator's command before until its command after has succeeded. It is
-// on the host, so that a colleague's apply finds it too.
+// drainedFile returns the path of a marker that exists from the controller's `before` hook until its `after` hook succeeds.
+// It is stored on the host, so that another user's apply finds it too.
 func (g *Guest) drainedFile() string { return g.drainedFileOf(g.Site.Name) }
 
 func (g *Guest) drainedFileOf(name string) string {
 	return filepath.Join(g.login.home, "drained", name)
 }
 
-// IsDrained reports whether the operator's command after is owed to this host.
+// IsDrained reports whether the controller's `after` hook is still pending for this host.
 func (g *Guest) IsDrained() bool {
 	if !g.HasHooks {
 		return false
@@ -30,8 +30,9 @@ func (g *Guest) IsDrained() bool {
 	return err == nil
 }
 
-// OpenGate tells the operator of an earlier run that has left the host drained, and returns the
-// run.Request.Gate of this one, or nil. isWhole says that the run checks all resources.
+// OpenGate returns the run.Request.Gate that waits for the controller's `before` hook, or nil if there are no hooks. It
+// also notifies the controller if an earlier run left the `after` hook pending. isWhole means that this run checks all
+// resources.
 func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 	if !g.HasHooks {
 		return nil
@@ -44,21 +45,22 @@ func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 	return func(ctx context.Context) bool {
 		once.Do(func() {
 			file := g.drainedFile()
-			if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, nil, 0o600)); err != nil { // the run may repair a full disk
+			if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, nil, 0o600)); err != nil { // not fatal: the run may fix a full disk
 				g.link.Send(wire.Message{Log: "the host cannot remember that the command after is owed: " + err.Error()})
 			}
-			answer, _ = g.link.ask(ctx, wire.Message{WillChange: true}) // the end of the connection is no
+			answer, _ = g.link.ask(ctx, wire.Message{WillChange: true}) // a closed connection means no
 		})
 		return answer.Proceed
 	}
 }
 
-// awaitRelease waits for the operator's command after. Without an answer it stays owed.
+// awaitRelease waits for the controller's `after` hook to succeed, and then removes the drained marker. Without a reply,
+// the hook stays pending.
 func (g *Guest) awaitRelease(report *model.Report) {
 	if mode.Parse(report.Mode) == mode.Plan || !exit.IsSuccess(report.ExitCode) || !g.IsDrained() {
 		return
 	}
 	if order, _ := g.link.current.Load().receive(g.signals); order.Release {
-		_ = os.Remove(g.drainedFile()) // otherwise the next apply runs the command once more
+		_ = os.Remove(g.drainedFile()) // on failure, the next apply repeats the hook
 	}
 }

@@ -25,36 +25,36 @@ import (
 	"github.com/settle-cm/settle/providers/facts"
 )
 
-// Guest is a command that runs here for an operator on another machine.
+// Guest is a settle command that runs on this host on behalf of a controller connected over ssh.
 type Guest struct {
 	*wire.Request
-	Wait    time.Duration // for other runs that use the site
-	Applies bool          // the command is an apply, and has no plan to show first
+	Wait    time.Duration // how long to wait for other runs that use the project directory
+	Applies bool          // the command is an apply that does not show a plan first
 
 	link      *Link
-	signals   context.Context // the first signal ends it
+	signals   context.Context // canceled by the first signal
 	site      *Site
 	login     *Login
-	boot      string // the id of this boot
-	mark      string // as in wire.Machine
-	newName   string // of the site, while the host has to learn that it keeps its directory under a former name
+	boot      string // the current boot id
+	mark      string // see wire.Machine.Mark
+	newName   string // the manifest's new name, if its directory keeps a previous name
 	inventory *manifests.Inventory
 	inputs    manifests.Inputs
 	keys      *encrypted.Keys
-	opened    map[string]wire.Clear // by the digest of the encrypted file
-	refused   *exit.Refusal         // why the site is not in place
+	opened    map[string]wire.Clear // decrypted secrets, by digest of the ciphertext
+	refused   *exit.Refusal         // set if the project directory could not be prepared
 
 	masking sync.Mutex
-	masks   []string // that commands have masked so far
+	masks   []string // values that commands have marked as secret so far
 }
 
-// Accept waits for the request of the operator. The working directory is the one that settle has
-// on this host. There is no guest for a login that only asks after an earlier run.
+// Accept waits for the controller's request. The working directory must be settle's ssh directory on this host. If the
+// controller only reconnects to an earlier run, Accept handles that and returns a nil Guest.
 func Accept(ctx context.Context, link *Link, gather func() (map[string]any, error), boot string) (*Guest, error) {
 	order, err := link.Receive()
 	for err == nil && order.Describe {
-		found, _ := gather()           // the run reports the error, if it needs them
-		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
+		found, _ := gather()           // the run reports the error if it needs the facts
+		text, _ := json.Marshal(found) // cannot fail: only strings, numbers, lists and maps
 		machine := &wire.Machine{Facts: text, Ansible: map[string]wire.AnsibleFact{}, Environ: os.Environ(), Boot: boot, Mark: readMark(boot)}
 		machine.Names = readNames(order.State)
 		for _, name := range order.Ansible {
@@ -71,7 +71,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	g := &Guest{Request: order.Request, link: link, boot: boot, mark: readMark(boot), signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
 	for _, pair := range g.Environ {
 		name, text, _ := strings.Cut(pair, "=")
-		_ = os.Setenv(name, text) // it was in an environment before
+		_ = os.Setenv(name, text) // valid, because it came from the controller's environment
 	}
 	g.inventory = g.Inventory.Open(g.ask)
 	home, err := os.Getwd()
@@ -87,7 +87,7 @@ func Accept(ctx context.Context, link *Link, gather func() (map[string]any, erro
 	return g, err
 }
 
-// Enter puts the manifest's directory in place.
+// Enter installs the project files, and makes their directory the working directory.
 func (g *Guest) Enter(in manifests.Inputs) *exit.Refusal {
 	if g.site == nil {
 		return nil
@@ -97,13 +97,13 @@ func (g *Guest) Enter(in manifests.Inputs) *exit.Refusal {
 	return g.Supply(&in)
 }
 
-// RefuseInside refuses managed paths in the manifest's directory, given the places of the run's load. The
-// operator has checked only those that are the same on every host.
+// RefuseInside returns errors if the manifest manages paths inside the project directory. places are the managed paths
+// found by the load. The controller has checked only the paths that are the same on every host.
 func (g *Guest) RefuseInside(places []entry.Place) (model.Problems, *exit.Refusal) {
 	if g.AllowRelative || !site.MayBeInside(places, g.site.Root) {
 		return nil, nil
 	}
-	g.AllowRelative = true // the apply after a plan does not ask again
+	g.AllowRelative = true // skip this test in the apply that follows a plan
 	var problems model.Problems
 	src, _, err := g.ReadManifest(g.signals, g.Site.Manifest)
 	if err == nil {
@@ -118,7 +118,7 @@ func (g *Guest) RefuseInside(places []entry.Place) (model.Problems, *exit.Refusa
 	return nil, nil
 }
 
-// withInputs gives a source the values of the operator.
+// withInputs returns src with the controller's variables.
 func (g *Guest) withInputs(src manifests.Source) manifests.Source {
 	in := g.inputs
 	in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
@@ -140,8 +140,8 @@ func (g *Guest) enter() {
 	}
 }
 
-// Supply gives a load the operator's files of values, and a way to open encrypted files. It returns
-// why there must be no load, or nil. Call it while signals are watched, so that none is lost.
+// Supply adds the controller's variable files, inventory and decryption to in. It returns an error if the manifest must not
+// be loaded. Call it while signals are being watched, so that none is lost.
 func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
 	in.VarFiles, in.FactFiles, in.Decrypt = g.VarFiles, g.FactFiles, g.decrypt
 	in.Inventory = func() *manifests.Inventory { return g.inventory }
@@ -152,7 +152,8 @@ func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
 	return g.refused
 }
 
-// ask asks the operator about the inventory. Without an answer the load fails, and does not go on with empty groups.
+// ask sends a query to the controller. If there is no reply, the empty Answer makes the load fail rather than continue with
+// empty groups.
 func (g *Guest) ask(q wire.Question) wire.Answer {
 	if order, _ := g.link.Ask(wire.Message{Question: &q}); order.Answer != nil {
 		return *order.Answer
@@ -165,7 +166,7 @@ func (g *Guest) Print(out, err string) {
 	g.link.Send(wire.Message{Output: &wire.Output{Err: err}})
 	var part strings.Builder
 	for line := range strings.Lines(out) {
-		if part.WriteString(line); part.Len() > 1<<20 { // the operator accepts no long lines
+		if part.WriteString(line); part.Len() > 1<<20 { // the controller limits the line length
 			g.link.Send(wire.Message{Output: &wire.Output{Out: part.String()}})
 			part.Reset()
 		}
@@ -173,10 +174,10 @@ func (g *Guest) Print(out, err string) {
 	g.link.Send(wire.Message{Output: &wire.Output{Out: part.String()}})
 }
 
-// decrypt opens a file with a key of this machine, and else has the operator open it.
+// decrypt decrypts data with a key on this host or, failing that, requests the plaintext from the controller.
 func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 	text, own := g.keys.Decrypt(data)
-	isVault := vault.Is(data) // no host has the password
+	isVault := vault.Is(data) // hosts never have the vault password
 	if !isVault && !errors.Is(own, encrypted.ErrNoKey) {
 		return text, own
 	}
@@ -199,23 +200,23 @@ func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 	return opened.Text, nil
 }
 
-// Confirm sends a plan, and reports whether the operator wants it applied. Other runs may use
-// the site while a person reads.
+// Confirm sends a plan, and reports whether the controller approved it. The project directory is unlocked while the user
+// reads the plan.
 func (g *Guest) Confirm(plan *model.Report) bool {
 	g.site.Leave()
 	g.link.SendReport(*plan, true)
-	answer, _ := g.link.Receive() // the end of the connection is no
+	answer, _ := g.link.Receive() // a closed connection means no
 	if answer.Confirm {
-		g.Applies = mode.Parse(g.Args[0]) == mode.Apply // an undo leaves the site as the run had it
+		g.Applies = mode.Parse(g.Args[0]) == mode.Apply // an undo does not update the project files
 		g.enter()
 	}
 	return answer.Confirm
 }
 
-// SendPlan sends a plan for the operator to save.
+// SendPlan sends a plan for the controller to save.
 func (g *Guest) SendPlan(plan *wire.Plan) { g.link.Send(wire.Message{Plan: plan}) }
 
-// Finish sends the report. It frees the site first, because the connection may hang.
+// Finish sends the report. It unlocks the project directory first, because the connection may hang.
 func (g *Guest) Finish(report *model.Report) {
 	var kept []string
 	if g.site != nil {
@@ -234,19 +235,19 @@ func (g *Guest) Finish(report *model.Report) {
 	}
 }
 
-// OperatorJob returns the CI job in which the operator runs, or the zero Job.
+// OperatorJob returns the CI job in which the controller runs, or the zero Job.
 func (g *Guest) OperatorJob() checkout.Job { return checkout.Job(g.Job) }
 
-// Origin returns a digest of the directory from which the operator has sent the files.
+// Origin returns a digest of the project's path on the controller.
 func (g *Guest) Origin() string { return g.Site.Origin }
 
-// Visitor returns the name of this host in the inventory, and the operator's checkout.
+// Visitor returns this host's inventory name, and the controller's git checkout.
 func (g *Guest) Visitor() (string, model.Checkout) { return g.Inventory.Name, g.Checkout }
 
-// HasCommit asks the operator whether the checkout has a commit. Without an answer it has not.
+// HasCommit queries whether the controller's checkout contains commit. Without a reply, it returns the zero Certainty.
 func (g *Guest) HasCommit(commit string) model.Certainty {
 	return g.ask(wire.Question{Commit: commit}).HasCommit
 }
 
-// FindEdit asks the operator for a file of the checkout that differs from its commit.
+// FindEdit queries the controller for a file with uncommitted changes.
 func (g *Guest) FindEdit() string { return g.ask(wire.Question{Edit: true}).EditedFile }

@@ -14,14 +14,16 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// readMark returns wire.Machine.Mark. Clones share their machine id, and containers the id of the boot.
+// readMark computes wire.Machine.Mark, a fingerprint of this machine. It combines several ids, because cloned VMs share a
+// machine id, and containers share a boot id.
 func readMark(boot string) string {
-	home, _ := os.Getwd() // each part only tells more machines apart
+	home, _ := os.Getwd() // a missing part only makes the fingerprint less specific
 	name, _ := os.Hostname()
 	return site.Digest(fmt.Appendf(nil, "%q %q %q %q %s", boot, readOrNil("/etc/machine-id"), name, home, describeInode(home)))
 }
 
-// NewMachineFinder returns a finder that asks the operator, for the state of a manifest. Without an answer, a host is no other machine.
+// NewMachineFinder returns a MachineFinder that has the controller contact the other host, and read the manifest's state
+// there. Without a reply, that host does not count as a different machine.
 func (g *Guest) NewMachineFinder(stateDir, manifest string) identity.MachineFinder {
 	own := wire.State{Dir: stateDir, Name: manifest, FormerName: g.Project.FormerName}
 	return func(host string) (isElsewhere bool, names []string) {
@@ -30,24 +32,24 @@ func (g *Guest) NewMachineFinder(stateDir, manifest string) identity.MachineFind
 	}
 }
 
-// readNames returns wire.Machine.Names.
+// readNames returns the inventory names recorded in a manifest's state, for wire.Machine.Names.
 func readNames(of wire.State) []string {
 	if of.Name == "" {
 		return nil
 	}
 	store, err := state.LocateRenamed(of.Dir, of.Name, of.FormerName)
-	if err != nil { // a host without a state directory remembers no name
+	if err != nil { // no state directory, so no recorded names
 		return nil
 	}
 	return identity.DecodeVisit(store.ReadVisit()).Names
 }
 
-// A renamed manifest keeps its directory on a host. Commands may have left files there, and Compose names a project after it.
-// The file renamed/NAME has the name of that directory.
+// aliasFile returns the path of renamed/NAME, which contains the directory name of a renamed manifest. The directory keeps
+// its old name, because commands may have left files there, and Docker Compose names its project after it.
 
 func aliasFile(home, name string) string { return filepath.Join(home, "renamed", name) }
 
-// findSite returns the name of the directory of a manifest with a name. former may be "".
+// findSite returns the directory name for the named manifest. former is the manifest's previous name, or "".
 func findSite(home, name, former string) string {
 	return findRenamedSite(home, new(site.Site).Name(name), former)
 }
@@ -62,7 +64,8 @@ func findRenamedSite(home, own, former string) string {
 	return own
 }
 
-// isApplied reports whether an apply has used a directory. settle 0.2 has written no record.
+// isApplied reports whether an apply has used the named project directory. A directory without a record, as written by
+// settle 0.2, counts as applied.
 func isApplied(home, name string) bool {
 	if _, err := os.Stat(filepath.Join(home, "sites", name)); err != nil {
 		return false
@@ -77,7 +80,8 @@ func (g *Guest) followRename(home string) {
 	}
 }
 
-// saveRename lets the new name find its directory after renamed_from has left the manifest.
+// saveRename maps the manifest's new name to its old directory, so that the directory is still found after `renamed_from`
+// is removed.
 func (g *Guest) saveRename() error {
 	file := aliasFile(g.login.home, g.newName)
 	if g.newName == "" || len(readOrNil(file)) > 0 {

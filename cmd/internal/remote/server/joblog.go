@@ -7,27 +7,27 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
-// SendLog sends an entry of the job log, unless the connection hangs.
+// SendLog sends a CI job log entry. The entry is dropped if the connection is stalled.
 func (g *Guest) SendLog(e runinfo.LogEntry) {
-	text, _ := json.Marshal(e) // it has only strings and numbers
+	text, _ := json.Marshal(e) // cannot fail: only strings and numbers
 	g.link.offer("job_log", text)
 }
 
-// SendEnvironSecrets sends secrets from the environment of this host, or of one of its commands.
+// SendEnvironSecrets sends secrets found in the environment of this host or a command, for the controller to redact.
 func (g *Guest) SendEnvironSecrets(values []string) {
 	g.link.Send(wire.Message{Secrets: &wire.Secrets{Environ: values}})
 }
 
-// SendMasks sends values that a command has masked, unless the connection hangs.
+// SendMasks sends values that a command marked as secret. The message is dropped if the connection is stalled.
 func (g *Guest) SendMasks(values []string) {
 	g.masking.Lock()
 	defer g.masking.Unlock()
 	g.masks = append(g.masks, values...)
-	text, _ := json.Marshal(wire.Secrets{Masks: values}) // it has only strings
+	text, _ := json.Marshal(wire.Secrets{Masks: values}) // cannot fail: only strings
 	g.link.offer("secrets", text)
 }
 
-// repeatMasks sends all masks again before the report, in case SendMasks had to drop some.
+// repeatMasks resends all masked values before the report, in case SendMasks dropped some.
 func (g *Guest) repeatMasks() {
 	g.masking.Lock()
 	defer g.masking.Unlock()

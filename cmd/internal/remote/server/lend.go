@@ -16,15 +16,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Lend prepares a command of another user that is to run in the site, which only the account of
-// settle can enter. The command runs in a copy that has the files that its words and its inputs name,
-// and that only its user can read. done removes the copy.
+// Lend lets a command run as another user although its working directory is in the project, which only settle's user can
+// enter. It returns a command that runs in a temporary directory, readable only by that user, with copies of the files
+// named in its arguments and inputs. done removes the directory.
 func (g *Guest) Lend(cmd model.Command, inputs []string) (lent model.Command, done func(), err error) {
 	dir, isInside := nameIn(g.site.Root, cmd.Dir)
 	if cmd.User == nil || int(cmd.User.UID) == os.Geteuid() || !isInside {
 		return cmd, func() {}, nil
 	}
-	parent := filepath.Dir(g.site.home) // unlike /tmp, it is known to allow programs
+	parent := filepath.Dir(g.site.home) // unlike /tmp, known not to be mounted noexec
 	if !isReachable(parent) {
 		parent = ""
 	}
@@ -52,7 +52,7 @@ func (g *Guest) Lend(cmd model.Command, inputs []string) (lent model.Command, do
 	return cmd, done, nil
 }
 
-// listNamed returns the files that the words of a command name, also within shell text, and its inputs.
+// listNamed returns the files named in a command's arguments, including inside shell scripts, and in inputs.
 func listNamed(cmd model.Command, inputs []string) (files []string) {
 	words := slices.Concat(cmd.Argv, inputs)
 	for _, word := range cmd.Argv {
@@ -60,10 +60,10 @@ func listNamed(cmd model.Command, inputs []string) (files []string) {
 	}
 	for n, word := range words {
 		isInput := n >= len(cmd.Argv) && n < len(cmd.Argv)+len(inputs)
-		if word == "" || filepath.IsAbs(word) || !isInput && strings.Trim(word, "*?") == "" { // as in select * from
+		if word == "" || filepath.IsAbs(word) || !isInput && strings.Trim(word, "*?") == "" { // skip a bare wildcard, as in "select * from"
 			continue
 		}
-		matches, _ := doublestar.Glob(os.DirFS(cmd.Dir), filepath.Clean(word), doublestar.WithNoHidden()) // most words name nothing
+		matches, _ := doublestar.Glob(os.DirFS(cmd.Dir), filepath.Clean(word), doublestar.WithNoHidden()) // most words are not file patterns
 		for _, name := range append(matches, word) {
 			if _, err := os.Stat(filepath.Join(cmd.Dir, name)); err == nil {
 				files = append(files, filepath.Join(cmd.Dir, name))
@@ -74,7 +74,7 @@ func listNamed(cmd model.Command, inputs []string) (files []string) {
 	return slices.Compact(files)
 }
 
-// makeReadableDir makes the directories from below top down to dir, whatever the umask is.
+// makeReadableDir creates dir and its parents below top with mode 0755, regardless of the umask.
 func makeReadableDir(top, dir string) error {
 	err := os.MkdirAll(dir, 0o755)
 	for ; err == nil && dir != top; dir = filepath.Dir(dir) {

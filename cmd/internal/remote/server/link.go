@@ -1,6 +1,9 @@
-// Package server is the end of an ssh connection on the host: it keeps the program and the
-// manifest's directory there, and exchanges orders and messages with the operator. A run does
-// not depend on the connection: when that ends or hangs, the run goes on.
+// Package server is the host's end of an ssh connection to the controller, the machine where the user started settle. It
+// stores the settle binary and the project directory (the site) on the host, and exchanges the messages of package wire. A
+// run continues if the connection ends or hangs.
+//
+// cmd/settle calls it from the hidden command wire.Command. Start at Accept, which returns a Guest: the command being run
+// for the controller. Site manages the project files, and Login tests that ssh still works after a run.
 package server
 
 import (
@@ -19,20 +22,20 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// ErrClosed says that the operator will send nothing more.
+// ErrClosed means that the controller will send nothing more.
 var ErrClosed = errors.New("the connection to the operator has ended")
 
-// stallTime is how long a run waits for a connection that takes no data. After that it drops
-// its progress until the connection takes data again.
+// stallTime is how long a run waits for a blocked connection. After that, progress messages are dropped until the
+// connection accepts data again.
 const stallTime = 5 * time.Second
 
-// Link is the connection to the operator. A new login may take the place of the first.
+// Link is the connection to the controller. If the controller reconnects, the new connection replaces the old one.
 type Link struct {
 	current   atomic.Pointer[line]
 	signal    func(number int)
-	signalled atomic.Bool // by the operator
+	signalled atomic.Bool // the controller sent a signal
 	stalled   atomic.Bool
-	asking    sync.Mutex // an answer belongs to the last question
+	asking    sync.Mutex // allows one outstanding query, because replies have no id
 	renamed   atomic.Pointer[strings.Replacer]
 }
 
@@ -41,13 +44,14 @@ type line struct {
 	orders  chan wire.Order
 	lines   chan []byte
 	written chan struct{}
-	heard   chan struct{} // a heartbeat has arrived
+	heard   chan struct{} // signaled when a heartbeat arrives
 	dead    chan struct{}
 	drop    func()        // closes dead
-	rest    *bufio.Reader // the input after the order Rejoin
+	rest    *bufio.Reader // remaining input after a Rejoin order
 }
 
-// Open begins to read orders and to write messages. A signal is passed on at once.
+// Open starts reading orders from in and writing messages to out. It calls signal as soon as the controller forwards a
+// signal.
 func Open(in io.Reader, out io.Writer, signal func(number int)) *Link {
 	l := &Link{signal: signal}
 	c := l.newLine(bufio.NewReader(in), out)
@@ -98,13 +102,13 @@ func notify(c chan struct{}) {
 	}
 }
 
-// write joins the lines that wait, because ssh makes a packet of each write.
+// write sends queued lines in batches, because ssh makes a packet for each write.
 func (c *line) write(out io.Writer) {
 	var joined []byte
 	for text := range c.lines {
 		joined = append(joined, text...)
 		if text == nil || len(c.lines) == 0 || len(joined) >= 32<<10 {
-			_, _ = out.Write(joined) // the run goes on without its operator
+			_, _ = out.Write(joined) // the run continues without the controller
 			joined = joined[:0]
 		}
 		if text == nil {
@@ -120,8 +124,8 @@ func (c *line) send(text []byte) {
 	}
 }
 
-// beat sends heartbeats, and drops the line when those of the operator stay away. sshd may
-// hold a dead connection for many minutes.
+// beat sends heartbeats, and drops the connection if the controller's heartbeats stop. sshd may keep a dead connection open
+// for many minutes.
 func (c *line) beat(b wire.Beat) {
 	silence := time.AfterFunc(b.Silence(), c.drop)
 	for tick := time.Tick(time.Duration(b)); ; {
@@ -129,7 +133,7 @@ func (c *line) beat(b wire.Beat) {
 		case <-c.heard:
 			silence.Reset(b.Silence())
 		case <-tick:
-			if len(c.lines) == 0 { // any line will do
+			if len(c.lines) == 0 { // any queued message also serves as a heartbeat
 				c.send([]byte(wire.Mark + `{"beat":true}` + "\n"))
 			}
 		case <-c.dead:
@@ -138,17 +142,17 @@ func (c *line) beat(b wire.Beat) {
 	}
 }
 
-// Close returns when all messages are written, or the connection is dead.
+// Close waits until all messages are written, or the connection is dead.
 func (l *Link) Close() {
 	c := l.current.Load()
-	c.send(nil) // the channel stays open: a timer may still write output
+	c.send(nil) // do not close the channel: a timer may still write output
 	select {
 	case <-c.written:
 	case <-c.dead:
 	}
 }
 
-// Receive waits for the next order.
+// Receive waits for the controller's next order.
 func (l *Link) Receive() (wire.Order, error) {
 	return l.current.Load().receive(context.Background()) //nolint:forbidigo // the end of the connection ends it
 }
@@ -166,19 +170,19 @@ func (c *line) receive(ctx context.Context) (wire.Order, error) {
 	return wire.Order{}, ErrClosed
 }
 
-// Send sends a message that only a dead connection drops.
+// Send sends a message. It is dropped only if the connection is dead.
 func (l *Link) Send(m wire.Message) { l.current.Load().send(l.encode(m)) }
 
 func (l *Link) encode(m wire.Message) []byte {
 	text, err := json.Marshal(m)
 	if err != nil {
-		panic(err) // only a mistake in the declaration of our own types can fail
+		panic(err) // only a programming error in the wire types can cause this
 	}
 	return l.frame(string(text))
 }
 
-// Rename has later messages name the files of one directory by those of another. So a plan that
-// runs in a copy of the site reports the paths of the apply.
+// Rename replaces the path dir with as in all later messages. A plan that runs in a temporary copy of the project then
+// reports the paths that the apply will use.
 func (l *Link) Rename(dir, as string) {
 	if dir != "" && dir != as {
 		l.renamed.Store(strings.NewReplacer(dir, as))
@@ -205,7 +209,7 @@ func (l *Link) ask(ctx context.Context, m wire.Message) (wire.Order, error) {
 	return c.receive(ctx)
 }
 
-// SendReport sends a report, one resource at a time: the operator accepts no long lines.
+// SendReport sends a report one resource at a time, because the controller limits the line length.
 func (l *Link) SendReport(r model.Report, asks bool) {
 	for i := range r.Resources {
 		part := wire.Resource{Report: r.Resources[i], Presentation: r.Resources[i].Presentation, Brief: r.Resources[i].Brief}
@@ -225,7 +229,7 @@ func (l *Link) SendReport(r model.Report, asks bool) {
 	l.Send(wire.Message{Report: &r, Asks: asks, EarlyChecks: r.ListEarlyChecks()})
 }
 
-// offer sends a line of progress, unless the connection hangs.
+// offer sends a progress message, or drops it if the connection is stalled.
 func (l *Link) offer(key string, value []byte) {
 	c, text := l.current.Load(), l.frame(`{"`+key+`":`+string(value)+"}")
 	select {
@@ -244,15 +248,15 @@ func (l *Link) offer(key string, value []byte) {
 	}
 }
 
-// Events returns a writer for whole lines of -o jsonl.
+// Events returns a writer that forwards -o jsonl events to the controller. Write only whole lines.
 func (l *Link) Events() io.Writer {
 	return &lineWriter{func(line []byte) { l.offer("event", line) }}
 }
 
-// Log returns a writer for whole lines of the log.
+// Log returns a writer that forwards log output to the controller. Write only whole lines.
 func (l *Link) Log() io.Writer {
 	return &lineWriter{func(line []byte) {
-		text, _ := json.Marshal(string(line)) // every string has a JSON form
+		text, _ := json.Marshal(string(line)) // cannot fail for a string
 		l.offer("log", text)
 	}}
 }

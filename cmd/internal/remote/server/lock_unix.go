@@ -16,8 +16,8 @@ const (
 	exclusive lockKind = syscall.F_WRLCK
 )
 
-// setLock changes the lock of a file in one step, which flock does not. It waits only for a shared
-// lock, because an exclusive one is held no longer than it takes to unpack.
+// setLock changes a file's lock atomically, which flock cannot do. It blocks only when acquiring a shared lock, because
+// exclusive locks are held just long enough to unpack.
 func setLock(file *os.File, kind lockKind) error {
 	command := syscall.F_SETLK
 	if kind == shared {

@@ -19,8 +19,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Login has the operator log in anew, for a run that may have closed the way. While the run lasts,
-// a new login can take over its link through a socket.
+// Login has the controller test a fresh ssh login, in case the run broke ssh access. While the run lasts, a new login can
+// take over the Link through a Unix socket.
 type Login struct {
 	link     *Link
 	home     string
@@ -28,8 +28,8 @@ type Login struct {
 	listener net.Listener // nil before Prove
 	rejoined chan struct{}
 	notes    []string
-	isAsking bool // Confirm has had no answer
-	isLost   bool // the run has closed the login
+	isAsking bool // Confirm is still waiting for a reply
+	isLost   bool // the run broke the ssh login
 	hasMoved bool
 	nextUser string
 
@@ -37,7 +37,7 @@ type Login struct {
 	isArmed bool
 }
 
-// Login returns the way by which the operator has come.
+// Login returns the tester for the controller's ssh login.
 func (g *Guest) Login() *Login { return g.login }
 
 // User returns the account that has logged in.
@@ -46,15 +46,15 @@ func (l *Login) User() string {
 	return cmp.Or(caller.Admin, caller.User)
 }
 
-// HasMoved reports whether the next login has confirmed the run.
+// HasMoved reports whether the run was confirmed through a different login (--next-login).
 func (l *Login) HasMoved() bool { return l.hasMoved }
 
-// NextUser returns the account of that login, or "".
+// NextUser returns the account of the new login if HasMoved is true, or "".
 func (l *Login) NextUser() string { return l.nextUser }
 
 func (l *Login) place() place { return placeOf(l.home, l.watched.Run) }
 
-// Prove starts the heartbeat, and asks whether the operator is able to log in anew.
+// Prove starts heartbeats, and has the controller test a fresh login before the first change.
 func (l *Login) Prove(ctx context.Context, q lockout.LoginQuery) (err error) {
 	w := &l.watched
 	w.Run, w.StateDir, w.Identity, w.User, w.IsRoot = q.Run, q.StateDir, q.Identity, l.User(), os.Geteuid() == 0
@@ -66,7 +66,7 @@ func (l *Login) Prove(ctx context.Context, q lockout.LoginQuery) (err error) {
 	go l.link.current.Load().beat(w.Beat)
 	go l.accept()
 	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: *w, IsBefore: true}})
-	if err := l.take(answer.Login); err != nil { // without an operator the check is needed most
+	if err := l.take(answer.Login); err != nil { // no reply is not an error: the test matters most then
 		return fmt.Errorf("the login is not checked after this run, because a new one fails already: %w", err)
 	}
 	return nil
@@ -86,7 +86,7 @@ func (l *Login) take(v *wire.LoginAnswer) error {
 	return nil
 }
 
-// accept gives the link to each new login.
+// accept switches the Link to each new connection on the socket.
 func (l *Login) accept() {
 	for {
 		conn, err := l.listener.Accept()
@@ -96,7 +96,7 @@ func (l *Login) accept() {
 		go func() {
 			defer conn.Close()
 			in := bufio.NewReader(conn)
-			if _, err := in.Peek(1); err != nil { // somebody has looked whether the run lives
+			if _, err := in.Peek(1); err != nil { // only a liveness probe from isRunning
 				return
 			}
 			c := l.link.newLine(in, conn)
@@ -107,7 +107,7 @@ func (l *Login) accept() {
 	}
 }
 
-// Guard arms the timer that undoes a killed run.
+// Guard starts a timer that rolls back the run if the run is killed.
 func (l *Login) Guard(context.Context) error {
 	l.arming.Lock()
 	defer l.arming.Unlock()
@@ -131,7 +131,8 @@ func (l *Login) disarm() {
 	l.isArmed = false
 }
 
-// Confirm asks for a new login. If an undo has not brought a lost one back, it reloads sshd and asks again.
+// Confirm has the controller test a fresh login. If a rollback did not restore a broken login, it reloads sshd and tries
+// again.
 func (l *Login) Confirm(ctx context.Context, q lockout.LoginQuery) error {
 	err := l.awaitAnswer(ctx, q)
 	if !q.IsUndone {
@@ -148,7 +149,7 @@ func (l *Login) Confirm(ctx context.Context, q lockout.LoginQuery) error {
 	return l.awaitAnswer(ctx, q)
 }
 
-// TryNext returns the account of the next login, or "" unless that works by now.
+// TryNext tests the --next-login during the run. It returns the account name, or "" if that login does not work yet.
 func (l *Login) TryNext(ctx context.Context) string {
 	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: l.watched, IsTrial: true}})
 	if answer.Login == nil || !answer.Login.HasMoved {
@@ -157,10 +158,11 @@ func (l *Login) TryNext(ctx context.Context) string {
 	return answer.Login.User
 }
 
-// awaitAnswer waits for the operator as long as a connection lives, and for a limited time without one.
+// awaitAnswer waits for the result of the controller's login test: indefinitely while connected, and for a limited time
+// after a disconnect.
 func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 	wait := l.watched.Beat.Wait()
-	if q.IsUndone { // nothing depends on the answer
+	if q.IsUndone { // already rolled back, so the result changes nothing
 		wait = l.watched.Beat.Silence()
 	}
 	l.isAsking = !q.IsUndone
@@ -171,7 +173,7 @@ func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 			return l.take(answer.Login)
 		}
 		if l.isArmed && !q.IsUndone {
-			_ = l.place().store(deadline{l.watched, time.Now().Add(wait)}) // else the timer sets a later one
+			_ = l.place().store(deadline{l.watched, time.Now().Add(wait)}) // on failure, the timer sets a later deadline
 		}
 		select {
 		case <-l.rejoined:
@@ -188,8 +190,8 @@ func (l *Login) awaitAnswer(ctx context.Context, q lockout.LoginQuery) error {
 	}
 }
 
-// finish cleans up, and reports whether the operator is to get the report now. The timer stays for a
-// run that a signal of the host has ended, as at a shutdown: its operator logs in anew, and so confirms it.
+// finish cleans up, and reports whether to send the report now. If a local signal ended the run, as at shutdown, the
+// rollback timer stays armed until the controller logs in again.
 func (l *Login) finish(report *model.Report, isSignalled bool) bool {
 	if l.listener == nil {
 		return true
@@ -198,7 +200,7 @@ func (l *Login) finish(report *model.Report, isSignalled bool) bool {
 	switch {
 	case l.isArmed && isSignalled && !l.link.signalled.Load():
 		return false
-	case l.isArmed && l.isAsking: // an impatient Ctrl-C must not lock the operator out
+	case l.isArmed && l.isAsking: // keep the timer, so that an early Ctrl-C cannot lock the user out
 		l.notes = append(l.notes, fmt.Sprintf("no new login has confirmed the run: the host undoes it in %s, unless you apply again", l.watched.Beat.Wait()))
 	default:
 		l.disarm()
@@ -210,7 +212,7 @@ func (l *Login) finish(report *model.Report, isSignalled bool) bool {
 	return true
 }
 
-// place is the directory of a watched run, with its socket and its deadline.
+// place is the directory that contains a run's reconnect socket and rollback deadline.
 type place string
 
 const placePrefix = "login-"
@@ -221,15 +223,15 @@ func placeOf(home, runID string) place {
 
 func (p place) file(name string) string { return filepath.Join(string(p), name) }
 
-func (p place) remove() { _ = os.RemoveAll(string(p)) } // a later run sweeps the rest
+func (p place) remove() { _ = os.RemoveAll(string(p)) } // a later run removes any leftovers
 
-// address returns the address of the socket, which may have only about 100 bytes.
+// address returns a path to the socket that fits the limit of about 100 bytes for Unix socket addresses.
 func (p place) address() (address string, done func()) {
 	const longest = 100
 	if len(p.file("socket")) <= longest {
 		return p.file("socket"), func() {}
 	}
-	dir, _ := os.Open(string(p)) // else nothing is at the address
+	dir, _ := os.Open(string(p)) // on failure, using the address fails too
 	return fmt.Sprintf("/proc/self/fd/%d/socket", dir.Fd()), func() { _ = dir.Close() }
 }
 
@@ -248,7 +250,7 @@ func (p place) listen() (net.Listener, error) {
 	return listener, nil
 }
 
-// dial returns a connection to the run, and nil if it has ended.
+// dial connects to the run's socket. It returns nil if the run has ended.
 func (p place) dial() net.Conn {
 	address, done := p.address()
 	defer done()
@@ -264,9 +266,9 @@ func (p place) isRunning() bool {
 	return conn != nil
 }
 
-// sweepPlaces removes the places of killed runs that no timer looks after.
+// sweepPlaces removes the login- directories of killed runs that have no rollback deadline.
 func sweepPlaces(home string) {
-	sockets, _ := filepath.Glob(filepath.Join(home, placePrefix+"*", "socket")) // the pattern is valid, or nothing is swept
+	sockets, _ := filepath.Glob(filepath.Join(home, placePrefix+"*", "socket")) // on a bad pattern, nothing is removed
 	for _, socket := range sockets {
 		if p := place(filepath.Dir(socket)); readOrNil(p.file("deadline")) == nil && !p.isRunning() {
 			p.remove()

@@ -16,9 +16,9 @@ func readOwner(info fs.FileInfo) (uid, gid int, ok bool) {
 	return int(stat.Uid), int(stat.Gid), true
 }
 
-// describeInode returns a text that tells a file from all others of the running kernel.
+// describeInode returns the device and inode numbers of path, which identify the file within the running kernel.
 func describeInode(path string) string {
 	var stat syscall.Stat_t
-	_ = syscall.Stat(path, &stat) // all missing files are alike
+	_ = syscall.Stat(path, &stat) // a missing file yields zeros
 	return fmt.Sprint(stat.Dev, stat.Ino)
 }

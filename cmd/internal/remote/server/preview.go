@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// showAdded makes the copy look as the site will after an update: it gets a link to each entry
-// that commands have added.
+// showAdded makes a plan's temporary copy look like the project directory after an update, by linking in the files that
+// commands created there.
 func (s *Site) showAdded(old record) error {
 	for _, e := range s.Entries {
 		if info, err := os.Lstat(filepath.Join(s.Dir, e.Name)); err == nil && e.Type.IsRegular() && s.isSame(e) {
-			_ = os.Chtimes(filepath.Join(s.Root, e.Name), time.Time{}, info.ModTime()) // only guards such as make -q ask for it
+			_ = os.Chtimes(filepath.Join(s.Root, e.Name), time.Time{}, info.ModTime()) // only guards such as make -q depend on the mtime
 		}
 	}
 	added := s.listAdded(old)
@@ -40,14 +40,14 @@ func (s *Site) showAdded(old record) error {
 	return nil
 }
 
-// preview adds entries of the site to the copy.
+// preview links files from the project directory into a plan's temporary copy.
 type preview struct {
 	*Site
 	used, stale []string
 }
 
-// show adds one entry. A symbolic link serves for commands, and lets a database keep its one place.
-// Resources tell a link from a file, so what they use gets directories and hard links.
+// show adds one path to the temporary copy. A symlink is enough for commands, and keeps a database in a single location.
+// Resources distinguish symlinks from files, so paths that they use get real directories and hard links.
 func (p preview) show(name string) error {
 	from, to := filepath.Join(p.Dir, name), filepath.Join(p.Root, name)
 	info, err := os.Lstat(from)
@@ -55,7 +55,7 @@ func (p preview) show(name string) error {
 	case err != nil || slices.Contains(p.stale, name):
 		return nil //nolint:nilerr // a service has removed it meanwhile
 	case info.Mode().Type() == fs.ModeSymlink:
-		target, _ := os.Readlink(from) // Symlink refuses ""
+		target, _ := os.Readlink(from) // on error, os.Symlink rejects the empty target
 		return os.Symlink(target, to)
 	case !overlaps(name, p.used):
 	case info.IsDir():
@@ -75,7 +75,7 @@ func (p preview) showDir(name string, info fs.FileInfo, entries []fs.DirEntry) e
 		err = p.show(path.Join(name, entries[i].Name()))
 	}
 	if uid, gid, ok := readOwner(info); ok {
-		_ = os.Lchown(dir, uid, gid) // only root may, and only root manages owners
+		_ = os.Lchown(dir, uid, gid) // needs root, but only root manages ownership anyway
 	}
 	return errors.Join(err, os.Chmod(dir, info.Mode()))
 }

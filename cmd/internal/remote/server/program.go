@@ -16,17 +16,16 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
-// keptPrograms is how many programs a host keeps, so that operators with different
-// versions do not send theirs for each run.
+// keptPrograms is how many settle binaries a host caches, so that users with different versions need not upload on every
+// run.
 const keptPrograms = 3
 
-// programLink leads to the program that has applied last. No run over ssh needs it:
-// it is for people who log in, and for the roles pull and monitor.
+// programLink is a symlink to the binary that ran the last apply. Runs over ssh do not need it; it is for interactive use,
+// and for the roles `pull` and `monitor`.
 const programLink = "settle"
 
-// Install verifies a program that has arrived below the working directory, and keeps it as
-// programs/DIGEST. The file DIGEST.ok is written last: the shell that starts a program cannot
-// compute a digest, and takes one that is not newer than this file.
+// Install verifies an uploaded binary, and stores it as programs/DIGEST under the working directory. It writes DIGEST.ok
+// last: the startup script cannot compute digests, so it trusts a binary that is not newer than that file.
 func Install(arrived, digest string) error {
 	file, err := os.Open(arrived)
 	if err != nil {
@@ -51,22 +50,22 @@ func Install(arrived, digest string) error {
 	return nil
 }
 
-// LinkProgram makes this program the one that the timers of the host start. An apply calls it before its first resource,
-// because the checks of the roles pull and monitor ask that program.
+// LinkProgram makes the host's timers use the running binary. An apply calls it before the first resource, because the
+// health checks of the roles `pull` and `monitor` run the linked binary.
 func (g *Guest) LinkProgram() {
-	if err := linkProgram(g.login.home); err != nil { // the run may repair a full disk
+	if err := linkProgram(g.login.home); err != nil { // not fatal: the run may fix a full disk
 		g.link.Send(wire.Message{Log: "the timers of the host keep their former program: " + err.Error()})
 	}
 }
 
-// linkMissingProgram gives a host without the link its first one, whatever the command is.
+// linkMissingProgram creates the symlink to the settle binary if it is missing. Every command does this, not only apply.
 func linkMissingProgram(home string) {
 	if _, err := os.Stat(filepath.Join(home, programLink)); err != nil {
 		_ = linkProgram(home) // an apply reports the error
 	}
 }
 
-// linkProgram replaces the link in one step, because a timer may start at any moment.
+// linkProgram replaces the symlink atomically, because a timer may fire at any moment.
 func linkProgram(home string) error {
 	target, err := findOwnProgram(home)
 	if err != nil {
@@ -80,17 +79,17 @@ func linkProgram(home string) error {
 	if err := os.Symlink(target, next); err != nil {
 		return err
 	}
-	defer os.Remove(next) // it is gone unless the rename fails
+	defer os.Remove(next) // only needed if the rename fails
 	return os.Rename(next, link)
 }
 
-// findOwnProgram returns programs/DIGEST, or the absolute path of a program that is installed on the host.
+// findOwnProgram returns the path of the running binary: programs/DIGEST if it was uploaded, or else an absolute path.
 func findOwnProgram(home string) (string, error) {
 	path, err := os.Executable()
 	if err != nil {
 		return "", err
 	}
-	path, err = filepath.EvalSymlinks(path) // the installed one may be a link to the link
+	path, err = filepath.EvalSymlinks(path) // an installed settle may be a symlink to programLink
 	if err != nil {
 		return "", err
 	}
@@ -101,7 +100,8 @@ func findOwnProgram(home string) (string, error) {
 	return path, nil
 }
 
-// removeOldPrograms frees space, but leaves the linked program. A program that cannot be removed harms no run.
+// removeOldPrograms deletes the oldest cached binaries, except the target of programLink. Errors are harmless, and are
+// ignored.
 func removeOldPrograms(current string) {
 	entries, _ := os.ReadDir("programs")
 	var others []fs.FileInfo

@@ -10,23 +10,23 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
-// receive unpacks the files of the operator into a directory of this run. Their archive stays
-// until an apply has used it, so that it is sent once for a plan and its apply.
+// receive unpacks the controller's files into this run's temporary directory. The archive is cached until an apply uses it,
+// so that a plan and its apply need only one upload.
 func (s *Site) receive() error {
 	if s.unpackStored() {
 		return nil
 	}
 	err := s.fetch(true)
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) { // the files may fit without their archive
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) { // the files may fit if the archive is not cached
 		return s.fetch(false)
 	}
 	return err
 }
 
-// packHeader returns the first line of the file in packs. The tar.gz follows it.
+// packHeader returns the first line of a cached archive file. The tar.gz follows it.
 func (s *Site) packHeader() string { return s.Digest + "\n" }
 
-// unpackStored reports whether an earlier run has stored the archive of these files, and it could be unpacked.
+// unpackStored unpacks the archive cached by an earlier run, if its digest matches, and reports success.
 func (s *Site) unpackStored() bool {
 	file, err := os.Open(s.place("packs"))
 	if err != nil {
@@ -40,7 +40,7 @@ func (s *Site) unpackStored() bool {
 	return s.fillCopy(func() error { return s.unpack(file) }) == nil
 }
 
-// fetch requests the archive from the operator, and unpacks it while it arrives.
+// fetch requests the archive from the controller, and unpacks it as it arrives.
 func (s *Site) fetch(storesArchive bool) error {
 	answer, err := s.link.Ask(wire.Message{WantsSite: true})
 	if err != nil {
@@ -58,8 +58,8 @@ func (s *Site) fetch(storesArchive bool) error {
 	})
 }
 
-// unpackAndStore also writes the archive to packs. Until the archive is verified, it lies in the directory
-// of this run, which is removed after an error or a kill.
+// unpackAndStore unpacks the archive, and caches it in packs/. Until it is verified, the archive stays in this run's
+// temporary directory, which is removed after an error or a kill.
 func (s *Site) unpackAndStore(packed io.Reader) error {
 	path := filepath.Join(filepath.Dir(s.copy.Name()), "pack")
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -73,18 +73,18 @@ func (s *Site) unpackAndStore(packed io.Reader) error {
 	if err := s.unpack(io.TeeReader(packed, file)); err != nil {
 		return err
 	}
-	_ = os.Rename(path, s.place("packs")) // without it, the next run requests the archive again
+	_ = os.Rename(path, s.place("packs")) // on failure, the next run requests the archive again
 	return nil
 }
 
-// fillCopy creates the directory of this run, and calls fill. It removes the directory after an error.
+// fillCopy creates this run's temporary directory, and calls fill. It removes the directory on error.
 func (s *Site) fillCopy(fill func() error) error {
 	err := s.makeCopy()
 	if err == nil {
 		err = fill()
 	}
 	if err != nil {
-		s.dropCopy() // it may have filled the disk
+		s.dropCopy() // the partial copy may have filled the disk
 	}
 	return err
 }
@@ -96,12 +96,12 @@ func (c *line) passSite(o wire.Order, in io.Reader) error {
 	r, w := io.Pipe()
 	o.Site = r
 	c.orders <- o
-	_, _ = io.Copy(w, archive) // N shows whether the connection has ended
+	_, _ = io.Copy(w, archive) // archive.N reveals a truncated transfer
 	_, _ = io.Copy(io.Discard, archive)
 	var err error
 	if archive.N > 0 {
 		err = ErrClosed
 	}
-	_ = w.CloseWithError(err) // it always returns nil
+	_ = w.CloseWithError(err) // always returns nil
 	return err
 }

@@ -12,17 +12,17 @@ import (
 	"github.com/settle-cm/settle/providers/replace"
 )
 
-// record says which files of a site came from an operator. Commands have added all others. It is
-// stored as sent/NAME, so later releases have to read it.
+// record lists the files in a project directory that a controller sent. All others were created by commands. It is stored
+// as sent/NAME, so later releases must be able to read it.
 type record struct {
 	Digest  string         `json:"digest"` // "" during an update
 	Entries []bundle.Entry `json:"entries"`
 	Applied bool           `json:"applied"` // an apply has used the directory
-	// Doubtful are the entries of a directory without a record that the next operator did not send.
-	// Each may be a file that has left the project, or the data of a command.
+	// Doubtful lists paths of unknown origin, found in a directory that had no record. Each may be a file since removed
+	// from the project, or data created by a command.
 	Doubtful []string `json:"doubtful,omitempty"`
 
-	isGuessed bool // settle 0.2 has written the directory, and has recorded nothing
+	isGuessed bool // the directory was written by settle 0.2, which kept no record
 }
 
 func (s *Site) readRecord() record {
@@ -54,7 +54,7 @@ func indexEntries(entries []bundle.Entry) map[string]fs.FileMode {
 	return types
 }
 
-// listAdded returns the entries of the site that no operator has sent, without those below them.
+// listAdded returns the paths in the project directory that no controller sent. It does not descend into such directories.
 func (s *Site) listAdded(old record) (added []string) {
 	was, is := indexEntries(old.Entries), indexEntries(s.Entries)
 	_ = fs.WalkDir(os.DirFS(s.Dir), ".", func(name string, d fs.DirEntry, err error) error {
@@ -74,7 +74,7 @@ func (s *Site) listAdded(old record) (added []string) {
 	return added
 }
 
-// listDoubtful returns the added entries that may have left the project under settle 0.2.
+// listDoubtful returns the paths in added that settle 0.2 may have uploaded without recording them.
 func listDoubtful(old record, added []string) []string {
 	if old.isGuessed {
 		return slices.Clone(added)
@@ -82,13 +82,13 @@ func listDoubtful(old record, added []string) []string {
 	return slices.DeleteFunc(slices.Clone(added), func(name string) bool { return !overlaps(name, old.Doubtful) })
 }
 
-// overlaps reports whether an entry is one of some names, or lies above or below one of them.
+// overlaps reports whether the path name equals, contains or is inside any of names.
 func overlaps(name string, names []string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return site.IsBelow(name, other) || site.IsBelow(other, name) })
 }
 
-// listStale returns the doubtful entries that a resource would copy. Only the project has sources,
-// so these make way. Of a directory above a source it returns the source alone.
+// listStale returns the paths of unknown origin that a resource would copy. Copy sources must come from the project, so
+// these paths are moved aside. For a directory that contains a source, it returns only the source.
 func listStale(doubtful, sources []string) (stale []string) {
 	for _, name := range doubtful {
 		for _, source := range sources {

@@ -12,8 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// rejoin connects a new login with a run that has lost its operator. If the run has ended, the
-// login confirms it, and gets its stored report. It takes no lock of the state.
+// rejoin attaches a new ssh login to a run that lost its controller. If the run has ended, rejoin cancels the pending
+// rollback, and sends the stored report. It does not lock the state.
 func rejoin(link *Link, w wire.Watched) error {
 	home, err := os.Getwd()
 	if err != nil {
@@ -24,7 +24,7 @@ func rejoin(link *Link, w wire.Watched) error {
 		relay(link.current.Load(), conn)
 		return nil
 	}
-	release, _ := p.lock(shared) // waits for an undo that the timer has begun
+	release, _ := p.lock(shared) // waits for a rollback that the timer has started
 	defer release()
 	if readOrNil(p.file("deadline")) != nil {
 		p.disarm()
@@ -36,17 +36,18 @@ func rejoin(link *Link, w wire.Watched) error {
 	}
 	for i := range report.Checks {
 		if c := &report.Checks[i]; c.ID == model.CheckLogin && c.AfterUndo == model.CheckFailed {
-			c.AfterUndo = model.CheckPassed // this login has come after the run had stopped waiting
+			c.AfterUndo = model.CheckPassed // login works now, although the run had stopped waiting
 		}
 	}
 	link.SendReport(*report, false)
 	return nil
 }
 
-// relay passes orders and whole messages on, until the run ends or drops the connection.
+// relay forwards orders and complete messages between the controller and the run, until the run ends or drops the
+// connection.
 func relay(c *line, conn net.Conn) {
 	defer conn.Close()
-	_, _ = io.WriteString(conn, `{"beat":true}`+"\n") // reading finds out that the run has ended
+	_, _ = io.WriteString(conn, `{"beat":true}`+"\n") // the read below detects a closed socket
 	go func() {
 		_, _ = io.Copy(conn, c.rest)
 		_ = conn.Close()
@@ -60,7 +61,7 @@ func relay(c *line, conn net.Conn) {
 	}
 }
 
-// findReport returns the stored report of a run, with the undo that the timer has made of it.
+// findReport returns a run's stored report, including any later rollback by the timer.
 func findReport(w wire.Watched) (*model.Report, error) {
 	store, err := state.Locate(w.StateDir, w.Identity)
 	if err != nil {

@@ -17,34 +17,35 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
-// ErrBusy says that the directory cannot be updated now.
+// ErrBusy means that another run is using the project directory, so it cannot be updated.
 var ErrBusy = errors.New("another run uses an earlier version of the manifest's directory")
 
-// Site is the directory of a manifest on this host. Runs share its lock, and updating it takes
-// the lock alone, so no run sees its files change. Only an apply updates a directory that an apply
-// has used: a plan with other files runs in a copy.
+// Site is the host's copy of the project directory. Runs take a shared lock, and updates take an exclusive lock, so files
+// never change during a run. Once an apply has used the directory, only an apply may update it; a plan with different files
+// runs in a temporary copy.
 type Site struct {
 	wire.Site
-	Dir  string // absolute
-	Root string // of the files of this run: Dir, or the copy
+	Dir  string // absolute path of the permanent directory
+	Root string // directory that this run uses: Dir or the temporary copy
 
-	// FindUses loads the manifest from a directory that has only the files of the operator.
+	// FindUses loads the manifest from root, which has only the controller's files, and returns the paths that its
+	// resources use.
 	FindUses func(root string) Uses
-	Kept     []string // what the run has moved out of the way, to where
+	Kept     []string // new paths of conflicting files that were moved aside
 
 	home string
-	lock *os.File // it holds the digest of the unpacked files
-	copy *os.File // the lock of the directory into which this run has unpacked; nil for none
+	lock *os.File // also stores the digest of the unpacked files
+	copy *os.File // lock file of this run's temporary copy, or nil
 	link *Link
 }
 
-// Uses are the names in the directory that resources use.
+// Uses lists the paths in the project directory that resources use.
 type Uses struct {
-	Sources []string // whose content they copy
-	Others  []string // that they manage, or take as inputs
+	Sources []string // paths that are copied
+	Others  []string // paths that are managed, or used as inputs
 }
 
-// OpenSite returns a site below the directory that settle has on this host.
+// OpenSite opens a project directory under home, settle's ssh directory on this host.
 func OpenSite(home string, wanted wire.Site, link *Link) (*Site, error) {
 	s := &Site{Site: wanted, home: home, link: link}
 	s.Dir = s.place("sites")
@@ -58,13 +59,13 @@ func OpenSite(home string, wanted wire.Site, link *Link) (*Site, error) {
 	return s, err
 }
 
-// place returns the path of something that the host keeps for the site.
+// place returns this project's path in the subdirectory kind, such as "locks".
 func (s *Site) place(kind string) string { return filepath.Join(s.home, kind, s.Name) }
 
-// Enter makes the files of the operator the working directory. They stay until Leave. An apply
-// waits so long for runs that use other files.
+// Enter installs the controller's files, and changes into their directory. The files do not change until Leave. An apply
+// waits up to wait for runs that use a different version.
 func (s *Site) Enter(ctx context.Context, applies bool, wait time.Duration) error {
-	const pace, leastWait = 50 * time.Millisecond, time.Second // a run that only compares has the lock too
+	const pace, leastWait = 50 * time.Millisecond, time.Second // even a run that only compares files takes the lock
 	var end time.Time
 	for {
 		isReady, err := s.prepare(applies)
@@ -72,7 +73,7 @@ func (s *Site) Enter(ctx context.Context, applies bool, wait time.Duration) erro
 			dir := bundle.Entrance(s.Root)
 			return errors.Join(os.Chdir(dir), os.Setenv("PWD", dir))
 		}
-		_ = setLock(s.lock, unlocked) // the end of the process does it too
+		_ = setLock(s.lock, unlocked) // on failure, process exit releases the lock
 		switch {
 		case err != nil:
 			return fmt.Errorf("store the manifest's directory as %s: %w", s.Dir, err)
@@ -91,13 +92,13 @@ func (s *Site) Enter(ctx context.Context, applies bool, wait time.Duration) erro
 	}
 }
 
-// Leave lets other runs update the files, and removes the copy.
+// Leave unlocks the project directory, and removes the temporary copy.
 func (s *Site) Leave() {
-	_ = setLock(s.lock, unlocked) // the end of the process does it too
+	_ = setLock(s.lock, unlocked) // on failure, process exit releases the lock
 	s.dropCopy()
 }
 
-// prepare takes the shared lock, and reports whether Root has the files of the operator.
+// prepare takes the shared lock, updates the files if it can, and reports whether Root contains the controller's files.
 func (s *Site) prepare(applies bool) (isReady bool, err error) {
 	if err := setLock(s.lock, shared); err != nil {
 		return false, fmt.Errorf("lock %s: %w", s.lock.Name(), err)
@@ -125,7 +126,8 @@ func (s *Site) prepare(applies bool) (isReady bool, err error) {
 	return true, errors.Join(s.showAdded(old), setLock(s.lock, unlocked))
 }
 
-// unpacked returns the copy. It has the name of the site, because programs such as docker compose go by that.
+// unpacked returns the path of the temporary copy. It has the same base name as Dir, because programs such as docker
+// compose use that name.
 func (s *Site) unpacked() string { return filepath.Join(filepath.Dir(s.copy.Name()), "files", s.Name) }
 
 func readOrNil(path string) []byte {
@@ -133,24 +135,25 @@ func readOrNil(path string) []byte {
 	return data
 }
 
-// unpack syncs nothing: each run verifies the files, and repairs them after a power failure.
+// unpack extracts and verifies the archive. It does not fsync, because every run verifies the files, and restores any lost
+// in a power failure.
 func (s *Site) unpack(packed io.Reader) error {
 	root, err := os.OpenRoot(s.unpacked())
 	if err != nil {
 		return err
 	}
 	defer root.Close()
-	const readSize = 64 << 10 // Extract alone would read, and so store, 4 KiB at a time
+	const readSize = 64 << 10 // unbuffered, Extract would read and cache 4 KiB at a time
 	if err := bundle.Extract(bufio.NewReaderSize(packed, readSize), root, "", site.Limits); err != nil {
 		return err
 	}
 	return s.verify(s.unpacked())
 }
 
-// makeCopy makes an empty directory for this run, and removes those of runs that were killed.
+// makeCopy creates this run's temporary directory, and removes directories left by killed runs.
 func (s *Site) makeCopy() error {
 	const mark = "run."
-	others, _ := filepath.Glob(filepath.Join(s.home, "arriving", mark+"*", "lock")) // the pattern is valid, or nothing is swept
+	others, _ := filepath.Glob(filepath.Join(s.home, "arriving", mark+"*", "lock")) // on a bad pattern, nothing is removed
 	for _, other := range others {
 		if file, err := os.OpenFile(other, os.O_RDWR, 0); err == nil {
 			if setLock(file, exclusive) == nil {
@@ -171,13 +174,13 @@ func (s *Site) makeCopy() error {
 
 func (s *Site) dropCopy() {
 	if s.copy != nil {
-		_ = os.RemoveAll(filepath.Dir(s.copy.Name())) // a later run sweeps the rest
+		_ = os.RemoveAll(filepath.Dir(s.copy.Name())) // a later run removes any leftovers
 		_ = s.copy.Close()
 		s.copy = nil
 	}
 }
 
-// verify compares the entries that the operator has. What commands have added does not count.
+// verify checks the files in dir against the controller's digest. Files created by commands are ignored.
 func (s *Site) verify(dir string) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -194,8 +197,8 @@ func (s *Site) verify(dir string) error {
 	return nil
 }
 
-// lockedDigest returns the digest in the lock, which every release writes after it has unpacked.
+// lockedDigest returns the digest stored in the lock file. Every settle release writes it after unpacking.
 func (s *Site) lockedDigest() string {
-	digest, _ := io.ReadAll(io.NewSectionReader(s.lock, 0, sha256.Size*2)) // without it the files are updated
+	digest, _ := io.ReadAll(io.NewSectionReader(s.lock, 0, sha256.Size*2)) // a missing digest forces an update
 	return string(digest)
 }

@@ -2,8 +2,8 @@ package server
 
 import "os"
 
-// IsOutOfService reports whether the command after of a rollout is owed to this host, for the manifest
-// of a name. "" stands for the manifest that the operator has sent.
+// IsOutOfService reports whether a rollout's `after` hook is still pending on this host for the named manifest. "" means
+// the manifest that the controller sent.
 func (g *Guest) IsOutOfService(manifest string) bool {
 	name := g.Site.Name
 	if manifest != "" {

@@ -14,9 +14,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
-// update moves the files of the copy into the site, and removes those that an operator has sent
-// before and that have left the project. The record names both while it works, so the next
-// run finishes an update that was killed.
+// update moves the files from the temporary copy into the project directory, and removes previously sent files that are no
+// longer in the project. During the update the record lists both sets, so the next run can finish an interrupted update.
 func (s *Site) update(old record, applies bool) error {
 	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
 		return err
@@ -29,7 +28,7 @@ func (s *Site) update(old record, applies bool) error {
 	if err := errors.Join(s.writeRecord(now), s.lock.Truncate(0)); err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(s.Dir) // a link that a command has made leads nowhere else
+	root, err := os.OpenRoot(s.Dir) // so that a symlink created by a command cannot escape
 	if err != nil {
 		return err
 	}
@@ -46,13 +45,13 @@ func (s *Site) update(old record, applies bool) error {
 	if err := s.writeRecord(now); err != nil {
 		return err
 	}
-	_ = os.Remove(s.place("packs")) // the site has its files now
+	_ = os.Remove(s.place("packs")) // the cached archive is no longer needed
 	_, err = s.lock.WriteAt([]byte(s.Digest), 0)
 	return err
 }
 
-// makeWay moves what no operator has sent out of the site, where the project now has an entry of
-// that name, or a resource would copy it as a part of the project.
+// makeWay moves files that no controller sent into kept/, if they conflict with a project file or a resource would copy
+// them as part of the project.
 func (s *Site) makeWay(old record, added, doubtful []string) error {
 	was, is := indexEntries(old.Entries), indexEntries(s.Entries)
 	var moved []string
@@ -76,7 +75,7 @@ func (s *Site) makeWay(old record, added, doubtful []string) error {
 	kept := filepath.Join(s.place("kept"), time.Now().UTC().Format("20060102T150405.000Z"))
 	for _, name := range moved {
 		from, to := filepath.Join(s.Dir, name), filepath.Join(kept, name)
-		if _, err := os.Lstat(from); err != nil { // it has gone with its directory
+		if _, err := os.Lstat(from); err != nil { // already moved with its parent directory
 			continue
 		}
 		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o700), os.Rename(from, to)); err != nil {
@@ -87,12 +86,11 @@ func (s *Site) makeWay(old record, added, doubtful []string) error {
 	return nil
 }
 
-// removeDeparted removes the entries that the project no longer has. A directory stays while
-// something is in it.
+// removeDeparted removes files that are no longer in the project. Non-empty directories are kept.
 func (s *Site) removeDeparted(root *os.Root, old []bundle.Entry) error {
 	is := indexEntries(s.Entries)
 	old = slices.Clone(old)
-	slices.SortFunc(old, func(a, b bundle.Entry) int { return len(b.Name) - len(a.Name) }) // a directory after its entries
+	slices.SortFunc(old, func(a, b bundle.Entry) int { return len(b.Name) - len(a.Name) }) // children before their directory
 	for _, e := range old {
 		info, err := root.Lstat(e.Name)
 		if now, isSent := is[e.Name]; err != nil || info.Mode().Type() != e.Type || isSent && now == e.Type {
@@ -105,8 +103,8 @@ func (s *Site) removeDeparted(root *os.Root, old []bundle.Entry) error {
 	return nil
 }
 
-// install brings one entry from the copy. A file that is the same keeps its times and its inode,
-// and a directory that a command has given to another user keeps its mode.
+// install moves one entry from the temporary copy into place. An unchanged file keeps its timestamps and inode, and a
+// directory now owned by another user keeps its mode.
 func (s *Site) install(e bundle.Entry) error {
 	from, to := filepath.Join(s.unpacked(), e.Name), filepath.Join(s.Dir, e.Name)
 	wanted, err := os.Lstat(from)
@@ -129,7 +127,7 @@ func (s *Site) install(e bundle.Entry) error {
 	return os.Rename(from, to)
 }
 
-// isSame reports whether a file or a link has the same content in the site and in the copy.
+// isSame reports whether a file or symlink is identical in the project directory and the temporary copy.
 func (s *Site) isSame(e bundle.Entry) bool {
 	read := digestFile
 	if e.Type == fs.ModeSymlink {
