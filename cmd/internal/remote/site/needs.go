@@ -18,53 +18,52 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Needs are the absolute paths that a manifest names on this machine, each list sorted.
+// Needs lists the absolute local paths that a manifest references. Each list is sorted.
 type Needs struct {
-	Named  []string // files, and directories with all that is in them
-	Homes  []string // the directories of included files and of types
-	Listed []string // directories that have to exist
+	Named  []string // files, and directories with all their contents
+	Homes  []string // directories of included files and of resource types
+	Listed []string // directories that only need to exist
 }
 
-// Join returns the needs of two loads, in lists of their own.
+// Join returns the union of n and other, in newly allocated slices.
 func (n Needs) Join(other Needs) Needs {
 	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
 	return Needs{join(n.Named, other.Named), join(n.Homes, other.Homes), join(n.Listed, other.Listed)}
 }
 
-// Inspection is the result of loading a manifest as a host does.
+// Inspection is the result of loading a manifest locally as a host would.
 type Inspection struct {
 	manifests.Result
 	Needs
-	Unsent    model.Problems // resources that read what no host gets
-	NeedsHost bool           // it reads a file that only the host has
-	Texts     [][]byte       // of the files that it has read
+	Unsent    model.Problems // errors for resources that read a file that is never sent
+	NeedsHost bool           // the manifest reads a file that exists only on the host
+	Texts     [][]byte       // contents of the files that were read
 }
 
-// Mentions reports whether a text occurs in a file that the load has read.
+// Mentions reports whether text occurs in any file that the load read.
 func (in *Inspection) Mentions(text string) bool {
 	return slices.ContainsFunc(in.Texts, func(file []byte) bool { return bytes.Contains(file, []byte(text)) })
 }
 
-// elsewhere precedes the manifest's directory during an inspection. So a path that the manifest
-// writes as a relative one differs from an absolute one, which is the host's.
+// elsewhere is prepended to the manifest's directory during Inspect. This distinguishes relative paths, which are project
+// files, from absolute paths, which are on the host.
 const elsewhere = "/.settle-operator"
 
-// Local returns the path on this machine for a path of an inspected manifest, and false for a
-// path of the host.
+// Local converts a path from an inspected manifest to a local path. It returns false if the path refers to the host.
 func Local(path string) (string, bool) {
 	rest, ok := strings.CutPrefix(path, elsewhere+"/")
 	return filepath.Clean("/" + rest), ok
 }
 
-// inspector stands between the loader and the files.
+// inspector intercepts the loader's file accesses, and records them.
 type inspector struct {
 	*Site
 	Inspection
 	files manifests.Inputs
 }
 
-// Inspect loads a manifest with only the files that a host can get, and notes which it needs.
-// It returns the source as it was loaded.
+// Inspect loads a manifest using only files that may be sent to a host, and records which files it needs. It also returns
+// the modified Source that it loaded.
 func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, manifests.Source, error) {
 	i := &inspector{Site: s, files: src.Inputs, Inspection: Inspection{Texts: [][]byte{src.Bytes}, Needs: Needs{Named: []string{src.Identity}}}}
 	src.Dir, src.Identity = elsewhere+src.Dir, elsewhere+src.Identity
@@ -75,7 +74,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 	}
 	i.Result = result
 	i.findInputs(bodies.Inputs)
-	for _, matched := range result.Matched { // the host has to find the same files
+	for _, matched := range result.Matched { // `for_each` globs must match the same files on the host
 		if path, isLocal := Local(matched); isLocal {
 			i.Named = append(i.Named, path)
 		}
@@ -89,7 +88,7 @@ func (s *Site) Inspect(ctx context.Context, src manifests.Source) (*Inspection, 
 			p.Message, p.Suggestion = strings.ReplaceAll(p.Message, elsewhere, ""), strings.ReplaceAll(p.Suggestion, elsewhere, "")
 		}
 	}
-	found := i.Inspection // a later load of the source adds nothing to it
+	found := i.Inspection // copy, so that later loads of src do not change the result
 	found.Needs = found.Join(Needs{})
 	return &found, src, nil
 }
@@ -104,7 +103,7 @@ func (i *inspector) read(path string) ([]byte, error) {
 		return nil, errors.New(fate.Explain())
 	}
 	text, err := i.files.Include(path)
-	if err != nil { // the loader tries directories too, and they would name all that is in them
+	if err != nil { // may be a directory, and Named would send all its contents
 		i.Listed = append(i.Listed, path)
 		return nil, err
 	}
@@ -148,13 +147,13 @@ func (i *inspector) peek(path string) []byte {
 	return nil
 }
 
-// findInputs adds what resources read, and the inputs of commands.
+// findInputs records the project files that resources and health checks read, including the `inputs` of commands.
 func (i *inspector) findInputs(inputs []model.ReadPath) {
 	for _, read := range inputs {
 		if path, isLocal := Local(read.Path); isLocal && read.Pattern == "" {
 			i.Named = append(i.Named, path)
 		} else if pattern, isLocal := Local(read.Pattern); isLocal {
-			matches, _ := doublestar.FilepathGlob(pattern, doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()) // the host reports a mistake
+			matches, _ := doublestar.FilepathGlob(pattern, doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()) // the host reports a bad pattern
 			i.Named = append(i.Named, matches...)
 		}
 	}
@@ -173,7 +172,7 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 	}
 }
 
-// addInputsOf adds the files of the project that a resource or a check reads.
+// addInputsOf records the project files that a resource or health check reads.
 func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
 	for _, path := range spec.About().Inputs {
 		path, isLocal := Local(path)
@@ -191,7 +190,8 @@ func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
 	}
 }
 
-// findMentioned adds the group_vars and host_vars that the manifest writes and the loader has not read, as a command does.
+// findMentioned records group_vars and host_vars directories that the manifest mentions but the loader did not read, for
+// example in a command.
 func (i *inspector) findMentioned(manifest []byte) {
 	for _, name := range i.Held(Values) {
 		dir := i.path(name)
@@ -204,11 +204,11 @@ func (i *inspector) findMentioned(manifest []byte) {
 	}
 }
 
-// listPruningTypes returns the folders of the types that prune. A host needs such a type after its
-// last instance has left the manifest.
+// listPruningTypes returns the directories of the resource types that support pruning. A host still needs such a type after
+// its last instance is removed from the manifest.
 func (s *Site) listPruningTypes() (folders []string) {
 	for _, dir := range slices.DeleteFunc(slices.Clone(s.Types), filepath.IsAbs) {
-		entries, _ := os.ReadDir(s.path(dir)) // loading reports a directory that is missing
+		entries, _ := os.ReadDir(s.path(dir)) // the loader reports a missing directory
 		for _, entry := range entries {
 			folder := filepath.Join(s.path(dir), entry.Name())
 			if text, _ := bounded.ReadFile(filepath.Join(folder, "type.yaml"), bounded.Text); bytes.Contains(text, []byte("prune")) {

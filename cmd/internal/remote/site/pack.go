@@ -19,16 +19,16 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 )
 
-// Pack is the files that a host gets.
+// Pack is the set of files sent to a host.
 type Pack struct {
 	Digest  string
 	Entries []bundle.Entry
-	Held    map[string]Fate // what stays behind, by name
+	Held    map[string]Fate // withheld paths, with the reason
 
 	// Data returns the tar.gz.
 	Data func() (*spool.Spool, error)
 
-	common, extra *spool.Spool // the tar archives of what all hosts get, and of the other entries; extra may be nil
+	common, extra *spool.Spool // tar archives of the files for all hosts, and of the rest (may be nil)
 
 	searching sync.Mutex
 	answers   map[query]bool
@@ -43,13 +43,12 @@ func (p *Pack) openTar() io.Reader {
 	return io.MultiReader(io.LimitReader(p.common.Reader(), p.common.Size()-trailer), p.extra.Reader())
 }
 
-// HasEncrypted reports whether a host may want one of the files opened.
+// HasEncrypted reports whether the pack may contain age or Ansible Vault data.
 func (p *Pack) HasEncrypted() bool {
 	return slices.ContainsFunc(p.Entries, func(e bundle.Entry) bool { return strings.HasSuffix(e.Name, ".age") }) || p.HasWord("$ANSIBLE_VAULT")
 }
 
-// Pack returns the files for a host whose manifest has these needs. name is that of the
-// directory on the host.
+// Pack returns the files for a host whose manifest has the given needs. name is the directory's name on the host.
 func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -81,18 +80,18 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 	return p, nil
 }
 
-// List returns the entries that Pack would pack, and those that stay behind.
+// List returns the entries that Pack would include, and the withheld paths.
 func (s *Site) List(ctx context.Context, needs Needs) ([]bundle.Entry, map[string]Fate, error) {
 	extra, held, err := s.choose(ctx, needs, "")
 	return slices.Concat(s.common.entries, extra), held, err
 }
 
-// choice collects the entries that one host gets beyond those of all hosts.
+// choice collects the files sent to one host in addition to the common files.
 type choice struct {
 	*Site
 	extra  map[string]bundle.Entry
 	held   map[string]Fate
-	levels int // the most ../ of a name
+	levels int // largest number of ../ in any name
 }
 
 func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []bundle.Entry, held map[string]Fate, err error) {
@@ -121,7 +120,7 @@ func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []b
 	return slices.CompactFunc(extra, func(a, b bundle.Entry) bool { return a.Name == b.Name }), c.held, err
 }
 
-// addNamed adds a file, or a directory with all that is in it.
+// addNamed adds a file, or a directory with all its contents.
 func (c *choice) addNamed(ctx context.Context, name string, fate Fate) error {
 	hasHeld := func() bool {
 		return slices.ContainsFunc(c.Held(Linked, Key, Values, Untracked), func(held string) bool { return IsBelow(held, name) })
@@ -160,8 +159,7 @@ func (c *choice) addTree(ctx context.Context, name string, isNamed bool) error {
 	return nil
 }
 
-// add adds one entry with the directories above it, as what its links lead to. It reports whether
-// entries below it can follow.
+// add adds one entry and its parent directories, following symlinks. It reports whether entries can be added under name.
 func (c *choice) add(name string) bool {
 	if path.Base(name) == ".." {
 		c.levels = max(c.levels, strings.Count(name, ".."))
@@ -180,7 +178,7 @@ func (c *choice) add(name string) bool {
 	return err == nil
 }
 
-// writeTar takes a snapshot of some entries. The digest and each transfer read the snapshot, and not the files.
+// writeTar snapshots entries into a tar archive. The digest and all uploads use this snapshot, not the live files.
 func (s *Site) writeTar(entries []bundle.Entry) (*spool.Spool, error) {
 	root, err := os.OpenRoot(s.Dir)
 	if err != nil {
@@ -191,15 +189,15 @@ func (s *Site) writeTar(entries []bundle.Entry) (*spool.Spool, error) {
 	return archive, bundle.WriteTar(root, entries, archive, Limits)
 }
 
-// Limits bound the directory that a host gets. Modes stay,
-// because a new file takes that of its source.
+// Limits restricts the size of the directory sent to a host. File modes are preserved, because a newly copied file takes
+// its source's mode.
 var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
 
-// Digest returns the SHA-256 of some bytes, in hex.
+// Digest returns the hex SHA-256 of the concatenated data.
 func Digest(data ...[]byte) string {
 	hash := sha256.New()
 	for _, part := range data {
-		_, _ = hash.Write(part) // a hash takes every write
+		_, _ = hash.Write(part) // never fails
 	}
 	return hex.EncodeToString(hash.Sum(nil))
 }

@@ -13,13 +13,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Paths are the paths of resources that a loaded manifest no longer has.
+// Paths lists the paths that resources use. They are recorded during decoding, because the loaded manifest does not keep
+// them.
 type Paths struct {
-	Inputs  []model.ReadPath // of commands
+	Inputs  []model.ReadPath // the `inputs` of commands
 	Managed []string
 }
 
-// ReadPaths loads a manifest. The error says that a limit or the context has ended that.
+// ReadPaths loads a manifest, and records the paths that its resources use. It returns an error if a limit or ctx stopped
+// the load.
 func ReadPaths(ctx context.Context, src manifests.Source) (manifests.Result, *Paths, error) {
 	paths := &Paths{}
 	result, err := project.Read(ctx, src, project.ReadOptions{Adjust: func(_ *manifests.Source, types []model.Type) {
@@ -48,8 +50,8 @@ func (p *Paths) note(b *model.Body) {
 	p.Managed = append(append(p.Managed, b.Makes...), b.Occupied.Path)
 }
 
-// MayBeInside reports whether one of the places of a load may be in the manifest's directory. dir is that directory
-// on a host, and "" for the operator: there an absolute path of the host may happen to be in it.
+// MayBeInside reports whether any managed path in places may be inside the manifest's directory. On a host, dir is that
+// directory. On the controller, pass "", because an absolute host path could match the local directory by coincidence.
 func MayBeInside(places []entry.Place, dir string) bool {
 	return slices.ContainsFunc(places, func(p entry.Place) bool {
 		switch {
@@ -62,8 +64,8 @@ func MayBeInside(places []entry.Place, dir string) bool {
 	})
 }
 
-// ExplainInside returns a problem for each managed path in the manifest's directory. It loads the
-// manifest again, so it is for one of which MayBeInside holds.
+// ExplainInside returns a validation error for each managed path inside the manifest's directory. It reloads the manifest,
+// so call it only if MayBeInside is true.
 func ExplainInside(ctx context.Context, src manifests.Source, dir string) (model.Problems, error) {
 	text, err := project.RenderWithinLimits(ctx, src)
 	if text == nil {

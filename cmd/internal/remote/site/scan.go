@@ -17,27 +17,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// listing is a directory, divided into what travels and what stays behind. Names start at the
-// manifest's directory, and may begin with ../.
+// listing divides a directory into sent and withheld files. Names are relative to the manifest's directory, and may begin
+// with ../.
 type listing struct {
 	entries   []bundle.Entry
-	held      map[string]Fate // nothing below one of these is listed
-	untracked []string        // what git ignores, and travels all the same
+	held      map[string]Fate // withheld paths; their children are not listed
+	untracked []string        // git-ignored paths that are sent anyway
 }
 
-// scanner makes one listing.
+// scanner builds one listing.
 type scanner struct {
 	*Site
 	listing
-	top      string // the name of the directory
-	real     string // its path without links
-	isNamed  bool   // the manifest names it, and so all that is in it
+	top      string // the directory being scanned
+	real     string // path of top, with symlinks resolved
+	isNamed  bool   // the manifest references top, and so all its contents
 	patterns bundle.Patterns
-	isInGit  func(name string, isDir bool) bool // reports that git does not ignore an entry
-	values   []string                           // the files of values of the inventories that stay behind
+	isInGit  func(name string, isDir bool) bool // true unless git ignores name
+	values   []string                           // variable files of the withheld inventories
 }
 
-// scan lists a directory.
 func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, error) {
 	c := &scanner{Site: s, listing: listing{held: map[string]Fate{}}, top: top, isNamed: isNamed}
 	root, err := os.OpenRoot(s.path(top))
@@ -51,7 +50,7 @@ func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, er
 	if c.patterns, err = bundle.ReadPatterns(root, bundle.IgnoreFile); err != nil {
 		return nil, err
 	}
-	if s.common == nil { // the first listing is that of the manifest's directory
+	if s.common == nil { // the first scan is of the manifest's directory
 		s.patterns = c.patterns
 	}
 	if !isNamed {
@@ -62,7 +61,8 @@ func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, er
 	return &c.listing, err
 }
 
-// keepValues keeps the files of values with their inventory, which the walk may have met after them.
+// keepValues withholds the variable files of withheld inventories. It runs after the walk, which may visit those files
+// before their inventory.
 func (c *scanner) keepValues() {
 	c.entries = slices.DeleteFunc(c.entries, func(e bundle.Entry) bool {
 		below, _ := within(c.top, e.Name)
@@ -97,14 +97,14 @@ func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
 	entry := bundle.Entry{Name: name, Type: d.Type()}
 	if c.top != "." {
 		entry.From = c.path(name)
-		target, _ := os.Readlink(entry.From) // "" for another entry
+		target, _ := os.Readlink(entry.From) // "" if not a symlink
 		entry.Link = bundle.PlainTarget(target)
 	}
 	c.entries = append(c.entries, entry)
 	return nil
 }
 
-// judge returns the fate of an entry whose directory travels.
+// judge returns the Fate of an entry whose parent directory is sent.
 func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	name := path.Join(c.top, below)
 	switch fate := c.findSecretFate(name); {
@@ -114,7 +114,7 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 		return fate, nil
 	case d.Type() == fs.ModeSymlink && c.leadsOut(below):
 		return Linked, nil
-	case c.isNamed && c.isSuspect(name) && isOneLine(c.path(name)): // its directory does not name a password
+	case c.isNamed && c.isSuspect(name) && isOneLine(c.path(name)): // referencing a directory does not opt in its password files
 		return Key, nil
 	case c.isNamed:
 		return Sent, nil
@@ -130,10 +130,10 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	return c.judgeSecret(name)
 }
 
-// passwordFile matches the usual names for the password of a vault. A run does not know one that only other runs are given.
+// passwordFile matches common names of vault password files. It catches password files that only other runs are given.
 var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key([^s]|$))`)
 
-// isSuspect reports whether an entry may hold the password of a vault.
+// isSuspect reports whether name may contain a vault password.
 func (c *scanner) isSuspect(name string) bool {
 	if c.isAmong(name, c.suspects) {
 		return true
@@ -144,14 +144,14 @@ func (c *scanner) isSuspect(name string) bool {
 	return passwordFile().MatchString(path.Base(name)) && path.Ext(name) != ".pub"
 }
 
-// isOneLine reports whether a file has the form of a password.
+// isOneLine reports whether file contains one short line, like a password file.
 func isOneLine(file string) bool {
 	const longest = 8192
 	text := bytes.TrimSpace(bounded.ReadSmall(file, longest))
 	return len(text) > 0 && !bytes.Contains(text, []byte("\n"))
 }
 
-// judgeSecret finds private keys and passwords among regular files.
+// judgeSecret returns Key if a regular file is a private key or a suspected password, and otherwise Sent.
 func (c *scanner) judgeSecret(name string) (Fate, error) {
 	if c.isSuspect(name) {
 		return Key, nil
@@ -166,7 +166,7 @@ func (c *scanner) judgeSecret(name string) (Fate, error) {
 	return Sent, nil
 }
 
-// judgeUnnamed finds inventories, and the files that git ignores.
+// judgeUnnamed returns Values for inventories, Untracked for withheld git-ignored files, and otherwise Sent.
 func (c *scanner) judgeUnnamed(below string, d fs.DirEntry) Fate {
 	name := path.Join(c.top, below)
 	switch {
@@ -187,8 +187,8 @@ var inventoryName = model.Pattern(`^(hosts|inventory)(\.\w+)?$|(^|/)inventor(y|i
 
 var backupEnding = model.Pattern(`(~|\.(bak|old|orig))$`)
 
-// isInventory reports whether a file lists hosts, and notes its files of values. Under any name,
-// an inventory may lie beside the manifest or beside the file of hosts, as production does beside staging.
+// isInventory reports whether name is an inventory, and records its variable files. Next to the manifest or this run's
+// inventory, any name is considered, such as "production" next to "staging".
 func (c *scanner) isInventory(name string) bool {
 	original, dir := backupEnding().ReplaceAllString(name, ""), c.path(path.Dir(name))
 	if !slices.Contains([]string{"", ".ini", ".yml", ".yaml", ".json"}, path.Ext(original)) {
@@ -206,7 +206,7 @@ func (c *scanner) isInventory(name string) bool {
 	return ok
 }
 
-// leadsOut reports whether a link would lead elsewhere on a host.
+// leadsOut reports whether a symlink points outside the scanned directory, and so would resolve differently on a host.
 func (c *scanner) leadsOut(below string) bool {
 	link := filepath.Join(c.real, below)
 	if target, err := os.Readlink(link); err != nil || bundle.CheckLink(below, bundle.PlainTarget(target)) != nil {
@@ -217,17 +217,17 @@ func (c *scanner) leadsOut(below string) bool {
 	return err == nil && !isInside
 }
 
-// askGit returns a function that reports whether git does not ignore an entry of a directory.
-// Without git or a checkout, the .gitignore of the directory decides.
+// askGit returns a function that reports whether a path in root is not ignored by git. Without git or a checkout, it uses
+// root's .gitignore.
 func askGit(ctx context.Context, root *os.Root) func(name string, isDir bool) bool {
 	out, err := git.OfProject(ctx, root.Name()).Run(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
 	ignored := map[string]bool{}
 	for name := range strings.SplitSeq(string(out), "\x00") {
 		ignored[strings.TrimSuffix(name, "/")] = true
 	}
-	if err == nil && !ignored["."] { // else the checkout ignores the whole directory
+	if err == nil && !ignored["."] { // "." means that git ignores the whole directory
 		return func(name string, _ bool) bool { return !ignored[name] }
 	}
-	patterns, _ := bundle.ReadPatterns(root, ".gitignore") // git refuses no such file either
+	patterns, _ := bundle.ReadPatterns(root, ".gitignore") // like git, tolerate an invalid file
 	return func(name string, isDir bool) bool { return !patterns.Ignore(name, isDir) }
 }

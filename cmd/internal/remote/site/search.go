@@ -18,13 +18,13 @@ type query struct {
 	isWord bool // a match that is part of a longer name does not count
 }
 
-// Mentions reports whether a text occurs in the files.
+// Mentions reports whether text occurs in the packed files.
 func (p *Pack) Mentions(text string) bool { return p.search(query{text: text}) }
 
-// HasWord reports whether a name occurs in the files, other than as a part of a longer one.
+// HasWord reports whether name occurs as a whole word in the packed files.
 func (p *Pack) HasWord(name string) bool { return p.search(query{text: name, isWord: true}) }
 
-// search caches the answers, because each host asks the same questions.
+// search caches its results, because every host runs the same queries.
 func (p *Pack) search(q query) bool {
 	p.searching.Lock()
 	defer p.searching.Unlock()
@@ -36,8 +36,8 @@ func (p *Pack) search(q query) bool {
 	return isFound
 }
 
-// occursIn searches a tar archive in constant memory. It does not find a match at the very end, where an
-// archive has only zeros. After a read error it returns false, so a host gets no secret that it may not need.
+// occursIn searches a tar archive in constant memory. It misses a match at the very end, where an archive has only zeros.
+// On a read error it returns false, so that no unneeded secret is sent.
 func (q query) occursIn(archive io.Reader) bool {
 	overlap := lookBehind + len(q.text)
 	window := make([]byte, lookBehind, overlap+searchSize)
@@ -54,7 +54,7 @@ func (q query) occursIn(archive io.Reader) bool {
 	}
 }
 
-// HasWord reports whether a name occurs in a text, other than as a part of a longer one.
+// HasWord reports whether name occurs as a whole word in text.
 func HasWord(text []byte, name string) bool {
 	return query{text: name, isWord: true}.occursBetween(text, 0, len(text))
 }
@@ -79,7 +79,7 @@ func isWordAt(text []byte, from, to int) bool {
 	if to < len(text) && isNameByte(text[to]) {
 		return false
 	}
-	isEscaped := from > 1 && text[from-2] == '\\' // as in "{{\nNAME"
+	isEscaped := from > 1 && text[from-2] == '\\' // preceded by an escape sequence, as in "{{\nNAME"
 	return from == 0 || isEscaped || !isNameByte(text[from-1])
 }
 

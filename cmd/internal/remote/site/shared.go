@@ -16,7 +16,8 @@ func (s *Site) listPruningFiles() (paths []string) {
 	return paths
 }
 
-// listSharedFiles returns the files that a type names under its key files. The loader reports the mistakes of a type.
+// listSharedFiles returns the files under the `files` key of the type.yaml in folder. It ignores errors, which the loader
+// reports.
 func listSharedFiles(folder string) (paths []string) {
 	var definition struct{ Files yaml.Node }
 	text, _ := bounded.ReadFile(filepath.Join(folder, "type.yaml"), bounded.Text)

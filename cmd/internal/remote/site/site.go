@@ -1,5 +1,8 @@
-// Package site decides which files a host gets, and packs them: the manifest's directory without
-// the operator's own files, and the files that the manifest names outside of it.
+// Package site selects and packs the files that are sent to a host over ssh: the manifest's directory (the site) minus
+// private files, plus outside files that the manifest references. A file's Fate says whether it is sent, and a "held" file
+// is withheld.
+//
+// Package payload calls Open, Site.Inspect and Site.Pack; start there. Packages server and client use a few helpers.
 package site
 
 import (
@@ -19,27 +22,27 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Fate says whether hosts get a file.
+// Fate is whether a file is sent to hosts and, if not, why.
 type Fate int
 
-// The fates of a path. From Outside on, a host gets the file if its manifest names it.
+// The values of Fate. A file with Outside or a later value is sent only if the manifest references it.
 const (
 	Sent     Fate = iota
-	Private       // a file of the command line, or of the file of hosts
-	Password      // of a vault
-	Ignored       // .settleignore names it, or it belongs to git
+	Private       // named on the command line or by the inventory
+	Password      // a vault password
+	Ignored       // matched by .settleignore, or git's own data
 
-	Outside   // it is not in the directory
-	Linked    // a link that leads out of the directory
-	Key       // a private key, or a password that the manifest may name
+	Outside   // outside the manifest's directory
+	Linked    // a symlink that points outside the directory
+	Key       // a private key, or a password that the manifest may reference
 	Values    // group_vars, host_vars or an inventory
-	Untracked // git ignores it, in edition 2
+	Untracked // ignored by git (from edition 2 on)
 )
 
-// IsNeverSent reports whether a file stays behind although the manifest names it.
+// IsNeverSent reports whether a file is withheld even if the manifest references it.
 func (f Fate) IsNeverSent() bool { return f == Private || f == Password || f == Ignored }
 
-// Explain returns why the hosts do not get a file.
+// Explain returns a message that says why the file is not sent.
 func (f Fate) Explain() string {
 	return "the hosts do not get this file, because " + map[Fate]string{
 		Private:   "the command line or the file of hosts names it",
@@ -53,41 +56,41 @@ func (f Fate) Explain() string {
 	}[f]
 }
 
-// Options say what stays behind.
+// Options determine which files are withheld from hosts.
 type Options struct {
 	project.Head
-	Private []string // files that no host gets, under whatever name
-	// Passwords are the files of vaults' passwords. Before edition 3 a host gets one that the manifest names itself.
+	Private []string // files that are never sent, under any name
+	// Passwords lists vault password files. Before edition 3, such a file is sent if the manifest references it directly.
 	Passwords []string
-	Suspects  []string // files that may hold a password; see scanner.judge
-	// ReadInventory reports whether a file lists hosts, and returns its files of values. isLikely says that the
-	// name or the place of the file suggests so. Without the function, inventories and their values travel.
+	Suspects  []string // files that may contain a password; see scanner.judge
+	// ReadInventory reports whether a file is an inventory, and returns its variable files. isLikely means that the file's
+	// name or location suggests an inventory. If ReadInventory is nil, inventories and their variables are sent.
 	ReadInventory func(path string, isLikely bool) (values []string, ok bool)
-	SendsKeys     bool // private keys travel although nothing names them
+	SendsKeys     bool // send private keys even if the manifest does not reference them
 }
 
-// Site is the directory of a manifest on the operator's machine.
+// Site is the manifest's directory on the controller, the machine where settle was started.
 type Site struct {
 	Options
 	Dir string // absolute
 
-	real         string // Dir without links
+	real         string // Dir with symlinks resolved
 	private      []fs.FileInfo
 	passwords    []fs.FileInfo
 	suspects     []fs.FileInfo
-	privateDirs  []string // in which these are
+	privateDirs  []string // directories that contain the private files
 	patterns     bundle.Patterns
-	common       *listing                     // what all hosts get
-	sent         map[string]bool              // the same, by name
-	archive      func() (*spool.Spool, error) // of these: an edit during a run reaches no host
+	common       *listing                     // files sent to all hosts
+	sent         map[string]bool              // names in common
+	archive      func() (*spool.Spool, error) // snapshot of common, so edits during a run reach no host
 	pruningTypes func() []string
-	pruningFiles func() []string // that these name under their key files
+	pruningFiles func() []string // paths under the `files` key of the types that prune
 
 	mu    sync.Mutex
-	packs map[string]*Pack // by what the manifest needs
+	packs map[string]*Pack // cached by name and Needs
 }
 
-// Open lists a directory.
+// Open scans dir, and decides which files are sent to all hosts.
 func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	s = &Site{Options: o, Dir: dir, sent: map[string]bool{".": true}, packs: map[string]*Pack{}}
 	for _, file := range o.Private {
@@ -114,7 +117,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	return s, nil
 }
 
-// statAll leaves out the files that are missing.
+// statAll returns the FileInfo of each file that exists.
 func statAll(files []string) (list []fs.FileInfo) {
 	for _, file := range files {
 		if info, err := os.Stat(file); err == nil {
@@ -126,7 +129,7 @@ func statAll(files []string) (list []fs.FileInfo) {
 
 func (s *Site) path(name string) string { return filepath.Join(s.Dir, name) }
 
-// isAmong reports whether an entry is one of some files.
+// isAmong reports whether name is the same file as one of files.
 func (s *Site) isAmong(name string, files []fs.FileInfo) bool {
 	if len(files) == 0 {
 		return false
@@ -135,7 +138,7 @@ func (s *Site) isAmong(name string, files []fs.FileInfo) bool {
 	return err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, info) })
 }
 
-// findSecretFate returns Sent for a file that is neither private nor a password.
+// findSecretFate returns the Fate of a private or password file, and Sent for any other file.
 func (s *Site) findSecretFate(name string) Fate {
 	switch {
 	case s.isAmong(name, s.private):
@@ -148,15 +151,15 @@ func (s *Site) findSecretFate(name string) Fate {
 	return Password
 }
 
-// Find returns the name under which the file at an absolute path would travel, and its fate. A
-// path that would be in the directory and does not exist counts as sent.
+// Find returns the archive name and Fate of the file at an absolute path. A nonexistent path inside the directory counts as
+// Sent.
 func (s *Site) Find(file string) (name string, fate Fate) {
 	name, isInside := within(s.Dir, file)
 	if fate = s.common.find(name); !isInside {
 		fate = Outside
 	}
 	if target, err := filepath.EvalSymlinks(file); fate == Sent && err == nil {
-		name, _ = within(s.real, target) // no link that travels leads out
+		name, _ = within(s.real, target) // symlinks that are sent never point outside
 		fate = s.common.find(name)
 	}
 	switch {
@@ -169,7 +172,7 @@ func (s *Site) Find(file string) (name string, fate Fate) {
 	return name, fate
 }
 
-// find returns the fate of an entry, which may be that of a directory above it.
+// find returns the Fate of name, which may be inherited from a parent directory.
 func (l *listing) find(name string) Fate {
 	for ; name != "." && path.Base(name) != ".."; name = path.Dir(name) {
 		if fate, ok := l.held[name]; ok {
@@ -184,23 +187,23 @@ func within(dir, file string) (name string, ok bool) {
 	return filepath.ToSlash(name), err == nil && filepath.IsLocal(name)
 }
 
-// IsBelow reports whether a name is that of a directory, or of an entry below it.
+// IsBelow reports whether name is dir, or a path under dir.
 func IsBelow(name, dir string) bool {
 	return name == dir || strings.HasPrefix(name, dir+"/") || dir == "." && filepath.IsLocal(name)
 }
 
-// Held returns the entries of the directory that have one of some fates, sorted.
+// Held returns the sorted names of the withheld files that have one of the given fates.
 func (s *Site) Held(fates ...Fate) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.common.held)), func(name string) bool { return !slices.Contains(fates, s.common.held[name]) })
 }
 
-// SentUntracked returns the entries that git ignores, and that all hosts get.
+// SentUntracked returns the git-ignored paths that are sent to all hosts.
 func (s *Site) SentUntracked() []string {
 	return slices.DeleteFunc(slices.Clone(s.common.untracked), func(name string) bool { return !s.sent[name] })
 }
 
-// Name returns the name that the directory has on a host: that of the manifest, and without one
-// that of the directory. It stays the same from one operator's checkout to another's.
+// Name returns the directory's name on a host. It is based on the manifest's name, which is the same in every checkout, or
+// else on the local directory's name.
 func (s *Site) Name(manifest string) string {
 	name := manifest
 	if name == "" {
@@ -213,10 +216,10 @@ func (s *Site) Name(manifest string) string {
 	return Digest([]byte(name))[:16]
 }
 
-// Origin tells the directory from others that have the same Name.
+// Origin returns a digest of the directory's path, to distinguish projects with the same Name.
 func (s *Site) Origin() string { return Digest([]byte(s.real)) }
 
-// Has reports whether a name is that of an entry of the directory, or of one beside it.
+// Has reports whether name is a relative path that exists, starting from the manifest's directory.
 func (s *Site) Has(name string) bool {
 	_, err := os.Lstat(s.path(name))
 	return !filepath.IsAbs(name) && name != "" && err == nil

@@ -9,17 +9,17 @@ import (
 	"strings"
 )
 
-// standing is what holds for an entry, and for all entries below it.
+// standing is the git-ignore status of a path, which its children inherit.
 type standing struct {
-	ignores   func(name string, isDir bool) bool // the rules of the nearest submodule; nil outside of submodules
+	ignores   func(name string, isDir bool) bool // rules of the nearest submodule; nil outside submodules
 	isIgnored bool
-	isWanted  bool   // the manifest names it, or the ignore file keeps it
-	top       string // the highest ignored entry on its path that can stay behind as a whole
+	isWanted  bool   // referenced by the manifest, or included with ! in .settleignore
+	top       string // topmost ignored path above or at this one that can be excluded whole
 }
 
-// ListIgnoredBySubmodules returns the entries of the packs so far that a submodule ignores, sorted. A directory
-// stands for its files. It leaves out what the manifest names, and what the ignore file keeps with !.
-// Every checkout inside of a directory counts as a submodule, because git does not look into either.
+// ListIgnoredBySubmodules returns the sorted paths, in the packs built so far, that a git submodule ignores. A directory
+// represents all its files. Paths that the manifest references, or that .settleignore includes with !, are omitted. Any
+// nested checkout counts as a submodule, because git descends into neither.
 func (s *Site) ListIgnoredBySubmodules(ctx context.Context, needs Needs) []string {
 	isDir, isSubmodule := s.listPacked()
 	if len(isSubmodule) == 0 {
@@ -60,7 +60,7 @@ func (s *standing) findTop(name string, holdsWanted bool) {
 	}
 }
 
-// listPacked returns the entries of all packs by their names on this machine, and the checkouts among them.
+// listPacked returns the entries of all packs by local name, and which of them are nested git checkouts.
 func (s *Site) listPacked() (isDir, isSubmodule map[string]bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,7 +83,7 @@ func (s *Site) listPacked() (isDir, isSubmodule map[string]bool) {
 	return isDir, isSubmodule
 }
 
-// findParentsOfWanted returns the directories above the entries that the manifest names or that the ignore file keeps.
+// findParentsOfWanted returns the ancestors of the paths that the manifest references or .settleignore includes with !.
 func (s *Site) findParentsOfWanted(isDir, isNamed map[string]bool) map[string]bool {
 	parents := map[string]bool{}
 	for name := range isDir {
@@ -100,7 +100,7 @@ func (s *Site) findParentsOfWanted(isDir, isNamed map[string]bool) map[string]bo
 // askSubmodule returns a function that reports whether the submodule in a directory ignores an entry.
 func (s *Site) askSubmodule(ctx context.Context, dir string) func(name string, isDir bool) bool {
 	root, err := os.OpenRoot(s.path(dir))
-	if err != nil { // it has gone since it was packed
+	if err != nil { // removed since it was packed
 		return nil
 	}
 	defer root.Close()
