@@ -8,32 +8,36 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Inventory is the part of the inventory that a host gets without a question.
+// Inventory is the inventory data that is sent to a host up front. The host requests the rest with a Question.
 type Inventory struct {
 	Name       string   `json:"name"`
-	Names      []string `json:"names"`       // of its variables
-	IsListed   bool     `json:"listed"`      // a file lists the hosts, and not --ssh
-	GroupNames []string `json:"group_names"` // of all groups
-	Answers    []Answer `json:"answers"`     // to the questions that the operator has foreseen
+	Names      []string `json:"names"`       // names of the host's variables
+	IsListed   bool     `json:"listed"`      // the hosts come from an inventory file, not --ssh
+	GroupNames []string `json:"group_names"` // all groups in the inventory
+	Answers    []Answer `json:"answers"`     // answers to the queries that the controller predicted
 
-	ClosedVaults []string `json:"closed_vaults,omitempty"` // its files that no password has opened
+	ClosedVaults []string `json:"closed_vaults,omitempty"` // the host's vault files that were not decrypted
 
-	Managed outside.Managed `json:"managed,omitzero"` // of the operator's ansible.cfg
+	Managed outside.Managed `json:"managed,omitzero"` // ansible_managed from the controller's ansible.cfg
 
-	// These are as in manifests.Inventory.
+	// See manifests.Inventory for these fields.
 	HasGroups bool              `json:"has_groups,omitempty"`
 	FactsFile string            `json:"facts_file,omitempty"`
 	Gathered  map[string]string `json:"gathered,omitempty"`
 }
 
-// Question asks for a variable of some hosts, or without a name for the groups. With Commit it asks whether the checkout has that.
-// With Mark it asks whether the first of Hosts is another machine than that with the mark. With Edit it asks for an edit that is not committed.
+// Question is a query from a host to the controller. The fields that are set select the query:
+//   - Name: the value of that variable for each of Hosts
+//   - Commit: whether the controller's checkout contains the commit
+//   - Mark: whether Hosts[0] is a different machine than the one with this fingerprint
+//   - Edit: a file with uncommitted changes
+//   - none: the inventory's groups
 type Question struct {
 	Name   string   `json:"name"`
 	Hosts  []string `json:"hosts"`
 	Commit string   `json:"commit,omitempty"`
-	Mark   string   `json:"mark,omitempty"` // as in Machine
-	State  State    `json:"state,omitzero"` // beside Mark, as in Order
+	Mark   string   `json:"mark,omitempty"` // see Machine.Mark
+	State  State    `json:"state,omitzero"` // with Mark: the state to read Answer.Names from
 	Edit   bool     `json:"edit,omitempty"`
 }
 
@@ -45,11 +49,11 @@ type Answer struct {
 
 	HasCommit   model.Certainty `json:"has_commit,omitempty"`
 	IsElsewhere bool            `json:"elsewhere,omitempty"`
-	Names       []string        `json:"names,omitempty"` // as in Machine
+	Names       []string        `json:"names,omitempty"` // see Machine.Names
 	EditedFile  string          `json:"edited_file,omitempty"`
 }
 
-// Open returns the inventory for the loads of one goroutine at a time. It asks each question once.
+// Open returns an inventory that calls ask for missing data, and caches the answers. It is not safe for concurrent use.
 func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 	var groups []manifests.InventoryGroup
 	known := map[[2]string]manifests.InventoryValue{}

@@ -2,28 +2,28 @@ package wire
 
 import "encoding/json"
 
-// Machine holds the facts and the environment of a host.
+// Machine contains a host's facts and environment.
 type Machine struct {
 	Facts   json.RawMessage        `json:"facts"`
-	Ansible map[string]AnsibleFact `json:"ansible"` // those that the order has named
+	Ansible map[string]AnsibleFact `json:"ansible"` // the facts requested in Order.Ansible
 	Environ []string               `json:"environ"`
-	Boot    string                 `json:"boot"`            // the id of its boot
-	Mark    string                 `json:"mark"`            // equal for two logins that reach the same state at the same time
-	Names   []string               `json:"names,omitempty"` // under which it has been applied, in the state of the order
+	Boot    string                 `json:"boot"`            // boot id
+	Mark    string                 `json:"mark"`            // fingerprint; equal for concurrent logins that reach the same state
+	Names   []string               `json:"names,omitempty"` // inventory names of past applies, from Order.State
 
-	NewName string `json:"-"` // set by the operator, to foresee the facts after a change of the hostname
+	NewName string `json:"-"` // set by the controller, to predict the facts after a hostname change
 }
 
-// AnsibleFact is an answer of facts.ForAnsible, in a form that keeps its type. At most one field is set.
+// AnsibleFact is a result of facts.ForAnsible, in a form that keeps its Go type across JSON. At most one field is set.
 type AnsibleFact struct {
 	Text   string              `json:"text,omitzero"`
 	Number int                 `json:"number,omitzero"`
 	Parts  map[string]string   `json:"parts,omitzero"`
 	List   []map[string]string `json:"list,omitzero"`
-	Files  map[string]any      `json:"files,omitzero"` // an error arrives as an empty map, which is unknown too
+	Files  map[string]any      `json:"files,omitzero"` // an error is encoded as an empty map, which also counts as unknown
 }
 
-// NewAnsibleFact returns the form of an answer.
+// NewAnsibleFact wraps a result of facts.ForAnsible.
 func NewAnsibleFact(answer any) (f AnsibleFact) {
 	f.Text, _ = answer.(string)
 	f.Number, _ = answer.(int)
@@ -33,7 +33,7 @@ func NewAnsibleFact(answer any) (f AnsibleFact) {
 	return f
 }
 
-// Answer reverses NewAnsibleFact.
+// Answer returns the value that was passed to NewAnsibleFact.
 func (f AnsibleFact) Answer() any {
 	switch {
 	case f.Text != "":

@@ -1,9 +1,9 @@
-// Package wire holds what the two ends of an ssh connection say to each other. Both are the
-// same version of settle, so nothing here is a stored or a public format.
+// Package wire defines the protocol between the controller (the machine where the user starts settle) and settle on a host,
+// over ssh. Packages client and server implement the two ends. Both run the same version of settle, so nothing here is a
+// stored or public format. Start at Order and Message.
 //
-// The operator's settle sends orders, each a line of JSON. The settle on the host answers with
-// messages, each a line of JSON after Mark. Other lines come from the host's login scripts,
-// shell and sudo.
+// The controller sends orders, each a line of JSON. The host sends messages, each a line of JSON after Mark. Other lines
+// come from the host's login scripts, shell and sudo.
 package wire
 
 import (
@@ -17,81 +17,82 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Command is the hidden command of settle that runs on a host.
+// Command is the hidden settle subcommand that runs on a host.
 const Command = "__ssh"
 
-// Mark begins every line that a host addresses to the operator's settle.
+// Mark begins every protocol line that a host sends.
 const Mark = "@settle "
 
-// Job is the checkout.Job of the operator. The protocol must not import that package.
+// Job identifies the controller's CI job. It duplicates checkout.Job, which this package must not import.
 type Job struct {
 	Project string `json:"project"`
 	File    string `json:"file"`
 	Dir     string `json:"dir"`
 }
 
-// Order is one line from the operator. One of its fields is set.
+// Order is one line from the controller to a host. Only one field is set, except where noted.
 type Order struct {
 	Describe bool         `json:"describe,omitempty"` // answered by Message.Machine
-	Ansible  []string     `json:"ansible,omitempty"`  // beside Describe: the facts for Jinja to gather too
-	State    State        `json:"state,omitzero"`     // beside Describe: the state for Machine.Names
+	Ansible  []string     `json:"ansible,omitempty"`  // with Describe: Ansible facts to gather too
+	State    State        `json:"state,omitzero"`     // with Describe: the state to read Machine.Names from
 	Request  *Request     `json:"request,omitempty"`
 	Clear    *Clear       `json:"clear,omitempty"`   // answers Message.Decrypt
 	Answer   *Answer      `json:"answer,omitempty"`  // answers Message.Question
-	Confirm  bool         `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
-	Proceed  bool         `json:"proceed,omitempty"` // answers Message.WillChange; any other order is no
-	Release  bool         `json:"release,omitempty"` // after the report: the command after has succeeded
+	Confirm  bool         `json:"confirm,omitempty"` // answers Message.Asks; EOF means no
+	Proceed  bool         `json:"proceed,omitempty"` // answers Message.WillChange; any other order means no
+	Release  bool         `json:"release,omitempty"` // sent after the report: the `after` hook succeeded
 	Signal   int          `json:"signal,omitempty"`
 	Beat     bool         `json:"beat,omitempty"`
 	Login    *LoginAnswer `json:"verdict,omitempty"` // answers Message.Login
-	Rejoin   *Watched     `json:"rejoin,omitempty"`  // in place of a Request: this login takes over from one that is lost
+	Rejoin   *Watched     `json:"rejoin,omitempty"`  // instead of Request: reattach to a run that lost its connection
 
-	// SiteSize answers Message.WantsSite. So many bytes of a tar.gz follow the line.
+	// SiteSize answers Message.WantsSite. It is the size of the tar.gz that follows the line.
 	SiteSize int64 `json:"site_size,omitempty"`
-	// Site reads these bytes. The host has to close it, because the next order follows them.
+	// Site reads the tar.gz. The host must close it before the next order can be read.
 	Site io.ReadCloser `json:"-"`
 }
 
-// Request is one command.
+// Request is a settle command for a host to run.
 type Request struct {
-	Args      []string              `json:"args"`    // a command line that never becomes that of a process
+	Args      []string              `json:"args"`    // command line; parsed in-process, never passed to exec
 	Environ   []string              `json:"environ"` // SETTLE_VAR_NAME=VALUE
 	VarFiles  []manifests.ValueFile `json:"var_files"`
 	FactFiles []manifests.ValueFile `json:"fact_files"`
-	Site      Site                  `json:"site"` // without a name for a command that takes no manifest
+	Site      Site                  `json:"site"` // Site.Name is "" if the command takes no manifest
 	Inventory Inventory             `json:"inventory"`
-	Host      string                `json:"host"` // by which the operator has reached this machine
+	Host      string                `json:"host"` // inventory id under which the controller reached this host
 	Project   Project               `json:"project"`
-	Words     []string              `json:"words"`             // the arguments before the manifest
-	Gathers   []string              `json:"gathers,omitempty"` // the facts that settle gather asks for
+	Words     []string              `json:"words"`             // positional arguments before the manifest
+	Gathers   []string              `json:"gathers,omitempty"` // facts that `settle gather` requests
 
 	RebootTimeout time.Duration    `json:"reboot_timeout"`
-	Earlier       *runinfo.Earlier `json:"earlier"` // nil before a reboot
+	Earlier       *runinfo.Earlier `json:"earlier"` // nil unless the apply resumes after a reboot
 
-	JobLog runinfo.LogOptions `json:"job_log"` // the operator's environment decides, and not that of the host
+	JobLog runinfo.LogOptions `json:"job_log"` // from the controller's environment, not the host's
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
 	Job      Job            `json:"job,omitzero"`
-	Rollout  time.Time      `json:"rollout"` // see run.Request
+	Rollout  time.Time      `json:"rollout"` // when the controller started the run
 
 	AllowRelative bool `json:"allow_relative"`
-	HasHooks      bool `json:"has_hooks"` // the host announces its first change
+	HasHooks      bool `json:"has_hooks"` // the host must send Message.WillChange before its first change
 	HasNextLogin  bool `json:"has_next_login"`
 
-	Saved *Saved `json:"saved,omitempty"` // with --out and --plan
+	Saved *Saved `json:"saved,omitempty"` // set for --out and --plan
 }
 
-// Project is what the manifest says of itself, also in a request without the manifest. A name with an expression is "".
+// Project contains the manifest's names and edition. It is sent even if the manifest is not. A name that contains an
+// expression is "".
 type Project struct {
 	Name       string `json:"name"`
 	FormerName string `json:"former_name"`
 	Edition    int    `json:"edition"`
 }
 
-// State names the state of a manifest on any host.
+// State identifies a manifest's state directory on any host.
 type State struct {
-	Dir        string `json:"dir"` // of --state-dir, or ""
+	Dir        string `json:"dir"` // value of --state-dir, or ""
 	Name       string `json:"name"`
 	FormerName string `json:"former_name"`
 }
@@ -99,40 +100,41 @@ type State struct {
 // Saved is the part of a saved plan that belongs to one host.
 type Saved struct {
 	File  string            `json:"file"`
-	Terms map[string]string `json:"terms"` // see run.Request
-	Plan  *Plan             `json:"plan"`  // nil asks for Message.Plan
+	Terms map[string]string `json:"terms"` // controller settings that must match between plan and apply
+	Plan  *Plan             `json:"plan"`  // if nil, the host makes a plan and sends Message.Plan
 }
 
-// Plan is the saved plan of a host, with the keyed sums of its terms.
+// Plan is a host's saved plan, with the HMACs of Saved.Terms.
 type Plan struct {
 	Saved *model.SavedPlan  `json:"saved"`
 	Terms map[string]string `json:"terms"`
 }
 
-// Site describes the directory of a manifest.
+// Site describes the project directory that is sent to a host.
 type Site struct {
-	Name     string         `json:"name"`     // of the directory on the host
-	Manifest string         `json:"manifest"` // its name in the directory
+	Name     string         `json:"name"`     // directory name on the host
+	Manifest string         `json:"manifest"` // file name of the manifest
 	Digest   string         `json:"digest"`   // the SHA-256 of what bundle.WriteTar writes for Entries
-	Origin   string         `json:"origin"`   // the site.Digest of the operator's path of the directory
+	Origin   string         `json:"origin"`   // digest of the directory's path on the controller
 	Entries  []bundle.Entry `json:"entries"`
 
-	Held map[string]string `json:"held"` // why the host does not get an entry, by name
+	Held map[string]string `json:"held"` // why each withheld path is not sent
 }
 
-// Clear is the text of an encrypted file, or why the host does not get it.
+// Clear is the plaintext of an encrypted file, or the reason why the host does not get it.
 type Clear struct {
 	Text  []byte `json:"text"`
 	Error string `json:"error"`
 
-	Others map[string]Clear `json:"others,omitempty"` // that the host is going to ask for, by site.Digest
+	Others map[string]Clear `json:"others,omitempty"` // other secrets that the host will need, by site.Digest
 }
 
-// Message is one line from a host. One of its fields is set, and Asks beside Report.
+// Message is one line from a host to the controller. Only one field is set, except that Asks and EarlyChecks accompany
+// Report.
 type Message struct {
 	Machine   *Machine       `json:"machine,omitempty"`
 	WantsSite bool           `json:"wants_site,omitempty"`
-	Decrypt   string         `json:"decrypt,omitempty"` // the site.Digest of an encrypted file
+	Decrypt   string         `json:"decrypt,omitempty"` // requests decryption of the file with this site.Digest
 	Question  *Question      `json:"question,omitempty"`
 	Reboot    *Reboot        `json:"reboot,omitempty"`
 	Login     *LoginQuestion `json:"login,omitempty"`
@@ -141,20 +143,20 @@ type Message struct {
 	Output    *Output        `json:"output,omitempty"`
 	Event     *runinfo.Event `json:"event,omitempty"`
 	Log       string         `json:"log,omitempty"`
-	Resource  *Resource      `json:"resource,omitempty"` // the next of the report that follows
-	Report    *model.Report  `json:"report,omitempty"`   // without its resources
-	Asks      bool           `json:"asks,omitempty"`     // the report is the plan of --confirm
+	Resource  *Resource      `json:"resource,omitempty"` // one resource of the upcoming Report
+	Report    *model.Report  `json:"report,omitempty"`   // its resources were sent separately
+	Asks      bool           `json:"asks,omitempty"`     // Report is a plan, and the host waits for Order.Confirm
 
 	JobLog  *runinfo.LogEntry `json:"job_log,omitempty"`
 	Secrets *Secrets          `json:"secrets,omitempty"`
 
-	EarlyChecks []string `json:"early_checks,omitempty"` // beside Report: the ids of its checks with IsEarly
+	EarlyChecks []string `json:"early_checks,omitempty"` // with Report: ids of the health checks with IsEarly set
 
-	WillChange bool     `json:"will_change,omitempty"` // the run waits before its first change
+	WillChange bool     `json:"will_change,omitempty"` // the host waits for Order.Proceed before its first change
 	Drained    *Drained `json:"drained,omitempty"`
 }
 
-// QuotesHost reports whether a message may have output of a command, or former lines of a file.
+// QuotesHost reports whether m may contain command output, or a file's previous content.
 func (m *Message) QuotesHost() bool {
 	quotes := func(r *model.ResourceReport) bool {
 		return r != nil && (r.Output != "" || r.Status == model.Failed || r.Diff != "" && r.Action != model.ActionCreate)
@@ -172,7 +174,7 @@ func (m *Message) QuotesHost() bool {
 	return m.Log != ""
 }
 
-// Redact hides secrets in the progress and in the report.
+// Redact hides secrets in progress messages and reports.
 func (m *Message) Redact(redact func(string) string) {
 	switch {
 	case m.Log != "":
@@ -193,27 +195,27 @@ func (m *Message) Redact(redact func(string) string) {
 	}
 }
 
-// IsProgress reports whether a message only shows how the run is going, and is no part of its report.
+// IsProgress reports whether m only shows progress, and is not part of the report.
 func (m *Message) IsProgress() bool {
 	return m.Event != nil || m.Log != "" || m.JobLog != nil || m.Beat
 }
 
-// Secrets are values that the host has found, and that the operator has to hide too. See package redact.
+// Secrets are values found on the host that the controller must redact too. See package redact.
 type Secrets struct {
 	Masks   []string `json:"masks,omitempty"`
 	Environ []string `json:"environ,omitempty"`
 }
 
-// Drained says that an earlier run has not got as far as the operator's command after.
+// Drained reports that an earlier run left the controller's `after` hook pending for this host.
 type Drained struct {
-	IsWhole bool `json:"whole"` // this run checks all resources, so its end tells whether the host is sound
+	IsWhole bool `json:"whole"` // this run checks all resources, so success means that the host is healthy
 }
 
-// Reboot announces the reboot of a host. The zero value takes that back.
+// Reboot announces that the host is about to reboot. The zero value cancels the announcement.
 type Reboot struct {
-	ID     string `json:"id"`   // of the resource
-	Boot   string `json:"boot"` // the id of the boot that is going to end
-	IsHeld bool   `json:"held"` // the run waits for it
+	ID     string `json:"id"`   // the resource that reboots the host
+	Boot   string `json:"boot"` // boot id before the reboot
+	IsHeld bool   `json:"held"` // the run waits for the reboot
 }
 
 // Output is a part of the output of a command other than plan and apply.
@@ -222,14 +224,14 @@ type Output struct {
 	Err string `json:"err"`
 }
 
-// Resource is a resource of a report, with the parts that its JSON object lacks.
+// Resource is one resource of a report, plus the fields that the report's JSON omits.
 type Resource struct {
 	Report       model.ResourceReport `json:"report"`
 	Presentation model.Presentation   `json:"presentation"`
 	Brief        model.Brief          `json:"brief,omitzero"`
 	Times        model.Times          `json:"times"`
-	IsUndo       bool                 `json:"undo,omitempty"` // it is a step of the report's Undo
+	IsUndo       bool                 `json:"undo,omitempty"` // belongs to Report.Undo
 }
 
-// Identity returns what two programs have in common that can talk to each other.
+// Identity returns the protocol version string. Two settle binaries are compatible if their strings are equal.
 func Identity(version string) string { return version + "/1" }
