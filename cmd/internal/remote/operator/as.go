@@ -13,21 +13,21 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// AsVariable stands for --as.
+// AsVariable is the environment variable equivalent of --as.
 const AsVariable = "SETTLE_AS"
 
-// Self returns the name that this machine has in the inventory, and "" if the command does not say.
+// Self returns this machine's inventory name from --as or SETTLE_AS, or "".
 func (t *Targets) Self() string {
 	switch {
 	case t.As != nil:
 		return *t.As
-	case t.runsNothing || os.Getenv(machineVariable) != "": // the command is about all hosts, or a fleet names the machine
+	case t.runsNothing || os.Getenv(machineVariable) != "": // ignore SETTLE_AS in a preview, or under settle-fleet
 		return ""
 	}
 	return os.Getenv(AsVariable)
 }
 
-// describeSelf returns the flag or the variable as it was given.
+// describeSelf formats --as or SETTLE_AS, whichever was used, for messages.
 func (t *Targets) describeSelf() string {
 	if t.As != nil {
 		return "--as " + *t.As
@@ -45,14 +45,14 @@ func (t *Targets) checkSelf() error {
 	return nil
 }
 
-// selectSelf selects the host that this machine is. The name is no pattern, and no group.
+// selectSelf selects the inventory host named by --as. Patterns and groups are not accepted.
 func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 	name := t.Self()
 	at := slices.IndexFunc(inv.Hosts, func(h hosts.Host) bool { return h.ID == name || h.Name == name })
 	if at < 0 && t.runsNothing {
 		return exit.Refuse(exit.Usage, "%s: %s has no such host; settle plan --list-hosts shows the names", t.describeSelf(), strings.Join(t.Hosts, ", "))
 	}
-	if at < 0 { // a similar name is no suggestion: it probably belongs to another machine
+	if at < 0 { // do not suggest a similar name: it probably belongs to another machine
 		const advice = "check the spelling, push the commit that adds the host, or disable the timer of this machine if its host was removed; after a new name, apply over ssh with --adopt"
 		return exit.Refuse(exit.Usage, "%s: %s has no such host; %s", t.describeSelf(), strings.Join(t.Hosts, ", "), advice)
 	}
@@ -63,7 +63,7 @@ func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
 	return nil
 }
 
-// SupplySelf gives a load on this machine what the host of Self would get over ssh.
+// SupplySelf sets the inputs of a local run with --as to the variables and inventory that the host would get over ssh.
 func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifests.Inputs) *exit.Refusal {
 	if t.vault = o.Vault; t.Hosts == nil {
 		t.Hosts, t.isOfManifest = peekHead(o.Path, nil).Hosts, true
@@ -79,7 +79,7 @@ func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifest
 	if err := self.CheckValues(inv.edition); err != nil {
 		return exit.Refuse(exit.Invalid, "%s: %w", t.describeSelf(), err)
 	}
-	o.Sources, o.Private, o.IsLenient = t.Hosts, slices.Concat(inv.files, inv.Files), true // the load reports the problems
+	o.Sources, o.Private, o.IsLenient = t.Hosts, slices.Concat(inv.files, inv.Files), true // the run's own load reports errors
 	o.IsLocal = true
 	load, refused := payload.Open(ctx, o, inv.Inventory, inv.selected)
 	if refused != nil {
@@ -88,8 +88,8 @@ func (t Targets) SupplySelf(ctx context.Context, o payload.Options, in *manifest
 	if f := load.Facts(); f.IsOurs && len(f.Problems) > 0 {
 		return exit.Refuse(exit.Invalid, "%w", f.Problems)
 	}
-	self.Stopped = nil // it needs no login
-	// This load finds which variables of an Ansible inventory are used, and which ones of other hosts are secret.
+	self.Stopped = nil // a local run needs no ssh login
+	// Check finds which Ansible inventory variables are used, and which variables of other hosts are secret.
 	if _, refused = load.Check(ctx); refused == nil {
 		load.Supply(in)
 	}

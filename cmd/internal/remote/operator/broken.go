@@ -9,10 +9,10 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// AllowBroken lets a command find the hosts of a manifest that has a syntax error under another key.
+// AllowBroken lets a command read `hosts` from a manifest that has a syntax error elsewhere.
 func (t *Targets) AllowBroken() { t.mayBeBroken = true }
 
-// readHead returns the head of a manifest as far as the command needs it to find the hosts.
+// readHead reads the top-level manifest keys that are needed to find the hosts.
 func (t *Targets) readHead(src manifests.Source) project.Head {
 	if !t.mayBeBroken {
 		return project.ReadHead(src)
@@ -23,10 +23,10 @@ func (t *Targets) readHead(src manifests.Source) project.Head {
 	return project.ReadHead(src)
 }
 
-// PeekName returns the name of a manifest if that is the same for every host, and else "".
+// PeekName returns the manifest's `name` if it is the same for every host, and otherwise "".
 func PeekName(path string) string { return project.RecoverHead(peek(path)).PlainName }
 
-// peekProject returns the names of a manifest that are the same for every host.
+// peekProject returns the manifest's edition, and its current and previous names if they are literals.
 func peekProject(path string) wire.Project {
 	head := project.RecoverHead(peek(cmp.Or(path, argfiles.DefaultManifest)))
 	return wire.Project{Name: head.PlainName, FormerName: head.PlainFormerName, Edition: head.Edition}

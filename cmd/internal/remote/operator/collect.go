@@ -6,10 +6,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
-// Collector gets what a host has printed, or the reason why it has not. redact hides the secrets of that host.
+// Collector receives one host's outcome and standard output. redact hides that host's secrets.
 type Collector func(outcome *runinfo.HostRun, out string, redact func(string) string)
 
-// collect hands the output of each host to Collect, which also tells of those that have failed. load may be nil.
+// collect calls c.Collect for each host, including failed hosts. load may be nil.
 func (c *Command) collect(run *rollout.Run, load *payload.Payload) {
 	for n := range run.Outcomes {
 		said := run.Outputs[n]

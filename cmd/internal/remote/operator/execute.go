@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/runinfo"
 )
 
-// execute runs the command of settle run, and prints what it has printed on the hosts.
+// execute implements `settle run`: it runs a shell command on the hosts, and prints their output.
 func (c *Command) execute(ctx context.Context, run *rollout.Run) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	run.Show = c.newShow(nil)
@@ -33,7 +33,7 @@ func (c *Command) execute(ctx context.Context, run *rollout.Run) exit.Ending {
 	return e
 }
 
-// describeExecuted returns each distinct result once, below the hosts that have it.
+// describeExecuted formats each distinct result once, under the names of the hosts that produced it.
 func describeExecuted(outcomes []runinfo.HostRun, results []*client.Executed, onlyFailures bool) []byte {
 	type shown struct {
 		failure, output string

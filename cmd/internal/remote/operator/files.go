@@ -17,14 +17,14 @@ import (
 
 var errNotRun = errors.New("this command runs no program, so it loads the manifest without the hosts and their values")
 
-// hostFiles reads the files of hosts that the flags or the manifest name.
+// hostFiles reads the inventory files named by --hosts or the manifest.
 type hostFiles struct {
 	*Targets
 	stdin io.Reader
 
 	options   hosts.Options
 	files     []hosts.File
-	badConfig error // why the ansible.cfg cannot be read
+	badConfig error // error from reading ansible.cfg
 }
 
 func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
@@ -49,7 +49,7 @@ func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
 
 // readConfigured reads the inventory that an ansible.cfg names.
 func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.Refusal {
-	config := &in.options.Config // of the first such file
+	config := &in.options.Config // the first ansible.cfg found
 	switch _, missing := os.Stat(path); {
 	case in.badConfig != nil && missing != nil:
 		return exit.Refuse(exit.Unreadable, "%s %w", by, in.badConfig)
@@ -73,11 +73,12 @@ func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.
 	return nil
 }
 
-// refuseOtherHosts refuses a run whose environment sends Ansible to other hosts, such as those for staging.
+// refuseOtherHosts returns an error if ANSIBLE_INVENTORY or ANSIBLE_CONFIG would point Ansible at different hosts, such as
+// staging.
 func refuseOtherHosts(config *ansiblecfg.Config) *exit.Refusal {
 	for _, pair := range [][2]string{{"ANSIBLE_INVENTORY", strings.Join(config.Inventory, ",")}, {"ANSIBLE_CONFIG", config.Path}} {
 		name, named := pair[0], os.Getenv(pair[0])
-		theirs, _ := os.Stat(named) // a missing file is no same file
+		theirs, _ := os.Stat(named) // os.SameFile is false for a missing file
 		ours, _ := os.Stat(pair[1])
 		if named != "" && !os.SameFile(theirs, ours) {
 			return exit.Refuse(exit.Usage, "%s names %s, but settle would take the hosts of %s: choose with --hosts, or unset the variable", name, named, config.Path)
@@ -86,7 +87,7 @@ func refuseOtherHosts(config *ansiblecfg.Config) *exit.Refusal {
 	return nil
 }
 
-// readSource reads a file or a directory, and notes where Ansible finds its group_vars and host_vars.
+// readSource reads an inventory file or directory, and records where to look for its group_vars and host_vars.
 func (in *hostFiles) readSource(ctx context.Context, by, named string, followsConfig bool) *exit.Refusal {
 	otherwise := ": name a file, or list hosts with --ssh"
 	if in.isOfManifest {

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Flags send a plan or an apply to other machines.
+// Flags are the command-line flags for running a plan or apply on other machines.
 type Flags struct {
 	Targets
 	Rollout
@@ -23,7 +23,7 @@ type Flags struct {
 	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
 }
 
-// Check finds out where the command runs, and refuses flags that make no sense together.
+// Check determines where the command runs, and rejects conflicting flags.
 func (f *Flags) Check(paths []string, stateDir string) error {
 	if err := f.Resolve(paths...); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (f *Flags) checkNextLogin() error {
 	return hosts.CheckNext(model.Pos{File: "--next-login"}, *f.NextLogin)
 }
 
-// beatVariable lets tests shorten the times of the login.
+// beatVariable lets tests shorten the heartbeat and login timeouts.
 const beatVariable = "SETTLE_TEST_BEAT"
 
 func readBeat() wire.Beat {
@@ -89,7 +89,7 @@ func (f *Flags) rebootTimeout() (time.Duration, error) {
 	return timeout, nil
 }
 
-// isHostName reports whether the name of a manifest was meant as that of a host.
+// isHostName reports whether a manifest argument was probably meant as a host name.
 func isHostName(name string) bool {
 	_, err := os.Stat(name)
 	return err != nil && name != "-" && !strings.Contains(name, "/") && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name))

@@ -17,41 +17,41 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// Only a host knows all that its manifest reads, and that may depend on the values of the others. So
-// settle gather goes in rounds: each host sends its facts and its reads, and is asked again if a value that
-// it reads has changed since, or if a further fact is wanted. Without a difference there is one round.
+// Only a host can determine which facts of other hosts its manifest reads, and that may depend on their values. So `settle
+// gather` works in rounds. Each host sends its own facts, and a list of the facts that it reads. A host is queried again if
+// a value that it reads has changed, or if another of its facts is needed. If nothing changed, there is one round.
 
-// maxRounds ends a chain of values of which each leads to a further fact.
+// maxRounds limits how often new fact values may lead to gathering further facts.
 const maxRounds = 10
 
-// Gather holds the flags of settle gather.
+// Gather contains the flags of `settle gather`.
 type Gather struct {
-	Check bool // write nothing
+	Check bool // do not write the facts file
 
 	inventory inventory
 }
 
-// gathering is one settle gather.
+// gathering is the state of one `settle gather` run.
 type gathering struct {
 	*Command
 	*factsfile.Survey
 	load    *payload.Payload
 	base    *rollout.Run
-	replies map[string]*reply // the last of each host that was asked, by id
+	replies map[string]*reply // latest reply of each queried host, by id
 }
 
 type reply struct {
 	declaredfacts.Gathering
 	outcome runinfo.HostRun
-	said    string // on standard error
-	isStale bool   // the host has loaded its manifest with values that have changed since
+	said    string // the host's standard error
+	isStale bool   // the host loaded its manifest with facts that have since changed
 }
 
 func (r *reply) hasLoaded() bool { return r != nil && r.Offers != nil && r.outcome.ExitCode == exit.OK }
 
 func (r *reply) hasAllReads() bool { return r.hasLoaded() && !r.IsIncomplete }
 
-// gather asks the hosts for the facts that they read of each other, and writes the file.
+// gather collects the facts that hosts read from each other, and writes the facts file.
 func (c *Command) gather(ctx context.Context, base *rollout.Run, load *payload.Payload) exit.Ending {
 	file, report := load.Facts(), c.Blank()
 	switch report.Problems = file.Problems; {
@@ -62,7 +62,7 @@ func (c *Command) gather(ctx context.Context, base *rollout.Run, load *payload.P
 	case file.IsForeign():
 		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Invalid, "%s lacks the comment that settle gather writes, and stays as it is: rename the file", file.Path)})
 	}
-	load.StopForVaults() // a fact may depend on a value in them
+	load.StopForVaults() // a fact may depend on a value in an undecrypted vault
 	g := &gathering{Command: c, load: load, base: base, replies: map[string]*reply{}}
 	g.Survey = factsfile.NewSurvey(file.Values, c.Gather.inventory.Groups[0].Hosts)
 	file.Values = g.Known
@@ -89,7 +89,7 @@ func (g *gathering) askInRounds(ctx context.Context) *exit.Refusal {
 		if !g.markStale(changed) && len(g.listDue(g.ListNames())) == 0 {
 			return nil
 		}
-		if _, refused := g.load.Check(ctx); refused != nil { // it foresees the answers to the hosts
+		if _, refused := g.load.Check(ctx); refused != nil { // recompute the predicted answers with the new facts
 			return refused
 		}
 		g.noteReads()
@@ -97,7 +97,7 @@ func (g *gathering) askInRounds(ctx context.Context) *exit.Refusal {
 	return exit.Refuse(exit.Failed, "the hosts still want further facts after %d rounds: let fewer facts decide which other facts are read", maxRounds)
 }
 
-// noteReads takes the reads of each host from its reply, and without one from the load on this machine.
+// noteReads records which facts each host reads, from its reply or else from the local load.
 func (g *gathering) noteReads() {
 	for i := range g.base.Hosts {
 		h := &g.base.Hosts[i]
@@ -110,7 +110,8 @@ func (g *gathering) noteReads() {
 	}
 }
 
-// listDue returns the hosts of the next round. One outside of the manifest's limit is asked only if it is read.
+// listDue returns the hosts to query in the next round. A host outside the manifest's `limit` is queried only if its facts
+// are read.
 func (g *gathering) listDue(names []string) (due []hosts.Host) {
 	inv, read := &g.Gather.inventory, g.ListRead()
 	for _, h := range slices.Concat(g.base.Hosts, inv.outsiders) {
@@ -123,13 +124,13 @@ func (g *gathering) listDue(names []string) (due []hosts.Host) {
 }
 
 func (r *reply) isDue(names []string) bool {
-	if r == nil || r.Offers == nil { // a host that has not answered gets no second try
+	if r == nil || r.Offers == nil { // a host that failed to answer is not retried
 		return r == nil
 	}
 	return r.isStale || slices.ContainsFunc(names, func(name string) bool { return r.Offers[name] == declaredfacts.Offer{} })
 }
 
-// ask is one round. It returns the facts that have got another value.
+// ask runs one round of gathering, and returns the facts whose values changed.
 func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) map[manifests.PeerFact]bool {
 	g.names = nil
 	for i := range due {
@@ -137,9 +138,9 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 	}
 	round := &rollout.Run{Hosts: due, Dialer: g.base.Dialer, Show: g.newUnheardShow(), Blank: g.base.Blank, Locate: g.base.Locate}
 	round.Project, round.FindLogin = g.base.Project, g.base.FindLogin
-	g.base.Show = round.Show // a question hides its progress
+	g.base.Show = round.Show // so that a prompt hides this round's progress
 	round.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
-		if !g.Gather.inventory.isInLimit(h) { // it gets neither files nor values
+		if !g.Gather.inventory.isInLimit(h) { // hosts outside `limit` receive no files or variables
 			return &wire.Request{Args: g.Payload.Args[:1], Gathers: names}, client.Partner{}, nil
 		}
 		request, partner, err := g.load.Prepare(ctx, h, s)
@@ -166,7 +167,7 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 	return changed
 }
 
-// failLeftOut fails the missing facts of the hosts that are not reached over ssh, such as a local one.
+// failLeftOut records an error for each missing fact of a host that is not reached over ssh, such as a local host.
 func (g *gathering) failLeftOut() {
 	for _, fact := range g.ListRead().List() {
 		isLeftOut := g.Gather.inventory.isAsked[fact.Host] && g.replies[fact.Host] == nil
@@ -187,7 +188,7 @@ func newReply(o runinfo.HostRun, output wire.Output) *reply {
 	return r
 }
 
-// markStale marks the replies that rest on former values, and reports whether any host reads one of these.
+// markStale marks the replies that were based on outdated facts, and reports whether any host reads a changed fact.
 func (g *gathering) markStale(changed map[manifests.PeerFact]bool) bool {
 	isChanged := func(fact manifests.PeerFact) bool { return changed[fact] }
 	hasStale := slices.ContainsFunc(g.ListRead().List(), isChanged)
@@ -198,7 +199,7 @@ func (g *gathering) markStale(changed map[manifests.PeerFact]bool) bool {
 	return hasStale
 }
 
-// selectForGather selects all hosts, because those that --limit leaves out still read the facts of the others.
+// selectForGather selects all hosts, because hosts excluded by --limit still read other hosts' facts.
 func (inv *inventory) selectForGather() {
 	inv.isAsked = map[string]bool{}
 	for i := range inv.selected {
@@ -207,7 +208,7 @@ func (inv *inventory) selectForGather() {
 	inv.selected = slices.Clone(inv.Hosts)
 }
 
-// setOutsidersApart takes the hosts outside of the manifest's limit out of the selected ones.
+// setOutsidersApart moves hosts outside the manifest's `limit` from selected to outsiders.
 func (inv *inventory) setOutsidersApart() {
 	inv.outsiders = slices.DeleteFunc(slices.Clone(inv.selected), func(h hosts.Host) bool { return inv.isInLimit(&h) })
 	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !inv.isInLimit(&h) })

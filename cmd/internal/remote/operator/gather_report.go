@@ -21,7 +21,7 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// gatherReport is the JSON of settle gather.
+// gatherReport is the JSON output of `settle gather`.
 type gatherReport struct {
 	File      string              `json:"file"`
 	IsWritten bool                `json:"written"`
@@ -36,7 +36,7 @@ type factChange struct {
 	To   json.RawMessage `json:"to"`
 }
 
-// conclude writes the file, and tells what has changed and what is missing.
+// conclude writes the facts file, and prints the changed and missing facts.
 func (g *gathering) conclude() exit.Ending {
 	isWhole := !slices.ContainsFunc(g.base.Hosts, func(h hosts.Host) bool { return !g.replies[h.ID].hasAllReads() })
 	values := g.Conclude(isWhole)
@@ -80,7 +80,7 @@ func (g *gathering) write(values factsfile.Values) error {
 	return nil
 }
 
-// reportHosts adds the hosts that were asked to a report, prints what has failed, and returns their outcomes.
+// reportHosts adds the queried hosts to report, prints the failures, and returns the hosts' outcomes.
 func (g *gathering) reportHosts(report *gatherReport) (outcomes []runinfo.HostRun) {
 	for _, h := range slices.Concat(g.base.Hosts, g.Gather.inventory.outsiders) {
 		if r := g.replies[h.ID]; r != nil {
@@ -113,7 +113,7 @@ func describeChanges(changes []factsfile.Change) string {
 		case c.To == "":
 			sign, shown = "-", value.Show(c.From)
 		}
-		_, _ = fmt.Fprintf(table, "%s %s\t%s\t%s\n", sign, escape.Line(c.Host), escape.Line(c.Name), escape.Line(shown)) // a builder takes every write
+		_, _ = fmt.Fprintf(table, "%s %s\t%s\t%s\n", sign, escape.Line(c.Host), escape.Line(c.Name), escape.Line(shown)) // strings.Builder never fails
 	}
 	_ = table.Flush()
 	return text.String()

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// CollectStatus returns a collector that adds the status of each host to a site, or the reason why the host gave none.
+// CollectStatus returns a Collector that appends each host's status, or its error, to site.
 func CollectStatus(site *health.SiteStatus) Collector {
 	return func(outcome *runinfo.HostRun, answer string, redact func(string) string) {
 		var h health.Status
@@ -27,9 +27,9 @@ func CollectStatus(site *health.SiteStatus) Collector {
 	}
 }
 
-// adoptStatus hides the secrets that the host does not know, and restores what its JSON lacks.
+// adoptStatus redacts secrets that the host could not, and restores fields that its JSON omits.
 func adoptStatus(h *health.Status, redact func(string) string) {
-	if h.Last != nil && h.Error != "" { // redact may have to open vaults
+	if h.Last != nil && h.Error != "" { // skip redact if possible: it may have to decrypt vaults
 		h.Error = redact(h.Error)
 	}
 	if h.Rejected != nil {
@@ -47,7 +47,7 @@ func adoptStatus(h *health.Status, redact func(string) string) {
 	}
 }
 
-// CollectFaults is CollectStatus for settle check. The host has hidden the secrets that it knows.
+// CollectFaults is like CollectStatus, for `settle check`. The host has already redacted the secrets that it has.
 func CollectFaults(site *health.SiteFaults) Collector {
 	return func(outcome *runinfo.HostRun, answer string, _ func(string) string) {
 		var h health.Faults
@@ -58,12 +58,12 @@ func CollectFaults(site *health.SiteFaults) Collector {
 			h = health.Faults{ExitCode: exit.Failed, Error: cmp.Or(outcome.Error, "the host has sent no answer")}
 		}
 		h.Host = outcome.Host
-		h.Faults = append([]model.Fault{}, h.Faults...) // the JSON has a list, never null
+		h.Faults = append([]model.Fault{}, h.Faults...) // encode as [], never null
 		site.Hosts = append(site.Hosts, h)
 	}
 }
 
-// explainSilence returns why a host has not answered, without the word that its line has already.
+// explainSilence returns a host's connection error without the prefix "unreachable", which the output already shows.
 func explainSilence(outcome *runinfo.HostRun) string {
 	return strings.TrimPrefix(outcome.Error, "unreachable: ")
 }

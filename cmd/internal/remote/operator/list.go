@@ -31,7 +31,7 @@ func (c *Command) listHosts(ctx context.Context) exit.Ending {
 		c.Publish.Err.PrintError(refused.Error())
 		return exit.Ending{Refused: refused}
 	}
-	_, _ = c.warn(slices.Concat(inv.Notes, hosts.NoteVaults(inv.selected)), false) // only --strict refuses
+	_, _ = c.warn(slices.Concat(inv.Notes, hosts.NoteVaults(inv.selected)), false) // cannot fail when isStrict is false
 	var list []listedHost
 	var rows [][]string
 	for _, h := range inv.selected {

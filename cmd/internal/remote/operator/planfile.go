@@ -12,21 +12,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// planSchema names the file of a plan over ssh. Only new keys may be added to it.
+// planSchema identifies the format of a saved plan for ssh hosts. The format may only gain new keys.
 const planSchema = "settle.ssh-plan/v1"
 
-// Plan is the saved plans of all hosts of a run. It has no sum of its own: each host makes
-// them with the key of its state, which never leaves that host.
+// Plan contains the saved plans of all hosts in a run. It has no HMAC of its own: each host computes HMACs with a key that
+// never leaves that host.
 type Plan struct {
 	Schema   string        `json:"schema"`
-	Version  string        `json:"version"` // settle's
+	Version  string        `json:"version"` // settle's version
 	Created  time.Time     `json:"created"`
 	Manifest string        `json:"manifest"` // path as given
 	Flags    plannedFlags  `json:"flags"`
 	Hosts    []plannedHost `json:"hosts"`
 }
 
-// plannedFlags are the flags that an apply takes from its plan. Values and commands may be secret, and are not among them.
+// plannedFlags are the flags that an apply inherits from its saved plan. Variables and hook commands are omitted, because
+// they may be secret.
 type plannedFlags struct {
 	SSH           []string              `json:"ssh,omitempty"`
 	Hosts         []string              `json:"hosts,omitempty"`
@@ -43,15 +44,16 @@ type plannedFlags struct {
 
 type plannedHost struct {
 	Host string `json:"host"`
-	// Site and Origin follow from the path of the checkout, and decide the state and what is pruned. The apply uses those of the plan.
+	// Site and Origin derive from the checkout's path, and determine which state is used and what is pruned. The apply
+	// reuses the plan's values.
 	Site   string `json:"site"`
 	Origin string `json:"origin"`
 
-	Terms map[string]string `json:"terms"` // keyed sums of what listTerms returns
+	Terms map[string]string `json:"terms"` // HMACs of the values from listTerms
 	Plan  *model.SavedPlan  `json:"plan"`
 }
 
-// DecodePlan returns the plan over ssh in a text, or nil if the text is something else.
+// DecodePlan parses a saved plan for ssh hosts. It returns nil if text is anything else.
 func DecodePlan(text []byte) *Plan {
 	var p Plan
 	isBroken := func(h plannedHost) bool {
@@ -74,7 +76,7 @@ func (f *Flags) save() plannedFlags {
 	return p
 }
 
-// TakeFrom fills the flags that were not given from a plan. The hosts refuse those that make a difference.
+// TakeFrom fills unset flags from a saved plan. The hosts reject explicit flags that conflict with the plan.
 func (f *Flags) TakeFrom(plan *Plan) error {
 	p := &plan.Flags
 	if f.Self() != "" {

@@ -12,29 +12,29 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Preview is a manifest with hosts, for a command that loads it on this machine and connects to none.
+// Preview is a manifest with `hosts`, loaded for a command that does not connect to any host.
 type Preview struct {
 	*payload.Payload
-	Files    []string       // that list the hosts or hold their values
-	Problems model.Problems // that one of the hosts would have
-	Warnings model.Problems // about the files of hosts
+	Files    []string       // inventory and variable files
+	Problems model.Problems // errors that at least one host would report
+	Warnings model.Problems // warnings about the inventory
 }
 
-// Supply gives a load on this machine the values of the first host, and its facts as far as they were gathered.
+// Supply sets the inputs of a local load to the first host's variables and gathered facts.
 func (p Preview) Supply(in *manifests.Inputs) {
 	p.Payload.Supply(in)
 	in.Inventory().IsPreview = true
 }
 
-// OpenPreview checks a manifest with the values of each of its hosts, or only with those of the host as.
+// OpenPreview validates a manifest with each host's variables. If as is set, it validates only for that host.
 func OpenPreview(ctx context.Context, head project.Head, as *string, o payload.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), As: as, isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
-	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions a run goes on without the values of such a vault
+	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions, a run continues without an undecrypted vault
 		o.Vault.SpareUnnamed()
 	}
 	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {
-		return p, nil // loading reports the key
+		return p, nil // the loader reports the invalid `hosts` key
 	}
 	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
 	if refused != nil && errors.Is(refused.Err, errNotRun) {

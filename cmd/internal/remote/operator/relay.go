@@ -19,15 +19,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// relayed is the JSON for one host of a command that is no plan and no apply.
+// relayed is one host's JSON result for a command other than plan or apply.
 type relayed struct {
 	Host     string          `json:"host"`
 	ExitCode int             `json:"exit_code"`
 	Error    string          `json:"error"`
-	Result   json.RawMessage `json:"result"` // what the command prints on one machine; null for nothing
+	Result   json.RawMessage `json:"result"` // the command's JSON output on the host, or null
 }
 
-// relay runs a command that is no plan and no apply, and prints what it has printed on each host. load may be nil.
+// relay runs a command other than plan or apply on the hosts, and prints each host's output. load may be nil.
 func (c *Command) relay(ctx context.Context, run *rollout.Run, load *payload.Payload) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	run.Show = c.newShow(nil)
@@ -62,8 +62,8 @@ func (c *Command) relay(ctx context.Context, run *rollout.Run, load *payload.Pay
 	return e
 }
 
-// redactStored hides secrets in a report that a host has stored and printed. JSON is redacted as a report, so that
-// its keys and ids stay whole. The other formats cannot be read back, and are redacted as text.
+// redactStored redacts a stored report that a host printed. JSON is parsed first, so that keys and ids stay intact. Other
+// formats cannot be parsed, and are redacted as plain text.
 func redactStored(printed, format string, redact func(string) string) string {
 	if format != "json" {
 		return redact(printed)
@@ -76,7 +76,7 @@ func redactStored(printed, format string, redact func(string) string) string {
 	return string(render.JSON([]model.Report{*report}, render.Options{}))
 }
 
-// printOutput prints the standard output of a host, below its name if there are others.
+// printOutput prints a host's standard output, under its name if there are several hosts.
 func (c *Command) printOutput(host string, said wire.Output, hasOthers bool) {
 	var text bytes.Buffer
 	switch {
@@ -92,7 +92,7 @@ func (c *Command) printOutput(host string, said wire.Output, hasOthers bool) {
 	c.print(text.Bytes())
 }
 
-// checkRelayed refuses a format whose documents cannot follow each other.
+// checkRelayed rejects several hosts if the command or output format supports only one.
 func (c *Command) checkRelayed(hosts int) *exit.Refusal {
 	if c.Collect != nil {
 		return nil
@@ -106,7 +106,8 @@ func (c *Command) checkRelayed(hosts int) *exit.Refusal {
 	return &exit.Refusal{Code: exit.Usage, Err: errors.New("-o " + c.Format + " is for one host: select it with --limit")}
 }
 
-// printMessages prints the standard error of a host, or else why it has failed. -q hides no failure.
+// printMessages prints a host's standard error or, if that is empty, why the host failed. Failures are printed even with
+// -q.
 func (c *Command) printMessages(o *runinfo.HostRun, text string) {
 	hasFailed := !exit.IsSuccess(o.ExitCode)
 	if text == "" && hasFailed {

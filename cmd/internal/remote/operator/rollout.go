@@ -20,7 +20,7 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// Pace says in which order the hosts go, how many at a time, and what stops them.
+// Pace contains the flags for host order, batch size, and when to stop a rollout.
 type Pace struct {
 	Order       []string              `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
 	Batch       *string               `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
@@ -28,14 +28,14 @@ type Pace struct {
 	Unreachable *string               `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
 }
 
-// Rollout is the flags of a command that changes hosts, in place of the keys under hosts.
+// Rollout contains the flags for commands that change hosts. They override the keys under the manifest's `hosts`.
 type Rollout struct {
 	Pace
 	Before *string `placeholder:"COMMAND" help:"Run this here before the first change of each host, with its name in SETTLE_HOST. Default: before in the manifest."`
 	After  *string `placeholder:"COMMAND" help:"Run this here when such a host has ended well. Default: after in the manifest."`
 }
 
-// newHooks returns the hooks of the flags, or else of the manifest.
+// newHooks returns the `before` and `after` hooks. Flags override the manifest.
 func (c *Command) newHooks(r project.Rollout) rollout.Hooks {
 	choose := func(name, text string, flag *string) rollout.Hook {
 		if flag != nil {
@@ -47,15 +47,15 @@ func (c *Command) newHooks(r project.Rollout) rollout.Hooks {
 	for _, name := range r.Secrets {
 		secrets = append(secrets, os.Getenv(name))
 	}
-	redactor, _ := secret.New(secrets)                   // the run warns of values that are too short
-	dir, _ := filepath.Abs(filepath.Dir(c.Payload.Path)) // without it the hook does not start
+	redactor, _ := secret.New(secrets)                   // the run warns about secrets too short to redact
+	dir, _ := filepath.Abs(filepath.Dir(c.Payload.Path)) // on error, the hook cannot start anyway
 	return rollout.Hooks{
 		Before: choose("before", r.Before, c.Flags.Before), After: choose("after", r.After, c.Flags.After),
 		Dir: dir, Redact: redactor.Stream, IsDetailed: slices.Contains(c.Payload.Args, "--detailed-exitcode"),
 	}
 }
 
-// override returns a rollout with the flags in place of its keys.
+// override returns r with the flags applied over the manifest's settings.
 func (p *Pace) override(r project.Rollout) (_ project.Rollout, err error) {
 	if p.Order != nil {
 		r.Order = slices.DeleteFunc(slices.Clone(p.Order), func(pattern string) bool { return strings.TrimSpace(pattern) == "" })
@@ -75,10 +75,11 @@ func (p *Pace) override(r project.Rollout) (_ project.Rollout, err error) {
 	return r, nil
 }
 
-// selectHosts selects the hosts of the manifest that --limit leaves. The hosts of --ssh have no groups, and stand for themselves.
+// selectHosts selects the hosts that match both --limit and the manifest's `limit`. Hosts from --ssh have no groups, so
+// `limit` and `order` do not apply to them.
 func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
 	r := &inv.rollout
-	r.Limit = slices.Clone(r.Limit) // the readers of a head share its lists
+	r.Limit = slices.Clone(r.Limit) // project.Head's slices are shared, and must not be modified
 	r.Order = slices.Clone(r.Order)
 	if t.SSH != nil {
 		r.Limit, r.Order = nil, nil
@@ -119,7 +120,7 @@ func (inv *inventory) refuseKey(key string, err error) *exit.Refusal {
 	return exit.Refuse(exit.Invalid, "%s", entry.Subject{Property: "hosts." + key}.Problem(inv.rollout.Places[key], err.Error(), ""))
 }
 
-// arrange sorts the selected hosts into the order of the rollout, and returns their batches.
+// arrange sorts the selected hosts into rollout order, and returns the batch settings.
 func (p *Pace) arrange(inv *inventory) (b rollout.Batches, refused *exit.Refusal) {
 	r, err := p.override(inv.rollout)
 	if err != nil {
@@ -141,7 +142,7 @@ func (p *Pace) arrange(inv *inventory) (b rollout.Batches, refused *exit.Refusal
 	return rollout.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *r.MaxFailures, StopsAtUnreachable: r.Unreachable == "stop"}, nil
 }
 
-// arrangeHosts returns the hosts of the command in their order, and sets its batches and hooks.
+// arrangeHosts returns the selected hosts in rollout order, and sets c's batches and hooks.
 func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	inv, refused := c.Flags.readHosts(ctx, c.Payload.Path, c.In)
 	if refused != nil {
@@ -154,12 +155,12 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	inv.isReversed = mode.Parse(c.Payload.Args[0]) == mode.Undo && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
-	} else { // the rollout is for changes
+	} else { // rollout settings apply only to commands that make changes
 		inv.rollout = project.Rollout{}
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
 	c.pace = c.batches
-	if c.Publish.Mode == mode.Plan && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
+	if c.Publish.Mode == mode.Plan && c.Flags.Batch == nil { // a plan changes nothing, and should cover all hosts
 		c.batches = rollout.Batches{}
 	}
 	return inv, refused

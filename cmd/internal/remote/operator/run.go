@@ -1,5 +1,8 @@
-// Package operator is a command with --ssh or --hosts: it checks the manifest
-// here, has the hosts run the command, and publishes their reports.
+// Package operator is the controller's side of a command with --ssh or --hosts. The controller, or operator, is the machine
+// where the user starts settle. The package selects the hosts, validates the manifest locally, runs the command on the
+// hosts through package rollout, and prints their reports.
+//
+// cmd/settle calls it. Start at Command.Run; Targets contains the flags that select hosts.
 package operator
 
 import (
@@ -31,42 +34,42 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Command is a command for other machines.
+// Command is a settle command to run on other machines over ssh.
 type Command struct {
 	Flags      *Flags
 	Confirm    bool
-	Format     string // of the output of a command that is no plan and no apply; "" for those two
-	NoManifest bool   // the command is about all manifests of a host
-	Shell      string // the text of settle run
-	UndoesLast bool   // the command is an undo that names no run
+	Format     string // output format; "" for plan, apply and undo
+	NoManifest bool   // the command covers all manifests on a host
+	Shell      string // the shell command of `settle run`
+	UndoesLast bool   // the command is an undo without a run id
 	Payload    payload.Options
-	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
+	Refused    *exit.Refusal // error from reading files named on the command line, or nil
 
-	// Receive gets the output of the one host, which is then not printed. It may be nil.
+	// Receive, if set, is called with the single host's output instead of printing it.
 	Receive func(host, out string)
-	// Collect gets the output of each host, for a command that prints one result for all of them. It may be nil.
+	// Collect, if set, is called with each host's output, for commands that print one combined result.
 	Collect Collector
 
-	Gather *Gather // nil for other commands
+	Gather *Gather // nil except for `settle gather`
 
-	PlanFile string // of --out or --plan
-	Plan     *Plan  // that an apply follows
+	PlanFile string // value of --out or --plan
+	Plan     *Plan  // the saved plan to apply, or nil
 
 	In      io.Reader
-	CanAsk  bool // a person can read a question and answer it
+	CanAsk  bool // the user can be prompted
 	Publish publish.Options
 	Signals *signals.Handler
-	Blank   func() model.Report // returns a report of which nothing is known yet
+	Blank   func() model.Report // returns an empty report
 
-	names   []string // of the selected hosts
+	names   []string // names of the selected hosts
 	known   inventory
-	finding sync.Mutex // held by findLogin
+	finding sync.Mutex // locked by findLogin
 	batches rollout.Batches
 	hooks   rollout.Hooks
-	pace    rollout.Batches // of the apply, also in a plan
+	pace    rollout.Batches // the batches that an apply would use, even in a plan
 }
 
-// Run runs the command. The first signal ends the context.
+// Run runs the command. ctx is canceled by the first signal.
 func (c *Command) Run(ctx context.Context) exit.Ending {
 	c.Flags.vault, c.Flags.gathers = c.Payload.Vault, c.Gather != nil && !c.Flags.ListHosts
 	if c.Flags.ListHosts {
@@ -90,7 +93,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	run := &rollout.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.Project, run.FindLogin = peekProject(c.Payload.Path), c.findLogin
 	run.JobLog = c.Publish.JobLog
-	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
+	run.RebootTimeout, _ = c.Flags.rebootTimeout() // validated by Flags.Check
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {
 		run.Prepare, run.Locate, load.Terminal = load.Prepare, load.Locate, terminal
@@ -117,7 +120,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	return c.drive(ctx, run)
 }
 
-// findLogin returns the login of a host of the inventory, also of one that is not selected, or nil.
+// findLogin returns the login of any inventory host, selected or not, or nil.
 func (c *Command) findLogin(id string) *hosts.Login {
 	c.finding.Lock()
 	defer c.finding.Unlock()
@@ -134,12 +137,12 @@ func (c *Command) findLogin(id string) *hosts.Login {
 	return &found[0].Login
 }
 
-// prepareBare returns the request of a command that takes no manifest.
+// prepareBare returns the request for a command that takes no manifest.
 func (c *Command) prepareBare(context.Context, *hosts.Host, *client.Session) (*wire.Request, client.Partner, error) {
 	return &wire.Request{Args: c.Payload.Args, Words: c.Payload.Words}, client.Partner{}, nil
 }
 
-// prepare does all that needs no connection. The problems of the manifest go into the report.
+// prepare does all the work that needs no connection. It stores the manifest's validation errors in report.
 func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Host, *payload.Payload, *exit.Refusal) {
 	if runtime.GOOS == "windows" {
 		return nil, nil, exit.Refuse(exit.Usage, "settle %s does not work on Windows, also not over ssh: use WSL", c.Publish.Mode)
@@ -157,14 +160,14 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	}
 	c.noteVaults(inv.selected)
 	if refused == nil && c.Shell != "" {
-		_, _ = c.warn(inv.Notes, false) // notes refuse nothing
+		_, _ = c.warn(inv.Notes, false) // cannot fail when isStrict is false
 	}
 	if refused = cmp.Or(c.compareHosts(refused), c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}
 	c.Payload.AllowRelative, c.Payload.Sources, c.Payload.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Payload.IsLenient || c.Format != ""
 	c.Payload.Private = slices.Concat(c.Payload.Private, inv.files, inv.Files)
-	for _, file := range c.Publish.Files { // they tell of all hosts
+	for _, file := range c.Publish.Files { // report files contain data about all hosts
 		c.Payload.Private = append(c.Payload.Private, file.Path)
 	}
 	if c.PlanFile != "" {
@@ -177,11 +180,11 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	return inv.selected, load, refused
 }
 
-// check returns the problems of the manifest and of the hosts, and prints their warnings.
+// check returns the validation errors in the manifest and inventory, and prints the warnings.
 func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Problems, *exit.Refusal) {
 	problems, refused := load.Check(ctx)
 	if len(problems) > 0 {
-		_, _ = c.warn(load.WarnOfVaults(), false) // they may hold the missing values
+		_, _ = c.warn(load.WarnOfVaults(), false) // undecrypted vaults may explain missing values
 	}
 	if refused == nil && !c.Payload.IsLenient {
 		problems, refused = c.warn(load.FindDoubles(), true)
@@ -191,12 +194,12 @@ func (c *Command) check(ctx context.Context, load *payload.Payload) (model.Probl
 		problems, refused = c.warn(slices.Concat(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition(), load.NoteSubmodules(ctx)), c.Payload.Strict)
 	}
 	if refused == nil {
-		_, _ = c.warn(load.NoteIgnoredBySubmodules(ctx, c.Publish.Verbose), false) // notes refuse nothing
+		_, _ = c.warn(load.NoteIgnoredBySubmodules(ctx, c.Publish.Verbose), false) // cannot fail when isStrict is false
 	}
 	return problems, refused
 }
 
-// warn prints the warnings about the file of hosts, or returns them as problems with isStrict.
+// warn prints inventory warnings. If isStrict is set, it returns any that are not notes as errors instead.
 func (c *Command) warn(warnings model.Problems, isStrict bool) (model.Problems, *exit.Refusal) {
 	problems := slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return w.Note })
 	if isStrict && len(problems) > 0 {
@@ -210,22 +213,22 @@ func (c *Command) warn(warnings model.Problems, isStrict bool) (model.Problems, 
 	return nil, nil
 }
 
-// newShow returns a publisher for the hosts, with some files of --report.
+// newShow returns a publisher for the hosts' output that also writes the given --report files.
 func (c *Command) newShow(files []publish.File) *publish.Hosts {
 	o := c.Publish
 	o.Files = files
 	return publish.NewHosts(o, c.names)
 }
 
-// newUnheardShow returns a publisher that shows only progress, for the plans that come before a change.
+// newUnheardShow returns a publisher that shows only progress, for preliminary plans.
 func (c *Command) newUnheardShow() *publish.Hosts {
 	o := c.Publish
 	o.Files, o.Output, o.CI = nil, "text", "none"
 	return publish.NewHosts(o, c.names)
 }
 
-// refuseAll ends a run before any change. People read the reason once, and programs find
-// it in the entry of each host. When the hosts are not known, there is one entry without a name.
+// refuseAll ends a run before any change. The error is printed once, and repeated for each host in machine-readable output.
+// If the hosts are unknown, there is one unnamed entry.
 func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 	e.Finish()
 	e.Refused = e.Refused.See(cmp.Or(exit.TopicOf(e.Report), "ssh"))
@@ -247,7 +250,7 @@ func (c *Command) end(show *publish.Hosts, outcomes []runinfo.HostRun, e exit.En
 	e.Unwritten = errors.Join(e.Unwritten, show.Close(outcomes))
 	if e.Unwritten != nil {
 		c.Publish.Err.PrintError(e.Unwritten.Error())
-		if e.Refused.Code == exit.Pending { // it says that all went well
+		if e.Refused.Code == exit.Pending { // this exit code would imply that nothing failed
 			e.Refused = nil
 		}
 	}
@@ -286,8 +289,8 @@ func (c *Command) drive(ctx context.Context, run *rollout.Run) exit.Ending {
 	return c.end(run.Show, run.Outcomes, e)
 }
 
-// planAndAsk shows the plans of all hosts, asks once, and has the hosts apply them. Each host
-// holds its apply to the plan that it has sent.
+// planAndAsk shows all hosts' plans, prompts once, and applies them. Each host checks its apply against the plan that it
+// sent.
 func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches rollout.Batches) {
 	run.Show = c.newShow(nil)
 	run.Start(ctx, rollout.Batches{})
@@ -311,11 +314,11 @@ func (c *Command) planAndAsk(ctx context.Context, run *rollout.Run, batches roll
 	}
 }
 
-// lastWait is how long hosts may take to report after the signal that kills their commands.
+// lastWait is how long to wait for reports after the second signal, which kills the hosts' commands.
 const lastWait = 5 * time.Second
 
-// passSignals sends the first two signals to the hosts, until the returned function is called.
-// When the terminal is gone, the runs go on as they do without a connection.
+// passSignals forwards the first two signals to the hosts, until stop is called. On SIGHUP it only disconnects, and the
+// runs continue on the hosts.
 func (c *Command) passSignals(first context.Context, run *rollout.Run) (stop func()) {
 	over, stop := context.WithCancel(context.WithoutCancel(first))
 	await := func(ctx context.Context) syscall.Signal {

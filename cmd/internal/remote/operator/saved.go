@@ -18,16 +18,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// errLimit is a part of the refusal of a --limit that does not fit the hosts.
+// errLimit is wrapped by the error for a --limit that does not match the hosts.
 var errLimit = errors.New("--limit")
 
-// compareHosts refuses a selection that has other hosts than the plan. refused is what the selection itself has met.
+// compareHosts returns an error if the selected hosts differ from the saved plan's hosts. refused is any error from
+// selecting them.
 func (c *Command) compareHosts(refused *exit.Refusal) *exit.Refusal {
 	if c.Plan == nil {
 		return refused
 	}
 	if refused != nil {
-		if errors.Is(refused, errLimit) && slices.Equal(c.Flags.Limit, c.Plan.Flags.Limit) { // it named hosts for the plan
+		if errors.Is(refused, errLimit) && slices.Equal(c.Flags.Limit, c.Plan.Flags.Limit) { // the same --limit worked for the plan, so the plan is stale
 			return state.RefuseStale(c.PlanFile, refused.Err.Error())
 		}
 		return refused
@@ -56,8 +57,8 @@ func subtract(names, others []string) []string {
 	})
 }
 
-// listTerms returns what only the operator knows of the run of a host. The file of the ssh key and
-// the options of ssh differ between operators, and the key of the state tells machines apart.
+// listTerms returns the controller's settings for host n that must match between a saved plan and its apply. It omits the
+// ssh key file and ssh options, which differ between users; the host's HMAC key already identifies the machine.
 func (c *Command) listTerms(run *rollout.Run, n int) map[string]string {
 	h, b := &run.Hosts[n], &c.pace
 	return map[string]string{
@@ -69,7 +70,8 @@ func (c *Command) listTerms(run *rollout.Run, n int) map[string]string {
 	}
 }
 
-// attachPlans has each host follow its part of the plan, or else send one. It returns the parts by host.
+// attachPlans makes each host follow its part of the saved plan or, without a plan, send one. It returns the parts in host
+// order.
 func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
 	parts, numbers := make([]plannedHost, len(c.names)), map[string]int{}
 	for n, name := range c.names {
@@ -98,7 +100,7 @@ func (c *Command) attachPlans(run *rollout.Run) []plannedHost {
 	return parts
 }
 
-// savePlan writes the file, if every host has sent a plan.
+// savePlan writes the plan file, if every host sent a plan.
 func (c *Command) savePlan(parts []plannedHost, outcomes []runinfo.HostRun) error {
 	var lacking []string
 	for n := range parts {
@@ -106,7 +108,7 @@ func (c *Command) savePlan(parts []plannedHost, outcomes []runinfo.HostRun) erro
 			lacking = append(lacking, parts[n].Host)
 		}
 	}
-	if len(lacking) > 0 { // their exit codes say why
+	if len(lacking) > 0 { // the hosts' exit codes already report the failure
 		c.Publish.Err.PrintError(fmt.Sprintf("%s is not saved: there is no plan for %s; --limit leaves hosts out", c.PlanFile, model.ListPaths(lacking)))
 		return nil
 	}
@@ -114,8 +116,8 @@ func (c *Command) savePlan(parts []plannedHost, outcomes []runinfo.HostRun) erro
 	return state.WritePlan(c.PlanFile, &Plan{Schema: planSchema, Version: blank.Version, Created: blank.Started, Manifest: c.Payload.Path, Flags: c.Flags.save(), Hosts: parts})
 }
 
-// applyPlan has all hosts compare themselves with their plans. If every plan holds, they apply
-// on the same connections. It returns why none of them has begun.
+// applyPlan has every host verify its saved plan. If all plans are still valid, the hosts apply them over the same
+// connections. Otherwise no host changes, and it returns the error.
 func (c *Command) applyPlan(ctx context.Context, run *rollout.Run) *exit.Refusal {
 	show := c.newShow(c.Publish.Files)
 	run.Show = c.newUnheardShow()

@@ -21,7 +21,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Targets send a command to other machines.
+// Targets contains the flags that select the machines on which a command runs.
 type Targets struct {
 	SSH       []string `name:"ssh" placeholder:"HOST" help:"Run on these hosts over ssh, and not here. A host is [USER@]NAME[:PORT]. SETTLE_SSH replaces the command ssh."`
 	Hosts     []string `sep:"none" placeholder:"FILE" help:"Run on the hosts in this file or directory: one on each line, YAML with groups and values, an Ansible inventory, or an ansible.cfg. Default: hosts in the manifest. Repeatable."`
@@ -32,21 +32,21 @@ type Targets struct {
 	Sudo      bool     `help:"Run as root on the hosts, with sudo -n."`
 	AskSudo   bool     `help:"Like --sudo, and ask once for the password."`
 
-	isOfManifest bool // its key has set Hosts
+	isOfManifest bool // Hosts came from the manifest's `hosts` key
 	mayBeBroken  bool // see AllowBroken
-	runsNothing  bool // not even an inventory that is a program
-	gathers      bool // the command is settle gather
+	runsNothing  bool // the command runs no programs, not even a dynamic inventory
+	gathers      bool // the command is `settle gather`
 	vault        *vault.Passwords
-	password     *string // of --ask-sudo, once it was asked for
+	password     *string // the --ask-sudo password, once entered
 }
 
-// The variables by which the agent of a fleet tells settle the name of its machine, and its groups with commas between them.
+// The settle-fleet agent passes the machine's name and comma-separated groups in these environment variables.
 const (
 	machineVariable = "SETTLE_FLEET_MACHINE"
 	groupsVariable  = "SETTLE_FLEET_GROUPS"
 )
 
-// FleetInventory returns the inventory of a machine of a fleet, and nil on another machine.
+// FleetInventory returns a single-host inventory if the settle-fleet agent started settle, and otherwise nil.
 func FleetInventory() *manifests.Inventory {
 	if name := os.Getenv(machineVariable); name != "" {
 		return manifests.SingleInventory(name, strings.FieldsFunc(os.Getenv(groupsVariable), func(r rune) bool { return r == ',' }))
@@ -54,12 +54,13 @@ func FleetInventory() *manifests.Inventory {
 	return nil
 }
 
-// ReadHosts returns the head of a manifest if the manifest is meant for other machines. On a host and in a fleet it has arrived.
+// ReadHosts returns the manifest's top-level keys, and whether it must be sent to other machines. That is false under
+// settle-fleet, and for a manifest already uploaded to this host.
 func ReadHosts(src manifests.Source) (project.Head, bool) {
 	return new(Targets).findHosts(src)
 }
 
-// findHosts is ReadHosts for a command that may allow a broken manifest.
+// findHosts implements ReadHosts, and honors AllowBroken.
 func (t *Targets) findHosts(src manifests.Source) (project.Head, bool) {
 	if !project.MayHaveHosts(src) || os.Getenv(machineVariable) != "" || isSent(src.Dir) {
 		return project.Head{}, false
@@ -68,14 +69,14 @@ func (t *Targets) findHosts(src manifests.Source) (project.Head, bool) {
 	return head, head.HasHosts
 }
 
-// isSent reports whether a directory is one that a host keeps for operators.
+// isSent reports whether dir is a project directory that a controller uploaded to this host.
 func isSent(dir string) bool {
 	sites := filepath.Dir(dir)
 	_, err := os.Stat(filepath.Join(sites, "..", "locks", filepath.Base(dir)))
 	return filepath.Base(sites) == "sites" && err == nil
 }
 
-// peek returns a manifest that can be read again. Loading reports one that cannot be read.
+// peek reads a manifest if it is a regular file, so that a pipe is not consumed. The loader reports read errors later.
 func peek(path string) manifests.Source {
 	src := manifests.Source{Path: path, Bytes: bounded.ReadSmall(path, manifests.MaxSize)}
 	if src.Bytes != nil {
@@ -84,7 +85,8 @@ func peek(path string) manifests.Source {
 	return src
 }
 
-// peekHead returns the head of a manifest. Without a manifest, an ansible.cfg among the sources of hosts selects the edition that reads it.
+// peekHead returns the manifest's top-level keys. If there is no manifest and sources include an ansible.cfg, it uses the
+// edition that supports ansible.cfg.
 func peekHead(manifest string, sources []string) project.Head {
 	return new(Targets).peekHead(manifest, sources)
 }
@@ -98,7 +100,7 @@ func (t *Targets) peekHead(manifest string, sources []string) project.Head {
 	return head
 }
 
-// Resolve takes the hosts from the manifests, unless the flags say where to run, and refuses flags that make no sense together.
+// Resolve takes the hosts from the manifests, unless flags specify where to run. It rejects conflicting flags.
 func (t *Targets) Resolve(paths ...string) error {
 	if t.As != nil || t.Self() != "" {
 		return t.checkSelf()
@@ -144,30 +146,30 @@ func (t *Targets) check() error {
 	return nil
 }
 
-// IsRemote reports whether the command is for other machines. An empty --ssh is, too: a variable
-// that a script did not set must not turn the run on this machine.
+// IsRemote reports whether the command is for other machines. An empty --ssh counts, so that an unset variable in a script
+// cannot cause a local run.
 func (t *Targets) IsRemote() bool { return t.SSH != nil || t.Hosts != nil && t.Self() == "" }
 
 func (t *Targets) isSudo() bool { return t.Sudo || t.AskSudo }
 
-// inventory is the hosts that the flags name.
+// inventory is the loaded inventory, with the hosts selected for this command.
 type inventory struct {
 	*hosts.Inventory
 	selected []hosts.Host
 	rollout  project.Rollout
-	edition  int      // of the manifest
-	files    []string // that list them
+	edition  int      // the manifest's edition
+	files    []string // inventory files that were read
 
-	isReversed bool // the last group of the order goes first
+	isReversed bool // process the groups in `order` last to first
 
-	own       map[string]bool // the ids in the manifest's limit; nil without one
-	isAsked   map[string]bool // for settle gather: the ids that --limit selects
-	outsiders []hosts.Host    // and the hosts outside of the manifest's limit
+	own       map[string]bool // ids of the hosts in the manifest's `limit`; nil if there is none
+	isAsked   map[string]bool // for `settle gather`: ids that --limit selects
+	outsiders []hosts.Host    // for `settle gather`: hosts outside the manifest's `limit`
 }
 
 func (inv *inventory) isInLimit(h *hosts.Host) bool { return inv.own == nil || inv.own[h.ID] }
 
-// readHosts returns the hosts that the flags name, with the logins of those that they select.
+// readHosts reads the inventory, selects the hosts, and resolves their logins.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
 	head := t.peekHead(manifest, t.Hosts)
 	inv.rollout, inv.edition = head.Rollout, head.Edition
@@ -190,7 +192,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 			return inv, exit.Refuse(exit.Invalid, "%w", err)
 		}
 	}
-	// Also without an inventory, ansible.cfg may name a password that must not travel.
+	// Fail even without an inventory, because ansible.cfg may name a password file that must not be sent.
 	if badConfig != nil && readsConfig(head) {
 		return inv, exit.Refuse(exit.Invalid, "%w", badConfig)
 	}
@@ -218,7 +220,7 @@ func readsConfig(head project.Head) bool {
 	return model.ReadsAnsibleConfig.In(head.Edition) || head.Ansible != ""
 }
 
-// isHostsFile reports whether the name of a host was meant as that of a file.
+// isHostsFile reports whether an --ssh argument was probably meant as an inventory file.
 func isHostsFile(name string) bool {
 	_, err := os.Stat(name)
 	return err == nil && slices.Contains([]string{".yaml", ".yml", ".ini", ".txt"}, filepath.Ext(name))

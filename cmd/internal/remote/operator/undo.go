@@ -15,22 +15,23 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// keepLastRollout narrows an undo to the hosts that the last rollout has changed. The others would lose an earlier run.
+// keepLastRollout restricts an undo to the hosts that the last rollout changed. Other hosts would roll back an earlier run
+// instead.
 func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Refusal {
 	if !c.UndoesLast || len(r.Hosts) < 2 {
 		return nil
 	}
 	plans := c.planUndo(ctx, r)
-	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // to leave one out would not help
+	if !slices.ContainsFunc(plans, func(o runinfo.HostRun) bool { return o.State.Dir != "" }) { // all hosts failed, so do not suggest --limit
 		return exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)
 	}
 	var last time.Time
 	for n, o := range plans {
-		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // a state that cannot be read has another code
+		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // an unreadable state has a different exit code
 		switch {
 		case o.Undo != nil && o.Undo.Rollout.After(last):
 			last = o.Undo.Rollout
-		case o.Undo == nil && !hasNoRun: // it may be the canary
+		case o.Undo == nil && !hasNoRun: // this host may be the only one that the last rollout changed
 			return exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, r.Hosts[n].ID)
 		}
 	}
@@ -45,7 +46,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	}
 	if len(kept) > 0 && len(left) > 0 {
 		r.Hosts, c.names = kept, names
-		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // a note refuses nothing
+		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // cannot fail when isStrict is false
 			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to take back",
 			Suggestion: "to undo other runs there, give --limit " + strings.Join(left, ","),
 		}}}, false)
@@ -53,10 +54,10 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	return nil
 }
 
-// planUndo asks each host which run it would take back, and publishes nothing.
+// planUndo runs the undo with --dry-run on each host, to find which run it would roll back. It prints no reports.
 func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []runinfo.HostRun {
 	probe := &rollout.Run{Hosts: r.Hosts, Dialer: r.Dialer, Show: c.newUnheardShow(), Blank: r.Blank, Locate: r.Locate}
-	r.Show = probe.Show // a question hides its progress
+	r.Show = probe.Show // so that a prompt hides the dry run's progress
 	probe.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 		request, partner, err := r.Prepare(ctx, h, s)
 		if err == nil {
@@ -70,5 +71,5 @@ func (c *Command) planUndo(ctx context.Context, r *rollout.Run) []runinfo.HostRu
 	return probe.Outcomes
 }
 
-// choosesSteps matches the flags of an undo that do not change which run is the next.
+// choosesSteps matches the undo flags that do not affect which run is rolled back.
 var choosesSteps = model.Pattern(`^--(yes|dry-run|only)(=|$)`)

@@ -13,10 +13,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// FindVaultPasswords returns the passwords that the environment and ansible.cfg name. sources are the files of --hosts.
+// FindVaultPasswords returns the vault password sources from the environment and ansible.cfg. sources are the --hosts
+// files.
 func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
 	head := peekHead(manifest, sources)
-	config, _ := ansiblecfg.Find(manifest, slices.Concat(sources, head.Hosts)) // reading the hosts reports a mistake
+	config, _ := ansiblecfg.Find(manifest, slices.Concat(sources, head.Hosts)) // errors are reported when the inventory is read
 	ids, file := config.VaultIdentities, config.VaultPasswordFile
 	if config.AskVaultPass {
 		ids = append(slices.Clip(ids), vault.Prompt)
@@ -45,7 +46,7 @@ func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
 	return d
 }
 
-// FindManaged returns ansible_managed from the ansible.cfg of a manifest.
+// FindManaged returns the ansible_managed setting from the manifest's ansible.cfg.
 func FindManaged(manifest string) outside.Managed {
 	config, err := ansiblecfg.Find(manifest, peekHead(manifest, nil).Hosts)
 	if err != nil {
@@ -54,9 +55,9 @@ func FindManaged(manifest string) outside.Managed {
 	return config.Managed
 }
 
-// noteVaults names the vaults that stay closed, for the commands that do not check the inventory.
+// noteVaults prints notes about undecrypted vaults, for commands that do not validate the inventory.
 func (c *Command) noteVaults(selected []hosts.Host) {
 	if c.Payload.IsLenient || c.Format != "" && c.Publish.Mode != mode.Render {
-		_, _ = c.warn(hosts.NoteVaults(selected), false) // notes refuse nothing
+		_, _ = c.warn(hosts.NoteVaults(selected), false) // cannot fail when isStrict is false
 	}
 }
