@@ -198,8 +198,8 @@ func isRefreshed(r *resource) bool {
 	return r.Vocabulary.Refreshed || only != nil && only.Bool && r.Vocabulary.ByName["refreshonly"].Purpose != model.ForVariable
 }
 
-// connect adds the dependencies for one reference. If the resource is shared with other declarations, which may need the
-// opposite order, the dependency is soft: it is dropped if it would create a cycle.
+// connect adds the dependencies for one reference. An ordering dependency on a shared resource is soft (dropped if it would
+// create a cycle), because other declarations may need the opposite order.
 func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if by == model.ByBefore || by == model.ByNotify {
 		waiting, first = first, waiting
