@@ -1,10 +1,10 @@
-// Package spool stores the data that hosts get, such as the archive of a project, without holding
-// it in memory. The data is written once, and then read by any number of connections.
+// Package spool buffers data that is uploaded to hosts, such as a project's archive, without keeping all of it in memory.
+// Packages site and client write a Spool once, and any number of connections then read it.
 //
-// The first few MiB stay in memory, so a small project opens no file. The rest goes to a temporary
-// file that is unlinked before the first write, so no exit of settle leaves data behind. A project may
-// contain private keys and lie on an encrypted volume, so the file is encrypted with a key that exists
-// only in memory. If the file cannot be created or written, the data stays in memory.
+// The first few MiB stay in memory, so a small project opens no file. The rest goes to a temporary file that is unlinked
+// before the first write, so nothing remains on disk however settle exits. A project may contain private keys and be stored
+// on an encrypted volume, so the file is encrypted with a key that exists only in memory. If the file cannot be created or
+// written, the data stays in memory.
 package spool
 
 import (
@@ -24,7 +24,7 @@ const (
 	// BlockSize is the number of bytes that are stored and encrypted together.
 	BlockSize = 256 << 10
 
-	blocksInMemory = 16 // before the file is used
+	blocksInMemory = 16 // later blocks go to the temporary file
 )
 
 // Spool is a sequence of bytes. The zero value is empty. After the last Write, it is safe for concurrent use.
@@ -34,8 +34,8 @@ type Spool struct {
 
 	file     *os.File // closed when the spool is garbage collected
 	cipher   cipher.AEAD
-	sealed   []byte // the buffer for an encrypted block
-	isBroken bool   // the file takes no more blocks
+	sealed   []byte // reusable buffer for an encrypted block
+	isBroken bool   // a file error occurred, so further blocks stay in memory
 }
 
 // Size returns the number of bytes that were written.
@@ -54,7 +54,7 @@ func (s *Spool) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// endBlock turns rest into a block.
+// endBlock stores s.rest as a full block, in the file or in memory.
 func (s *Spool) endBlock() {
 	if len(s.blocks) >= blocksInMemory && !s.isBroken {
 		s.isBroken = s.store(len(s.blocks), s.rest) != nil
@@ -82,7 +82,7 @@ func (s *Spool) store(n int, block []byte) error {
 
 func (s *Spool) createFile() error {
 	key := make([]byte, 32)
-	_, _ = rand.Read(key) // it never fails
+	_, _ = rand.Read(key) // never fails
 	block, err := aes.NewCipher(key)
 	if err != nil {
 		return err
@@ -96,7 +96,7 @@ func (s *Spool) createFile() error {
 	}
 	if err := os.Remove(file.Name()); err != nil { // Windows does not remove an open file
 		_ = file.Close()           // nothing was written
-		_ = os.Remove(file.Name()) // it is empty
+		_ = os.Remove(file.Name()) // the file is empty, so a leftover is harmless
 		return err
 	}
 	s.file = file
@@ -121,8 +121,8 @@ func (s *Spool) Reader() io.Reader { return &reader{spool: s} }
 type reader struct {
 	spool  *Spool
 	next   int    // the number of the next block; rest follows the last block
-	unread []byte // of the current block
-	buffer []byte // for a block from the file
+	unread []byte // remainder of the current block
+	buffer []byte // space for a block read from the file
 }
 
 func (r *reader) Read(p []byte) (int, error) {
@@ -168,7 +168,7 @@ func (r *reader) load() (err error) {
 	return err
 }
 
-// Compress returns a spool with the bytes of r in the format of gzip.
+// Compress returns a Spool with the gzip-compressed content of r.
 func Compress(r io.Reader) (*Spool, error) {
 	packed := &Spool{}
 	w, _ := gzip.NewWriterLevel(packed, gzip.BestSpeed) // the level is valid
