@@ -50,7 +50,7 @@ func (f *file) modeBelow(have uint32, kind disk.Kind) uint32 {
 }
 
 // isModeDeclared reports whether another resource sets the mode of path, through a symlinked path or a recursive copy into
-// a parent directory. The two resources would otherwise undo each other in every run.
+// a parent directory. Both resources would otherwise change the mode in every run.
 func (f *file) isModeDeclared(path, resolved string) bool {
 	w := f.w
 	w.indexModes.Do(w.findModes)
