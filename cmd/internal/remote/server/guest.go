@@ -244,7 +244,7 @@ func (g *Guest) Origin() string { return g.Site.Origin }
 // Visitor returns this host's inventory name, and the controller's git checkout.
 func (g *Guest) Visitor() (string, model.Checkout) { return g.Inventory.Name, g.Checkout }
 
-// HasCommit queries whether the controller's checkout contains commit. Without a reply, it returns the zero Certainty.
+// HasCommit queries whether the controller's checkout contains commit. Without a reply, it returns model.No.
 func (g *Guest) HasCommit(commit string) model.Certainty {
 	return g.ask(wire.Question{Commit: commit}).HasCommit
 }

@@ -66,7 +66,7 @@ func (l *Login) Prove(ctx context.Context, q lockout.LoginQuery) (err error) {
 	go l.link.current.Load().beat(w.Beat)
 	go l.accept()
 	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: *w, IsBefore: true}})
-	if err := l.take(answer.Login); err != nil { // no reply is not an error: the test matters most then
+	if err := l.take(answer.Login); err != nil { // no reply is not an error: the login test matters most without a controller
 		return fmt.Errorf("the login is not checked after this run, because a new one fails already: %w", err)
 	}
 	return nil
