@@ -145,7 +145,7 @@ func (p *Payload) noteNearMiss(v hosts.Variable, declared []string) model.Proble
 	return model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "no variable is called " + v.Name, Suggestion: entry.DidYouMean(meant)}}
 }
 
-// findGiven returns the variables set by --var, --var-file or environ.
+// findGiven returns the variables set by --var, --var-file or environ. Callers treat these as overriding the inventory.
 func (p *Payload) findGiven(environ []string) map[string]bool {
 	given := map[string]bool{}
 	for _, v := range p.Inputs.Vars {

@@ -45,8 +45,8 @@ func (p *Payload) noteStale() model.Problems {
 	return encrypted.NoteStale(paths)
 }
 
-// isOwnValues reports whether name is a group_vars or host_vars directory next to the manifest or this run's inventory. No
-// release sends these.
+// isOwnValues reports whether name is a group_vars or host_vars directory next to the manifest or this run's inventory.
+// settle has never sent these, so they need no note.
 func (p *Payload) isOwnValues(name string) bool {
 	dir := filepath.Join(p.site.Dir, path.Dir(name))
 	return strings.HasSuffix(name, "_vars") && (dir == p.site.Dir || slices.ContainsFunc(p.Sources, func(source string) bool {
