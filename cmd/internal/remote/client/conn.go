@@ -90,7 +90,7 @@ func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	c.cmd = exec.CommandContext(ctx, "sh", append([]string{"-c", shellText(command), "SETTLE_SSH"}, args...)...)
 	in, noInput := c.cmd.StdinPipe()
 	out, noOutput := c.cmd.StdoutPipe()
-	if slices.Contains(args, batchMode) { // a jump host's ssh can still prompt, and a ControlMaster client catches SIGINT
+	if slices.Contains(args, batchMode) { // detach: a jump host's ssh ignores BatchMode, and a ControlMaster client catches SIGINT
 		c.cmd.SysProcAttr, c.cmd.Env = withoutTerminal(), append(os.Environ(), "SSH_ASKPASS_REQUIRE=never")
 	}
 	c.cmd.Stderr, c.cmd.WaitDelay = &c.stderr, endTime // a ControlPersist master may keep stderr open
