@@ -108,7 +108,7 @@ func (c *checkCommand) askMachine(a *app, path string) (health.SiteFaults, exit.
 	}
 	if c.Declaring != "" && name == "" {
 		report := newReport(mode.Check, path)
-		fault := examine.NewUnapplied(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
+		fault := examine.NewNoChecksFault(report.Started, "no manifest in "+world.StateDir+" has "+c.Declaring)
 		h := health.Faults{Host: report.Host, Time: report.Started, ExitCode: exit.Failed, Faults: []model.Fault{fault}}
 		return health.SiteFaults{Hosts: []health.Faults{h}}, exit.Ending{}
 	}

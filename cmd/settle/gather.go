@@ -73,7 +73,7 @@ func refuseWrongMachine(g *server.Guest) *exit.Refusal {
 		return nil
 	}
 	visit := identity.DecodeVisit(store.ReadVisit())
-	if !visit.IsMistaken(g.Host, g.NewMachineFinder("", g.Project.Name)) {
+	if !visit.IsWrongMachine(g.Host, g.NewMachineFinder("", g.Project.Name)) {
 		return nil
 	}
 	wrong := identity.NewWrongMachine(g.Host, visit.OwnName())

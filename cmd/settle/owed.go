@@ -30,7 +30,7 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 		return endings
 	}
 	o := a.openState(stateQuery{mode: mode.Owed, path: c.Manifest, needs: project.NeedsResourcesOrName, format: c.Output, dir: c.StateDir}, c.valueFlags)
-	whole := o.Excused == nil && !o.IsIncomplete
+	whole := o.ToleratedError == nil && !o.IsIncomplete
 	snap, memory, others := a.readState(o)
 	if snap == nil {
 		return []exit.Ending{o.end}

@@ -97,7 +97,7 @@ func (a *app) applyForOperator(j *job, paths []string) []exit.Ending {
 	saved, isRest := a.guest.Saved, a.guest.Earlier != nil
 	j.PlanFile, j.Terms = saved.File, saved.Terms
 	if isRest {
-		j.HoldToRest(saved.Plan.Saved)
+		j.RehearseAfterReboot(saved.Plan.Saved)
 	} else {
 		j.HoldToSaved(saved.Plan.Saved)
 		j.PlannedTerms = saved.Plan.Terms

@@ -42,8 +42,8 @@ func (a *app) openState(q stateQuery, values valueFlags) *manifestState {
 	default:
 		o.Loaded = project.FromName(newReport(q.mode, q.path), q.name, "")
 	}
-	if o.Excused != nil {
-		a.err.Warn(o.Excused.Error() + ": what it holds now is not known")
+	if o.ToleratedError != nil {
+		a.err.Warn(o.ToleratedError.Error() + ": what it holds now is not known")
 	}
 	o.end.Report = &o.Report
 	if refused := o.OpenState(q.dir); refused != nil {

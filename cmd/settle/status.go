@@ -97,7 +97,7 @@ func (c *statusCommand) askMachine(a *app, path string) (health.SiteStatus, exit
 	})
 	if visit := identity.DecodeVisit(o.Store.ReadVisit()); a.guest != nil && visit.OwnName() != a.guest.Host {
 		h.KnownAs = visit.OwnName()
-		h.IsMistaken = visit.IsMistaken(a.guest.Host, a.guest.NewMachineFinder(c.StateDir, o.Store.Identity))
+		h.IsMistaken = visit.IsWrongMachine(a.guest.Host, a.guest.NewMachineFinder(c.StateDir, o.Store.Identity))
 	}
 	h.Host = cmp.Or(c.Remote.Self(), o.Report.Host)
 	if h.State == health.HostNew { // the user may have forgotten sudo

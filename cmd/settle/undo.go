@@ -72,7 +72,7 @@ func (c *undoCommand) Validate() error {
 func (c *undoCommand) run(a *app) []exit.Ending {
 	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force}}
 	if c.LostLogin != "" {
-		q.IsAutomatic, q.Login, q.Worse, q.Sight = true, c.LostLogin, []string{model.CheckLogin}, undo.SeesLogin
+		q.IsAutomatic, q.Login, q.Worse, q.Detection = true, c.LostLogin, []string{model.CheckLogin}, undo.DetectByLogin
 	}
 	if !c.Yes && !c.DryRun && a.guest == nil && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
 		return a.printRefusal(exit.Refuse(exit.Usage, "undo shows a plan and asks, which needs a terminal and text output: give --dry-run to see the plan, or --yes"))

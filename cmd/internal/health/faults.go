@@ -24,8 +24,8 @@ type Faults struct {
 	IsPaused   bool `json:"paused,omitempty"`
 }
 
-// Judge returns the host state to display.
-func (h *Faults) Judge() HostState {
+// DisplayState returns the host state to display.
+func (h *Faults) DisplayState() HostState {
 	switch {
 	case h.ExitCode == exit.Later:
 		return HostUnreachable

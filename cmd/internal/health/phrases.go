@@ -27,20 +27,20 @@ func (h *Status) DescribeHold() string {
 
 func describeUndone(h *model.SingleHold) string {
 	if h.HasFailed {
-		return ListSome(h.Resources) + " has failed, and is held"
+		return AbbreviateIDs(h.Resources) + " has failed, and is held"
 	}
-	text := ListSome(h.Resources) + " were undone"
+	text := AbbreviateIDs(h.Resources) + " were undone"
 	if len(h.Resources) == 1 {
 		text = h.Resources[0] + " was undone"
 	}
 	if len(h.Worse) > 0 {
-		text += ": " + ListSome(h.Worse) + " failed"
+		text += ": " + AbbreviateIDs(h.Worse) + " failed"
 	}
 	return text
 }
 
-// ListSome formats ids for a one-line status: "a", "a and b", or "a and 2 more".
-func ListSome(ids []string) string {
+// AbbreviateIDs formats ids for a one-line status: "a", "a and b", or "a and 2 more".
+func AbbreviateIDs(ids []string) string {
 	if len(ids) > 2 {
 		return fmt.Sprintf("%s and %d more", ids[0], len(ids)-1)
 	}

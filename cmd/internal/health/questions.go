@@ -14,16 +14,16 @@ const format = "settle.questions/v1"
 type Questions struct {
 	Name      string // the manifest's identity in the state directory
 	Questions []model.Question
-	Secrets   Sums // digests for redacting secrets in check output
+	Secrets   SecretDigests // digests for redacting secrets in check output
 }
 
 // file is the stored format of Questions. Existing JSON keys must not change.
 type file struct {
-	Format    string   `json:"format"`
-	Name      string   `json:"name"`
-	Questions []entry  `json:"questions,omitempty"`
-	Programs  []string `json:"programs,omitempty"` // type scripts, each stored once
-	Secrets   Sums     `json:"secrets,omitzero"`
+	Format    string        `json:"format"`
+	Name      string        `json:"name"`
+	Questions []entry       `json:"questions,omitempty"`
+	Programs  []string      `json:"programs,omitempty"` // type scripts, each stored once
+	Secrets   SecretDigests `json:"secrets,omitzero"`
 }
 
 type entry struct {
@@ -63,8 +63,8 @@ func (s *Questions) Encode() []byte {
 	return text
 }
 
-// Asks reports whether `settle check` runs the same version of check id as the last apply did.
-func (s *Questions) Asks(id string) bool {
+// RunsCurrentVersion reports whether `settle check` runs the same version of check id as the last apply did.
+func (s *Questions) RunsCurrentVersion(id string) bool {
 	return s != nil && slices.ContainsFunc(s.Questions, func(q model.Question) bool { return q.ID == id && q.Form != nil && !q.IsFormer })
 }
 

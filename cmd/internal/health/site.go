@@ -11,7 +11,7 @@ type SiteStatus struct {
 
 // Ending returns the exit status of `settle status`.
 func (s *SiteStatus) Ending() exit.Ending {
-	return endAsApply(s.Hosts, func(h *Status) int { return h.ExitCode })
+	return combineExitCodes(s.Hosts, func(h *Status) int { return h.ExitCode })
 }
 
 // SiteFaults is the result of `settle check` for all hosts, and its JSON output.
@@ -21,11 +21,11 @@ type SiteFaults struct {
 
 // Ending returns the exit status of `settle check`.
 func (s *SiteFaults) Ending() exit.Ending {
-	return endAsApply(s.Hosts, func(h *Faults) int { return h.ExitCode })
+	return combineExitCodes(s.Hosts, func(h *Faults) int { return h.ExitCode })
 }
 
-// endAsApply combines the hosts' exit codes by the same rules as an apply.
-func endAsApply[H any](hosts []H, getCode func(*H) int) exit.Ending {
+// combineExitCodes combines the hosts' exit codes by the same rules as an apply.
+func combineExitCodes[H any](hosts []H, getCode func(*H) int) exit.Ending {
 	codes := make([]int, len(hosts))
 	for i := range hosts {
 		codes[i] = exit.OfHost(getCode(&hosts[i]))

@@ -14,15 +14,15 @@ type HostState string
 
 // The host states. The first four give the outcome of the last full apply, one without --only or tags.
 const (
-	HostOK          HostState = "ok"
-	HostFailed      HostState = "failed"
-	HostHeld        HostState = "held"     // applies skip changes that were rolled back
-	HostDeferred    HostState = "deferred" // a `provision` helper asked to be retried later
-	HostNew         HostState = "new"      // no full apply has run yet
-	HostUnreachable HostState = "unreachable"
-	HostUnknown     HostState = "unknown"  // its state could not be read
-	HostFaulty      HostState = "faulty"   // replaces HostOK if there are faults
-	HostMistaken    HostState = "mistaken" // the wrong machine was reached; replaces any other state
+	HostOK           HostState = "ok"
+	HostFailed       HostState = "failed"
+	HostHeld         HostState = "held"     // applies skip changes that were rolled back
+	HostDeferred     HostState = "deferred" // a `provision` helper asked to be retried later
+	HostNew          HostState = "new"      // no full apply has run yet
+	HostUnreachable  HostState = "unreachable"
+	HostUnknown      HostState = "unknown"  // its state could not be read
+	HostFaulty       HostState = "faulty"   // replaces HostOK if there are faults
+	HostWrongMachine HostState = "mistaken" // the wrong machine was reached; replaces any other state
 )
 
 // Status is the result of `settle status` for one host, and its JSON output.
@@ -42,7 +42,7 @@ type Status struct {
 
 	KnownAs    string `json:"known_as,omitempty"` // another inventory name that the machine was applied as
 	Twin       string `json:"twin,omitempty"`     // another manifest on the host, possibly this one's previous name
-	IsMistaken bool   `json:"mistaken,omitempty"` // see identity.Visit.IsMistaken
+	IsMistaken bool   `json:"mistaken,omitempty"` // see identity.Visit.IsWrongMachine
 
 	Behind      int  `json:"behind,omitempty"`          // commits in the local checkout since Last's commit
 	LacksCommit bool `json:"not_in_checkout,omitempty"` // the local checkout does not descend from Last's commit
@@ -67,10 +67,10 @@ type Status struct {
 	Runs []runinfo.PastRun `json:"runs,omitempty"` // newest first; only for HTML output
 }
 
-// Judge returns the host state to display. The JSON output keeps State, the outcome of the apply.
-func (h *Status) Judge() HostState {
+// DisplayState returns the host state to display. The JSON output keeps State, the outcome of the apply.
+func (h *Status) DisplayState() HostState {
 	if h.IsMistaken {
-		return HostMistaken
+		return HostWrongMachine
 	}
 	if h.State == HostOK && len(h.Faults)+len(h.FailedUnits) > 0 {
 		return HostFaulty
@@ -81,7 +81,7 @@ func (h *Status) Judge() HostState {
 // NeedsAttention reports whether `settle status --quiet` shows the host.
 func (h *Status) NeedsAttention() bool {
 	switch {
-	case h.ExitCode != exit.OK, h.Judge() == HostFaulty:
+	case h.ExitCode != exit.OK, h.DisplayState() == HostFaulty:
 		return true
 	case h.KnownAs != "", h.Twin != "", len(h.DifferingFacts) > 0:
 		return true

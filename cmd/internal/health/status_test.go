@@ -21,13 +21,13 @@ func TestTheWordForAHostAndWhetherQuietShowsIt(t *testing.T) {
 		{"but the host has a fault", health.Status{State: ok, Faults: faults}, health.HostFaulty, true},
 		{"or a failed unit", health.Status{State: ok, FailedUnits: []string{"a.service"}}, health.HostFaulty, true},
 		{"a fault does not hide a failed apply", health.Status{State: health.HostFailed, ExitCode: exit.Failed, Faults: faults}, health.HostFailed, true},
-		{"the address leads to a machine of another name", health.Status{State: ok, KnownAs: "db1", IsMistaken: true}, health.HostMistaken, true},
+		{"the address leads to a machine of another name", health.Status{State: ok, KnownAs: "db1", IsMistaken: true}, health.HostWrongMachine, true},
 		{"the host has another name by now", health.Status{State: ok, KnownAs: "db1"}, ok, true},
 		{"it may have missed renamed_from", health.Status{State: ok, Twin: "store"}, ok, true},
 		{"other hosts read a former fact", health.Status{State: ok, DifferingFacts: []string{"address"}}, ok, true},
 		{"its timer is silent", health.Status{State: ok, Timer: &health.TimerStatus{State: health.TimerSilent}}, ok, true},
 	} {
-		if word, isShown := c.host.Judge(), c.host.NeedsAttention(); word != c.word || isShown != c.isShown {
+		if word, isShown := c.host.DisplayState(), c.host.NeedsAttention(); word != c.word || isShown != c.isShown {
 			t.Errorf("%s: got %s, and it is shown: %t", c.rule, word, isShown)
 		}
 	}
@@ -41,7 +41,7 @@ func TestTheWordForAHostAfterACheck(t *testing.T) {
 		health.HostUnknown:     {ExitCode: exit.Failed, Error: "others can write the state"},
 		health.HostUnreachable: {ExitCode: exit.Later, Error: "refused"},
 	} {
-		if got := host.Judge(); got != want {
+		if got := host.DisplayState(); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// Sums holds salted digests of a manifest's secrets, to redact them without storing them. A check command may print any
+// SecretDigests holds salted digests of a manifest's secrets, to redact them without storing them. A check command may print any
 // secret, and its last line of output leaves the host in a message.
-type Sums struct {
+type SecretDigests struct {
 	Salt string `json:"salt"`
 	// Lengths maps the digest of a secret's first maxHead bytes to its full length, for each form in secret.ListForms.
 	Lengths map[string]int `json:"lengths"`
@@ -24,8 +24,8 @@ const maxHead = 32
 
 // next returns the digests of secrets, plus those in s if keepsFormer is true. It reuses the salt, so that an apply without
 // changes writes nothing.
-func (s Sums) next(secrets []string, keepsFormer bool) Sums {
-	next := Sums{Salt: cmp.Or(s.Salt, rand.Text()), Lengths: map[string]int{}}
+func (s SecretDigests) next(secrets []string, keepsFormer bool) SecretDigests {
+	next := SecretDigests{Salt: cmp.Or(s.Salt, rand.Text()), Lengths: map[string]int{}}
 	if keepsFormer {
 		maps.Copy(next.Lengths, s.Lengths)
 	}
@@ -34,18 +34,18 @@ func (s Sums) next(secrets []string, keepsFormer bool) Sums {
 		next.Lengths[sum] = max(next.Lengths[sum], len(form))
 	}
 	if len(next.Lengths) == 0 {
-		return Sums{}
+		return SecretDigests{}
 	}
 	return next
 }
 
-func (s Sums) sum(head string) string {
+func (s SecretDigests) sum(head string) string {
 	sum := sha256.Sum256([]byte(s.Salt + head))
 	return base64.StdEncoding.EncodeToString(sum[:9])
 }
 
 // Redact replaces each secret in text with ***, even if only its first maxHead bytes appear.
-func (s Sums) Redact(text string) string {
+func (s SecretDigests) Redact(text string) string {
 	if len(s.Lengths) == 0 {
 		return text
 	}
@@ -67,7 +67,7 @@ func (s Sums) Redact(text string) string {
 }
 
 // measureAt returns the length of the longest secret at the start of text, or 0.
-func (s Sums) measureAt(text string) (length int) {
+func (s SecretDigests) measureAt(text string) (length int) {
 	for n := secret.MinLength; n <= min(len(text), maxHead); n++ {
 		length = max(length, s.Lengths[s.sum(text[:n])])
 	}

@@ -104,7 +104,7 @@ func (u *update) addResources() {
 
 // addChecks stores the health checks that passed or are new, and the alerts.
 func (u *update) addChecks() {
-	upstream := u.listAskedUpstream()
+	upstream := u.listCheckedDependencies()
 	for _, c := range u.Manifest.Checks {
 		q := newQuestion(model.Alert{Check: c}, upstream)
 		former, isKnown := u.former[c.ID]
@@ -144,8 +144,8 @@ func (u *update) waitsForResource(alert model.Alert) bool {
 	return false
 }
 
-// listAskedUpstream maps each resource id to its direct dependencies that have a stored check.
-func (u *update) listAskedUpstream() map[string][]string {
+// listCheckedDependencies maps each resource id to its direct dependencies that have a stored check.
+func (u *update) listCheckedDependencies() map[string][]string {
 	isAsked, upstream := map[string]bool{}, map[string][]string{}
 	for _, q := range u.next {
 		isAsked[q.ID] = true

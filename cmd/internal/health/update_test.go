@@ -119,8 +119,8 @@ func TestWhetherACheckIsAskedAsTheLastApplyAskedIt(t *testing.T) {
 		{"no apply has stored the questions", "part check:a=1:passed", false, false},
 	} {
 		stored := store(c.applies)
-		if stored.Has("check:a") != c.has || stored.Asks("check:a") != c.asks {
-			t.Errorf("%s: has %t, asks %t", c.situation, stored.Has("check:a"), stored.Asks("check:a"))
+		if stored.Has("check:a") != c.has || stored.RunsCurrentVersion("check:a") != c.asks {
+			t.Errorf("%s: has %t, asks %t", c.situation, stored.Has("check:a"), stored.RunsCurrentVersion("check:a"))
 		}
 	}
 }

@@ -28,17 +28,17 @@ import (
 
 // Loaded is one manifest with everything that a command knows about it.
 type Loaded struct {
-	Report     model.Report
-	Manifest   *model.Manifest // the selected resources; nil when the manifest was refused
-	Whole      *model.Manifest
-	Source     manifests.Source
-	Types      []model.Type    // that have decoded it
-	Files      *argfiles.Files // reads the manifest and its includes
-	Refused    *exit.Refusal
-	Excused    *exit.Refusal      // what NeedsResourcesOrName has passed over; then only the name is loaded
-	Secrets    []string           // the values of the manifest's secrets
-	Redactor   *secret.Redactor   // of the secrets; nil without secrets
-	InputFiles *inputfiles.Memory // the input files of its commands
+	Report         model.Report
+	Manifest       *model.Manifest // the selected resources; nil when the manifest was refused
+	Whole          *model.Manifest
+	Source         manifests.Source
+	Types          []model.Type    // that have decoded it
+	Files          *argfiles.Files // reads the manifest and its includes
+	Refused        *exit.Refusal
+	ToleratedError *exit.Refusal      // what NeedsResourcesOrName has passed over; then only the name is loaded
+	Secrets        []string           // the values of the manifest's secrets
+	Redactor       *secret.Redactor   // of the secrets; nil without secrets
+	InputFiles     *inputfiles.Memory // the input files of its commands
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
@@ -140,7 +140,7 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	}
 	o.World.HasAccess = func() bool { return l.Whole != nil && l.Whole.Access != nil }
 	l.options, l.Facts.Readings = o, o.Readings
-	l.wantShared()
+	l.selectSharedFacts()
 	l.decodeWithHostname(ctx)
 	return l
 }
@@ -164,7 +164,7 @@ func (l *Loaded) Decode(ctx context.Context) {
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.Refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
-		for _, err := range l.Facts.Loaded(m, read.Facts) {
+		for _, err := range l.Facts.SetUnread(m, read.Facts) {
 			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
 		}
 	}
@@ -206,7 +206,7 @@ func (l *Loaded) read(ctx context.Context) (manifests.Result, error) {
 	}
 	var folders manifests.Folders
 	read, err := Read(ctx, src, ReadOptions{World: l.options.World, Adjust: func(src *manifests.Source, _ []model.Type) {
-		src.Folders.Guards = guards.Remember(src.Folders.Guards)
+		src.Folders.Guards = guards.CachePerInstance(src.Folders.Guards)
 		folders = src.Folders
 	}})
 	if err == nil { // an abandoned load still needs its limit

@@ -16,7 +16,7 @@ const (
 	// NeedsResources loads the whole manifest.
 	NeedsResources Need = iota
 	// NeedsResourcesOrName loads the whole manifest, and falls back to its name after validation errors. See
-	// Loaded.Excused.
+	// Loaded.ToleratedError.
 	NeedsResourcesOrName
 	// NeedsName loads only the name. It tolerates validation errors and missing includes, but not syntax errors.
 	NeedsName
@@ -55,7 +55,7 @@ func (l *Loaded) fallBackToName(o *LoadOptions) {
 		if m := readName(l.Source).Manifest; m != nil {
 			l.Manifest = m
 			l.Whole = m
-			l.Excused = l.Refused
+			l.ToleratedError = l.Refused
 			l.Refused = nil
 		}
 	case o.Needs == NeedsPlainName:

@@ -61,7 +61,7 @@ func (l *Loaded) Offer(ctx context.Context, name string, readings map[string]mod
 	case v == nil:
 		return declaredfacts.Offer{Problem: "the host has no such fact to share"}
 	}
-	return declaredfacts.Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.Screen(l.Redactor.Redact)
+	return declaredfacts.Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing, IsDeclared: isDeclared}.RejectSecrets(l.Redactor.Redact)
 }
 
 // Inventory returns the manifest's inventory, which is empty for a standalone machine.
@@ -72,9 +72,9 @@ func (l *Loaded) Inventory() *manifests.Inventory {
 	return l.Source.Inventory()
 }
 
-// wantShared sets which facts of this host the loader must prepare: those that `settle gather` requests, or else those
+// selectSharedFacts sets which facts of this host the loader must prepare: those that `settle gather` requests, or else those
 // gathered earlier, for comparison.
-func (l *Loaded) wantShared() {
+func (l *Loaded) selectSharedFacts() {
 	l.Source.Shared, l.Source.NeedsShared = l.options.Gathers, l.options.Gathers != nil
 	if !l.Source.NeedsShared {
 		l.Source.Shared = slices.Sorted(maps.Keys(l.Inventory().Gathered))

@@ -98,7 +98,7 @@ func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
 	if r.l.Report.State.Dir != "" {
 		r.access = tested.DecodeMemory(r.l.Store.ReadAccess())
 	}
-	return refuseAccess(r.l, append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
+	return refuseAccess(r.l, append(r.listUnknownAdmins(ctx, list), r.findUntestedAddressChange(list)...)...)
 }
 
 // listUnknownAdmins returns an error for each newly listed admin who does not exist and whom no resource creates. Admins
@@ -128,10 +128,10 @@ func mayCreateUser(r *model.Resource, name string) bool {
 	return r.Off == "" && slices.ContainsFunc(r.Objects, creates)
 }
 
-// findBlindMove returns an error if all addresses in `access.from` are replaced in a run without an ssh connection. The
+// findUntestedAddressChange returns an error if all addresses in `access.from` are replaced in a run without an ssh connection. The
 // login test trusts `from`, so it would miss a typo made both there and in the firewall.
-func (r *run) findBlindMove(list *model.Access) []model.Problem {
-	if !r.access.Moves(list) || r.l.Guest != nil || resources.HasConnection() {
+func (r *run) findUntestedAddressChange(list *model.Access) []model.Problem {
+	if !r.access.ReplacesAllAddresses(list) || r.l.Guest != nil || resources.HasConnection() {
 		return nil
 	}
 	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{

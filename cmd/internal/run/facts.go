@@ -13,10 +13,10 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// lookAhead reads facts before the run and reloads the manifest with them. It plans the resources that each fact requires,
+// readFactsEarly reads facts before the run and reloads the manifest with them. It plans the resources that each fact requires,
 // and reads the fact only if none of them needs a change. It does nothing if the state shows that the run may have to wait
 // or will be refused.
-func (j *Request) lookAhead(ctx context.Context, l *project.Loaded) {
+func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
 	if l.Refused != nil || len(l.Facts.Unread) == 0 {
 		return
 	}
@@ -32,9 +32,9 @@ func (j *Request) lookAhead(ctx context.Context, l *project.Loaded) {
 		var planned []model.Result
 		if len(required) > 0 {
 			plan := &model.Plan{Manifest: model.Selection{Only: required}.Select(l.Whole), Memory: memory}
-			planned = walk.Foresee(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
+			planned = walk.Predict(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
-		goesOn = l.Facts.ReadSettled(ctx, readable, planned)
+		goesOn = l.Facts.ReadReady(ctx, readable, planned)
 		if goesOn || len(required) > 0 { // reload even without a new fact: types cache planned state
 			l.Decode(ctx)
 		}
@@ -63,18 +63,18 @@ func (j *Request) peekState(l *project.Loaded) (memory model.Memory, ok bool) {
 func (r *run) readFacts(ctx context.Context, ready []string) {
 	l := r.l
 	if !l.Facts.Read(ctx, ready, r.done) { // another pass would stop at the same resource
-		l.Facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
+		l.Facts.FailUnread(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
 	} else if err := r.scope.LoadAgain(ctx); err != nil {
-		l.Facts.Abandon(l.Whole, err)
+		l.Facts.FailUnread(l.Whole, err)
 	}
-	unfollowed := r.state.Append(r.state.followFacts(l, true), false)
+	unfollowed := r.state.Append(r.state.updateForFacts(l, true), false)
 	unsaved := r.saveClaims()
 	r.err = errors.Join(unfollowed, unsaved)
 }
 
-// followFacts updates the state for resources whose names contain a fact that has now been read. It returns the records to
+// updateForFacts updates the state for resources whose names contain a fact that has now been read. It returns the records to
 // append to the journal.
-func (m *memory) followFacts(l *project.Loaded, hasWalked bool) []model.Record {
+func (m *runState) updateForFacts(l *project.Loaded, hasWalked bool) []model.Record {
 	if m.locked == nil {
 		l.Facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
 		return nil

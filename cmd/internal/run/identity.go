@@ -35,7 +35,7 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 			}
 			return f.Refuse(r.l.Report.Manifest)
 		}
-		r.tell(&f)
+		r.reportFinding(&f)
 	}
 	r.visit, r.isSameProject, r.otherName = admission.Visit, admission.IsSameProject, admission.OtherName
 	r.jobs = prune.Jobs{Dir: described.Job.Dir, Checkouts: admission.Pipeline.Checkouts, Origins: admission.Pipeline.Origins}
@@ -45,10 +45,10 @@ func (r *run) admitIdentity(ctx context.Context) *exit.Refusal {
 	if path := r.l.AbsolutePath(); r.state.locked != nil && path != "" && path != r.state.Manifest {
 		r.state.locked.Precede(model.Record{Kind: model.RecordManifest, Path: path})
 	}
-	return state.Refuse(r.takeFormerName(ctx, &described.State))
+	return state.Refuse(r.applyRenamedFrom(ctx, &described.State))
 }
 
-func (r *run) tell(f *identity.Finding) {
+func (r *run) reportFinding(f *identity.Finding) {
 	switch f.Level {
 	case identity.Alerts:
 		r.scope.Alert(f.Message, f.Suggestion)
@@ -78,7 +78,7 @@ func (r *run) describeIdentity(ctx context.Context) *identity.Run {
 		Job: r.l.FindJob(), Exists: files.Exists,
 	}
 	described.Commit = r.describeCommit(ctx, described)
-	described.CountPruned = func() int { return r.countPrunedByAdopt(described.State.IsTwofold) }
+	described.CountPruned = func() int { return r.countPrunedByAdopt(described.State.HasTwoStates) }
 	return described
 }
 
@@ -89,32 +89,32 @@ func (r *run) describeState() identity.State {
 		IsIdle: func(name string, since time.Time) bool { return opened.Named(name).IsIdleSince(since) },
 	}
 	if own := opened.Named(m.Identity); own.ReadNewName() != "" {
-		s.NewName, s.IsGivenUpForGood = opened.Named(own.ReadNewName()).FollowRenames().Identity, own.IsGivenUpForGood() && !own.HasState()
+		s.NewName, s.IsRenameFinal = opened.Named(own.ReadNewName()).FollowRenames().Identity, own.IsGivenUpForGood() && !own.HasState()
 	}
 	if s.IsOfFormerName {
-		s.IsStrange = prune.IsStranger(m.FormerName, prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.Named(m.Identity).ReadOtherObjects())
+		s.IsUnrelated = prune.SharesNoObjects(m.FormerName, prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.Named(m.Identity).ReadOtherObjects())
 	}
 	if m.FormerName != "" && opened.Identity == m.Identity {
 		describeFormerName(&s, opened, opened.Named(m.FormerName))
 	}
 	if rival := journal.FindRival(s.LastPath, r.l.AbsolutePath()); !slices.Contains(r.together, rival) {
-		s.Rival = rival
+		s.SameNameFile = rival
 	}
 	if !opened.HasState() && m.Name != "" {
 		s.FindTwin = func() string {
-			return prune.FindTwin(prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.ReadOtherObjects())
+			return prune.FindOverlappingManifest(prune.ListClaims(m, r.lazySum(), r.l.Redactor.Redact), opened.ReadOtherObjects())
 		}
 	}
 	return s
 }
 
 func describeFormerName(s *identity.State, own, former journal.Store) {
-	if s.IsTwofold = former.MayGoTo(own.Identity); s.IsTwofold {
+	if s.HasTwoStates = former.MayGoTo(own.Identity); s.HasTwoStates {
 		pause, _ := former.Paused(time.Now()) // a damaged pause file is dropped with its state
 		s.IsFormerPaused = pause != nil
 	}
 	if heir := former.FollowRenames(); heir.Identity != former.Identity && heir.HasState() && !own.HasState() {
-		s.Heir = heir.Identity
+		s.FormerRenamedTo = heir.Identity
 	}
 }
 
@@ -195,8 +195,8 @@ func (r *run) finishVisit() error {
 		r.visit.AddName(r.l.Inventory().Name)
 	}
 	r.visit.IsRenamed = false
-	if record := r.scope.Record(); record.IsTakenBack() {
-		r.visit.TakeBack(record.Runs)
+	if record := r.scope.Record(); record.IsRolledBack() {
+		r.visit.RollBackCommit(record.Runs)
 	}
 	if r.l.Report.Held != nil && count[model.Changed]+count[model.Failed] == 0 {
 		r.visit.NoteHeld(r.l.Report.Run)
@@ -204,13 +204,13 @@ func (r *run) finishVisit() error {
 	return r.saveVisit()
 }
 
-// takeCommitBack restores the host's previous git commit in the state after settle undo has rolled a run back.
-func (r *run) takeCommitBack(record *undo.Record) error {
-	if r.state.locked == nil || !record.IsTakenBack() {
+// restorePreviousCommit restores the host's previous git commit in the state after settle undo has rolled a run back.
+func (r *run) restorePreviousCommit(record *undo.Record) error {
+	if r.state.locked == nil || !record.IsRolledBack() {
 		return nil
 	}
 	r.visit = identity.DecodeVisit(r.l.Store.ReadVisit())
-	r.visit.TakeBack(record.Runs)
+	r.visit.RollBackCommit(record.Runs)
 	return r.saveVisit()
 }
 

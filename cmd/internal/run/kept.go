@@ -6,10 +6,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// saveKeptGates saves the orphaned objects that were kept because they are firewall rules or belong to another manifest,
+// saveKeptOrphans saves the orphaned objects that were kept because they are firewall rules or belong to another manifest,
 // and marks the new ones in the report. The history cannot show which are new, because a run without changes stores no
 // report.
-func (r *run) saveKeptGates() error {
+func (r *run) saveKeptOrphans() error {
 	if r.state.locked == nil {
 		return nil
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// describeRun returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
+// newLockHolder returns the lock holder record for this process, including the run's origin (commit, user, timer) for the
 // history.
-func (j *Request) describeRun(ctx context.Context, l *project.Loaded) journal.Holder {
+func (j *Request) newLockHolder(ctx context.Context, l *project.Loaded) journal.Holder {
 	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
 	h.IsPartial = !j.Selection.SelectsAll()
 	if l.Guest != nil {
@@ -22,7 +22,7 @@ func (j *Request) describeRun(ctx context.Context, l *project.Loaded) journal.Ho
 		h.Commit, h.Operator = visitor.Commit, visitor.By
 		return h
 	}
-	if h.Timer = timer.FindOwn(); h.Timer != "" || l.HasHosts() { // other applies skip git to save time
+	if h.Timer = timer.FindStartingTimer(); h.Timer != "" || l.HasHosts() { // other applies skip git to save time
 		h.Commit = l.FindCheckout(ctx).Commit
 	}
 	return h
@@ -39,7 +39,7 @@ func (r *run) recordRefusal(ctx context.Context) {
 	if err != nil || store.Identity == "" {
 		return
 	}
-	report, h := &r.l.Report, r.describeRun(ctx, r.l)
+	report, h := &r.l.Report, r.newLockHolder(ctx, r.l)
 	isByHand := h.Timer == "" && h.Operator == ""
 	if isByHand && !store.Exists() { // a typo in a first manual run must not create a state
 		return

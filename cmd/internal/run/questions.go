@@ -5,15 +5,15 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 )
 
-// saveQuestions stores the health checks that settle check runs after this apply.
-func (r *run) saveQuestions() error {
+// saveHealthChecks stores the health checks that settle check runs after this apply.
+func (r *run) saveHealthChecks() error {
 	if r.state.locked == nil {
 		return nil
 	}
 	store := r.l.Store
 	apply := health.Apply{
 		Manifest: r.scope.FindWhole(), Types: r.l.Types, Report: &r.l.Report, Secrets: r.l.Secrets,
-		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).HoldWholeRuns(),
+		IsWhole: r.Selection.SelectsAll() && r.isComplete(), IsHeld: undo.DecodeHolds(store.ReadHold()).ApplyToFullRuns(),
 	}
 	return r.state.locked.SaveQuestions(apply.Update(health.DecodeQuestions(store.ReadQuestions())).Encode())
 }

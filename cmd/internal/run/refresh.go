@@ -92,13 +92,13 @@ func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Re
 
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
 // anything runs, so that a refresh that fails stays owed.
-func (m *memory) oweRefreshes(l *project.Loaded, refs []string) error {
+func (m *runState) oweRefreshes(l *project.Loaded, refs []string) error {
 	records := oweByHand(l.Manifest, refs, l.Report.Run)
 	if len(records) == 0 {
 		return nil
 	}
 	before := len(m.Owed)
 	m.Owe(records)
-	m.asked = len(m.Owed) - before
+	m.manualRefreshes = len(m.Owed) - before
 	return m.Append(records, true)
 }

@@ -17,7 +17,7 @@ import (
 // so that a run over ssh can stop before any host changes.
 
 // warnOfRefusal adds a warning to a plan that the apply will refuse to start.
-func (m *memory) warnOfRefusal(l *project.Loaded, message, suggestion string) {
+func (m *runState) warnOfRefusal(l *project.Loaded, message, suggestion string) {
 	l.Warn("apply will refuse: "+message, suggestion)
 	if m.refusal == nil {
 		m.refusal = new(l.Report.Warnings[len(l.Report.Warnings)-1])
@@ -27,9 +27,9 @@ func (m *memory) warnOfRefusal(l *project.Loaded, message, suggestion string) {
 // Plan returns the plan made by a request with KeepPlan, or nil if the plan is incomplete.
 func (j *Request) Plan() *model.SavedPlan { return j.made }
 
-// HoldToRest makes the request a dry run of the part of a saved plan that remains after a reboot. Only the per-resource
+// RehearseAfterReboot makes the request a dry run of the part of a saved plan that remains after a reboot. Only the per-resource
 // decisions are compared, because the state and the facts have changed since the plan was checked.
-func (j *Request) HoldToRest(saved *model.SavedPlan) {
+func (j *Request) RehearseAfterReboot(saved *model.SavedPlan) {
 	j.HoldToSaved(saved)
 	j.saved, j.Refresh = nil, nil // these refreshes are already in the journal
 	j.Prune, j.PruneNow = saved.Prune, saved.Removal == orderOf[true]

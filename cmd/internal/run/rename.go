@@ -14,15 +14,15 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// takeFormerName implements `renamed_from`: it moves the state from the manifest's previous name to its current name.
-func (r *run) takeFormerName(ctx context.Context, s *identity.State) error {
+// applyRenamedFrom implements `renamed_from`: it moves the state from the manifest's previous name to its current name.
+func (r *run) applyRenamedFrom(ctx context.Context, s *identity.State) error {
 	m := r.l.Whole
 	if m.FormerName == "" {
 		return nil
 	}
 	former := r.l.Store.Named(m.FormerName)
 	switch {
-	case s.IsTwofold && r.Adopt:
+	case s.HasTwoStates && r.Adopt:
 		return r.adoptState(ctx, former)
 	case r.state.locked == nil:
 		return nil
@@ -62,7 +62,7 @@ func (r *run) countPrunedByAdopt(isTwofold bool) int {
 	adopting := *r
 	adopting.Request = new(*r.Request)
 	adopting.Adopt = true
-	in := adopting.describe()
+	in := adopting.newScheduleInput()
 	in.IsPartial = false // the next full run would prune them
 	if isTwofold {
 		if snap, err := r.l.Store.Named(r.l.Whole.FormerName).Read(); err == nil { // an unreadable state would not be adopted either

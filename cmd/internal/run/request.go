@@ -104,7 +104,7 @@ func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 	for i, l := range all {
 		l.Facts.SkipCommands = j.SkipGuards
 		if i == 0 || j.Mode == mode.Plan { // an earlier manifest may change the facts of a later one
-			j.lookAhead(ctx, l)
+			j.readFactsEarly(ctx, l)
 		}
 	}
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types

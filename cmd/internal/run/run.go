@@ -58,7 +58,7 @@ type run struct {
 	l     *project.Loaded
 	show  Progress
 	scope *scope.Run
-	state *memory
+	state *runState
 	began time.Time
 	end   exit.Ending
 
@@ -93,19 +93,19 @@ func (j *Request) Run(ctx context.Context, l *project.Loaded, show Progress) exi
 	r.supervisor = r.newSupervisor()
 	r.err = r.supervisor.Start(ctx) // may finish an interrupted rollback
 	for {
-		s := schedule.New(r.describe())
+		s := schedule.New(r.newScheduleInput())
 		r.walk(ctx, s)
-		if !r.goesOn(ctx, s) {
+		if !r.needsAnotherPass(ctx, s) {
 			break
 		}
 		r.readFacts(ctx, s.ListReadyFacts())
 	}
 	r.collect(ctx)
-	r.judgeAndUndo(ctx)
+	r.verifyAndUndo(ctx)
 	r.compareGathered(ctx)
 	r.report(ctx)
-	r.addEarlier()
-	r.record()
+	r.mergePreRebootReport()
+	r.saveAndClose()
 	return r.end
 }
 
@@ -139,7 +139,7 @@ func (r *run) open(ctx context.Context) bool {
 	if l.Refused != nil {
 		return false
 	}
-	if r.lookedAt[l] != r.state.place { // another apply ran since lookAhead cached the guard results
+	if r.lookedAt[l] != r.state.journalPosition { // another apply ran since readFactsEarly cached the guard results
 		l.Guards.Forget()
 	}
 	r.sumSources()
@@ -165,7 +165,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if refused := r.admitIdentity(ctx); refused != nil {
 		return refused
 	}
-	if err := r.state.Append(r.state.followed, false); err != nil {
+	if err := r.state.Append(r.state.factRecords, false); err != nil {
 		return state.Refuse(err)
 	}
 	if err := r.saveClaims(); err != nil {
@@ -207,15 +207,15 @@ func (r *run) chooseAct(s *schedule.Schedule) engine.Act {
 	case r.saved == nil:
 		return engine.Apply
 	case r.saved.Removal == "":
-		return followJointPurges(s, r.planned, r.sum(false))
+		return followV02Plan(s, r.planned, r.sum(false))
 	}
 	return engine.Hold(r.planned, r.sum(false))
 }
 
 func (r *run) backupDir() string { return journal.BackupDir(r.l.Report.State.Dir, r.l.Report.Run) }
 
-// goesOn reports whether another pass is needed. If so, it saves the results of this pass in r.done.
-func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
+// needsAnotherPass reports whether another pass is needed. If so, it saves the results of this pass in r.done.
+func (r *run) needsAnotherPass(ctx context.Context, s *schedule.Schedule) bool {
 	if s.IsLast || r.err != nil || ctx.Err() != nil {
 		return false
 	}
@@ -257,14 +257,14 @@ func (r *run) report(ctx context.Context) {
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}
-	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.scope.NeedsVerdict()) {
+	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.scope.NeedsVerification()) {
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied = exit.AllDenied(r.results)
 	if r.Mode == mode.Plan && r.end.Denied {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
-	r.reportGate()
+	r.reportFailedHook()
 	if r.isRehearsal() && r.isComplete() {
 		r.end.Refused = r.checkRehearsal()
 	}
@@ -278,10 +278,10 @@ func (r *run) report(ctx context.Context) {
 	}
 }
 
-// reportGate turns scope.ErrBarred (the rollout's `before` hook failed) into a refusal.
-func (r *run) reportGate() {
-	if errors.Is(r.err, scope.ErrBarred) {
-		r.end.Refused = &exit.Refusal{Code: exit.Failed, Err: scope.ErrBarred}
+// reportFailedHook turns scope.ErrBeforeHookFailed (the rollout's `before` hook failed) into a refusal.
+func (r *run) reportFailedHook() {
+	if errors.Is(r.err, scope.ErrBeforeHookFailed) {
+		r.end.Refused = &exit.Refusal{Code: exit.Failed, Err: scope.ErrBeforeHookFailed}
 		r.err = nil
 	}
 }
@@ -289,8 +289,8 @@ func (r *run) reportGate() {
 // isComplete reports whether the run ended without an error, signal or refusal.
 func (r *run) isComplete() bool { return r.err == nil && r.end.Cause == nil && r.end.Refused == nil }
 
-// record saves the state after an apply, or the plan if it is complete, and then closes the state.
-func (r *run) record() {
+// saveAndClose saves the state after an apply, or the plan if it is complete, and then closes the state.
+func (r *run) saveAndClose() {
 	err := r.err
 	if r.Mode == mode.Apply {
 		err = r.saveState()
@@ -316,8 +316,8 @@ func (r *run) saveState() error {
 	tally := r.count(r.l, r.results[:len(r.l.Manifest.Resources)])
 	inputs := r.state.saveInputs(r.l)
 	name := r.finishVisit()
-	kept := r.saveKeptGates()
+	kept := r.saveKeptOrphans()
 	records := r.supervisor.Close()
-	questions := r.saveQuestions()
+	questions := r.saveHealthChecks()
 	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, kept, records, questions)
 }

@@ -59,7 +59,7 @@ func (j *Request) checkSavable(l *project.Loaded) {
 var orderOf = map[bool]string{false: "late", true: "first"}
 
 // checkSavedPlan compares a saved plan with the manifest and the state, under the lock.
-func (j *Request) checkSavedPlan(l *project.Loaded, known *memory) *exit.Refusal {
+func (j *Request) checkSavedPlan(l *project.Loaded, known *runState) *exit.Refusal {
 	if j.saved == nil {
 		return nil
 	}
@@ -83,7 +83,7 @@ func (j *Request) checkSavedPlan(l *project.Loaded, known *memory) *exit.Refusal
 	if what := j.describeOtherTerms(sum); what != "" {
 		return j.refuseStale(what)
 	}
-	place := known.place
+	place := known.journalPosition
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
 	}
@@ -155,7 +155,7 @@ func (r *run) savePlan() error {
 	if sum == nil {
 		return fmt.Errorf("save plan %s: the state directory cannot hold the key of its sums; name another one with --state-dir", j.Out)
 	}
-	saved := model.SavePlan(l.Manifest, sumFiles(l, sum), known.place, j.Selection, r.last.Decisions, sum)
+	saved := model.SavePlan(l.Manifest, sumFiles(l, sum), known.journalPosition, j.Selection, r.last.Decisions, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
 	saved.Prune, saved.LastChange, saved.Undo, saved.Again = j.Prune, known.lastChange, j.Undo, j.Again
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)

@@ -12,13 +12,13 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// followJointPurges is engine.Hold for plans saved by release 0.2, which have a single decision and diff for a directory
+// followV02Plan is engine.Hold for plans saved by release 0.2, which have a single decision and diff for a directory
 // and its purge (the removal of undeclared entries). It compares both when the directory is processed; the purge later
 // finds no further entries.
-func followJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
+func followV02Plan(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
 	apart := maps.Clone(planned)
 	for _, r := range s.Removals {
-		if r.Of != nil {
+		if r.Orphan != nil {
 			continue
 		}
 		dir := s.Nodes[r.Dir].String()

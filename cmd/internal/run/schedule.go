@@ -14,12 +14,12 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// describe builds the input for scheduling the next pass.
-func (r *run) describe() schedule.Input {
+// newScheduleInput builds the input for scheduling the next pass.
+func (r *run) newScheduleInput() schedule.Input {
 	l := r.l
 	opts := prune.Options{
 		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
-		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
+		EvalSymlinks: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, OverrideDirs: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: l.AbsolutePath(), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 		Twin: r.visit.Twin, Jobs: r.jobs,
 	}
@@ -37,7 +37,7 @@ func (r *run) describe() schedule.Input {
 	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.Types, slices.Concat(opts.Found, opts.Creations))
 	if guest := l.Guest; guest != nil {
 		opts.Origin = guest.Origin()
-		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }
+		opts.EvalSymlinks = func(path string) string { return guest.Settled(files.Real(path)) }
 	}
 	return schedule.Input{
 		Review: opts, Selected: l.Manifest, Done: r.done,

@@ -16,25 +16,25 @@ import (
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// memory is the state stored by earlier runs, plus the journal that this run writes to. Plans and runs without state write
+// runState is the state stored by earlier runs, plus the journal that this run writes to. Plans and runs without state write
 // nothing.
-type memory struct {
+type runState struct {
 	engine.Journal
 	model.Memory
-	locked *journal.Journal // nil if the run writes nothing
-	place  string           // the journal position at the start of the run
-	keep   int
-	lost   bool // the journal is missing, but reports of earlier runs exist
-	isBusy bool // a plan found a running apply
-	asked  int  // number of refreshes that --refresh added to Owed
+	locked          *journal.Journal // nil if the run writes nothing
+	journalPosition string           // the journal position at the start of the run
+	keep            int
+	isJournalLost   bool // the journal is missing, but reports of earlier runs exist
+	isBusy          bool // a plan found a running apply
+	manualRefreshes int  // number of refreshes that --refresh added to Owed
 
-	lastChange string         // see model.SavedPlan
-	followed   []model.Record // records from followFacts; a refused run must not write them
-	refusal    *model.Problem // a plan's first "apply will refuse" warning
+	lastChange  string         // see model.SavedPlan
+	factRecords []model.Record // records from updateForFacts; a refused run must not write them
+	refusal     *model.Problem // a plan's first "apply will refuse" warning
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
-func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
+func (r *run) openState(ctx context.Context) (*runState, *exit.Refusal) {
 	l := r.l
 	if r.NoState || l.Manifest.Identity == "" {
 		reason := "a manifest from standard input needs a name to be remembered"
@@ -42,7 +42,7 @@ func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
 			reason = "nothing is remembered and nothing is locked (--no-state)"
 		}
 		r.show.Inform("without state: " + reason)
-		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
+		return &runState{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
 	store, err := l.LocateState(r.StateDir)
 	if err != nil {
@@ -50,7 +50,7 @@ func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
 	}
 	l.Report.State.Dir, l.Store = store.Dir, store
 	l.InputFiles.Load = func() []byte { return l.Store.ReadInputs() }
-	var m *memory
+	var m *runState
 	var refused *exit.Refusal
 	if r.Mode == mode.Plan {
 		m, refused = r.readPlanState(store)
@@ -76,14 +76,14 @@ func (r *run) openState(ctx context.Context) (*memory, *exit.Refusal) {
 
 // readPlanState reads the state for a plan. It warns of everything that would keep an apply from
 // running now.
-func (r *run) readPlanState(store journal.Store) (*memory, *exit.Refusal) {
+func (r *run) readPlanState(store journal.Store) (*runState, *exit.Refusal) {
 	l := r.l
 	snap, err := store.Read()
 	if err != nil {
 		return nil, state.Refuse(err)
 	}
 	l.Report.State.Found = snap.Found
-	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
+	m := &runState{Journal: engine.NoJournal{}, Memory: snap.Memory(), journalPosition: snap.Position(), lastChange: snap.LastChange(), isJournalLost: snap.Lost}
 	if err := store.FindUntrusted(); err != nil {
 		m.warnOfRefusal(l, err.Error(), "")
 	}
@@ -101,8 +101,8 @@ func (r *run) readPlanState(store journal.Store) (*memory, *exit.Refusal) {
 }
 
 // lockState locks and reads the state, for an apply or for settle undo. A pause (settle pause) blocks only an apply.
-func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal.Store, isApply bool) (*memory, *exit.Refusal) {
-	me := j.describeRun(ctx, l)
+func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal.Store, isApply bool) (*runState, *exit.Refusal) {
+	me := j.newLockHolder(ctx, l)
 	me.IsPartial = me.IsPartial || !isApply
 	locked, err := store.Lock(ctx, j.LockTimeout, me)
 	switch {
@@ -124,7 +124,7 @@ func lockState(ctx context.Context, j *Request, l *project.Loaded, store journal
 		return nil, refused
 	}
 	l.Report.State.Found = locked.Found
-	return &memory{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.Keep, place: locked.Position(), lastChange: locked.LastChange(), lost: locked.Lost}, nil
+	return &runState{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.Keep, journalPosition: locked.Position(), lastChange: locked.LastChange(), isJournalLost: locked.Lost}, nil
 }
 
 // checkPaused refuses an apply of a paused manifest.
@@ -149,9 +149,9 @@ func reportOwed(store journal.Store, l *project.Loaded) {
 
 // handleMissingState applies `on_missing_state` if there is no state. It also warns about pending refreshes for resources
 // that are no longer declared.
-func (r *run) handleMissingState(m *memory) *exit.Refusal {
+func (r *run) handleMissingState(m *runState) *exit.Refusal {
 	l := r.l
-	m.followed = m.followFacts(l, false)
+	m.factRecords = m.updateForFacts(l, false)
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
 		if len(l.Facts.Unread) > 0 { // a resource may get this name once the facts are read
 			break
@@ -163,8 +163,8 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 			},
 		})
 	}
-	if m.lost {
-		r.scope.Insist(state.DescribeLostJournal(l.Report.State.Dir),
+	if m.isJournalLost {
+		r.scope.WarnNow(state.DescribeLostJournal(l.Report.State.Dir),
 			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
 	}
 	if l.Report.State.Found {
@@ -179,8 +179,8 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 		return nil
 	}
 	action := cmp.Or(r.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
-	if action == "" && !m.lost && r.InPipeline {
-		r.scope.Insist("no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
+	if action == "" && !m.isJournalLost && r.InPipeline {
+		r.scope.WarnNow("no state of earlier runs in "+l.Report.State.Dir+": "+state.LostRefreshes,
 			"if this is the first run, give --on-missing-state ignore; otherwise --on-missing-state refresh refreshes every subscriber once")
 	}
 	switch action {
@@ -198,7 +198,7 @@ func (r *run) handleMissingState(m *memory) *exit.Refusal {
 
 // recordProgress wraps w so that the lock file lists the running resources. A process that waits for the lock shows that
 // list.
-func (m *memory) recordProgress(shown []model.Resource, w engine.Watch) engine.Watch {
+func (m *runState) recordProgress(shown []model.Resource, w engine.Watch) engine.Watch {
 	if m.locked == nil {
 		return w
 	}
@@ -215,7 +215,7 @@ func (m *memory) recordProgress(shown []model.Resource, w engine.Watch) engine.W
 }
 
 // abandon releases the lock when the run does not start after all.
-func (m *memory) abandon() error {
+func (m *runState) abandon() error {
 	if m.locked == nil {
 		return nil
 	}
@@ -232,23 +232,23 @@ func (j *Request) RecordLateError(ctx context.Context, l *project.Loaded, e exit
 	if err != nil {
 		return
 	}
-	if locked, err := store.Lock(ctx, 0, j.describeRun(ctx, l)); err == nil {
-		m := &memory{locked: locked, keep: j.Keep}
+	if locked, err := store.Lock(ctx, 0, j.newLockHolder(ctx, l)); err == nil {
+		m := &runState{locked: locked, keep: j.Keep}
 		m.close(&e)
 	}
 }
 
 // owed returns the refreshes that are currently pending. If the run writes no state, refreshes requested by --refresh are
 // left out, because they cannot remain pending.
-func (m *memory) owed() []model.OwedRefresh {
+func (m *runState) owed() []model.OwedRefresh {
 	if m.locked == nil {
-		return m.Owed[:len(m.Owed)-m.asked] // --refresh appends at the end
+		return m.Owed[:len(m.Owed)-m.manualRefreshes] // --refresh appends at the end
 	}
 	return m.locked.Memory().Owed
 }
 
 // replay returns the current state from the journal, or an empty state if the run writes no journal.
-func (m *memory) replay() model.Memory {
+func (m *runState) replay() model.Memory {
 	if m.locked == nil {
 		return model.Replay(nil)
 	}
@@ -256,7 +256,7 @@ func (m *memory) replay() model.Memory {
 }
 
 // saveInputs saves which input files the commands of the manifest have read.
-func (m *memory) saveInputs(l *project.Loaded) error {
+func (m *runState) saveInputs(l *project.Loaded) error {
 	if m.locked == nil || !l.InputFiles.HasChanged() {
 		return nil
 	}
@@ -265,7 +265,7 @@ func (m *memory) saveInputs(l *project.Loaded) error {
 
 // close saves the report of an apply and releases the lock. Errors are added to e, so they show in the history and in the
 // exit code.
-func (m *memory) close(e *exit.Ending) {
+func (m *runState) close(e *exit.Ending) {
 	if m.locked == nil {
 		return
 	}

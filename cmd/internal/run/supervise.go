@@ -27,11 +27,11 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 	return supervisor.New(r.scope, logins)
 }
 
-// judgeAndUndo runs the post-apply verification, and rolls the run back if something regressed.
-func (r *run) judgeAndUndo(ctx context.Context) {
-	walked := scope.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
+// verifyAndUndo runs the post-apply verification, and rolls the run back if something regressed.
+func (r *run) verifyAndUndo(ctx context.Context) {
+	walked := scope.LastPass{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
 	walked.WithFacts = r.readFactsOfChecks(ctx)
-	err := r.supervisor.JudgeAndUndo(ctx, walked)
+	err := r.supervisor.VerifyAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)
 }
 

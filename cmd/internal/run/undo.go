@@ -34,7 +34,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		record, l.Refused = r.openRecord(ctx, &q)
 	}
 	if record != nil && r.scope.PassGate(ctx) != nil {
-		record, l.Refused = nil, &exit.Refusal{Code: exit.Failed, Err: scope.ErrBarred}
+		record, l.Refused = nil, &exit.Refusal{Code: exit.Failed, Err: scope.ErrBeforeHookFailed}
 		r.end.Unwritten = r.state.abandon()
 	}
 	r.end.Refused = l.Refused
@@ -52,14 +52,14 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 		Reversers: r.scope.NewTable(l.Redactor).Reversers, Logins: lockout.RuleOnUndo, Redact: l.Redactor.RedactPaths,
 		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
 	})
-	err = errors.Join(err, r.takeCommitBack(record))
+	err = errors.Join(err, r.restorePreviousCommit(record))
 	results := undone.Results
 	l.Report.Undo = undone.Report
 	noteLockOut()
-	r.noteUnaskedChecks(results)
+	r.noteSkippedChecks(results)
 	if !q.IsAutomatic { // an automatic rollback never restores revoked access
 		r.scope.Journal = r.state.locked
-		err = errors.Join(err, lockout.ReportReentries(r.scope, undone.Reentries))
+		err = errors.Join(err, lockout.ReportRestoredAccess(r.scope, undone.Reentries))
 	}
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
 	l.Report.Summary = model.Summarize(r.Mode == mode.Plan, l.Report.Resources, 0)
@@ -75,8 +75,8 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 	return r.end
 }
 
-// noteUnaskedChecks adds a note that no health checks ran after the rollback, because settle undo does not load them.
-func (r *run) noteUnaskedChecks(results []model.Result) {
+// noteSkippedChecks adds a note that no health checks ran after the rollback, because settle undo does not load them.
+func (r *run) noteSkippedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.Store.ReadChecks() != nil {
 		r.scope.Note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
@@ -92,9 +92,9 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 	judge := verdict.New(&scope.Run{Project: onlyTypes, Progress: r.show}, verdict.Options{})
 	judge.Begin(ctx)
 	return func() {
-		for _, a := range judge.Ask(ctx) {
-			if judge.IsWorse(a) {
-				r.scope.Insist(a.DescribeLockOut(), "repair that before you log out")
+		for _, a := range judge.RunChecks(ctx) {
+			if judge.IsRegression(a) {
+				r.scope.WarnNow(a.DescribeLockOut(), "repair that before you log out")
 			}
 		}
 	}
@@ -114,7 +114,7 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 		if err != nil {
 			return nil, state.Refuse(err)
 		}
-		r.state, l.Report.State.Found = &memory{Journal: engine.NoJournal{}, Memory: snap.Memory()}, snap.Found
+		r.state, l.Report.State.Found = &runState{Journal: engine.NoJournal{}, Memory: snap.Memory()}, snap.Found
 	} else {
 		r.state, refused = lockState(ctx, r.Request, l, store, false)
 	}

@@ -48,7 +48,7 @@ func Do(r Request) (string, *exit.Refusal) {
 	case !slices.Contains(runs, r.Run):
 		return "", exit.Refuse(exit.Usage, "run %q has no backup; these have one: %s", r.Run, model.ListPaths(runs))
 	}
-	opts := backup.Options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, Aside: filepath.Join(r.Backups, r.Own)}
+	opts := backup.Options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, OverwriteBackupDir: filepath.Join(r.Backups, r.Own)}
 	for _, path := range r.Paths {
 		if path, err = filepath.Abs(path); err != nil {
 			return "", refuseUnread(err)
@@ -75,7 +75,7 @@ func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {
 	if lacksAttributes(items) {
 		text.WriteString("note: a backup of settle 0.2 lacks owners, groups, modes and times: its files come back as yours, with mode 0600\n")
 	}
-	if _, err := os.Stat(opts.Aside); err == nil && journal.MarkOrphan(opts.Aside, "") == nil {
+	if _, err := os.Stat(opts.OverwriteBackupDir); err == nil && journal.MarkOrphan(opts.OverwriteBackupDir, "") == nil {
 		text.WriteString("note: the replaced files are in the backup " + r.Own + "\n")
 	}
 	if err := r.restoreRecords(opts.Dir, items); err != nil {

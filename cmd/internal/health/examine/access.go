@@ -47,7 +47,7 @@ func (t *accessTest) ask(ctx context.Context, w resources.World) map[string]erro
 		return nil
 	}
 	found := make(chan map[string]error, 1)
-	err := askInTime(ctx, func(ctx context.Context) error {
+	err := runWithTimeout(ctx, func(ctx context.Context) error {
 		found <- t.test(ctx, w)
 		return ctx.Err()
 	})

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// answerTime is the timeout for one health check, including all its tries.
-	answerTime = time.Minute
+	// checkTimeout is the timeout for one health check, including all its tries.
+	checkTimeout = time.Minute
 	// grace is the delay between SIGTERM and SIGKILL after a timeout.
 	grace = 2 * time.Second
 	// maxAtOnce limits how many checks run concurrently.
@@ -34,8 +34,8 @@ type failure struct {
 	since time.Time
 }
 
-// askAll runs the stored health checks concurrently, and returns the failures sorted by id.
-func askAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
+// runAll runs the stored health checks concurrently, and returns the failures sorted by id.
+func runAll(ctx context.Context, w resources.World, all []model.Question, access *accessTest) (failures []failure) {
 	w.Grace = grace
 	asker := resources.NewTable(w).Asker
 	var (
@@ -60,7 +60,7 @@ func askAll(ctx context.Context, w resources.World, all []model.Question, access
 			beside.Go(func() {
 				slots <- struct{}{}
 				defer func() { <-slots }()
-				note(q, askInTime(ctx, func(ctx context.Context) error { return ask(ctx, asker, q) }))
+				note(q, runWithTimeout(ctx, func(ctx context.Context) error { return ask(ctx, asker, q) }))
 			})
 		}
 	}
@@ -85,10 +85,10 @@ func ask(ctx context.Context, asker resources.Asker, q model.Question) error {
 	return verdict.Try(ctx, model.Check{Spec: spec, Tries: q.Tries, TrySleep: q.TrySleep, Passes: q.Passes})
 }
 
-// askInTime runs ask with the timeout answerTime. It does not wait for an unkillable process, such as one stuck on a dead
+// runWithTimeout runs ask with the timeout checkTimeout. It does not wait for an unkillable process, such as one stuck on a dead
 // mount.
-func askInTime(ctx context.Context, ask func(context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, answerTime)
+func runWithTimeout(ctx context.Context, ask func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	answer := make(chan error, 1)
 	go func() { answer <- ask(ctx) }()
@@ -97,13 +97,13 @@ func askInTime(ctx context.Context, ask func(context.Context) error) error {
 		if err == nil || ctx.Err() == nil {
 			return err
 		}
-	case <-time.After(answerTime + 2*grace):
+	case <-time.After(checkTimeout + 2*grace):
 	}
 	return errNoAnswer
 }
 
 // shorten redacts text, truncates it and collapses it to one line.
-func shorten(text string, secrets health.Sums) string {
+func shorten(text string, secrets health.SecretDigests) string {
 	const margin = 64 // extra bytes, to recognize a secret that straddles the cut
 	isLong := len(text) > maxText+margin
 	if isLong {

@@ -48,7 +48,7 @@ func TestOneCauseGivesOneFault(t *testing.T) {
 	} {
 		r := &runs{}
 		r.addFailed(&model.Report{Resources: c.applied}, nil, now)
-		faults, pending := r.judge(c.failures, now)
+		faults, pending := r.groupFaults(c.failures, now)
 		var got []string
 		for _, f := range append(r.faults, faults...) {
 			got = append(got, fmt.Sprintf("%s%v", f.ID, f.Also))
@@ -66,8 +66,8 @@ func TestAManifestThatDoesNotLoadExplainsOnlyTheAlertOfAPull(t *testing.T) {
 	const timer = "service#job-settle-pull-site.timer"
 	r := &runs{}
 	r.add(idManifest, time.Time{}, "")
-	r.judge([]failure{{Question: model.Question{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}}, time.Time{})
-	faults, _ := r.judge([]failure{{Question: model.Question{ID: timer, Kind: model.AskService}}}, time.Time{})
+	r.groupFaults([]failure{{Question: model.Question{ID: "alert:due", Kind: model.AskCheck, Causes: []string{timer}}}}, time.Time{})
+	faults, _ := r.groupFaults([]failure{{Question: model.Question{ID: timer, Kind: model.AskService}}}, time.Time{})
 	if waiting := r.listWaiting(); len(faults) != 1 || fmt.Sprint(waiting) != "[alert:due]" {
 		t.Errorf("got the faults %v, and %v waits", faults, waiting)
 	}
@@ -81,7 +81,7 @@ func TestAQuestionThatHangsHasFailed(t *testing.T) {
 			"until its context ends": func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
 			"for ever":               func(context.Context) error { <-stuck; return nil },
 		} {
-			if err := askInTime(t.Context(), ask); !errors.Is(err, errNoAnswer) {
+			if err := runWithTimeout(t.Context(), ask); !errors.Is(err, errNoAnswer) {
 				t.Errorf("%s: got %v", name, err)
 			}
 		}
@@ -89,7 +89,7 @@ func TestAQuestionThatHangsHasFailed(t *testing.T) {
 }
 
 func TestATextIsOneShortLine(t *testing.T) {
-	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), health.Sums{})
+	got := shorten("a\n\tb\xff "+strings.Repeat("é", 1000), health.SecretDigests{})
 	if !strings.HasPrefix(got, "a b é") || !strings.HasSuffix(got, "é…") || len(got) > maxText+len("…") {
 		t.Errorf("got %q", got)
 	}

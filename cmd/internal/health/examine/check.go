@@ -25,14 +25,14 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	runs := findRunFaults(store, stored, now)
 	h.IsApplying, h.IsPaused = runs.isApplying, runs.isPaused
 	if stored == nil {
-		h.Faults = append(runs.faults, NewUnapplied(now, "no apply has stored what to ask"))
+		h.Faults = append(runs.faults, NewNoChecksFault(now, "no apply has stored what to ask"))
 		h.ExitCode = exit.Failed
 		return h
 	}
 	last := health.DecodeAnswers(store.ReadAnswers())
 	next := health.Answers{Time: now, Failing: map[string]time.Time{}}
 	access := newAccessTest(store, last.AccessPassed, runs.changed, now)
-	failures := askAll(ctx, w, stored.Questions, access)
+	failures := runAll(ctx, w, stored.Questions, access)
 	if ctx.Err() != nil {
 		return h
 	}
@@ -44,7 +44,7 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	}
 	h.Questions, h.NotAsked = count(stored.Questions)
 	h.Questions += access.count()
-	next.Faults, h.Pending = runs.judge(failures, now)
+	next.Faults, h.Pending = runs.groupFaults(failures, now)
 	for _, id := range runs.listWaiting() {
 		delete(next.Failing, id)
 	}
@@ -58,8 +58,8 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	return h
 }
 
-// NewUnapplied returns the fault for a host that has no stored health checks.
-func NewUnapplied(now time.Time, why string) model.Fault {
+// NewNoChecksFault returns the fault for a host that has no stored health checks.
+func NewNoChecksFault(now time.Time, why string) model.Fault {
 	return model.Fault{ID: idQuestions, Since: now, Text: why + ": settle check needs one apply of the whole manifest, by settle 0.6 or later"}
 }
 

@@ -97,7 +97,7 @@ func TestWhatIsAFault(t *testing.T) {
 		{"a check that has failed is not stored", events{checked, asks{}}, "0"},
 
 		{"a change is held", events{ok, asks{}, held{}}, "1 run:held@60m"},
-		{"a further hold keeps its id when the first one has ended", events{ok, asks{}, held{IsFurther: true}}, "1 run:held:" + heldRun + "@60m"},
+		{"a further hold keeps its id when the first one has ended", events{ok, asks{}, held{OverlapsEarlierHold: true}}, "1 run:held:" + heldRun + "@60m"},
 		{"the hold tells of the run that was undone", events{undone, asks{}, held{}}, "1 run:held@60m"},
 		{"and of the failure that it holds", events{failedHeld, asks{}, held{IsOfFailure: true}}, "1 run:held@60m"},
 		{"but of no other failure", events{failed, asks{}, held{}}, "1 run:held@60m exec#a@5m"},

@@ -10,7 +10,7 @@ import (
 )
 
 // addDeviations adds the ways in which a host can differ from the project even after a successful apply.
-func (p *past) addDeviations(h *health.Status, store journal.Store) {
+func (p *runHistory) addDeviations(h *health.Status, store journal.Store) {
 	visit := identity.DecodeVisit(store.ReadVisit())
 	h.DifferingFacts = visit.Differing
 	if visit.Twin != "" && store.Named(visit.Twin).IsIdleSince(visit.TwinSince) {
@@ -21,7 +21,7 @@ func (p *past) addDeviations(h *health.Status, store journal.Store) {
 
 // listKept returns the orphaned firewall rules that the last apply did not remove, except those whose record was dropped
 // since.
-func (p *past) listKept(store journal.Store) []model.LeftBehind {
+func (p *runHistory) listKept(store journal.Store) []model.LeftBehind {
 	return slices.DeleteFunc(store.ReadKeptGates(), func(l model.LeftBehind) bool {
 		return l.IsOfOther || !slices.ContainsFunc(p.snap.Memory().Creations, func(c *model.Creation) bool { return c.ID == l.ID })
 	})

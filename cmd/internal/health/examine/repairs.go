@@ -9,7 +9,7 @@ import (
 )
 
 // listRepaired returns the ids of the resources whose drift a run has corrected since the given time.
-func (p *past) listRepaired(since time.Time) (ids []string) {
+func (p *runHistory) listRepaired(since time.Time) (ids []string) {
 	for i := range p.runs {
 		run := &p.runs[i]
 		if run.Started.Before(since) || run.Summary.Count[model.Changed] == 0 {
@@ -36,7 +36,7 @@ func repeats(run, before *model.RunRecord) bool {
 	if run.Timer == "" || run.Commit == "" {
 		return false
 	}
-	return run.Commit == before.Commit && before.IsWhole() && judgeRun(before) == health.HostOK
+	return run.Commit == before.Commit && before.IsWhole() && stateOfRun(before) == health.HostOK
 }
 
 func isRepair(r *model.ResourceReport, isRepeated bool) bool {

@@ -61,7 +61,7 @@ func findRunFaults(store journal.Store, stored *health.Questions, now time.Time)
 	if report := p.readReport(h.Last); report != nil {
 		r.addFailed(report, stored, h.Last.Ended())
 	}
-	if since := findWait(&h); !since.IsZero() && now.Sub(since) >= maxWait {
+	if since := findPullWaitStart(&h); !since.IsZero() && now.Sub(since) >= maxWait {
 		r.add(idPull, since, "the pull waits for the commit that was last applied; push it, or apply the commit of the branch with --older")
 	}
 	if r.isApplying && now.Sub(h.Running.Started) >= maxApply {
@@ -81,7 +81,7 @@ func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time
 			continue
 		}
 		id := idHeld
-		if hold.IsFurther {
+		if hold.OverlapsEarlierHold {
 			id += ":" + hold.Run
 		}
 		ofRun := slices.DeleteFunc(slices.Clone(described), func(h model.SingleHold) bool { return h.Run != hold.Run })
@@ -91,7 +91,7 @@ func (r *runs) addHolds(holds undo.Holds, described []model.SingleHold, now time
 }
 
 // findLastChange returns the end of the last run that changed something or failed, or zero.
-func (p *past) findLastChange() time.Time {
+func (p *runHistory) findLastChange() time.Time {
 	for _, run := range slices.Backward(p.runs) {
 		if !run.Converged() {
 			return run.Ended()
@@ -100,8 +100,8 @@ func (p *past) findLastChange() time.Time {
 	return time.Time{}
 }
 
-// findWait returns since when pulls have waited for a manually applied commit to be pushed, or zero.
-func findWait(h *health.Status) time.Time {
+// findPullWaitStart returns since when pulls have waited for a manually applied commit to be pushed, or zero.
+func findPullWaitStart(h *health.Status) time.Time {
 	if h.Rejected == nil {
 		return time.Time{}
 	}
@@ -109,7 +109,7 @@ func findWait(h *health.Status) time.Time {
 }
 
 func (r *runs) add(id string, since time.Time, text string) {
-	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, health.Sums{})}) // stored messages are already redacted
+	r.faults = append(r.faults, model.Fault{ID: id, Since: since, Text: shorten(text, health.SecretDigests{})}) // stored messages are already redacted
 }
 
 // addFailed adds faults for the resources that failed in the last apply, and for failed checks that `settle check` does not
@@ -125,15 +125,15 @@ func (r *runs) addFailed(report *model.Report, stored *health.Questions, ended t
 		}
 	}
 	for _, c := range report.Checks {
-		if c.Status == model.CheckFailed && stored.Has(c.ID) && !stored.Asks(c.ID) {
+		if c.Status == model.CheckFailed && stored.Has(c.ID) && !stored.RunsCurrentVersion(c.ID) {
 			r.add(c.ID, ended, "a check has failed in the last apply: "+c.Reason)
 		}
 	}
 }
 
-// judge turns failed checks into faults, one per root cause. An alert is pending until it has failed for its `for`
+// groupFaults turns failed checks into faults, one per root cause. An alert is pending until it has failed for its `for`
 // duration.
-func (r *runs) judge(failures []failure, now time.Time) (faults, pending []model.Fault) {
+func (r *runs) groupFaults(failures []failure, now time.Time) (faults, pending []model.Fault) {
 	isOfCheck := func(f failure) bool { return f.Kind == model.AskCheck }
 	ofResources := slices.DeleteFunc(slices.Clone(failures), isOfCheck)
 	ofChecks := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !isOfCheck(f) })

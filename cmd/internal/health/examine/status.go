@@ -24,8 +24,8 @@ type StatusOptions struct {
 	WithRuns       bool // include past runs and their reports, for HTML output
 }
 
-// past is the stored history of earlier runs.
-type past struct {
+// runHistory is the stored history of earlier runs.
+type runHistory struct {
 	snap    *journal.Snapshot
 	runs    []model.RunRecord  // oldest first
 	refused []model.RefusedRun // oldest first
@@ -39,10 +39,10 @@ func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) healt
 		return h
 	}
 	h.IsOutOfService = o.IsOutOfService
-	addDueWork(&h, p.snap.Memory())
+	addPendingWork(&h, p.snap.Memory())
 	p.addDeviations(&h, store)
 	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))
-	h.Timer = p.judgeTimer(ctx, store.Identity, h.Rejected)
+	h.Timer = p.readTimerStatus(ctx, store.Identity, h.Rejected)
 	addFaults(ctx, &h, store)
 	h.ExitCode = chooseExitCode(&h)
 	if o.WithRuns {
@@ -52,7 +52,7 @@ func ReadStatus(ctx context.Context, store journal.Store, o StatusOptions) healt
 }
 
 // readRuns derives a status from the stored runs. The returned *past is nil if the state cannot be read.
-func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
+func readRuns(store journal.Store, now time.Time) (health.Status, *runHistory) {
 	snap, err := store.Read()
 	if err != nil {
 		return health.NewUnknown(err.Error()), nil
@@ -64,7 +64,7 @@ func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 	if h.Pause, err = store.Paused(now); err != nil {
 		return health.NewUnknown(err.Error()), nil
 	}
-	p := &past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
+	p := &runHistory{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
 	p.addLastApply(&h)
 	p.addLaterRun(&h)
 	p.holds = undo.DecodeHolds(store.ReadHold())
@@ -73,7 +73,7 @@ func readRuns(store journal.Store, now time.Time) (health.Status, *past) {
 }
 
 // addLastApply sets the host state from the last apply without --only or tags.
-func (p *past) addLastApply(h *health.Status) {
+func (p *runHistory) addLastApply(h *health.Status) {
 	h.Last = p.snap.LastWhole()
 	h.Rejected = p.findRefusedAfter(h.Last, isRejection)
 	if refused := p.findRefusedAfter(h.Last, isFailure); refused != nil {
@@ -81,13 +81,13 @@ func (p *past) addLastApply(h *health.Status) {
 		h.Error, h.Problem = refused.Error, refused.Problem
 		return
 	}
-	h.State = judgeRun(h.Last)
+	h.State = stateOfRun(h.Last)
 	if report := p.readReport(h.Last); report != nil {
 		addReport(h, report)
 	}
 }
 
-func judgeRun(run *model.RunRecord) health.HostState {
+func stateOfRun(run *model.RunRecord) health.HostState {
 	switch {
 	case run == nil:
 		return health.HostNew
@@ -115,7 +115,7 @@ func isFailure(r *model.RefusedRun) bool { return *r.ExitCode != exit.Later && !
 
 // findRefusedAfter returns the newest refused full apply that followed last and satisfies isOfKind, or nil. last may be
 // nil.
-func (p *past) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.RefusedRun) bool) *model.RefusedRun {
+func (p *runHistory) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.RefusedRun) bool) *model.RefusedRun {
 	id := ""
 	if last != nil {
 		id = last.Run
@@ -129,7 +129,7 @@ func (p *past) findRefusedAfter(last *model.RunRecord, isOfKind func(*model.Refu
 }
 
 // readReport returns the stored report of run, or nil. A successful run without changes stores none. run may be nil.
-func (p *past) readReport(run *model.RunRecord) *model.Report {
+func (p *runHistory) readReport(run *model.RunRecord) *model.Report {
 	if run == nil || run.Converged() {
 		return nil
 	}
@@ -154,7 +154,7 @@ func addReport(h *health.Status, report *model.Report) {
 
 // addLaterRun adds the newest run if it is still running or had --only or tags. An undo is reported through its undo hold
 // instead.
-func (p *past) addLaterRun(h *health.Status) {
+func (p *runHistory) addLaterRun(h *health.Status) {
 	if len(p.runs) == 0 {
 		return
 	}
@@ -179,12 +179,12 @@ func addHolds(h *health.Status, holds undo.Holds) {
 		all = append(all, held)
 	}
 	h.Held = model.JoinHolds(all)
-	if holds.HoldWholeRuns() && !h.IsRefused {
+	if holds.ApplyToFullRuns() && !h.IsRefused {
 		h.State = health.HostHeld
 	}
 }
 
-func addDueWork(h *health.Status, memory model.Memory) {
+func addPendingWork(h *health.Status, memory model.Memory) {
 	for _, owed := range memory.Owed {
 		h.Owed = append(h.Owed, owed.ID)
 	}
@@ -213,7 +213,7 @@ func chooseExitCode(h *health.Status) int {
 const maxResources = 20_000
 
 // listRuns returns the past runs with their reports, newest first.
-func (p *past) listRuns() (runs []runinfo.PastRun) {
+func (p *runHistory) listRuns() (runs []runinfo.PastRun) {
 	resources := 0
 	for _, record := range slices.Backward(p.runs) {
 		run := runinfo.PastRun{RunRecord: record}

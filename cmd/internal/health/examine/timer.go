@@ -15,17 +15,17 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// judgeTimer returns the status of the timer that applies the manifest, or nil if none is enabled. rejected is
+// readTimerStatus returns the status of the timer that applies the manifest, or nil if none is enabled. rejected is
 // health.Status.Rejected.
-func (p *past) judgeTimer(ctx context.Context, identity string, rejected *model.RefusedRun) *health.TimerStatus {
+func (p *runHistory) readTimerStatus(ctx context.Context, identity string, rejected *model.RefusedRun) *health.TimerStatus {
 	heard := p.findTimerRun()
 	unit := heard.Timer
-	found := timer.Ask(ctx, unit)
+	found := timer.ReadState(ctx, unit)
 	if unit == "" {
-		unit, found = timer.Packaged, askPackaged(ctx, identity)
+		unit, found = timer.Packaged, readPackagedTimer(ctx, identity)
 	}
 	if found == nil {
-		unit, found = p.askPulling(ctx)
+		unit, found = p.findPullTimer(ctx)
 	}
 	if found == nil {
 		return nil
@@ -53,7 +53,7 @@ func chooseTimerState(found *timer.State, heard *model.RunRecord, rejected *mode
 
 // findTimerRun returns the last run started by a timer. If there is none, it returns the last local run, because the timer
 // may start a settle version that does not record timers.
-func (p *past) findTimerRun() (heard model.RunRecord) {
+func (p *runHistory) findTimerRun() (heard model.RunRecord) {
 	runs := slices.Clone(p.runs)
 	for i := range p.refused {
 		runs = append(runs, p.refused[i].RunRecord)
@@ -67,15 +67,15 @@ func (p *past) findTimerRun() (heard model.RunRecord) {
 	return heard
 }
 
-// askPackaged returns the state of the packaged settle.timer if it may be meant for this manifest, which it has never
+// readPackagedTimer returns the state of the packaged settle.timer if it may be meant for this manifest, which it has never
 // applied. Otherwise it returns nil.
-func askPackaged(ctx context.Context, identity string) *timer.State {
+func readPackagedTimer(ctx context.Context, identity string) *timer.State {
 	text, err := bounded.ReadFile(timer.PackagedManifest, bounded.Text)
 	name := project.RecoverHead(manifests.Source{Bytes: text}).PlainName
 	if err == nil && identity != name && identity != timer.PackagedManifest {
 		return nil
 	}
-	found := timer.Ask(ctx, timer.Packaged)
+	found := timer.ReadState(ctx, timer.Packaged)
 	if os.IsNotExist(err) && found != nil && found.HasStarted { // a systemd drop-in points it at another manifest
 		return nil
 	}
@@ -88,15 +88,15 @@ const pullPrefix = "job-settle-pull-"
 // isPullTimer reports whether resource id is a timer of the `pull` role.
 func isPullTimer(id string) bool { return strings.HasPrefix(id, "service#"+pullPrefix) }
 
-// askPulling returns the manifest's enabled `pull` timer, or nil. No run records that timer until one of its fetches
+// findPullTimer returns the manifest's enabled `pull` timer, or nil. No run records that timer until one of its fetches
 // succeeds.
-func (p *past) askPulling(ctx context.Context) (string, *timer.State) {
+func (p *runHistory) findPullTimer(ctx context.Context) (string, *timer.State) {
 	for _, created := range p.snap.Memory().Creations {
 		unit := strings.TrimPrefix(created.ID, "service#")
 		if !isPullTimer(created.ID) {
 			continue
 		}
-		if found := timer.Ask(ctx, unit); found != nil {
+		if found := timer.ReadState(ctx, unit); found != nil {
 			return unit, found
 		}
 	}

@@ -1,4 +1,4 @@
-// Package timer queries systemd about timers and failed units. Package run calls [FindOwn] to record which timer started
+// Package timer queries systemd about timers and failed units. Package run calls [FindStartingTimer] to record which timer started
 // it, and package examine calls [Ask] and [ListFailed].
 package timer
 
@@ -27,9 +27,9 @@ const suffix = ".timer"
 // enabledDirs contain the symlinks that enable systemd units.
 var enabledDirs = []string{"/etc/systemd/system", "/run/systemd/system"}
 
-// FindOwn returns the timer that started this process, or "". Starting a timer's service by hand counts too, because the
+// FindStartingTimer returns the timer that started this process, or "". Starting a timer's service by hand counts too, because the
 // service then does the same work.
-func FindOwn() string {
+func FindStartingTimer() string {
 	if name := os.Getenv(Variable); name != "" {
 		return name
 	}
@@ -80,8 +80,8 @@ type State struct {
 	Tried      time.Time // last attempt to start the service; zero if none since boot
 }
 
-// Ask returns the state of a timer, or nil if the timer is not enabled or systemd does not respond.
-func Ask(ctx context.Context, unit string) *State {
+// ReadState returns the state of a timer, or nil if the timer is not enabled or systemd does not respond.
+func ReadState(ctx context.Context, unit string) *State {
 	if !strings.HasSuffix(unit, suffix) || !isEnabled(unit) {
 		return nil
 	}

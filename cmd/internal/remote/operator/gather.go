@@ -159,7 +159,7 @@ func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) m
 		redact := func(text string) string { return g.load.Redactor(&due[n], true).Redact(text) }
 		for _, name := range names {
 			fact := manifests.PeerFact{Host: due[n].ID, Name: name}
-			if offer, has := r.Offers[name]; has && g.Take(fact, offer.Screen(redact)) {
+			if offer, has := r.Offers[name]; has && g.Take(fact, offer.RejectSecrets(redact)) {
 				changed[fact] = true
 			}
 		}

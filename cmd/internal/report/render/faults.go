@@ -33,7 +33,7 @@ func FaultsText(hosts []health.Faults, o Options) (text []byte) {
 
 func sumUpFaults(h *health.Faults, o Options) string {
 	var line string
-	switch state := h.Judge(); state {
+	switch state := h.DisplayState(); state {
 	case health.HostUnreachable:
 		return o.paint(yellow, string(state)) + "  " + escape.Text(h.Error)
 	case health.HostUnknown:
@@ -51,7 +51,7 @@ type faultRow [3]string
 
 func listFaultRows(h *health.Faults, isQuiet bool) (rows []faultRow) {
 	for _, f := range h.Faults {
-		also := textIf(len(f.Also) > 0, " (also fails: "+health.ListSome(f.Also)+")")
+		also := textIf(len(f.Also) > 0, " (also fails: "+health.AbbreviateIDs(f.Also)+")")
 		rows = append(rows, faultRow{f.ID, describeSpan(h.Time.Sub(f.Since)), f.Text + also})
 	}
 	if isQuiet {

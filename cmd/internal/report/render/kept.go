@@ -21,5 +21,5 @@ func listQuietNotes(r *model.Report, o Options) (texts []string) {
 }
 
 func remarkOnKept(h *health.Status) string {
-	return textIf(len(h.Kept) > 0, "left behind to keep ssh open: "+health.ListSome(nameLeftBehind(h.Kept)))
+	return textIf(len(h.Kept) > 0, "left behind to keep ssh open: "+health.AbbreviateIDs(nameLeftBehind(h.Kept)))
 }

@@ -40,7 +40,7 @@ func StatusPage(name string, now time.Time, hosts []health.Status) []byte {
 	first := 0
 	for i := range hosts {
 		h := &hosts[i]
-		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.Judge()).tone}
+		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.DisplayState()).tone}
 		host.Runs = host.Index.addRuns(name, h.Runs, first, maxIndexResources/len(hosts))
 		first += len(h.Runs)
 		for n := range host.Runs {
@@ -63,10 +63,10 @@ func StatusPage(name string, now time.Time, hosts []health.Status) []byte {
 func countStates(hosts []health.Status) (counts []stateCount) {
 	byState := map[health.HostState]int{}
 	for i := range hosts {
-		byState[hosts[i].Judge()]++
+		byState[hosts[i].DisplayState()]++
 	}
 	for _, state := range []health.HostState{
-		health.HostMistaken, health.HostFailed, health.HostHeld, health.HostFaulty, health.HostUnknown,
+		health.HostWrongMachine, health.HostFailed, health.HostHeld, health.HostFaulty, health.HostUnknown,
 		health.HostUnreachable, health.HostNew, health.HostDeferred, health.HostOK,
 	} {
 		if n := byState[state]; n > 0 {

@@ -19,7 +19,7 @@ type statusLine struct {
 }
 
 func newStatusLine(h *health.Status) statusLine {
-	line := statusLine{Host: escape.Text(h.Host), State: escape.Text(string(h.Judge()))}
+	line := statusLine{Host: escape.Text(h.Host), State: escape.Text(string(h.DisplayState()))}
 	if h.Last != nil {
 		line.Age, line.By = describeAge(h.Time.Sub(h.Last.Ended())), escape.Text(nameStarter(h.Last))
 		line.Commit = escape.Text(describeCommit(h))
@@ -54,7 +54,7 @@ func StatusText(hosts []health.Status, o Options) (text []byte) {
 		for n, cell := range row {
 			padding := strings.Repeat(" ", widths[n]-columns.Cells(cell))
 			if n == stateColumn {
-				cell = o.paint(styleState(hosts[i].Judge()).color, cell)
+				cell = o.paint(styleState(hosts[i].DisplayState()).color, cell)
 			}
 			line, used = line+cell+padding, used+widths[n]
 		}
@@ -74,7 +74,7 @@ func styleState(s health.HostState) stateStyle {
 	switch s {
 	case health.HostOK:
 		return stateStyle{green, "run"}
-	case health.HostFailed, health.HostHeld, health.HostUnknown, health.HostFaulty, health.HostMistaken:
+	case health.HostFailed, health.HostHeld, health.HostUnknown, health.HostFaulty, health.HostWrongMachine:
 		return stateStyle{red, "bad"}
 	}
 	return stateStyle{yellow, "change"}

@@ -34,7 +34,7 @@ func remarkOnFailure(h *health.Status) string {
 	case h.Problem != nil, h.Error != "":
 		return runinfo.DescribeRefusal(h.Error, h.Problem)
 	case len(h.Failed) > 0:
-		return health.ListSome(h.Failed) + " failed"
+		return health.AbbreviateIDs(h.Failed) + " failed"
 	case h.State != health.HostFailed || h.Last == nil:
 		return ""
 	case h.Last.ExitCode == nil:
@@ -67,7 +67,7 @@ func remarkOnUnits(h *health.Status) string {
 	units := slices.DeleteFunc(slices.Clone(h.FailedUnits), func(unit string) bool {
 		return h.Timer != nil && h.Timer.State == health.TimerFailed && unit == h.Timer.Service
 	})
-	return textIf(len(units) > 0, "systemd reports "+health.ListSome(units)+" as failed")
+	return textIf(len(units) > 0, "systemd reports "+health.AbbreviateIDs(units)+" as failed")
 }
 
 func remarkOnRejected(h *health.Status) string {
@@ -83,7 +83,7 @@ func remarkOnRejected(h *health.Status) string {
 }
 
 func remarkOnFacts(h *health.Status) string {
-	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+health.ListSome(h.DifferingFacts)+": gather and apply")
+	return textIf(len(h.DifferingFacts) > 0, "other hosts read a former "+health.AbbreviateIDs(h.DifferingFacts)+": gather and apply")
 }
 
 func remarkOnPartial(h *health.Status) string {
@@ -122,7 +122,7 @@ func remarkOnPause(h *health.Status) string {
 func remarkOnService(h *health.Status) string { return textIf(h.IsOutOfService, "out of service") }
 
 func remarkOnOwed(h *health.Status) string {
-	return textIf(len(h.Owed) > 0, "a refresh is owed to "+health.ListSome(h.Owed))
+	return textIf(len(h.Owed) > 0, "a refresh is owed to "+health.AbbreviateIDs(h.Owed))
 }
 
 func remarkOnReboot(h *health.Status) string { return textIf(h.NeedsReboot, "a reboot is due") }

@@ -41,10 +41,10 @@ type Item struct {
 
 // Options configure a restore.
 type Options struct {
-	Dir   string   // the backup directory
-	Paths []string // absolute paths to restore; empty means all
-	Force bool     // overwrite existing files and symlinks
-	Aside string   // backup directory for the files that Force overwrites
+	Dir                string   // the backup directory
+	Paths              []string // absolute paths to restore; empty means all
+	Force              bool     // overwrite existing files and symlinks
+	OverwriteBackupDir string   // backup directory for the files that Force overwrites
 }
 
 // Select returns the backup entries at or below opts.Paths, and their parent directories.
@@ -66,7 +66,7 @@ func Select(opts Options) ([]Item, error) {
 			items = append(items, Item{Saved: s, Status: Listed})
 		}
 	}
-	followOwners(items)
+	remapOwners(items)
 	return items, nil
 }
 
@@ -107,19 +107,19 @@ func put(item *Item, opts Options) (Status, error) {
 		return Failed, err
 	}
 	was, err := describe(item, filepath.Join(opts.Dir, item.Path))
-	noteCaller(item)
+	fallBackToCurrentUser(item)
 	switch {
 	case err != nil:
 		return Failed, err
 	case have.Kind == disk.Missing:
-	case isThere(item, &have, &was):
+	case hasSavedContent(item, &have, &was):
 		return Unchanged, nil
 	case !opts.Force:
 		return Exists, nil
 	case have.Kind == disk.Directory:
 		return Failed, errors.New("a directory is in its place: move it away first")
 	default:
-		err = files.Backup(item.Path, opts.Aside)
+		err = files.Backup(item.Path, opts.OverwriteBackupDir)
 	}
 	if err == nil {
 		_, _, err = new(files.Disk()).PutBack(item.Path, was, have)
@@ -151,8 +151,8 @@ func describe(item *Item, saved string) (was disk.Former, err error) {
 	return was, err
 }
 
-// noteCaller makes the current user the owner of item if that user may not chown it to the original owner.
-func noteCaller(item *Item) {
+// fallBackToCurrentUser makes the current user the owner of item if that user may not chown it to the original owner.
+func fallBackToCurrentUser(item *Item) {
 	a := item.Attributes
 	if a == nil || item.IsAbove || files.MayGive(&a.UID, &a.GID) == nil {
 		return
@@ -171,9 +171,9 @@ func copyFile(to io.Writer, path string) error {
 	return err
 }
 
-// isThere reports whether the item's path already has the saved content. For a parent directory, a symlink to a directory
+// hasSavedContent reports whether the item's path already has the saved content. For a parent directory, a symlink to a directory
 // counts too.
-func isThere(item *Item, have *disk.State, was *disk.Former) bool {
+func hasSavedContent(item *Item, have *disk.State, was *disk.Former) bool {
 	switch {
 	case item.Kind == disk.Directory:
 		info, err := os.Stat(item.Path)

@@ -11,9 +11,9 @@ const (
 	setGID = 0o2000
 )
 
-// followOwners updates each item's uid and gid to the ids that the saved user and group have now. If the account is gone,
+// remapOwners updates each item's uid and gid to the ids that the saved user and group have now. If the account is gone,
 // the item goes to the current user, so that an account that reuses the id does not get the file.
-func followOwners(items []Item) {
+func remapOwners(items []Item) {
 	type answer struct {
 		id        uint32
 		objection string

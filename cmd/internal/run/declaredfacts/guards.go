@@ -43,9 +43,9 @@ func (g *Guards) Expire() {
 	}
 }
 
-// Remember wraps decode so that the guards of a role instance run only once for all of its resources, even across passes.
+// CachePerInstance wraps decode so that the guards of a role instance run only once for all of its resources, even across passes.
 // Otherwise the changes of the first pass could make a guard skip the remaining resources.
-func (g *Guards) Remember(decode func(*model.Body) Check) func(*model.Body) Check {
+func (g *Guards) CachePerInstance(decode func(*model.Body) Check) func(*model.Body) Check {
 	return func(b *model.Body) Check {
 		instance, check := b.Ref, decode(b)
 		return func(ctx context.Context, ask model.Ask) (model.Decision, error) {

@@ -24,9 +24,9 @@ type Offer struct {
 	Problem    string `json:"problem"`
 }
 
-// Screen replaces the offer with an error if its value contains a secret. Both the host and the controller call it, because
+// RejectSecrets replaces the offer with an error if its value contains a secret. Both the host and the controller call it, because
 // each has secrets that the other lacks.
-func (o Offer) Screen(redact func(string) string) Offer {
+func (o Offer) RejectSecrets(redact func(string) string) Offer {
 	if o.Problem != "" {
 		return Offer{Problem: redact(o.Problem)}
 	}

@@ -58,9 +58,9 @@ func (f *Facts) ListReadable(saved *model.SavedPlan) (readable []model.Fact, req
 	return readable, required
 }
 
-// ReadSettled reads each fact in list whose required resources need no change, and reports whether it read any. planned
+// ReadReady reads each fact in list whose required resources need no change, and reports whether it read any. planned
 // contains the plan results for those resources. A failed or skipped resource counts as needing a change.
-func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []model.Result) (hasRead bool) {
+func (f *Facts) ReadReady(ctx context.Context, list []model.Fact, planned []model.Result) (hasRead bool) {
 	if f.due == nil {
 		f.due, f.runs = map[string]bool{}, map[string]bool{}
 	}
@@ -100,9 +100,9 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 	return hasRead
 }
 
-// FindUnsteady returns the name of a fact whose value may be stale if the resources are applied a second time, or "". That
+// FindStale returns the name of a fact whose value may be stale if the resources are applied a second time, or "". That
 // is the case if the fact requires a resource, which may run again, or if rereading it gives a different value.
-func (f *Facts) FindUnsteady(ctx context.Context) string {
+func (f *Facts) FindStale(ctx context.Context) string {
 	for _, fact := range f.read {
 		if len(fact.After) > 0 {
 			return fact.Name
@@ -137,9 +137,9 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 	}
 }
 
-// Loaded stores the facts that a manifest load left unread, and fills in the model.Waiting of each resource that depends on
+// SetUnread stores the facts that a manifest load left unread, and fills in the model.Waiting of each resource that depends on
 // them. It returns the errors of failed facts that no resource will report.
-func (f *Facts) Loaded(m *model.Manifest, unread []model.Fact) (unreported []error) {
+func (f *Facts) SetUnread(m *model.Manifest, unread []model.Fact) (unreported []error) {
 	f.Unread = unread
 	if len(unread) == 0 {
 		return nil
@@ -190,12 +190,12 @@ func (f *Facts) explain(w *model.Waiting, fact model.Fact) {
 	}
 }
 
-// Abandon makes every resource that depends on an unread fact fail with err.
-func (f *Facts) Abandon(m *model.Manifest, err error) {
+// FailUnread makes every resource that depends on an unread fact fail with err.
+func (f *Facts) FailUnread(m *model.Manifest, err error) {
 	for i := range f.Unread {
 		f.Unread[i].Err = cmp.Or(f.Unread[i].Err, err)
 	}
-	f.Loaded(m, f.Unread)
+	f.SetUnread(m, f.Unread)
 }
 
 // listWaiting returns the placeholders of the resources that depend on an unread fact, by resource index.

@@ -8,15 +8,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Succeed returns the selected resources of whole, the manifest reloaded with new facts. last is the previous load, and
+// Reselect returns the selected resources of whole, the manifest reloaded with new facts. last is the previous load, and
 // before is the selection from it. A resource that replaces a placeholder inherits the placeholder's decision in planned,
 // which may be nil.
-func (f *Facts) Succeed(last, before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
+func (f *Facts) Reselect(last, before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
 	if f.Waited == nil {
 		f.Waited = map[string]bool{}
 	}
 	tasks := mapTasks(last, whole)
-	followTasks(tasks, planned)
+	remapDecisions(tasks, planned)
 	var only []string
 	ids := before.ListIDs()
 	for n := range listWaiting(before) {

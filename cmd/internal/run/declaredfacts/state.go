@@ -37,7 +37,7 @@ func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memor
 	var inherited []model.Record
 	settled, stays := map[string]bool{}, map[string]bool{}
 	for _, o := range owed {
-		successors := oweSuccessors(m, byID, o)
+		successors := forwardRefresh(m, byID, o)
 		r := byID[o.ID]
 		isGone := f.Waited[o.ID] && o.Since == run && (r == nil || r.Off != "")
 		if len(successors) == 0 && !isGone {
@@ -59,9 +59,9 @@ func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memor
 	return records
 }
 
-// oweSuccessors returns journal records that pass the pending refresh o to the resources that its target's name resolved
+// forwardRefresh returns journal records that pass the pending refresh o to the resources that its target's name resolved
 // to.
-func oweSuccessors(m *model.Manifest, byID map[string]*model.Resource, o model.OwedRefresh) (records []model.Record) {
+func forwardRefresh(m *model.Manifest, byID map[string]*model.Resource, o model.OwedRefresh) (records []model.Record) {
 	if byID[o.ID] != nil {
 		return nil
 	}

@@ -7,19 +7,19 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// taskPlace identifies an Ansible task independently of its resource id, which can change between loads.
-type taskPlace struct {
+// taskKey identifies an Ansible task independently of its resource id, which can change between loads.
+type taskKey struct {
 	pos       model.Pos
 	typ       string
 	instances string
 }
 
 // listTaskIDs returns the resource ids of each Ansible task, one per loop item.
-func listTaskIDs(m *model.Manifest) map[taskPlace][]string {
-	ids := map[taskPlace][]string{}
+func listTaskIDs(m *model.Manifest) map[taskKey][]string {
+	ids := map[taskKey][]string{}
 	for i := range m.Resources {
 		if r := &m.Resources[i]; r.KeepsPlace && !r.IsHandler {
-			place := taskPlace{r.Pos, r.Type, strings.Join(r.Instances, "\n")}
+			place := taskKey{r.Pos, r.Type, strings.Join(r.Instances, "\n")}
 			ids[place] = append(ids[place], r.ID())
 		}
 	}
@@ -45,8 +45,8 @@ func mapTasks(last, whole *model.Manifest) map[string][]string {
 	return successors
 }
 
-// followTasks copies the decisions in planned to the new resource ids returned by mapTasks.
-func followTasks(successors map[string][]string, planned map[string]model.SavedDecision) {
+// remapDecisions copies the decisions in planned to the new resource ids returned by mapTasks.
+func remapDecisions(successors map[string][]string, planned map[string]model.SavedDecision) {
 	moved := map[string]model.SavedDecision{}
 	for id, decision := range planned {
 		if ids := successors[id]; len(ids) == 1 {

@@ -16,7 +16,7 @@ func nextJob(r *Run) {
 	r.Commit = nil
 	r.Manifest.Path = "/builds/1/settle.yaml"
 	r.Job = checkout.Job{Project: ciProject, File: "settle.yaml", Dir: "/builds/1"}
-	r.State = State{LastPath: "/builds/0/settle.yaml", Rival: "/builds/0/settle.yaml"}
+	r.State = State{LastPath: "/builds/0/settle.yaml", SameNameFile: "/builds/0/settle.yaml"}
 	r.Visit = Visit{Pipeline: &Pipeline{Project: ciProject, File: "settle.yaml", Checkouts: map[string]string{r.State.LastPath: "/builds/0"}}}
 	r.Exists = func(string) bool { return true }
 }

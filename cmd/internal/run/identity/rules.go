@@ -13,32 +13,32 @@ import (
 // rules are evaluated in order. Each returns nil if it does not apply.
 var rules = []struct {
 	name string
-	find func(*judgement) *Finding
+	find func(*ruleInput) *Finding
 }{
 	// Renamed manifests.
-	{"former name", (*judgement).findFormerName},
-	{"third name", (*judgement).findThirdName},
-	{"strange state", (*judgement).findStrangeState},
-	{"two states", (*judgement).findTwoStates},
+	{"former name", (*ruleInput).findFormerName},
+	{"third name", (*ruleInput).findThirdName},
+	{"strange state", (*ruleInput).findUnrelatedState},
+	{"two states", (*ruleInput).findTwoStates},
 
 	// The host's name in the inventory.
-	{"wrong machine", (*judgement).findWrongMachine},
-	{"wrong --as", (*judgement).findWrongAs},
-	{"missing values", (*judgement).findMissingValues},
-	{"missing groups", (*judgement).findMissingGroups},
+	{"wrong machine", (*ruleInput).findWrongMachine},
+	{"wrong --as", (*ruleInput).findWrongAs},
+	{"missing values", (*ruleInput).findMissingValues},
+	{"missing groups", (*ruleInput).findMissingGroups},
 
 	// The git commit.
-	{"--follow over ssh", (*judgement).findFollowOverSSH},
-	{"unknown commit", (*judgement).findUnknownCommit},
-	{"waiting pull", (*judgement).findWaitingPull},
-	{"older checkout", (*judgement).findOlderCheckout},
-	{"uncommitted edit", (*judgement).findUncommittedEdit},
+	{"--follow over ssh", (*ruleInput).findFollowOverSSH},
+	{"unknown commit", (*ruleInput).findUnknownCommit},
+	{"waiting pull", (*ruleInput).findWaitingPull},
+	{"older checkout", (*ruleInput).findOlderCheckout},
+	{"uncommitted edit", (*ruleInput).findUncommittedEdit},
 
 	// Ownership of the objects, for pruning.
-	{"other host name", (*judgement).findOtherHostName},
-	{"same name", (*judgement).findSameName},
-	{"renamed", (*judgement).findRenamed},
-	{"twin", (*judgement).findTwin},
+	{"other host name", (*ruleInput).findOtherHostName},
+	{"same name", (*ruleInput).findSameName},
+	{"renamed", (*ruleInput).findRenamed},
+	{"twin", (*ruleInput).findLikelyRename},
 }
 
 // Finding is the note, warning or refusal produced by a rule.
@@ -84,7 +84,7 @@ func newNote(message, suggestion string) *Finding {
 }
 
 // countPruned appends to f's suggestion how many objects --adopt would prune.
-func (j *judgement) countPruned(f *Finding) *Finding {
+func (j *ruleInput) countPruned(f *Finding) *Finding {
 	effect := "--adopt would prune nothing"
 	if n := j.CountPruned(); n > 0 {
 		effect = "--adopt would prune up to " + model.CountNoun(n, "object") + ", which settle plan --adopt shows"
@@ -95,11 +95,11 @@ func (j *judgement) countPruned(f *Finding) *Finding {
 
 // findFormerName refuses a manifest that still uses a name that was renamed on this machine. --adopt does not override
 // this, because a timer may always pass that flag.
-func (j *judgement) findFormerName() *Finding {
+func (j *ruleInput) findFormerName() *Finding {
 	name := j.State.NewName
 	way := "write renamed_from: " + name
 	switch {
-	case j.State.IsGivenUpForGood:
+	case j.State.IsRenameFinal:
 		way = "first delete " + j.Manifest.Name + " and .renamed/" + j.Manifest.Name + " in the state directory, and " + way
 	case name == "", j.State.IsOfFormerName:
 		return nil
@@ -108,27 +108,27 @@ func (j *judgement) findFormerName() *Finding {
 		"pull or push the commit with the new name; to take the former name back, "+way)
 }
 
-func (j *judgement) findThirdName() *Finding {
-	if j.State.Heir == "" {
+func (j *ruleInput) findThirdName() *Finding {
+	if j.State.FormerRenamedTo == "" {
 		return nil
 	}
-	return newFinding(RefusesApply, exit.Stale, j.Manifest.FormerName+" has been renamed to "+j.State.Heir+" on this machine",
-		"apply once with renamed_from: "+j.State.Heir+", on this machine only; if that is another project, remove the key")
+	return newFinding(RefusesApply, exit.Stale, j.Manifest.FormerName+" has been renamed to "+j.State.FormerRenamedTo+" on this machine",
+		"apply once with renamed_from: "+j.State.FormerRenamedTo+", on this machine only; if that is another project, remove the key")
 }
 
-// findStrangeState refuses a `renamed_from` that seems to name another project, whose objects this run would prune.
-func (j *judgement) findStrangeState() *Finding {
-	if !j.State.IsStrange || j.Adopt {
+// findUnrelatedState refuses a `renamed_from` that seems to name another project, whose objects this run would prune.
+func (j *ruleInput) findUnrelatedState() *Finding {
+	if !j.State.IsUnrelated || j.Adopt {
 		return nil
 	}
 	return j.countPruned(newFinding(RefusesApply, exit.Stale, "this manifest has none of the objects of "+j.Manifest.FormerName+" on this machine",
 		"if that is another project, remove renamed_from; apply --adopt takes its state"))
 }
 
-func (j *judgement) findTwoStates() *Finding {
+func (j *ruleInput) findTwoStates() *Finding {
 	former := j.Manifest.FormerName
 	switch {
-	case !j.State.IsTwofold:
+	case !j.State.HasTwoStates:
 		return nil
 	case j.Adopt && j.State.IsFormerPaused:
 		return newFinding(RefusesApply, exit.Later, former+" is paused on this machine", "run settle resume with a manifest of that name")
@@ -139,24 +139,24 @@ func (j *judgement) findTwoStates() *Finding {
 		"apply --adopt gives the objects of "+former+" to "+j.Manifest.Name+"; if "+former+" is another project, remove renamed_from"))
 }
 
-func (j *judgement) findWrongMachine() *Finding {
+func (j *ruleInput) findWrongMachine() *Finding {
 	if !j.Host.IsOverSSH || j.Adopt || !model.GuardsHostIdentity.In(j.Manifest.Edition) {
 		return nil
 	}
-	if !j.Visit.IsMistaken(j.Host.Name, j.Host.FindMachine) {
+	if !j.Visit.IsWrongMachine(j.Host.Name, j.Host.FindMachine) {
 		return nil
 	}
 	return j.countPruned(NewWrongMachine(j.Host.Name, j.Visit.OwnName()))
 }
 
-// NewWrongMachine returns the refusal for a host on which Visit.IsMistaken is true.
+// NewWrongMachine returns the refusal for a host on which Visit.IsWrongMachine is true.
 func NewWrongMachine(reachedAs, own string) *Finding {
 	return newFinding(RefusesApply, exit.Stale, reachedAs+" leads to the machine that was applied as "+own+", and "+own+" leads to another machine",
 		"correct the addresses in the inventory; if the machine is meant to be "+reachedAs+" from now on, apply with --adopt")
 }
 
 // findWrongAs refuses --as with another host's name, as can happen with a copied file.
-func (j *judgement) findWrongAs() *Finding {
+func (j *ruleInput) findWrongAs() *Finding {
 	own := j.Visit.OwnName()
 	isOther := j.Host.Name != "" && own != "" && j.Host.Name != own
 	if !isOther || j.Host.IsOverSSH || j.Adopt {
@@ -168,7 +168,7 @@ func (j *judgement) findWrongAs() *Finding {
 
 // findMissingValues detects a local run that lacks the host's inventory variables. Falling back to defaults could remove an
 // admin's ssh keys.
-func (j *judgement) findMissingValues() *Finding {
+func (j *ruleInput) findMissingValues() *Finding {
 	if j.Host.IsOverSSH || len(j.Visit.Values) == 0 {
 		return nil
 	}
@@ -184,13 +184,13 @@ func (j *judgement) findMissingValues() *Finding {
 	return f
 }
 
-func (j *judgement) nameHost() string { return cmp.Or(j.Visit.OwnName(), "NAME") }
+func (j *ruleInput) nameHost() string { return cmp.Or(j.Visit.OwnName(), "NAME") }
 
-func (j *judgement) lacksGroups() bool {
+func (j *ruleInput) lacksGroups() bool {
 	return j.Visit.HasGroups && j.Host.ReadsGroups && !j.Host.IsListed && !j.Host.IsOverSSH
 }
 
-func (j *judgement) findMissingGroups() *Finding {
+func (j *ruleInput) findMissingGroups() *Finding {
 	const message = "over ssh, the inventory gives this host groups that this run lacks"
 	advice := "give --as " + j.nameHost() + ", or set SETTLE_AS for a timer"
 	switch {
@@ -198,33 +198,33 @@ func (j *judgement) findMissingGroups() *Finding {
 		return nil
 	case j.Visit.ReadsPeers:
 		return newFinding(Refuses, exit.Invalid, "the last apply has read facts of other hosts, which this run lacks", advice)
-	case j.Visit.WasTold:
+	case j.Visit.WasAdvisedOfAs:
 		return newNote(message, advice)
 	}
 	return newFinding(Insists, exit.OK, message, advice)
 }
 
-func (j *judgement) findFollowOverSSH() *Finding {
+func (j *ruleInput) findFollowOverSSH() *Finding {
 	if !j.Follow || !j.Host.IsOverSSH {
 		return nil
 	}
 	return newFinding(Refuses, exit.Usage, "--follow is for a checkout on the host itself", "leave it out, or add --as NAME there")
 }
 
-func (j *judgement) describeLastCommit() string {
+func (j *ruleInput) describeLastCommit() string {
 	return fmt.Sprintf("the commit %.12s, which %s applied here at %s", j.Visit.Commit, j.Visit.By, j.Visit.At.Format("2006-01-02 15:04 UTC"))
 }
 
-func (j *judgement) lacksLastCommit() bool { return j.hasLast == model.No && !j.Older }
+func (j *ruleInput) lacksLastCommit() bool { return j.hasLast == model.No && !j.Older }
 
-func (j *judgement) findUnknownCommit() *Finding {
+func (j *ruleInput) findUnknownCommit() *Finding {
 	if j.hasLast != model.Maybe {
 		return nil
 	}
 	return newNote("settle cannot tell whether this project has "+j.describeLastCommit(), cmp.Or(j.Commit.Doubt, "git gave no answer"))
 }
 
-func (j *judgement) findWaitingPull() *Finding {
+func (j *ruleInput) findWaitingPull() *Finding {
 	if !j.lacksLastCommit() || !j.Follow {
 		return nil
 	}
@@ -236,7 +236,7 @@ func (j *judgement) findWaitingPull() *Finding {
 
 // findOlderCheckout refuses a checkout that lacks the commit last applied. If both manifests are older than edition 3, it
 // returns only a note.
-func (j *judgement) findOlderCheckout() *Finding {
+func (j *ruleInput) findOlderCheckout() *Finding {
 	if !j.lacksLastCommit() || j.Follow {
 		return nil
 	}
@@ -251,7 +251,7 @@ func (j *judgement) findOlderCheckout() *Finding {
 const day = 24 * time.Hour
 
 // findUncommittedEdit reports an uncommitted edit, such as the removal of an admin, that the host's next pull will revert.
-func (j *judgement) findUncommittedEdit() *Finding {
+func (j *ruleInput) findUncommittedEdit() *Finding {
 	isPulling := j.Now.Sub(j.Visit.PulledOn) < 8*day // PulledOn is truncated to the day, so allow a week plus a day
 	hasCommit := j.Commit != nil && j.Commit.Commit != ""
 	if !isPulling || j.Follow || !hasCommit {
@@ -264,7 +264,7 @@ func (j *judgement) findUncommittedEdit() *Finding {
 	return newFinding(Alerts, exit.OK, "the next pull of this host reverts what you have not committed, such as "+file, "commit and push it")
 }
 
-func (j *judgement) findOtherHostName() *Finding {
+func (j *ruleInput) findOtherHostName() *Finding {
 	other := j.findOtherName()
 	switch {
 	case other == "":
@@ -276,11 +276,11 @@ func (j *judgement) findOtherHostName() *Finding {
 		"correct the address, or give it its present name with apply --adopt")
 }
 
-func (j *judgement) findSameName() *Finding {
-	if j.State.Rival == "" || j.State.NewName != "" || j.Adopt || j.isSameProject() {
+func (j *ruleInput) findSameName() *Finding {
+	if j.State.SameNameFile == "" || j.State.NewName != "" || j.Adopt || j.isSameProject() {
 		return nil
 	}
-	f := NewSameName(j.Manifest.Name, j.State.Rival, j.State.HasWork)
+	f := NewSameName(j.Manifest.Name, j.State.SameNameFile, j.State.HasWork)
 	if f.IsRefusal() {
 		return j.countPruned(f)
 	}
@@ -298,7 +298,7 @@ func NewSameName(name, rival string, hasWork bool) *Finding {
 		"apply that one first, give one of them another name, or take the state over with settle apply --adopt", "")
 }
 
-func (j *judgement) findRenamed() *Finding {
+func (j *ruleInput) findRenamed() *Finding {
 	switch {
 	case !j.State.IsOfFormerName:
 		return nil
@@ -308,7 +308,7 @@ func (j *judgement) findRenamed() *Finding {
 	return newNote("the state of "+j.Manifest.FormerName+" is now that of "+j.Manifest.Name, "keep renamed_from until each host has applied it")
 }
 
-func (j *judgement) findTwin() *Finding {
+func (j *ruleInput) findLikelyRename() *Finding {
 	if j.twin == "" {
 		return nil
 	}

@@ -71,11 +71,11 @@ var (
 	renamed  edit = func(r *Run) { r.Host.Name = "db1" }
 	swapped       = besideWeb1("db1")
 	givenUp  edit = func(r *Run) { r.State.NewName = "store" }
-	twofold  edit = func(r *Run) { r.State.IsTwofold = true }
-	rival    edit = func(r *Run) { r.State.Rival, r.Visit.File = r.State.LastPath, "other.yaml" }
+	twofold  edit = func(r *Run) { r.State.HasTwoStates = true }
+	rival    edit = func(r *Run) { r.State.SameNameFile, r.Visit.File = r.State.LastPath, "other.yaml" }
 	owing    edit = func(r *Run) { r.State.HasWork = true }
 	former   edit = func(r *Run) { r.State.IsOfFormerName, r.Manifest.FormerName = true, "vm" }
-	strange  edit = func(r *Run) { r.State.IsStrange = true }
+	strange  edit = func(r *Run) { r.State.IsUnrelated = true }
 	grouped  edit = func(r *Run) { r.Visit.HasGroups = true }
 	valued   edit = func(r *Run) { r.Visit.Values = []string{"port"} }
 	twin     edit = func(r *Run) { r.State.FindTwin = func() string { return "vm" } }
@@ -92,12 +92,12 @@ var rows = []struct {
 	{"a plan only warns", []edit{givenUp, rival, plan}, "former name: will refuse"},
 	{"the name of another project under renamed_from", []edit{former, strange}, "strange state: 69"},
 	{"the way back to a former name", []edit{givenUp, former}, "renamed: note"},
-	{"an older checkout after the way back", []edit{givenUp, former, func(r *Run) { r.State.IsGivenUpForGood = true }}, "former name: 69"},
+	{"an older checkout after the way back", []edit{givenUp, former, func(r *Run) { r.State.IsRenameFinal = true }}, "former name: 69"},
 	{"an older commit renames nothing", []edit{former, lacking}, "older checkout: 69"},
 	{"both names have a state", []edit{twofold}, "two states: 69"},
 	{"until --adopt", []edit{twofold, adopt}, "two states: alert"},
 	{"which ends no pause", []edit{twofold, adopt, func(r *Run) { r.State.IsFormerPaused = true }}, "two states: 75"},
-	{"a corrected name with the first key", []edit{func(r *Run) { r.State.Heir = "shpo" }}, "third name: 69"},
+	{"a corrected name with the first key", []edit{func(r *Run) { r.State.FormerRenamedTo = "shpo" }}, "third name: 69"},
 	{"swapped addresses", []edit{swapped}, "wrong machine: 69"},
 	{"a clone of web1", []edit{besideWeb1("web1")}, "other host name: alert"},
 	{"web1 swapped with its clone", []edit{besideWeb1("web1", "db1")}, "wrong machine: 69"},
@@ -112,7 +112,7 @@ var rows = []struct {
 	{"the same in edition 2", []edit{local, valued, edition2}, "missing values: note"},
 	{"a variable file gives the values", []edit{local, valued, func(r *Run) { r.Host.ListLacking = func([]string) []string { return nil } }}, ""},
 	{"a local run without the groups", []edit{local, grouped}, "missing groups: insists"},
-	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasTold = true }}, "missing groups: note"},
+	{"its second time", []edit{local, grouped, func(r *Run) { r.Visit.WasAdvisedOfAs = true }}, "missing groups: note"},
 	{"and without facts of other hosts", []edit{local, grouped, plan, func(r *Run) { r.Visit.ReadsPeers = true }}, "missing groups: 65"},
 	{"the operator follows no branch", []edit{follow, plan}, "--follow over ssh: 64"},
 	{"a shallow clone", []edit{func(r *Run) { r.Commit.Has = answer(model.Maybe) }}, "unknown commit: note"},
@@ -129,13 +129,13 @@ var rows = []struct {
 	{"a file that a command has left in the checkout of a pull", []edit{onHost, follow, editedAfterPull(0, "log")}, ""},
 	{"another file with the name", []edit{rival}, "same name: warning"},
 	{"that has left work", []edit{rival, owing}, "same name: 73"},
-	{"the checkout of a timer", []edit{owing, func(r *Run) { r.State.Rival = r.State.LastPath }}, ""},
+	{"the checkout of a timer", []edit{owing, func(r *Run) { r.State.SameNameFile = r.State.LastPath }}, ""},
 	{"the retry of a CI job at another path", []edit{nextJob, owing}, ""},
 	{"the first job that records its project", []edit{nextJob, owing, func(r *Run) { r.Visit = Visit{} }}, "same name: 73"},
 	{"a job of another CI project", []edit{nextJob, otherCIProject}, "same name: warning"},
 	{"another file of the CI project", []edit{nextJob, otherCIFile}, "same name: warning"},
 	{"a person in the checkout of a job", []edit{nextJob, outsideCI}, "same name: warning"},
-	{"a job after a person", []edit{nextJob, func(r *Run) { r.State = State{LastPath: "/home/a.yaml", Rival: "/home/a.yaml"} }}, "same name: warning"},
+	{"a job after a person", []edit{nextJob, func(r *Run) { r.State = State{LastPath: "/home/a.yaml", SameNameFile: "/home/a.yaml"} }}, "same name: warning"},
 	{"the file of the former name", []edit{rival, owing, former}, "renamed: note"},
 	{"the same after a kill", []edit{rival, owing, func(r *Run) { r.Visit.IsRenamed = true }}, ""},
 	{"a new name without the key", []edit{twin}, "twin: alert"},

@@ -40,18 +40,18 @@ type Manifest struct {
 
 // State describes what the state directory contains for the manifest.
 type State struct {
-	IsOfFormerName bool   // the opened state is still stored under the previous name
-	IsStrange      bool   // the previous name's state has objects, but the manifest declares none of them
-	IsTwofold      bool   // both the previous and the current name have a state
-	IsFormerPaused bool   // the previous name's state is paused
-	Heir           string // a third name that took over the previous name's state; set only if this name has none
+	IsOfFormerName  bool   // the opened state is still stored under the previous name
+	IsUnrelated     bool   // the previous name's state has objects, but the manifest declares none of them
+	HasTwoStates    bool   // both the previous and the current name have a state
+	IsFormerPaused  bool   // the previous name's state is paused
+	FormerRenamedTo string // a third name that took over the previous name's state; set only if this name has none
 
-	NewName          string // the name that this manifest was renamed to on this machine, or ""
-	IsGivenUpForGood bool   // that rename reverted an earlier rename
+	NewName       string // the name that this manifest was renamed to on this machine, or ""
+	IsRenameFinal bool   // that rename reverted an earlier rename
 
-	LastPath string // path of the manifest that last applied this state
-	Rival    string // LastPath, if it is another existing file that is not on the command line
-	HasWork  bool   // there are pending refreshes or unfinished resources
+	LastPath     string // path of the manifest that last applied this state
+	SameNameFile string // LastPath, if it is another existing file that is not on the command line
+	HasWork      bool   // there are pending refreshes or unfinished resources
 	// FindTwin returns the name of another manifest on this machine whose objects this manifest mostly declares too, or "".
 	// It is nil unless the state is new.
 	FindTwin func() string
@@ -94,8 +94,8 @@ type Admission struct {
 	Pipeline      Pipeline // the checkouts of the run's CI project, including its own; empty outside CI
 }
 
-// judgement is a Run plus values that are computed once for all rules.
-type judgement struct {
+// ruleInput is a Run plus values that are computed once for all rules.
+type ruleInput struct {
 	*Run
 	hasLast model.Certainty // whether the checkout has the last applied commit; Yes if there is none
 	twin    string          // see Visit.Twin
@@ -103,7 +103,7 @@ type judgement struct {
 
 // Admit evaluates the rules in order, and stops at the first refusal.
 func (r *Run) Admit() Admission {
-	j := &judgement{Run: r, hasLast: r.findLastCommit(), twin: r.nameTwin()}
+	j := &ruleInput{Run: r, hasLast: r.findLastCommit(), twin: r.guessPreviousName()}
 	a := Admission{Visit: r.Visit, IsSameProject: j.isSameProject()}
 	for _, rule := range rules {
 		f := rule.find(j)
@@ -121,7 +121,7 @@ func (r *Run) Admit() Admission {
 	a.rememberCommit(r)
 	a.rememberHost(r)
 	a.rememberJob(r)
-	a.Visit.WasTold = a.Visit.WasTold || j.lacksGroups()
+	a.Visit.WasAdvisedOfAs = a.Visit.WasAdvisedOfAs || j.lacksGroups()
 	a.Visit.IsRenamed = j.takesOver()
 	switch a.Visit.Twin = j.twin; {
 	case j.twin == "":
@@ -151,13 +151,13 @@ func (r *Run) findLastCommit() model.Certainty {
 	return has
 }
 
-// nameTwin returns the manifest that is probably this manifest's previous name, because the first apply declared most of
+// guessPreviousName returns the manifest that is probably this manifest's previous name, because the first apply declared most of
 // its objects. It returns "" once that manifest is applied again.
-func (r *Run) nameTwin() string {
+func (r *Run) guessPreviousName() string {
 	switch known := r.Visit.Twin; {
 	case known != "" && known != r.Manifest.FormerName && r.State.IsIdle(known, r.Visit.TwinSince):
 		return known
-	case r.State.FindTwin != nil && !r.State.IsTwofold:
+	case r.State.FindTwin != nil && !r.State.HasTwoStates:
 		return r.State.FindTwin()
 	}
 	return ""
@@ -168,7 +168,7 @@ func NameFile(project model.Checkout, path string) string {
 	return project.Prefix + filepath.Base(path)
 }
 
-func (j *judgement) isSameProject() bool {
+func (j *ruleInput) isSameProject() bool {
 	if j.takesOver() || j.Visit.FindPipeline(j.Job).HasManifest(j.State.LastPath) {
 		return true
 	}
@@ -180,7 +180,7 @@ func (j *judgement) isSameProject() bool {
 
 // takesOver reports whether this run, or an interrupted earlier run, is taking over the state of the manifest's previous
 // name.
-func (j *judgement) takesOver() bool { return j.State.IsOfFormerName || j.Visit.IsRenamed }
+func (j *ruleInput) takesOver() bool { return j.State.IsOfFormerName || j.Visit.IsRenamed }
 
 // rememberCommit records the run's commit as the last applied. A partial run with --older records nothing, because the rest
 // of the newer commit remains in effect.

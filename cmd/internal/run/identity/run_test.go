@@ -76,7 +76,7 @@ func TestWhichCommitAHostRemembersAfterAnUndo(t *testing.T) {
 	}
 	undo := func(runs ...string) event {
 		return func(v Visit) Visit {
-			v.TakeBack(runs)
+			v.RollBackCommit(runs)
 			return DecodeVisit(v.Encode())
 		}
 	}
@@ -183,10 +183,10 @@ func TestWhatAHostRemembersOfTheInventory(t *testing.T) {
 		{"its groups, and its variables but those of the connection", []edit{listed}, Visit{HasGroups: true, ReadsPeers: true, Values: []string{"admins"}}},
 		{"that it has lost them", []edit{grouped, valued}, Visit{}},
 		{"its groups after a run without a file of hosts", []edit{grouped, func(r *Run) { r.Host.IsListed = false }}, Visit{HasGroups: true}},
-		{"all after a local run, which has named --as", []edit{local, grouped, valued, edition2}, Visit{HasGroups: true, WasTold: true, Values: []string{"port"}}},
+		{"all after a local run, which has named --as", []edit{local, grouped, valued, edition2}, Visit{HasGroups: true, WasAdvisedOfAs: true, Values: []string{"port"}}},
 	} {
 		v := admit(c.edits).Visit
-		if got := (Visit{HasGroups: v.HasGroups, ReadsPeers: v.ReadsPeers, WasTold: v.WasTold, Values: v.Values}); !reflect.DeepEqual(got, c.want) {
+		if got := (Visit{HasGroups: v.HasGroups, ReadsPeers: v.ReadsPeers, WasAdvisedOfAs: v.WasAdvisedOfAs, Values: v.Values}); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s:\n got %+v\nwant %+v", c.name, got, c.want)
 		}
 	}

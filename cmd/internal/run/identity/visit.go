@@ -17,13 +17,13 @@ type Visit struct {
 	Values []string `json:"values,omitempty"` // names of the host's inventory variables
 
 	Applied            // the commit last applied
-	Former   *Applied  `json:"former,omitempty"`   // the previous value of Applied; nil after TakeBack
+	Former   *Applied  `json:"former,omitempty"`   // the previous value of Applied; nil after RollBackCommit
 	Undone   string    `json:"undone,omitempty"`   // the rolled-back commit, until a different commit is applied
 	PulledOn time.Time `json:"pulled_on,omitzero"` // the day of the last run with --follow
 
-	HasGroups  bool `json:"groups,omitempty"` // see manifests.Inventory
-	ReadsPeers bool `json:"peers,omitempty"`  // the manifest read facts of other hosts
-	WasTold    bool `json:"told,omitempty"`   // the advice to pass --as for missing groups was already shown
+	HasGroups      bool `json:"groups,omitempty"` // see manifests.Inventory
+	ReadsPeers     bool `json:"peers,omitempty"`  // the manifest read facts of other hosts
+	WasAdvisedOfAs bool `json:"told,omitempty"`   // the advice to pass --as for missing groups was already shown
 	// Differing lists the shared facts whose value at the last apply differed from the value that other hosts read.
 	Differing []string `json:"differing,omitempty"`
 	// Twin is another manifest on this machine that may be this manifest's previous name. TwinSince is when that was
@@ -74,10 +74,10 @@ func (v *Visit) OwnName() string {
 // returns the names stored there.
 type MachineFinder = func(host string) (isElsewhere bool, names []string)
 
-// IsMistaken reports whether inventory addresses seem to be swapped: this machine was reached as reachedAs, but has stored
+// IsWrongMachine reports whether inventory addresses seem to be swapped: this machine was reached as reachedAs, but has stored
 // another name, which now leads to a different machine. If that machine has stored only the same name, this machine is its
 // clone, and the result is false.
-func (v *Visit) IsMistaken(reachedAs string, find MachineFinder) bool {
+func (v *Visit) IsWrongMachine(reachedAs string, find MachineFinder) bool {
 	own := v.OwnName()
 	if own == "" || own == reachedAs {
 		return false
@@ -86,8 +86,8 @@ func (v *Visit) IsMistaken(reachedAs string, find MachineFinder) bool {
 	return isElsewhere && !slices.Equal(names, []string{own})
 }
 
-// TakeBack restores the previous commit if the current commit was applied by one of the rolled-back runs.
-func (v *Visit) TakeBack(runs []string) {
+// RollBackCommit restores the previous commit if the current commit was applied by one of the rolled-back runs.
+func (v *Visit) RollBackCommit(runs []string) {
 	if v.Former == nil || !slices.Contains(runs, v.Run) {
 		return
 	}
@@ -102,7 +102,7 @@ func (v *Visit) TakeBack(runs []string) {
 // commit.
 func (v *Visit) NoteHeld(run string) {
 	if v.Commit == v.Undone {
-		v.TakeBack([]string{run})
+		v.RollBackCommit([]string{run})
 	}
 }
 

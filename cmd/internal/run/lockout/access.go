@@ -20,13 +20,13 @@ import (
 
 // accessState tracks a run's admin login tests. tests.List is nil if the manifest has no `access` section.
 type accessState struct {
-	tests      tested.Comparison
-	begin      sync.Once
-	isFresh    atomic.Bool // tests.Now is up to date
-	hasVerdict bool
-	mayOweUndo bool // an error prevented resuming a killed rollback
-	unsaved    error
-	duration   time.Duration
+	tests            tested.Comparison
+	begin            sync.Once
+	isFresh          atomic.Bool // tests.Now is up to date
+	hasFinalTest     bool
+	hasUnresumedUndo bool // an error prevented resuming a killed rollback
+	unsaved          error
+	duration         time.Duration
 }
 
 func (p *Policy) readAccess() {
@@ -67,10 +67,10 @@ func (p *Policy) beginAccess(ctx context.Context) {
 		tests := &p.access.tests
 		if tests.Before == nil {
 			var beside sync.WaitGroup
-			beside.Go(func() { p.readExposure(ctx) })
+			beside.Go(func() { p.readOutsidersBaseline(ctx) })
 			tests.Before = p.runAccessTest(ctx)
 			beside.Wait()
-			p.SaveOpen("")
+			p.SaveBaseline("")
 		}
 		if !tests.Before.Has(model.AccessRoot) {
 			p.run.TestsAccess.Store(false)
@@ -106,13 +106,13 @@ func (p *Policy) listAccessFailures() model.AccessRows {
 	if failures := tests.ListFailures(); len(failures) > 0 || !tests.IsLockOut() {
 		return failures
 	}
-	return tests.ListRelied()
+	return tests.ListPreviouslyWorking()
 }
 
-// GiveOwedRefresh reloads sshd if the run skipped its pending refresh and the new configuration lets an admin log in. The
+// ReloadSkippedSSHD reloads sshd if the run skipped its pending refresh and the new configuration lets an admin log in. The
 // access test reads only the configuration files, so the running sshd has to match them.
-func (p *Policy) GiveOwedRefresh(ctx context.Context) {
-	if !p.hasAccess() || !p.run.Undoes() || !p.run.NeedsVerdict() {
+func (p *Policy) ReloadSkippedSSHD(ctx context.Context) {
+	if !p.hasAccess() || !p.run.HasAutoUndo() || !p.run.NeedsVerification() {
 		return
 	}
 	postponed := p.run.ListPostponed()
@@ -132,10 +132,10 @@ func (p *Policy) GiveOwedRefresh(ctx context.Context) {
 	p.judge.Expire()
 }
 
-// judgeAccess runs the access test after the last change, and reports it as a health check.
-func (p *Policy) judgeAccess(ctx context.Context) {
-	p.access.hasVerdict = p.testAccess(ctx)
-	if !p.access.hasVerdict {
+// verifyAccess runs the access test after the last change, and reports it as a health check.
+func (p *Policy) verifyAccess(ctx context.Context) {
+	p.access.hasFinalTest = p.testAccess(ctx)
+	if !p.access.hasFinalTest {
 		return
 	}
 	tests, failures := &p.access.tests, p.listAccessFailures()
@@ -148,8 +148,8 @@ func (p *Policy) judgeAccess(ctx context.Context) {
 	p.run.Report().Checks = append(p.run.Report().Checks, check)
 	p.noteRows(model.AccessNo, "no access for ", failures)
 	p.noteRows(model.AccessUnknown, "settle cannot test the access of ", failures)
-	if len(tests.ListRelied()) > 0 && !tests.IsOpen() && !tests.IsLockOut() {
-		p.run.Insist("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
+	if len(tests.ListPreviouslyWorking()) > 0 && !tests.IsOpen() && !tests.IsLockOut() {
+		p.run.WarnNow("an admin got in before this run, and settle can no longer tell whether one does", "try a login; settle access has the reasons")
 	}
 }
 
@@ -172,10 +172,10 @@ func (p *Policy) noteRows(result model.AccessResult, opening string, reported mo
 
 // reportAccess adds the final results of the access test to the report, after any rollback.
 func (p *Policy) reportAccess(ctx context.Context) {
-	if p.access.hasVerdict {
-		p.access.hasVerdict = p.testAccess(ctx)
+	if p.access.hasFinalTest {
+		p.access.hasFinalTest = p.testAccess(ctx)
 	}
-	if !p.access.hasVerdict {
+	if !p.access.hasFinalTest {
 		return
 	}
 	report, tests := p.run.Report(), &p.access.tests
@@ -186,9 +186,9 @@ func (p *Policy) reportAccess(ctx context.Context) {
 			c.AfterUndo = p.findAccessStatus()
 		}
 	}
-	switch all := slices.Concat(tests.ListRows(), tests.ListRelied()); {
+	switch all := slices.Concat(tests.ListRows(), tests.ListPreviouslyWorking()); {
 	case tests.IsLockOut():
-		p.run.Insist("no admin gets in any more", "keep any open session, and repair the cause that settle access names")
+		p.run.WarnNow("no admin gets in any more", "keep any open session, and repair the cause that settle access names")
 	case report.IsUndone() && tests.GetsIn() && p.findAccessStatus() == model.CheckFailed:
 		p.run.Note("after the undo, these admins get in: "+strings.Join(tested.ListAdmins(all.Filter(tested.IsRoot)), ", "), "settle access says why the others do not")
 	}
@@ -220,12 +220,12 @@ func listOfPAM(resources []model.Resource) (ids []string) {
 
 var ofPAM = model.Pattern(`^/etc/(pam\.|security/)|^(libpam-|pam_|pam$)`)
 
-// FindUndoing returns the id of the run whose rollback was started but not finished, or "".
-func (p *Policy) FindUndoing() string { return p.access.tests.Former.Undoing }
+// FindUnfinishedUndoID returns the id of the run whose rollback was started but not finished, or "".
+func (p *Policy) FindUnfinishedUndoID() string { return p.access.tests.Former.Undoing }
 
-// SaveOpen stores the baseline test results, so that the next run can continue if this one is killed. undoing is the id of
+// SaveBaseline stores the baseline test results, so that the next run can continue if this one is killed. undoing is the id of
 // the run being rolled back, or "".
-func (p *Policy) SaveOpen(undoing string) {
+func (p *Policy) SaveBaseline(undoing string) {
 	if p.run.Journal == nil || !p.hasAccess() {
 		return
 	}
@@ -240,11 +240,11 @@ func (p *Policy) Save() error {
 	if tests.List == nil {
 		return p.run.Journal.SaveAccess(nil)
 	}
-	if !p.outsiders.isJudged || p.run.NeedsVerdict() || p.access.mayOweUndo { // the next run verifies the changes
+	if !p.outsiders.isVerified || p.run.NeedsVerification() || p.access.hasUnresumedUndo { // the next run verifies the changes
 		return p.access.unsaved
 	}
 	next := tests.Former
-	if p.access.hasVerdict {
+	if p.access.hasFinalTest {
 		next = tests.Remember()
 	}
 	p.outsiders.Remember(&next, p.outsiders.violations)

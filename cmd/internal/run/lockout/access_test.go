@@ -95,10 +95,10 @@ func TestWhatTheReportShowsAfterAnUndo(t *testing.T) {
 		onServer(t, c.name, func(s *server) {
 			s.accept(anaAndBen, "ana ben")
 			p := s.change("")
-			p.Judge(s.t.Context(), nil, nil, nil)
+			p.Verify(s.t.Context(), nil, nil, nil)
 			s.admitted = c.admitted
 			s.run.Report().Undo = &model.UndoReport{Worse: []string{model.CheckAccess}}
-			p.NoteUndo(s.t.Context(), undo.Order{}, nil)
+			p.AfterUndo(s.t.Context(), undo.Order{}, nil)
 			p.Finish(s.t.Context())
 			expect(s.t, "checks", s.spellChecks(), c.checks)
 			expect(s.t, "a row says root", s.run.Report().Access.Has(model.AccessRoot), c.admitted != "")
@@ -151,7 +151,7 @@ func TestTheNoteOnPAM(t *testing.T) {
 			s.list = c.list
 			s.isPlan = c.isPlan
 			resource := model.Resource{Ref: model.Ref{Type: "file", Name: "it"}, Objects: []model.Claim{c.claim}}
-			s.start().Judge(s.t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
+			s.start().Verify(s.t.Context(), []model.Resource{resource}, []model.Result{c.result}, nil)
 			expect(s.t, "messages", s.spellLevels(), c.want)
 			expect(s.t, "it names the resource", strings.Contains(fmt.Sprint(s.run.Report().Warnings), "file#it"), c.want != "")
 		})
@@ -174,7 +174,7 @@ func TestTheNextRunJudgesARunThatWasStopped(t *testing.T) {
 			s.accept(&model.Access{Admins: []string{"ana", "ben"}, Others: []string{}}, c.before)
 			p := s.change(c.after)
 			if c.isStopped {
-				p.Judge(s.t.Context(), nil, nil, nil)
+				p.Verify(s.t.Context(), nil, nil, nil)
 				p.Finish(s.t.Context())
 				must(s.t, p.Save())
 			} else {

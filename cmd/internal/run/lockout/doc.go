@@ -9,8 +9,8 @@
 //
 // For example, an unattended run mistypes the admin ana in AllowUsers:
 //  1. [Policy.Begin] runs the access test before the first change. It passes.
-//  2. [Policy.Judge] repeats it after the last change. Nobody can log in, so [Policy.IsLockOut] is true.
-//  3. [Policy.ListLayers] splits the rollback into stages, called layers. The sshd layer restores the file.
+//  2. [Policy.Verify] repeats it after the last change. Nobody can log in, so [Policy.IsLockOut] is true.
+//  3. [Policy.ListLayerOrders] splits the rollback into stages, called layers. The sshd layer restores the file.
 //  4. [Policy.EndLayer] reloads sshd. ana can log in, so the rollback stops.
 //  5. [Policy.Finish] reports the results, and [Policy.Save] stores them for the next run.
 //

@@ -11,39 +11,39 @@ import (
 
 // keepRules exclude objects from an automatic rollback, which must neither restore a removed user's access nor break a
 // working login. The first matching rule gives the reason.
-var keepRules = []func(u *undoing, n int) string{
-	(*undoing).keepAccessOfOthers,
-	(*undoing).keepLaterLayers,
-	(*undoing).keepWorkingLogin,
-	(*undoing).keepMovedLogin,
-	(*undoing).keepLeaversOut,
+var keepRules = []func(u *rollback, n int) string{
+	(*rollback).keepAccessOfOthers,
+	(*rollback).keepLaterLayers,
+	(*rollback).keepWorkingLogin,
+	(*rollback).keepMovedLogin,
+	(*rollback).keepRemovedUsersOut,
 }
 
-// undoing is the input of keepRules for one rollback. Each n is an index into Changes.
-type undoing struct {
-	undo.Situation
+// rollback is the input of keepRules for one rollback. Each n is an index into Changes.
+type rollback struct {
+	undo.LoginPolicyInput
 	layers  []undo.Layer   // rollback stage of each change; nil unless Order.Layer is set
 	leavers map[int]string // see guessed.Leavers.Kept
 }
 
 // RuleOnUndo implements undo.LoginPolicy: it decides which login-related changes are rolled back. It depends only on its
 // argument, so a later run can resume a killed rollback.
-func RuleOnUndo(s undo.Situation) undo.Rulings {
-	u := &undoing{Situation: s}
+func RuleOnUndo(s undo.LoginPolicyInput) undo.Rulings {
+	u := &rollback{LoginPolicyInput: s}
 	if s.Order.Layer > 0 {
 		u.layers = tested.ListLayers(s.Changes)
-	} else if s.Order.IsGuessed() {
+	} else if s.Order.UsesHeuristics() {
 		leavers := guessed.FindLeavers(s.Order, s.Changes)
 		u.Order.Login, u.leavers = leavers.Login, leavers.Kept
 	}
 	rulings := undo.Rulings{Login: u.Order.Login, Changes: make([]undo.Ruling, len(s.Changes))}
 	for n := range s.Changes {
-		rulings.Changes[n] = undo.Ruling{Stays: u.explainStay(n), EndsLockOut: u.mayEndLockOut(n), Readmits: u.readmits(n)}
+		rulings.Changes[n] = undo.Ruling{KeepReason: u.explainKept(n), EndsLockOut: u.mayEndLockOut(n), Readmits: u.readmits(n)}
 	}
 	return rulings
 }
 
-func (u *undoing) explainStay(n int) string {
+func (u *rollback) explainKept(n int) string {
 	if !u.Order.IsAutomatic {
 		return ""
 	}
@@ -58,7 +58,7 @@ func (u *undoing) explainStay(n int) string {
 const leavesAccessOf = "an automatic undo does not change the access of "
 
 // keepAccessOfOthers excludes people's accounts and ssh keys from the rollback, except for the users who were locked out.
-func (u *undoing) keepAccessOfOthers(n int) string {
+func (u *rollback) keepAccessOfOthers(n int) string {
 	account := u.Changes[n].Subject.Account
 	if account == "" || account == u.Order.Login || slices.Contains(u.Order.Admins, account) {
 		return ""
@@ -67,7 +67,7 @@ func (u *undoing) keepAccessOfOthers(n int) string {
 }
 
 // keepLaterLayers excludes changes that belong to a later stage of the lockout rollback.
-func (u *undoing) keepLaterLayers(n int) string {
+func (u *rollback) keepLaterLayers(n int) string {
 	if u.Order.Layer == 0 || u.layers[n] <= u.Order.Layer {
 		return ""
 	}
@@ -76,7 +76,7 @@ func (u *undoing) keepLaterLayers(n int) string {
 
 // keepWorkingLogin excludes sshd, PAM and sudo from the rollback while an admin can log in, because their old configuration
 // may admit a removed user.
-func (u *undoing) keepWorkingLogin(n int) string {
+func (u *rollback) keepWorkingLogin(n int) string {
 	isFaulty := func(id string) bool { return slices.Contains(u.Order.Faulty, id) }
 	switch c := u.Changes[n]; {
 	case !u.Order.KeepsLogin || tested.FindLayer(c.Subject) != tested.LayerLogin:
@@ -89,7 +89,7 @@ func (u *undoing) keepWorkingLogin(n int) string {
 
 // keepMovedLogin excludes login-related changes from the rollback if the run switched to a new ssh login, because the old
 // login may no longer work.
-func (u *undoing) keepMovedLogin(n int) string {
+func (u *rollback) keepMovedLogin(n int) string {
 	s := u.Changes[n].Subject
 	if !u.Order.HasMoved || !s.IsGate {
 		return ""
@@ -102,8 +102,8 @@ func (u *undoing) keepMovedLogin(n int) string {
 	return "the login has moved with this run"
 }
 
-// keepLeaversOut excludes a shared sudo or sshd file from the rollback if restoring it would change who has access.
-func (u *undoing) keepLeaversOut(n int) string {
+// keepRemovedUsersOut excludes a shared sudo or sshd file from the rollback if restoring it would change who has access.
+func (u *rollback) keepRemovedUsersOut(n int) string {
 	if users := u.leavers[n]; users != "" {
 		return leavesAccessOf + users
 	}
@@ -111,16 +111,16 @@ func (u *undoing) keepLeaversOut(n int) string {
 }
 
 // mayEndLockOut reports whether rolling back change n may let a locked-out admin log in again.
-func (u *undoing) mayEndLockOut(n int) bool {
+func (u *rollback) mayEndLockOut(n int) bool {
 	if u.Order.Layer > 0 {
 		return true
 	}
-	s, isLockedOut := u.Changes[n].Subject, u.Order.Login != "" || u.Order.IsOfPort()
+	s, isLockedOut := u.Changes[n].Subject, u.Order.Login != "" || u.Order.HasUnreachablePort()
 	return isLockedOut && s.IsGate && s.Kind != model.ObjectCommand
 }
 
 // readmits reports whether rolling back change n after a lockout may restore someone's revoked access.
-func (u *undoing) readmits(n int) bool {
+func (u *rollback) readmits(n int) bool {
 	c := u.Changes[n]
 	if u.Order.Layer == 0 || c.WasAbsent {
 		return false

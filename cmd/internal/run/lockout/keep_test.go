@@ -54,12 +54,12 @@ func TestWhatAnAutomaticUndoKeeps(t *testing.T) {
 		{"and no command", undo.Order{HasMoved: true}, command, false, ""},
 		{"unless a change cannot be undone", undo.Order{HasMoved: true}, command, true, moved},
 	} {
-		s := undo.Situation{Order: c.order, Changes: []undo.Change{c.change}, HasPins: c.hasPins}
-		if got := lockout.RuleOnUndo(s).Changes[0].Stays; got != "" {
+		s := undo.LoginPolicyInput{Order: c.order, Changes: []undo.Change{c.change}, HasPins: c.hasPins}
+		if got := lockout.RuleOnUndo(s).Changes[0].KeepReason; got != "" {
 			t.Errorf("%s: settle undo keeps the object: %s", c.name, got)
 		}
 		s.Order.IsAutomatic = true
-		if got := lockout.RuleOnUndo(s).Changes[0].Stays; !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := lockout.RuleOnUndo(s).Changes[0].KeepReason; !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 	}
@@ -82,7 +82,7 @@ func TestWhatIgnoresPinsAndWhatIsNamedInTheReport(t *testing.T) {
 		{"a caller who is locked out gets a gate back", undo.Order{Login: "ana"}, firewall, true, false},
 		{"but no command", undo.Order{Login: "ana"}, command, false, false},
 	} {
-		got := lockout.RuleOnUndo(undo.Situation{Order: c.order, Changes: []undo.Change{c.change}}).Changes[0]
+		got := lockout.RuleOnUndo(undo.LoginPolicyInput{Order: c.order, Changes: []undo.Change{c.change}}).Changes[0]
 		if got.EndsLockOut != c.endsLockOut || got.Readmits != c.readmits {
 			t.Errorf("%s: got %+v", c.name, got)
 		}

@@ -38,21 +38,21 @@ type LoginQuery struct {
 
 // loginState caches the results of a run's ssh login checks.
 type loginState struct {
-	Login // nil unless this is an apply over ssh
-	proof sync.Once
+	Login      // nil unless this is an apply over ssh
+	firstCheck sync.Once
 
-	mu           sync.Mutex // Guard is called from worker goroutines
-	isConfirmed  bool       // no change since the last Login.Confirm
-	lost         error      // result of the last Login.Confirm
-	isNextTried  bool       // no change since the last Login.TryNext
-	hasSuccessor bool       // Login.TryNext logged in as another user
-	notes        []string
+	mu             sync.Mutex // Guard is called from worker goroutines
+	isConfirmed    bool       // no change since the last Login.Confirm
+	lost           error      // result of the last Login.Confirm
+	isNextTried    bool       // no change since the last Login.TryNext
+	nextLoginWorks bool       // Login.TryNext logged in as another user
+	notes          []string
 }
 
-// ProveLogin checks, once and before the first change, that a new ssh login works.
-func (p *Policy) ProveLogin(ctx context.Context) {
-	p.login.proof.Do(func() {
-		if p.login.Login == nil || !p.run.Undoes() {
+// CheckFirstLogin checks, once and before the first change, that a new ssh login works.
+func (p *Policy) CheckFirstLogin(ctx context.Context) {
+	p.login.firstCheck.Do(func() {
+		if p.login.Login == nil || !p.run.HasAutoUndo() {
 			return
 		}
 		err := p.login.Prove(ctx, p.newLoginQuery())
@@ -106,19 +106,19 @@ func (p *Policy) HandOver(ctx context.Context, isPreview bool) (isMeant, hasWork
 	if isPreview || p.login.Login == nil {
 		return true, true
 	}
-	p.ProveLogin(ctx)
+	p.CheckFirstLogin(ctx)
 	p.login.mu.Lock()
 	defer p.login.mu.Unlock()
 	if p.run.HasLogin && !p.login.isNextTried {
 		user := p.login.TryNext(ctx)
-		p.login.isNextTried, p.login.hasSuccessor = true, user != "" && user != p.login.User()
+		p.login.isNextTried, p.login.nextLoginWorks = true, user != "" && user != p.login.User()
 	}
-	return true, p.login.hasSuccessor
+	return true, p.login.nextLoginWorks
 }
 
 // confirmLogin returns an error if the controller can no longer log in over ssh.
 func (p *Policy) confirmLogin(ctx context.Context) error {
-	if p.run.HasLogin && !p.login.isConfirmed && p.run.NeedsVerdict() {
+	if p.run.HasLogin && !p.login.isConfirmed && p.run.NeedsVerification() {
 		q := p.newLoginQuery()
 		q.MayClose = p.run.Record().MayCloseLogin()
 		p.login.lost = p.login.Confirm(ctx, q)
@@ -133,12 +133,12 @@ func (p *Policy) confirmLoginAfterUndo(ctx context.Context) verdict.Answer {
 	q.IsUndone = true
 	q.MayClose = true
 	lost := p.login.Confirm(ctx, q)
-	return p.answerLogin(ctx, lost)
+	return p.newLoginResult(ctx, lost)
 }
 
-// answerLogin converts the outcome of a login attempt to a health check result, and marks that check as having passed
+// newLoginResult converts the outcome of a login attempt to a health check result, and marks that check as having passed
 // before the run.
-func (p *Policy) answerLogin(ctx context.Context, lost error) verdict.Answer {
+func (p *Policy) newLoginResult(ctx context.Context, lost error) verdict.Answer {
 	p.judge.Before()[model.CheckLogin] = true
-	return verdict.NewSign(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.login.User()})
+	return verdict.NewBuiltinAnswer(ctx, model.Sign{ID: model.CheckLogin, Err: lost, IsFinal: true, Account: p.login.User()})
 }

@@ -64,8 +64,8 @@ func TestWhatARunAsksOfItsLogin(t *testing.T) {
 			for _, change := range c.changes {
 				s.write(p, change)
 			}
-			expect(s.t, "objection to a reboot", p.ObjectToReboot(s.t.Context()), c.failed)
-			expect(s.t, "worse", spellIDs(s.judge.ListWorse(p.AskLogin(s.t.Context()))), c.failed)
+			expect(s.t, "objection to a reboot", p.FindRebootBlocker(s.t.Context()), c.failed)
+			expect(s.t, "worse", spellIDs(s.judge.ListRegressions(p.VerifyLogin(s.t.Context()))), c.failed)
 			expect(s.t, "calls", strings.Join(c.login.calls, " "), c.calls)
 			p.NoteLogin()
 			expect(s.t, "messages", s.spellLevels(), c.levels)
@@ -93,7 +93,7 @@ func TestALostAdminKeepsARebootFromActing(t *testing.T) {
 	} {
 		onServer(t, c.name, func(s *server) {
 			s.accept(anaAndBen, "ana ben")
-			expect(s.t, "objection", s.change(c.after).ObjectToReboot(s.t.Context()), c.want)
+			expect(s.t, "objection", s.change(c.after).FindRebootBlocker(s.t.Context()), c.want)
 		})
 	}
 }
@@ -113,7 +113,7 @@ func TestWhatIsAskedAgainAfterAnUndo(t *testing.T) {
 			s.login = c.login
 			p := s.change("ana")
 			s.run.Report().Undo = &model.UndoReport{Worse: []string{c.worse}}
-			expect(s.t, "answers", spellIDs(p.AskAfterUndo(s.t.Context())), c.want)
+			expect(s.t, "answers", spellIDs(p.VerifyLoginAfterUndo(s.t.Context())), c.want)
 		})
 	}
 }

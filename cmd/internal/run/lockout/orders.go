@@ -29,13 +29,13 @@ func (p *Policy) EndLayer(ctx context.Context, record *undo.Record, layer undo.L
 	return isTested && !p.access.tests.IsOpen()
 }
 
-// ListLayers splits a lockout rollback into stages: one undo.Order for each layer that has changes, and one for everything
+// ListLayerOrders splits a lockout rollback into stages: one undo.Order for each layer that has changes, and one for everything
 // else.
-func (p *Policy) ListLayers(record *undo.Record) (orders []undo.Order) {
+func (p *Policy) ListLayerOrders(record *undo.Record) (orders []undo.Order) {
 	tests, changes := &p.access.tests, record.ListChanges()
 	order := undo.Order{
-		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: p.run.Selection, Admins: tested.ListAdmins(tests.ListRelied()),
-		Sight: undo.SeesFiles, // any run can repeat the access test
+		IsAutomatic: true, Worse: []string{model.CheckAccess}, Selection: p.run.Selection, Admins: tested.ListAdmins(tests.ListPreviouslyWorking()),
+		Detection: undo.DetectFromConfig, // any run can repeat the access test
 	}
 	for order.Layer < tested.LayerRest {
 		order.Layer++
@@ -72,36 +72,36 @@ func (p *Policy) FindUnfinished(ctx context.Context) *undo.Record {
 func (p *Policy) CompleteOrder(order *undo.Order, answers []verdict.Answer) {
 	p.NameLostAdmins(order, answers)
 	order.HasMoved = order.Login == "" && p.run.HasLogin && p.login.HasMoved()
-	p.spareLogin(order, answers)
+	p.keepLoginConfig(order, answers)
 }
 
 // NameLostAdmins records in order the admins whose access the rollback may restore.
 func (p *Policy) NameLostAdmins(order *undo.Order, answers []verdict.Answer) {
-	isLastResort := p.NameLost(order, answers, p.run.Record().HasChangedAccount)
+	isLastResort := p.RecordLostAdmins(order, answers, p.run.Record().HasChangedAccount)
 	if isLastResort {
-		p.run.Insist("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
+		p.run.WarnNow("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
 			"let another admin in first, or apply with --again --undo manual")
 	}
 }
 
-// spareLogin excludes sshd, PAM and sudo from the rollback while an admin can log in. A failed sshd or an invalid sudoers
+// keepLoginConfig excludes sshd, PAM and sudo from the rollback while an admin can log in. A failed sshd or an invalid sudoers
 // file is still rolled back.
-func (p *Policy) spareLogin(order *undo.Order, answers []verdict.Answer) {
-	if !p.access.hasVerdict || !p.access.tests.GetsIn() || order.IsLockOut() {
+func (p *Policy) keepLoginConfig(order *undo.Order, answers []verdict.Answer) {
+	if !p.access.hasFinalTest || !p.access.tests.GetsIn() || order.IsLockOut() {
 		return
 	}
 	order.KeepsLogin = true
 	failed := p.listSSHD(func(id string) bool { return slices.Contains(order.Worse, id) })
-	order.HasServerFailed = len(failed) > 0 || order.IsOfPort()
-	for _, a := range p.judge.ListWorse(answers) {
+	order.HasServerFailed = len(failed) > 0 || order.HasUnreachablePort()
+	for _, a := range p.judge.ListRegressions(answers) {
 		if a.ID == verdict.CheckSudoers {
 			order.Faulty = a.Covers
 		}
 	}
 }
 
-// NoteUndo is called after each rollback. It reloads sshd if sshd may still be using the rolled-back configuration.
-func (p *Policy) NoteUndo(ctx context.Context, order undo.Order, stayed []model.Stayed) {
+// AfterUndo is called after each rollback. It reloads sshd if sshd may still be using the rolled-back configuration.
+func (p *Policy) AfterUndo(ctx context.Context, order undo.Order, stayed []model.Stayed) {
 	if p.mayHaveReadWrongFiles(ctx, order, stayed) {
 		_ = sshd.Reload() // the host may use another ssh server
 	}

@@ -15,7 +15,7 @@ import (
 var errRefused = errors.New("refused")
 
 func TestWhenAnUndoSparesTheLogin(t *testing.T) {
-	faulty := verdict.NewSign(t.Context(), model.Sign{ID: verdict.CheckSudoers, Err: errRefused})
+	faulty := verdict.NewBuiltinAnswer(t.Context(), model.Sign{ID: verdict.CheckSudoers, Err: errRefused})
 	faulty.Covers = []string{"file#sudoers"}
 	for _, c := range []struct {
 		name     string
@@ -37,7 +37,7 @@ func TestWhenAnUndoSparesTheLogin(t *testing.T) {
 			s.accept(c.list, c.admitted)
 			p := s.change(c.admitted)
 			s.judge.Before()[verdict.CheckSudoers] = true
-			p.Judge(s.t.Context(), nil, nil, nil)
+			p.Verify(s.t.Context(), nil, nil, nil)
 			p.CompleteOrder(&c.order, c.answers)
 			expect(s.t, "order", fmt.Sprint(c.order.KeepsLogin, c.order.HasServerFailed, c.order.Faulty), c.want)
 		})
@@ -60,7 +60,7 @@ func TestWhenTheUndoEnablesAnAdminAgain(t *testing.T) {
 			s.write(p, keysOfAna)
 			s.users = []model.Admin{{Name: "ana", Err: errRefused, IsClosed: c.isClosed}}
 			order := undo.Order{Worse: []string{model.CheckAdmin}}
-			p.CompleteOrder(&order, p.AskChecks(s.t.Context()))
+			p.CompleteOrder(&order, p.RunChecks(s.t.Context()))
 			expect(s.t, "login", order.Login, c.login)
 			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
@@ -87,7 +87,7 @@ func TestInWhichStepsALockOutGoesBack(t *testing.T) {
 			s.write(p, c.changes...)
 			expect(s.t, "lock-out", p.TestLockOut(s.t.Context()), true)
 			var got strings.Builder
-			for _, order := range p.ListLayers(s.run.Record()) {
+			for _, order := range p.ListLayerOrders(s.run.Record()) {
 				fmt.Fprint(&got, order.Layer, order.Admins, ";")
 			}
 			expect(s.t, "orders", got.String(), c.want)
@@ -130,7 +130,7 @@ func TestWhenTheNextRunContinuesTheUndoOfALockOut(t *testing.T) {
 	} {
 		onServer(t, c.name, func(s *server) {
 			s.accept(ana, "ana")
-			s.change("").SaveOpen(strings.ReplaceAll(c.undoing, "RUN", s.run.Report().Run))
+			s.change("").SaveBaseline(strings.ReplaceAll(c.undoing, "RUN", s.run.Report().Run))
 			s.admitted = c.admitted
 			expect(s.t, "continues", s.start().FindUnfinished(s.t.Context()) != nil, c.want)
 		})

@@ -17,7 +17,7 @@ import (
 type outsidersState struct {
 	tested.Outsiders
 	violations model.Openings
-	isJudged   bool
+	isVerified bool
 }
 
 // TestOutsiders probes the host for the accounts, keys and addresses in o.Query, and returns those that get in or may.
@@ -38,39 +38,39 @@ func (m *Machine) FindViolations(ctx context.Context, list *model.Access, former
 	return outsiders.ListViolations(m.TestOutsiders(ctx, outsiders))
 }
 
-// readExposure records who has access before the first change. A baseline left by an interrupted run is reused.
-func (p *Policy) readExposure(ctx context.Context) {
+// readOutsidersBaseline records who has access before the first change. A baseline left by an interrupted run is reused.
+func (p *Policy) readOutsidersBaseline(ctx context.Context) {
 	o := &p.outsiders.Outsiders
 	if o.Before != nil {
 		return
 	}
 	violations := o.ListViolations(p.machine.TestOutsiders(ctx, o))
 	if ctx.Err() == nil { // a canceled test is incomplete
-		o.Before = &tested.Exposure{Survey: o.Survey, Violations: violations}
+		o.Before = &tested.OutsidersBaseline{Survey: o.Survey, Violations: violations}
 	}
 }
 
 func (p *Policy) isOutsidersTestDue() bool {
 	o := &p.outsiders
 	mayBeViolated := o.Former.IsViolated || len(o.Former.Returned) > 0
-	return p.access.hasVerdict || o.Before != nil || mayBeViolated
+	return p.access.hasFinalTest || o.Before != nil || mayBeViolated
 }
 
-// judgeOutsiders reports violations of `others` and `only_from`. Even without these settings, it warns about access that
+// verifyOutsiders reports violations of `others` and `only_from`. Even without these settings, it warns about access that
 // the run tried to revoke but left open.
-func (p *Policy) judgeOutsiders(ctx context.Context) {
+func (p *Policy) verifyOutsiders(ctx context.Context) {
 	if !p.hasAccess() || !p.isOutsidersTestDue() {
 		return
 	}
 	o, began := &p.outsiders, time.Now()
-	o.AcceptReturned(p.hasCarriedOut)
+	o.AcceptReturned(p.isFullyApplied)
 	done := p.run.Progress.Await(model.CheckAccess)
 	openings := p.machine.TestOutsiders(ctx, &o.Outsiders)
 	done()
 	if ctx.Err() != nil { // the next run repeats the test
 		return
 	}
-	o.violations, o.isJudged = o.ListViolations(openings), true
+	o.violations, o.isVerified = o.ListViolations(openings), true
 	isOfFirewall := func(v model.Opening) bool { return v.From != "" }
 	if o.List.Others != nil {
 		p.reportViolations(model.CheckOthers, o.violations.Filter(func(v model.Opening) bool { return !isOfFirewall(v) }), began)

@@ -67,7 +67,7 @@ func TestASignalLeavesTheOutsidersToTheNextRun(t *testing.T) {
 		s.accept(noOthers, "ana")
 		p := s.change("ana eve")
 		ctx, stop := context.WithCancel(s.t.Context())
-		p.Judge(ctx, nil, nil, nil)
+		p.Verify(ctx, nil, nil, nil)
 		stop()
 		p.Finish(ctx)
 		expect(s.t, "checks", s.spellChecks(), "access passed")

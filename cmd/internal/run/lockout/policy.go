@@ -45,63 +45,63 @@ func New(run *scope.Run, machine Machine, login Login) *Policy {
 	return p
 }
 
-// Consult sets the run's health checker, and must be called before the first change. New cannot do this, because the
+// SetJudge sets the run's health checker, and must be called before the first change. New cannot do this, because the
 // verdict.Judge is built from the Policy.
-func (p *Policy) Consult(judge *verdict.Judge) { p.judge = judge }
+func (p *Policy) SetJudge(judge *verdict.Judge) { p.judge = judge }
 
 // Start is called once the run's undo record is open. mayOweUndo means that an error prevented resuming a killed rollback.
 func (p *Policy) Start(mayOweUndo bool) {
-	p.access.mayOweUndo = mayOweUndo
-	if p.run.NeedsVerdict() { // an unfinished run left unverified changes
+	p.access.hasUnresumedUndo = mayOweUndo
+	if p.run.NeedsVerification() { // an unfinished run left unverified changes
 		p.access.tests.Before = p.machine.Access.Before
 	}
 }
 
 // Begin is called before each change. The first call tests who can log in.
 func (p *Policy) Begin(ctx context.Context) {
-	p.ProveLogin(ctx)
+	p.CheckFirstLogin(ctx)
 	p.beginAccess(ctx)
 	p.access.isFresh.Store(false)
 }
 
-// ObjectToReboot returns the id of a failed login check that must block a reboot, or "".
-func (p *Policy) ObjectToReboot(ctx context.Context) string {
+// FindRebootBlocker returns the id of a failed login check that must block a reboot, or "".
+func (p *Policy) FindRebootBlocker(ctx context.Context) string {
 	if fails := p.failsAccess(ctx); fails {
 		return model.CheckAccess
 	}
 	if lost := p.confirmLogin(ctx); lost != nil {
 		return model.CheckLogin
 	}
-	if foreseen := p.foreseeLockOut(ctx); len(foreseen) > 0 {
+	if foreseen := p.predictLockOut(ctx); len(foreseen) > 0 {
 		return foreseen[0].ID
 	}
 	return ""
 }
 
-// AskLogin returns the failed login checks of a run over ssh after its last change, including failures predicted for sshd's
+// VerifyLogin returns the failed login checks of a run over ssh after its last change, including failures predicted for sshd's
 // next reload.
-func (p *Policy) AskLogin(ctx context.Context) []verdict.Answer {
+func (p *Policy) VerifyLogin(ctx context.Context) []verdict.Answer {
 	if lost := p.confirmLogin(ctx); lost != nil {
-		return []verdict.Answer{p.answerLogin(ctx, lost)}
+		return []verdict.Answer{p.newLoginResult(ctx, lost)}
 	}
-	return p.foreseeLockOut(ctx)
+	return p.predictLockOut(ctx)
 }
 
-// AskAfterUndo repeats the ssh login check after a rollback, and the lockout prediction if that caused the rollback.
-func (p *Policy) AskAfterUndo(ctx context.Context) (answers []verdict.Answer) {
+// VerifyLoginAfterUndo repeats the ssh login check after a rollback, and the lockout prediction if that caused the rollback.
+func (p *Policy) VerifyLoginAfterUndo(ctx context.Context) (answers []verdict.Answer) {
 	if p.run.HasLogin {
 		answers = append(answers, p.confirmLoginAfterUndo(ctx))
 	}
 	isForeseen := func(id string) bool { return id == model.CheckAdmin || id == model.CheckSudo }
 	if slices.ContainsFunc(p.run.Report().Undo.Worse, isForeseen) {
-		answers = append(answers, p.judge.ForeseeAdmins(ctx)...)
+		answers = append(answers, p.judge.PredictAdmins(ctx)...)
 	}
 	return answers
 }
 
-// Judge runs the access test after the last change and reports it, with notes on PAM and sudoers. decisions[i] is the
+// Verify runs the access test after the last change and reports it, with notes on PAM and sudoers. decisions[i] is the
 // result of resources[i].
-func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decisions []model.Result, answers []verdict.Answer) {
+func (p *Policy) Verify(ctx context.Context, resources []model.Resource, decisions []model.Result, answers []verdict.Answer) {
 	var changed, pending []model.Resource
 	for n := range decisions {
 		if decisions[n].Status == model.Changed {
@@ -110,7 +110,7 @@ func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decision
 			pending = append(pending, resources[n])
 		}
 	}
-	p.judgeAccess(ctx)
+	p.verifyAccess(ctx)
 	p.notePAM(changed, pending)
 	p.noteSudoers(ctx, changed, answers)
 }
@@ -118,5 +118,5 @@ func (p *Policy) Judge(ctx context.Context, resources []model.Resource, decision
 // Finish adds the final access results and violations to the report, after any rollback.
 func (p *Policy) Finish(ctx context.Context) {
 	p.reportAccess(ctx)
-	p.judgeOutsiders(ctx)
+	p.verifyOutsiders(ctx)
 }

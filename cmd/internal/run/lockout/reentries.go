@@ -14,9 +14,9 @@ import (
 // Unlike an automatic rollback, `settle undo` restores revoked access, so that it can bring back an admin who was removed
 // by mistake.
 
-// ReportReentries warns about the access that `settle undo` restores. It also stores the restored ssh keys, so that the
+// ReportRestoredAccess warns about the access that `settle undo` restores. It also stores the restored ssh keys, so that the
 // `others` test can flag them.
-func ReportReentries(run *scope.Run, reentries []undo.Reentry) error {
+func ReportRestoredAccess(run *scope.Run, reentries []undo.Reentry) error {
 	if len(reentries) == 0 {
 		return nil
 	}
@@ -66,9 +66,9 @@ func nameReentry(way model.Reentry) string {
 	return "the account " + way.Account
 }
 
-// hasCarriedOut reports whether the run fully applied resource id: it was not blocked by an undo hold, did not fail, and
+// isFullyApplied reports whether the run fully applied resource id: it was not blocked by an undo hold, did not fail, and
 // left no orphaned object. It is false with --only or tags, since such runs do not look for orphans.
-func (p *Policy) hasCarriedOut(id string) bool {
+func (p *Policy) isFullyApplied(id string) bool {
 	isUnfinished := func(o model.Result) bool { return o.ID == id && (o.Blocks() || o.Ignored) }
 	isLeft := func(l model.LeftBehind) bool { return l.ID == id }
 	if !p.run.Selection.SelectsAll() || slices.ContainsFunc(p.run.Walked.Results, isUnfinished) {

@@ -160,7 +160,7 @@ func (s *server) start() *lockout.Policy {
 	p := lockout.New(s.run, *s.describeMachine(), s.login)
 	p.Start(false)
 	s.judge = verdict.New(s.run, verdict.Options{Access: p, MayUndo: func([]string) bool { return false }})
-	p.Consult(s.judge)
+	p.SetJudge(s.judge)
 	return p
 }
 
@@ -210,10 +210,10 @@ func (s *server) act(p *lockout.Policy, r model.Resource, changes ...undo.Change
 	s.judge.Begin(ctx)
 	p.Guard(ctx, &result)
 	r.Spec = plain{}
-	pending, err := s.run.Recorder.Intend(ctx, &model.Manifest{Resources: []model.Resource{r}}, 0, &result)
+	pending, err := s.run.Recorder.BeginStep(ctx, &model.Manifest{Resources: []model.Resource{r}}, 0, &result)
 	must(s.t, err)
 	result.Status = model.Changed
-	must(s.t, s.run.Recorder.Conclude(ctx, pending, &result, 0))
+	must(s.t, s.run.Recorder.EndStep(ctx, pending, &result, 0))
 }
 
 func (s *server) write(p *lockout.Policy, changes ...undo.Change) {
@@ -233,7 +233,7 @@ func (s *server) change(admitted string) *lockout.Policy {
 // finish ends a run without an undo.
 func (s *server) finish(p *lockout.Policy) {
 	s.t.Helper()
-	p.Judge(s.t.Context(), nil, nil, nil)
+	p.Verify(s.t.Context(), nil, nil, nil)
 	must(s.t, s.run.Recorder.Seal(s.t.Context(), undo.VerdictGiven, false))
 	p.Finish(s.t.Context())
 	must(s.t, p.Save())

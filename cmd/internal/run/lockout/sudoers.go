@@ -10,7 +10,7 @@ import (
 
 // noteSudoers adds a note for each error in the sudoers files that the run wrote, unless the errors already fail the run.
 func (p *Policy) noteSudoers(ctx context.Context, changed []model.Resource, answers []verdict.Answer) {
-	if slices.ContainsFunc(p.judge.ListWorse(answers), func(a verdict.Answer) bool { return a.ID == verdict.CheckSudoers }) {
+	if slices.ContainsFunc(p.judge.ListRegressions(answers), func(a verdict.Answer) bool { return a.ID == verdict.CheckSudoers }) {
 		return
 	}
 	for _, e := range verdict.FindSudoersErrors(ctx, changed) {

@@ -15,14 +15,14 @@ import (
 // sshd loads its configuration only when it is refreshed. Until then, neither its port nor a new login reveals the effect
 // of changed files.
 
-// AskChecks runs the health checks after a run. While a refresh of sshd is pending, it ignores a failed port check, because
+// RunChecks runs the health checks after a run. While a refresh of sshd is pending, it ignores a failed port check, because
 // the socket may still use the old port, and starts sshd to keep that port open.
-func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
-	answers := p.judge.Ask(ctx)
+func (p *Policy) RunChecks(ctx context.Context) []verdict.Answer {
+	answers := p.judge.RunChecks(ctx)
 	lags := func(a verdict.Answer) bool {
-		return a.ID == model.CheckPort && !a.IsOfFirewall && p.judge.IsWorse(a)
+		return a.ID == model.CheckPort && !a.IsOfFirewall && p.judge.IsRegression(a)
 	}
-	if !slices.ContainsFunc(answers, lags) || !p.run.NeedsVerdict() {
+	if !slices.ContainsFunc(answers, lags) || !p.run.NeedsVerification() {
 		return answers
 	}
 	postponed := p.run.ListPostponed()
@@ -34,7 +34,7 @@ func (p *Policy) AskChecks(ctx context.Context) []verdict.Answer {
 		p.run.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
 			"if there has been one, sshd has its new port now", "")
 		p.judge.Expire()
-		answers = p.judge.Ask(ctx)
+		answers = p.judge.RunChecks(ctx)
 	}
 	return slices.DeleteFunc(answers, lags)
 }
@@ -56,30 +56,30 @@ func isUnitOfSSHD(c model.Claim) bool {
 	return c.Kind == model.ObjectUnit && (name == "ssh" || name == "sshd")
 }
 
-// foreseeLockOut returns failed checks if a run over ssh wrote configuration that will lock out the admins or the current
+// predictLockOut returns failed checks if a run over ssh wrote configuration that will lock out the admins or the current
 // user once sshd loads it.
-func (p *Policy) foreseeLockOut(ctx context.Context) []verdict.Answer {
-	if !p.run.HasLogin || !p.run.NeedsVerdict() {
+func (p *Policy) predictLockOut(ctx context.Context) []verdict.Answer {
+	if !p.run.HasLogin || !p.run.NeedsVerification() {
 		return nil
 	}
 	if !p.run.Record().HasChangedAfter("sshd", p.listSSHD(p.run.IsRefreshed)) {
 		return nil
 	}
 	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && p.login.HasMoved() }
-	answers := slices.DeleteFunc(p.judge.ForeseeAdmins(ctx), isOfFormerLogin)
+	answers := slices.DeleteFunc(p.judge.PredictAdmins(ctx), isOfFormerLogin)
 	for i := range answers {
 		a := &answers[i]
-		if err := foreseeLogin(p.login.Login, a.Admins); err != nil {
+		if err := predictLogin(p.login.Login, a.Admins); err != nil {
 			a.Account = p.login.User()
 			a.Err = fmt.Errorf("once sshd has read its files: %w", err)
 		}
 	}
-	return p.judge.ListWorse(answers)
+	return p.judge.ListRegressions(answers)
 }
 
-// foreseeLogin returns an error if the login that confirmed the run will fail once sshd reloads. The --next-login user may
+// predictLogin returns an error if the login that confirmed the run will fail once sshd reloads. The --next-login user may
 // not have been an admin before.
-func foreseeLogin(login Login, admins verdict.Admins) error {
+func predictLogin(login Login, admins verdict.Admins) error {
 	for _, u := range admins.Lost {
 		switch {
 		case u.Name == login.NextUser():
@@ -99,15 +99,15 @@ func foreseeLogin(login Login, admins verdict.Admins) error {
 // mayHaveReadWrongFiles reports whether sshd needs a reload after a rollback. A command or a daemon-reload may have loaded
 // the bad configuration, and a rollback repeats neither.
 func (p *Policy) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, stayed []model.Stayed) bool {
-	if order.IsOfPort() && p.mayFollowFiles(ctx) {
+	if order.HasUnreachablePort() && p.shouldReloadForPorts(ctx) {
 		return true
 	}
 	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
 	return slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(stayed, isCommand)
 }
 
-// mayFollowFiles reports whether sshd should be reloaded to listen on its configured ports.
-func (p *Policy) mayFollowFiles(ctx context.Context) bool {
+// shouldReloadForPorts reports whether sshd should be reloaded to listen on its configured ports.
+func (p *Policy) shouldReloadForPorts(ctx context.Context) bool {
 	lockOut := verdict.ReadLockOut(ctx, p.machine.AddFirewalls(p.run.Project.Types))
 	if lockOut.Now != nil { // a firewall blocks its current ports
 		return true

@@ -35,7 +35,7 @@ func TestWhenSettleReloadsSSHDForTheTest(t *testing.T) {
 			s.undo = c.mode
 			p := s.change(c.admitted)
 			s.postpone(c.postponed)
-			p.GiveOwedRefresh(s.t.Context())
+			p.ReloadSkippedSSHD(s.t.Context())
 			expect(s.t, "reloads", hasReloaded(), c.reloads)
 			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})
@@ -61,7 +61,7 @@ func TestWhenASocketMayLagBehindTheNewPort(t *testing.T) {
 			s.postpone(c.postponed)
 			s.port = c.port
 			s.firewall.Later = c.firewall
-			expect(s.t, "worse", spellIDs(s.judge.ListWorse(p.AskChecks(s.t.Context()))), c.worse)
+			expect(s.t, "worse", spellIDs(s.judge.ListRegressions(p.RunChecks(s.t.Context()))), c.worse)
 			expect(s.t, "starts", hasAsked("start"), c.starts)
 			expect(s.t, "has a note", s.spellLevels() == "note", c.starts)
 		})
@@ -105,8 +105,8 @@ func TestWhichLockOutIsForeseenFromFilesThatSSHDHasNotRead(t *testing.T) {
 				s.act(p, service)
 				s.run.NoteRefreshed(service.ID())
 			}
-			expect(s.t, "objection to a reboot", p.ObjectToReboot(s.t.Context()), c.want)
-			expect(s.t, "worse", spellIDs(p.AskLogin(s.t.Context())), c.want)
+			expect(s.t, "objection to a reboot", p.FindRebootBlocker(s.t.Context()), c.want)
+			expect(s.t, "worse", spellIDs(p.VerifyLogin(s.t.Context())), c.want)
 		})
 	}
 }
@@ -128,7 +128,7 @@ func TestWhenSSHDIsReloadedAfterAnUndo(t *testing.T) {
 		onServer(t, c.name, func(s *server) {
 			s.t.Setenv("ACTIVE", c.active)
 			s.firewall = c.firewall
-			s.start().NoteUndo(s.t.Context(), undo.Order{Worse: []string{c.worse}}, []model.Stayed{{ID: c.stayed}})
+			s.start().AfterUndo(s.t.Context(), undo.Order{Worse: []string{c.worse}}, []model.Stayed{{ID: c.stayed}})
 			expect(s.t, "reloads", hasReloaded(), c.want)
 		})
 	}

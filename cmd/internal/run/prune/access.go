@@ -57,9 +57,9 @@ func (p *Records) isNeededOnlyForHome(l *Leftover) bool {
 	return true
 }
 
-// MakeClosing returns the step that disables logins to an orphaned account, or nil. It applies to accounts that are being
+// MakeLoginExpiry returns the step that disables logins to an orphaned account, or nil. It applies to accounts that are being
 // pruned, or are kept only for files in their home.
-func (p *Records) MakeClosing(l *Leftover) model.Spec {
+func (p *Records) MakeLoginExpiry(l *Leftover) model.Spec {
 	if !p.Options.Prune || !model.ExpiresLeavers.In(p.Options.Whole.Edition) {
 		return nil
 	}

@@ -33,7 +33,7 @@ func (p *Records) findWarning(l *Leftover) Stay {
 		return Stay{}
 	}
 	for _, w := range p.Options.Warnings {
-		if !w.Note && p.mayDecide(&w, l.ID) {
+		if !w.Note && p.mayExplainOrphan(&w, l.ID) {
 			text := "the warning at " + w.Pos.String() + " may be why it has left; --prune confirms the removal"
 			return Stay{Why: Warned, ID: w.ID, Text: text}
 		}
@@ -41,15 +41,15 @@ func (p *Records) findWarning(l *Leftover) Stay {
 	return Stay{}
 }
 
-// mayDecide reports whether warning w concerns something that may have caused resource id to drop its object.
-func (p *Records) mayDecide(w *model.Problem, id string) bool {
+// mayExplainOrphan reports whether warning w concerns something that may have caused resource id to drop its object.
+func (p *Records) mayExplainOrphan(w *model.Problem, id string) bool {
 	switch w.Property {
 	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
 		return true
 	case "name", "path":
 		return w.ID == id
 	case "when":
-		if w.ID == id || p.haveOneCause(w.ID, id) {
+		if w.ID == id || p.shareCondition(w.ID, id) {
 			return true
 		}
 		return !p.ids()[w.ID] // the `when` belongs to an include
@@ -57,9 +57,9 @@ func (p *Records) mayDecide(w *model.Problem, id string) bool {
 	return false
 }
 
-// haveOneCause reports whether resource id is disabled by the same `when` as resource warnedID. Among resources that share
+// shareCondition reports whether resource id is disabled by the same `when` as resource warnedID. Among resources that share
 // a condition or a loop, only the first gets the warning.
-func (p *Records) haveOneCause(warnedID, id string) bool {
+func (p *Records) shareCondition(warnedID, id string) bool {
 	own := p.off()[id]
 	warned := cmp.Or(p.off()[warnedID], p.declared()[warnedID])
 	if own == nil || warned == nil {
@@ -79,7 +79,7 @@ func (p *Records) compareFiles() {
 	for _, name := range p.history.Files {
 		emptied[name] = p.Options.Now
 	}
-	maps.DeleteFunc(emptied, func(name string, since int64) bool { return !p.raisesDoubt(name, since) })
+	maps.DeleteFunc(emptied, func(name string, since int64) bool { return !p.emptiedFileMayExplainOrphan(name, since) })
 	p.history.Emptied = emptied
 	p.history.Files = p.listFilledFiles()
 }
@@ -96,8 +96,8 @@ func (p *Records) listFilledFiles() (files []string) {
 	return files
 }
 
-// raisesDoubt reports whether the named file is now empty, and may explain an object orphaned at or before since.
-func (p *Records) raisesDoubt(name string, since int64) bool {
+// emptiedFileMayExplainOrphan reports whether the named file is now empty, and may explain an object orphaned at or before since.
+func (p *Records) emptiedFileMayExplainOrphan(name string, since int64) bool {
 	if p.Options.Confirmed && !p.Options.Veto.IsSet() { // this run removes those objects
 		return false
 	}
@@ -115,7 +115,7 @@ func (p *Records) isEmptied(name string) bool {
 	if p.Options.Exists(name) {
 		return false
 	}
-	return slices.ContainsFunc(p.Options.Levels, func(dir string) bool { return disk.IsWithin(name, dir) })
+	return slices.ContainsFunc(p.Options.OverrideDirs, func(dir string) bool { return disk.IsWithin(name, dir) })
 }
 
 func isYAML(name string) bool {

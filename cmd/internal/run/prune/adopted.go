@@ -17,13 +17,13 @@ func (p *Records) reviewAdopted(c *model.Creation) *model.Creation {
 	mover := p.declared()[c.ID]
 	switch {
 	case mover == nil && p.unrecorded()[c.Kind]: // the resource may have been renamed
-		return p.leave(c, &Leftover{})
+		return p.markOrphaned(c, &Leftover{})
 	case mover == nil || mover.Keep:
 		return Dropped(c)
 	case len(mover.Objects) == 0: // it depends on an unread fact
 		return c
 	}
-	return p.leave(c, &Leftover{HasMoved: true})
+	return p.markOrphaned(c, &Leftover{HasMoved: true})
 }
 
 // listUnrecordedKinds returns the kinds of the declared objects that have no ownership record.

@@ -38,9 +38,9 @@ func NameManifest(text []byte) string {
 	return string(name)
 }
 
-// FindTwin returns the name of a manifest in others whose objects are mostly also in own, or "". The arguments are results
+// FindOverlappingManifest returns the name of a manifest in others whose objects are mostly also in own, or "". The arguments are results
 // of ListClaims.
-func FindTwin(own []byte, others [][]byte) string {
+func FindOverlappingManifest(own []byte, others [][]byte) string {
 	ours := listOwned(own)
 	for _, other := range others {
 		theirs, shared := listOwned(other), 0
@@ -56,9 +56,9 @@ func FindTwin(own []byte, others [][]byte) string {
 	return ""
 }
 
-// IsStranger reports whether the named manifest in others owns objects, but none in common with own. own and others are
+// SharesNoObjects reports whether the named manifest in others owns objects, but none in common with own. own and others are
 // results of ListClaims.
-func IsStranger(name string, own []byte, others [][]byte) bool {
+func SharesNoObjects(name string, own []byte, others [][]byte) bool {
 	at := slices.IndexFunc(others, func(other []byte) bool { return NameManifest(other) == name })
 	if at < 0 {
 		return false

@@ -26,8 +26,8 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	c.Instances = r.Instances
 	c.Dependents = p.dependents()[c.ID]
 	c.Restarts = p.restarts()[c.ID]
-	c.Settings = p.listStampsOf(r)
-	c.After = listUpstream(r, m)
+	c.Settings = p.listSettingDigestsOf(r)
+	c.After = listDependencies(r, m)
 
 	// These fields apply only to orphans.
 	c.Left = 0
@@ -36,8 +36,8 @@ func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest
 	return &c
 }
 
-// listStampsOf returns the NAME=DIGEST pairs of the external values that r's objects depend on.
-func (p *Records) listStampsOf(r *model.Resource) (stamps []string) {
+// listSettingDigestsOf returns the NAME=DIGEST pairs of the external values that r's objects depend on.
+func (p *Records) listSettingDigestsOf(r *model.Resource) (stamps []string) {
 	for _, name := range r.Settings {
 		stamps = append(stamps, p.stamps()[name])
 	}
@@ -47,8 +47,8 @@ func (p *Records) listStampsOf(r *model.Resource) (stamps []string) {
 	return stamps
 }
 
-// listUpstream returns the ids of r's dependencies that have objects.
-func listUpstream(r *model.Resource, m *model.Manifest) (ids []string) {
+// listDependencies returns the ids of r's dependencies that have objects.
+func listDependencies(r *model.Resource, m *model.Manifest) (ids []string) {
 	for _, e := range r.Upstream {
 		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
 			ids = append(ids, on.ID())

@@ -15,10 +15,10 @@ import (
 
 const fieldEnd = "\x01"
 
-// ListDepartedFound returns the objects that existed before settle managed them and were deleted from the manifest since
+// ListUndeclaredPreexisting returns the objects that existed before settle managed them and were deleted from the manifest since
 // the last apply. It omits Leftovers, which are reported anyway.
-func (p *Records) ListDepartedFound() (list []*Leftover) {
-	if !p.namesFound() {
+func (p *Records) ListUndeclaredPreexisting() (list []*Leftover) {
+	if !p.reportsPreexisting() {
 		return nil
 	}
 	for _, c := range p.Options.Found {
@@ -36,10 +36,10 @@ func (p *Records) ListDepartedFound() (list []*Leftover) {
 	return list
 }
 
-// PutOffFound defers reporting the objects of ListDepartedFound to a later run.
-func (p *Records) PutOffFound() { p.isFoundPutOff = true }
+// DeferPreexistingNotes defers reporting the objects of ListUndeclaredPreexisting to a later run.
+func (p *Records) DeferPreexistingNotes() { p.isFoundPutOff = true }
 
-// IsSetting reports whether l, a result of ListDepartedFound, cannot be declared absent, like the time zone. It is also
+// IsSetting reports whether l, a result of ListUndeclaredPreexisting, cannot be declared absent, like the time zone. It is also
 // true if l's type is missing.
 func (p *Records) IsSetting(l *Leftover) bool {
 	typ := p.findType(l.ID)
@@ -62,12 +62,12 @@ func (p *Records) DeclareAbsent(l *Leftover) (ref model.Ref, properties []string
 	return model.Ref{Type: typ.Name, Name: name}, properties
 }
 
-func (p *Records) namesFound() bool {
+func (p *Records) reportsPreexisting() bool {
 	return p.Options.Prune && !p.Options.Veto.IsSet() && !p.isFoundPutOff
 }
 
-// isDecided reports whether resource id sets `keep` or `own`.
-func (p *Records) isDecided(id string) bool {
+// hasKeepOrOwn reports whether resource id sets `keep` or `own`.
+func (p *Records) hasKeepOrOwn(id string) bool {
 	r := p.declared()[id]
 	return r != nil && (r.Keep || r.Own)
 }
@@ -109,7 +109,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 			c.Subscribers = r.Subscribers
 		}
 		entry := strings.Join(append([]string{c.ID, c.Kind, c.Part, p.Options.Redact(c.Proofs[0]), c.Name}, c.Subscribers...), fieldEnd)
-		if p.hasSecret(entry) || p.isDecided(c.ID) {
+		if p.hasSecret(entry) || p.hasKeepOrOwn(c.ID) {
 			return
 		}
 		text = append(text, markFound)
@@ -135,7 +135,7 @@ func (p *Records) encodeFound(results []model.Result) (text []byte) {
 	}
 	for _, c := range p.Options.Found {
 		isSettled := isTraced[c.Key()] || p.prunable()[c.Key()]
-		if !isSettled && (!p.namesFound() || p.isDeclared(c)) {
+		if !isSettled && (!p.reportsPreexisting() || p.isDeclared(c)) {
 			add(*c)
 		}
 	}

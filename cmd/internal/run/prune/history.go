@@ -74,8 +74,8 @@ func (s *history) findMark(r *model.Resource, redact func(string) string) byte {
 	return max(s.marks()[redact(r.ID())], s.marks()[redact(r.AliasID())])
 }
 
-// ListDepartedCommands returns the ids of the commands with a guard or `creates` that were deleted from the manifest.
-func (p *Records) ListDepartedCommands() (ids []string) {
+// ListRemovedCommands returns the ids of the commands with a guard or `creates` that were deleted from the manifest.
+func (p *Records) ListRemovedCommands() (ids []string) {
 	for entry := range bytes.SplitSeq(p.history.ids, []byte{0}) {
 		if len(entry) == 0 || entry[0] != markCommand {
 			continue
@@ -130,22 +130,22 @@ func (p *Records) addResult(next *history, r *model.Resource, o *model.Result) {
 		next.ids = append(next.ids, id...)
 		next.ids = append(next.ids, 0)
 	}
-	if since, isStopped := p.followStopped(r, o, id); isStopped {
+	if since, isStopped := p.nextStoppedSince(r, o, id); isStopped {
 		next.Stopped[id] = since
 	}
-	since, fails := p.followFailing(o, id)
+	since, fails := p.nextFailingSince(o, id)
 	if !fails {
 		return
 	}
 	next.Failing[id] = since
 	followsEdit := since == p.Options.Now && next.Hash != p.history.Hash
-	if p.lacksEdit(id, o, followsEdit) {
+	if p.failsWithPendingEdit(id, o, followsEdit) {
 		next.Edited[id] = true
 	}
 }
 
-// followFailing reports whether a resource counts as failing after result o, and since when. Only a success ends a failure.
-func (p *Records) followFailing(o *model.Result, id string) (since int64, fails bool) {
+// nextFailingSince reports whether a resource counts as failing after result o, and since when. Only a success ends a failure.
+func (p *Records) nextFailingSince(o *model.Result, id string) (since int64, fails bool) {
 	if isSuccess(o) {
 		return 0, false
 	}
@@ -155,9 +155,9 @@ func (p *Records) followFailing(o *model.Result, id string) (since int64, fails 
 	return p.Options.Now, o.Status == model.Failed
 }
 
-// lacksEdit computes history.Edited for a failing resource. followsEdit means that it first failed in this run, after the
+// failsWithPendingEdit computes history.Edited for a failing resource. followsEdit means that it first failed in this run, after the
 // manifest changed.
-func (p *Records) lacksEdit(id string, o *model.Result, followsEdit bool) bool {
+func (p *Records) failsWithPendingEdit(id string, o *model.Result, followsEdit bool) bool {
 	if !model.WaitsForFailedEdits.In(p.Options.Whole.Edition) {
 		return false
 	}
@@ -208,9 +208,11 @@ func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
 	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && p.history.Edited[p.Options.Redact(r.ID())]
 }
 
-// IsRepeated reports whether the manifest and its values are unchanged since the last apply. It is false before edition 3,
+// IsManifestUnchanged reports whether the manifest and its values are unchanged since the last apply. It is false before edition 3,
 // or without pruning.
-func (p *Records) IsRepeated() bool { return p.history.Hash != "" && p.history.Hash == p.sumManifest() }
+func (p *Records) IsManifestUnchanged() bool {
+	return p.history.Hash != "" && p.history.Hash == p.sumManifest()
+}
 
 func (p *Records) sumManifest() string {
 	if !model.SparesDaemonsInRepeatedRuns.In(p.Options.Whole.Edition) || !p.Options.Prune {

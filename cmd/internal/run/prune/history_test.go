@@ -169,7 +169,7 @@ func TestDepartedCommands(t *testing.T) {
 		{name: "a guarded file has a record instead", r: file("a", "/srv/a"), applies: "guarded"},
 		{name: "a redacted name cannot be looked up", r: resource("exec#s3cret"), applies: "guarded"},
 	} {
-		got := prune.Review(options(c.now, nil, applyAll(c.r, c.applies))).ListDepartedCommands()
+		got := prune.Review(options(c.now, nil, applyAll(c.r, c.applies))).ListRemovedCommands()
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%s: got %q", c.name, got)
 		}
@@ -190,7 +190,7 @@ func TestRepeatedRun(t *testing.T) {
 		{name: "without prune, no daemon is stopped", applies: "ok", run: changes{withoutPrune}},
 	} {
 		opts := options(declared{a}, nil, append(c.run, applyAll(a, c.applies, c.run...))...)
-		if got := prune.Review(opts).IsRepeated(); got != c.want {
+		if got := prune.Review(opts).IsManifestUnchanged(); got != c.want {
 			t.Errorf("%s: got %t", c.name, got)
 		}
 	}

@@ -59,9 +59,9 @@ func options(resources declared, records recorded, all ...change) prune.Options 
 	o := prune.Options{
 		Whole: &model.Manifest{Dir: "/site", Identity: "site", Edition: 3, Resources: slices.Clone(resources)},
 		Types: types, Now: now, Prune: true, Path: "/site/settle.yaml", Sum: sum, Redact: redact,
-		Real:   func(name string) string { return name },
-		Exists: func(string) bool { return false },
-		Others: func() [][]byte { return nil },
+		EvalSymlinks: func(name string) string { return name },
+		Exists:       func(string) bool { return false },
+		Others:       func() [][]byte { return nil },
 	}
 	for _, c := range records {
 		o.Creations = append(o.Creations, &c)
@@ -98,7 +98,7 @@ func existing(paths ...string) change {
 
 func linked(link, target string) change {
 	return func(o *prune.Options) {
-		o.Real = func(name string) string {
+		o.EvalSymlinks = func(name string) string {
 			if name == link || strings.HasPrefix(name, link+"/") {
 				return target + name[len(link):]
 			}

@@ -9,8 +9,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// maxProofs limits the fingerprints that a record accumulates while its resource keeps failing.
-const maxProofs = 8
+// maxFingerprints limits the fingerprints that a record accumulates while its resource keeps failing.
+const maxFingerprints = 8
 
 // Ledger updates the ownership records during an apply. It writes a record to the journal before the object is created, so
 // that a killed run loses none. A nil Ledger records nothing.
@@ -81,7 +81,7 @@ func (l *Ledger) Conclude(in Intent, o *model.Result) error {
 		default:
 			changed = l.restore(in.former)
 		}
-		unserved := l.restoreUnserved(in.others, o.Served)
+		unserved := l.revertSkippedSharedWork(in.others, o.Served)
 		return append(changed, unserved...)
 	})
 }
@@ -133,8 +133,8 @@ func (l *Ledger) IsDropped(key model.CreationKey) bool {
 	return l.records != nil && l.records[key] == nil
 }
 
-// FindProof returns the newest fingerprint of an object that settle created, or "". It implements model.Ask.Proof.
-func (l *Ledger) FindProof(o model.Object) string {
+// FindFingerprint returns the newest fingerprint of an object that settle created, or "". It implements model.Ask.Proof.
+func (l *Ledger) FindFingerprint(o model.Object) string {
 	if l == nil {
 		return ""
 	}
@@ -163,14 +163,14 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 // and the new fingerprint, since the object may have either.
 func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
-		next, last := l.follow(r, trace)
+		next, last := l.applyTrace(r, trace)
 		if next == nil || isDrop(next) {
 			continue
 		}
 		// Keep the old fingerprints even for a creation, because a replaced block counts as created.
 		if last != nil && last.Found == next.Found {
 			kept := slices.DeleteFunc(slices.Clone(last.Proofs), func(proof string) bool { return proof == trace.Proof })
-			next.Proofs = append(kept[max(0, len(kept)-maxProofs):], next.Proofs...)
+			next.Proofs = append(kept[max(0, len(kept)-maxFingerprints):], next.Proofs...)
 		}
 		if last == nil {
 			last = Dropped(next)
@@ -184,13 +184,13 @@ func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 // confirm returns the updated records for traces that have taken effect on the host.
 func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
-		next, _ := l.follow(r, trace)
+		next, _ := l.applyTrace(r, trace)
 		if next == nil {
 			continue
 		}
 		changed = l.put(changed, next)
 		l.confirmed[next.Key()] = true
-		if former, ok := l.review.respelled[next.Key()]; ok && former != next.Key() {
+		if former, ok := l.review.pathAliases[next.Key()]; ok && former != next.Key() {
 			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
 	}
@@ -250,9 +250,9 @@ func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Cr
 	return intended, former
 }
 
-// restoreUnserved reverts intendForOthers for the resources whose work was not done. A record is kept if its own resource
+// revertSkippedSharedWork reverts intendForOthers for the resources whose work was not done. A record is kept if its own resource
 // has confirmed it meanwhile, which can happen with --parallel.
-func (l *Ledger) restoreUnserved(former recordsByID, served []string) (changed []*model.Creation) {
+func (l *Ledger) revertSkippedSharedWork(former recordsByID, served []string) (changed []*model.Creation) {
 	isConfirmed := func(c *model.Creation) bool { return l.confirmed[c.Key()] }
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		if !slices.Contains(served, id) {

@@ -260,7 +260,7 @@ func TestLedgerKnowsTheNewestProofOfACreation(t *testing.T) {
 	twice := with(old, func(c *model.Creation) { c.Proofs = []string{"first", "second"} })
 	ledger, _ := open(t, options(nil, recorded{twice, found(madeFile("found", "/srv/found")), made("file#bare", at("/srv/bare"))}))
 	for name, want := range map[string]string{"/srv/old": "second", "/srv/found": "", "/srv/bare": "", "/srv/unknown": ""} {
-		if got := ledger.FindProof(at(name)); got != want {
+		if got := ledger.FindFingerprint(at(name)); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
 	}
@@ -289,7 +289,7 @@ func TestNilLedgerRecordsNothing(t *testing.T) {
 	if err := ledger.Conclude(intent, o); err != nil {
 		t.Error(err)
 	}
-	if ledger.FindProof(old.Object) != "" || ledger.IsDropped(old.Key()) {
+	if ledger.FindFingerprint(old.Object) != "" || ledger.IsDropped(old.Key()) {
 		t.Error("it knows a record")
 	}
 }

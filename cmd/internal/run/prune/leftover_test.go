@@ -50,7 +50,7 @@ func TestLoginsOfALeaverAreClosed(t *testing.T) {
 		{name: "its type cannot close it", record: made("rule#ann", model.UserObject("ann"))},
 	} {
 		records := prune.Review(options(c.declared, recorded{c.record}, c.run...))
-		if got := records.MakeClosing(records.Leftovers[0]) != nil; got != c.want {
+		if got := records.MakeLoginExpiry(records.Leftovers[0]) != nil; got != c.want {
 			t.Errorf("%s: closed is %t", c.name, got)
 		}
 	}

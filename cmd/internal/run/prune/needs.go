@@ -44,7 +44,7 @@ func (p *Records) isInTheWay(c *model.Creation, user claimant) bool {
 		return false
 	}
 	name := p.Resolve(c.Name)
-	if isLink := p.Options.Real(name) != name; isLink {
+	if isLink := p.Options.EvalSymlinks(name) != name; isLink {
 		return user.makesParents() && strings.HasPrefix(user.Name, c.Name+"/")
 	}
 	return strings.HasPrefix(p.Resolve(user.Name), name+"/")
@@ -86,7 +86,7 @@ func (p *Records) listAllClaims() *owners {
 	all.addRealPaths(func(name string) string {
 		dir := path.Dir(name)
 		if dirs[dir] == "" {
-			dirs[dir] = p.Options.Real(dir)
+			dirs[dir] = p.Options.EvalSymlinks(dir)
 		}
 		return path.Join(dirs[dir], path.Base(name))
 	})

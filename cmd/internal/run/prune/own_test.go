@@ -69,7 +69,7 @@ func TestFoundObjectLeaves(t *testing.T) {
 		if c.second != nil {
 			history = prune.Review(options(c.second, c.recorded, append(c.run, after(string(history)))...)).EncodeHistory(nil, nil)
 		}
-		departed := prune.Review(options(c.last, c.recorded, after(string(history)))).ListDepartedFound()
+		departed := prune.Review(options(c.last, c.recorded, after(string(history)))).ListUndeclaredPreexisting()
 		if (len(departed) == 1) != c.isNamed {
 			t.Errorf("%s: %d objects are named", c.name, len(departed))
 		}

@@ -60,8 +60,8 @@ func (a claimant) keeps(c *model.Creation, typ string) bool {
 	return ok && a.isOfType(typ) && keeper.Keeps(leftoverOf(c))
 }
 
-// needsOtherKind reports whether the claim needs a directory where c records a file or symlink, or vice versa.
-func (a claimant) needsOtherKind(c *model.Creation) bool {
+// needsOtherFileType reports whether the claim needs a directory where c records a file or symlink, or vice versa.
+func (a claimant) needsOtherFileType(c *model.Creation) bool {
 	f := &a.resource.Footprint
 	if !f.Directory && !f.Leaf { // the resource accepts either kind
 		return false

@@ -27,7 +27,7 @@ func (p *Records) NameOwner(o model.Object, typ string) string {
 // manifest's resources of exceptType. findUser must have been called.
 func (p *Records) nameTreeAbove(name, exceptType string) string {
 	parent := path.Dir(name)
-	for _, start := range []string{parent, p.Options.Real(parent)} {
+	for _, start := range []string{parent, p.Options.EvalSymlinks(parent)} {
 		for dir := start; len(dir) > 1; dir = path.Dir(dir) {
 			for _, claim := range p.all.byObject[model.PathObject(dir)] {
 				if claim.Role == model.RoleFills && !claim.isOfType(exceptType) {
@@ -46,7 +46,7 @@ func (p *Records) listSpared() map[string]string {
 		if o.Kind != model.ObjectPath {
 			return
 		}
-		for name := p.Locate(o.Name); len(name) > 1; name = path.Dir(name) {
+		for name := p.ResolveCached(o.Name); len(name) > 1; name = path.Dir(name) {
 			if spared[name] != "" { // its ancestors are already listed too
 				return
 			}
@@ -88,5 +88,5 @@ func (p *Records) sparesRecord(c *model.Creation) bool {
 // sparesOff reports whether a purge must skip the paths of the disabled resource r: it has `keep: true`, or the environment
 // or a fact may enable it again.
 func (p *Records) sparesOff(r *model.Resource) bool {
-	return r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isOwnFact)
+	return r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isDeclaredFact)
 }

@@ -18,15 +18,15 @@ type Options struct {
 
 	Facts map[string]string // HMAC of each declared fact that was read, by setting name
 
-	Sum    model.KeyedSum
-	Redact func(string) string
-	Real   func(path string) string // resolves symlinks
-	Exists func(path string) bool
-	Others func() [][]byte // returns the stored ListClaims of the other manifests
+	Sum          model.KeyedSum
+	Redact       func(string) string
+	EvalSymlinks func(path string) string // resolves symlinks
+	Exists       func(path string) bool
+	Others       func() [][]byte // returns the stored ListClaims of the other manifests
 
-	Warnings model.Problems    // from loading the manifest
-	Files    map[string][]byte // contents of the manifest's input files, by absolute path
-	Levels   []string          // absolute paths of the override directories
+	Warnings     model.Problems    // from loading the manifest
+	Files        map[string][]byte // contents of the manifest's input files, by absolute path
+	OverrideDirs []string          // absolute paths of the override directories
 
 	Prune     bool
 	Confirmed bool   // --prune was given: ignore warnings and emptied files
@@ -49,9 +49,9 @@ type Records struct {
 
 	history       *history
 	isFoundPutOff bool
-	// respelled maps the key that a resource declares to the key of its record, if the two paths differ only by symlinks. A
+	// pathAliases maps the key that a resource declares to the key of its record, if the two paths differ only by symlinks. A
 	// fingerprint is valid for one path only, so the record moves at the next change.
-	respelled map[model.CreationKey]model.CreationKey
+	pathAliases map[model.CreationKey]model.CreationKey
 
 	dirs   map[string]string // cache for Locate
 	linked map[string]string // the entries of dirs whose path has a symlink
@@ -114,12 +114,12 @@ func Review(opts Options) *Records {
 func newRecords(opts Options) *Records {
 	m := opts.Whole
 	p := &Records{
-		Options:   opts,
-		Creations: make([]*model.Creation, 0, len(opts.Creations)),
-		history:   readHistory(opts.Last, opts.Creations),
-		respelled: map[model.CreationKey]model.CreationKey{},
-		dirs:      map[string]string{},
-		linked:    map[string]string{},
+		Options:     opts,
+		Creations:   make([]*model.Creation, 0, len(opts.Creations)),
+		history:     readHistory(opts.Last, opts.Creations),
+		pathAliases: map[model.CreationKey]model.CreationKey{},
+		dirs:        map[string]string{},
+		linked:      map[string]string{},
 	}
 	p.own = sync.OnceValue(func() *owners { return newOwners(m, opts.Sum) })
 	p.ids = sync.OnceValue(m.ListIDs)

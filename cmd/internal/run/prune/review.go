@@ -36,8 +36,8 @@ func (p *Records) review(c *model.Creation) *model.Creation {
 func (p *Records) reviewOwned(c *model.Creation, owner claimant) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
 	switch {
-	case p.Options.Prune && owner.needsOtherKind(c):
-		return p.leave(c, &Leftover{IsInTheWay: true})
+	case p.Options.Prune && owner.needsOtherFileType(c):
+		return p.markOrphaned(c, &Leftover{IsInTheWay: true})
 	case owner.resource.Keep:
 		return Dropped(c)
 	case owner.isOfType(ref.Type):
@@ -71,7 +71,7 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 	if mover != nil && mover.Keep {
 		return Dropped(c)
 	}
-	return p.leave(c, &Leftover{HasMoved: mover != nil})
+	return p.markOrphaned(c, &Leftover{HasMoved: mover != nil})
 }
 
 func withoutRestored(c *model.Creation) *model.Creation {
@@ -83,8 +83,8 @@ func withoutRestored(c *model.Creation) *model.Creation {
 	return &next
 }
 
-// leave adds c to Leftovers as l, and returns the updated record.
-func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
+// markOrphaned adds c to Leftovers as l, and returns the updated record.
+func (p *Records) markOrphaned(c *model.Creation, l *Leftover) *model.Creation {
 	next := *c
 	next.Left = cmp.Or(c.Left, p.Options.Now)
 	next.Rival = p.chooseRival(c)
@@ -119,21 +119,21 @@ func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant,
 	if p.Resolve(user.Name) != resolved { // the claim is on a path below c
 		return claimant{}, false
 	}
-	p.respelled[model.CreationKey{Object: user.Object, Part: c.Key().Part}] = c.Key()
+	p.pathAliases[model.CreationKey{Object: user.Object, Part: c.Key().Part}] = c.Key()
 	return user, true
 }
 
 // findTreeByLink finds a copied directory that includes c's path through a symlink, and records the alias in p.respelled.
 func (p *Records) findTreeByLink(c *model.Creation, resolved string) (claimant, bool) {
 	for _, tree := range p.own().trees {
-		rest, isBelow := strings.CutPrefix(resolved, p.Options.Real(tree)+"/")
+		rest, isBelow := strings.CutPrefix(resolved, p.Options.EvalSymlinks(tree)+"/")
 		if !isBelow || disk.IsWithin(c.Name, tree) {
 			continue
 		}
 		respelled := *c
 		respelled.Name = path.Join(tree, rest)
 		if owner, ok := p.own().find(&respelled); ok {
-			p.respelled[respelled.Key()] = c.Key()
+			p.pathAliases[respelled.Key()] = c.Key()
 			return owner, true
 		}
 	}

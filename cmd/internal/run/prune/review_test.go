@@ -283,12 +283,12 @@ func TestRecordFollowsItsResource(t *testing.T) {
 func TestSpellingsOfAPath(t *testing.T) {
 	records := prune.Review(options(nil, nil, linked("/www", "/srv")))
 	for name, want := range map[string]string{"/www/a/b": "/srv/a/b", "/www": "/www", "/etc/a": "/etc/a"} {
-		if got := records.Locate(name); got != want || records.Resolve(name) != want {
+		if got := records.ResolveCached(name); got != want || records.Resolve(name) != want {
 			t.Errorf("%s is at %s and %s, want %s", name, got, records.Resolve(name), want)
 		}
 	}
 	for name, want := range map[string][]string{"/srv/a/c": {"/www/a/c"}, "/www/a/c": {"/srv/a/c"}, "/etc/a": nil} {
-		if got := records.ListSpellings(name); !slices.Equal(got, want) {
+		if got := records.ListPathAliases(name); !slices.Equal(got, want) {
 			t.Errorf("%s is also %q, want %q", name, got, want)
 		}
 	}

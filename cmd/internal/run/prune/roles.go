@@ -9,9 +9,9 @@ import (
 // CommandType is the type of resources that run a command.
 const CommandType = "exec"
 
-// IsReader reports whether r is an enabled command or service. Such a resource may read any file in the same directory as
+// IsCommandOrService reports whether r is an enabled command or service. Such a resource may read any file in the same directory as
 // the files it depends on.
-func IsReader(r *model.Resource) bool {
+func IsCommandOrService(r *model.Resource) bool {
 	return r.Off == "" && (r.Type == CommandType || OwnsKind(r, model.ObjectUnit))
 }
 
@@ -25,7 +25,7 @@ func listDependents(m *model.Manifest) map[string][]string {
 	dependents := map[string][]string{}
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		if len(r.Upstream) == 0 || !IsReader(r) {
+		if len(r.Upstream) == 0 || !IsCommandOrService(r) {
 			continue
 		}
 		id := r.ID()

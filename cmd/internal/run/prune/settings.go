@@ -18,7 +18,7 @@ func nameOf(stamp string) string {
 // AnyValue replaces the digest of a fact with `prune: true`. Changing or deleting such a fact never prevents pruning.
 const AnyValue = "000000000000000000000000"
 
-func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
+func isDeclaredFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 
 func isEnv(setting string) bool { return strings.HasPrefix(setting, "env.") }
 
@@ -38,24 +38,24 @@ func (p *Records) listStamps() map[string]string {
 	return all
 }
 
-// findMovedFact keeps an orphan that depends on a declared fact, unless the fact is known to be unchanged.
-func (p *Records) findMovedFact(l *Leftover) Stay {
+// findChangedFact keeps an orphan that depends on a declared fact, unless the fact is known to be unchanged.
+func (p *Records) findChangedFact(l *Leftover) Stay {
 	settings := l.Settings
 	if off := p.off()[l.ID]; off != nil {
 		settings = slices.Concat(settings, off.Settings)
 	}
 	for _, setting := range settings {
-		if p.isMovedFact(setting, l.Settings) {
-			return Stay{Why: MovedFact, Text: "it depends on a fact that the manifest reads from the machine"}
+		if p.isChangedFact(setting, l.Settings) {
+			return Stay{Why: ChangedFact, Text: "it depends on a fact that the manifest reads from the machine"}
 		}
 	}
 	return Stay{}
 }
 
-// isMovedFact reports whether setting (NAME or NAME=DIGEST) is a fact whose value may differ from the recorded one.
-func (p *Records) isMovedFact(setting string, recorded []string) bool {
+// isChangedFact reports whether setting (NAME or NAME=DIGEST) is a fact whose value may differ from the recorded one.
+func (p *Records) isChangedFact(setting string, recorded []string) bool {
 	name := nameOf(setting)
-	if !isOwnFact(name) {
+	if !isDeclaredFact(name) {
 		return false
 	}
 	if sum := p.Options.Facts[name]; sum != "" {

@@ -19,7 +19,7 @@ var stayRules = []stayRule{
 
 // doubtRules match objects that may be orphaned only in this run. A purge skips these too.
 var doubtRules = []stayRule{
-	(*Records).findMovedFact,    // a declared fact may have changed
+	(*Records).findChangedFact,  // a declared fact may have changed
 	(*Records).findVeto,         // the whole run removes nothing: see vetoRules in package schedule
 	(*Records).findRival,        // another manifest file of the same name created it
 	(*Records).findEnvCondition, // the environment disabled its resource
@@ -37,20 +37,20 @@ var typeRules = []stayRule{
 
 // decideStay sets l.Stay, the reason to keep the orphan, and l.Spec, its removal step.
 func (p *Records) decideStay(l *Leftover) {
-	l.doubt = p.ask(doubtRules, l)
+	l.doubt = p.applyRules(doubtRules, l)
 	l.IsInDoubt = l.doubt.IsSet()
-	l.Stay = p.ask(stayRules, l)
+	l.Stay = p.applyRules(stayRules, l)
 	l.Spec = p.makeRemoval(l)
 	if l.Spec == nil && !l.Stay.IsSet() {
-		l.Stay = p.ask(typeRules, l)
+		l.Stay = p.applyRules(typeRules, l)
 	}
 	if p.isUnprunedAccess(l) { // this reason overrides all others
 		l.Stay = Stay{Why: EarlyEdition, Text: "only edition 3 prunes that"}
 	}
 }
 
-// ask returns the reason from the first matching rule.
-func (p *Records) ask(rules []stayRule, l *Leftover) Stay {
+// applyRules returns the reason from the first matching rule.
+func (p *Records) applyRules(rules []stayRule, l *Leftover) Stay {
 	for _, rule := range rules {
 		if stay := rule(p, l); stay.IsSet() {
 			return stay
@@ -79,7 +79,7 @@ func (p *Records) findRestored(l *Leftover) Stay {
 // findDoubt returns the result of doubtRules. With pruning off, the report suggests --prune instead, so only the reasons
 // that the flag would not override count: a changed fact, or another manifest of the same name.
 func (p *Records) findDoubt(l *Leftover) Stay {
-	if p.Options.Prune || l.doubt.Why == MovedFact || l.Rival != "" {
+	if p.Options.Prune || l.doubt.Why == ChangedFact || l.Rival != "" {
 		return l.doubt
 	}
 	return Stay{}
@@ -119,7 +119,7 @@ const (
 
 // Reasons why an object may be orphaned only in this run.
 const (
-	MovedFact     Why = "moved fact"
+	ChangedFact   Why = "moved fact"
 	RivalManifest Why = "rival manifest"
 	ReadsEnv      Why = "reads the environment"
 	OtherOrigin   Why = "other origin"

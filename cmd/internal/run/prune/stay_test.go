@@ -79,16 +79,16 @@ func TestStaysForAFact(t *testing.T) {
 		{name: "the fact has its value, so the edit was meant", recorded: recorded{pool}, run: changes{fact("host.php", "8.2")}, want: goes},
 		{
 			name: "the fact has another value", recorded: recorded{pool}, run: changes{fact("host.php", "8.3")},
-			want: prune.MovedFact, text: "it depends on a fact that the manifest reads from the machine",
+			want: prune.ChangedFact, text: "it depends on a fact that the manifest reads from the machine",
 		},
 		{
 			name: "the run knows no value of the fact, as before edition 3", recorded: recorded{madeFile("pool", "/srv/pool", stamp("host.php", ""))},
-			run: changes{setting("host.php", "")}, want: prune.MovedFact,
+			run: changes{setting("host.php", "")}, want: prune.ChangedFact,
 		},
-		{name: "the fact has left with its resource", recorded: recorded{pool}, want: prune.MovedFact},
+		{name: "the fact has left with its resource", recorded: recorded{pool}, want: prune.ChangedFact},
 		{
 			name: "a new when reads a fact that the record does not know", declared: readsFact, recorded: recorded{old},
-			run: changes{fact("host.php", "8.2")}, want: prune.MovedFact,
+			run: changes{fact("host.php", "8.2")}, want: prune.ChangedFact,
 		},
 		{
 			name: "an instance has left, and another one reads the same value", recorded: recorded{ofShop},
@@ -96,14 +96,14 @@ func TestStaysForAFact(t *testing.T) {
 		},
 		{
 			name: "the instance is still there, and its own fact is unread", recorded: recorded{ofShop},
-			run: changes{setting("host.site#shop/php", ""), fact("host.site#blog/php", "8.2")}, want: prune.MovedFact,
+			run: changes{setting("host.site#shop/php", ""), fact("host.site#blog/php", "8.2")}, want: prune.ChangedFact,
 		},
 		{
 			name: "an instance has left, and another one reads another value", recorded: recorded{ofShop},
-			run: changes{fact("host.site#blog/php", "8.3")}, want: prune.MovedFact,
+			run: changes{fact("host.site#blog/php", "8.3")}, want: prune.ChangedFact,
 		},
-		{name: "--prune does not help, so a run without it says why", recorded: recorded{pool}, run: changes{withoutPrune}, want: prune.MovedFact},
-		{name: "a full run does not help, so the fact goes before a veto", recorded: recorded{pool}, run: changes{partial}, want: prune.MovedFact},
+		{name: "--prune does not help, so a run without it says why", recorded: recorded{pool}, run: changes{withoutPrune}, want: prune.ChangedFact},
+		{name: "a full run does not help, so the fact goes before a veto", recorded: recorded{pool}, run: changes{partial}, want: prune.ChangedFact},
 	})
 }
 
@@ -199,7 +199,7 @@ func TestStaysForAnotherProject(t *testing.T) {
 func TestStaysAfterAnAccident(t *testing.T) {
 	hadValues, emptiedAt50 := after(`{"files":["vars.yaml"]}`), after(`{"emptied":{"vars.yaml":50}}`)
 	hadLevel, empty := after(`{"files":["hosts/web.yaml"]}`), reading("/site/vars.yaml", "")
-	levels := func(o *prune.Options) { o.Levels = []string{"/site/hosts"} }
+	levels := func(o *prune.Options) { o.OverrideDirs = []string{"/site/hosts"} }
 	asNote := func(o *prune.Options) { o.Warnings[0].Note = true }
 	first, item := off(file("first", "/srv/first"), "host.os == 'Linux'"), off(file("old", "/srv/old"), "host.os == 'Linux'")
 	firstIsOn := with(file("first", "/srv/first"), func(r *model.Resource) { r.Pos = item.Pos })

@@ -9,8 +9,8 @@ import (
 // A service whose `onlyif` guard fails counts as unchanged, although it may never have started. If the guard tests its
 // configuration, the service is not working yet, and the objects that it replaces must not be pruned.
 
-// IsStopped reports whether an `onlyif` guard prevented the resource from making changes.
-func IsStopped(o *model.Result) bool {
+// IsStoppedByOnlyif reports whether an `onlyif` guard prevented the resource from making changes.
+func IsStoppedByOnlyif(o *model.Result) bool {
 	byOnlyif := model.Cause{Kind: model.CauseGuard, Property: "onlyif"}
 	return o.Status == model.Stable && slices.Contains(o.Causes, byOnlyif)
 }
@@ -36,10 +36,10 @@ func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64
 	return p.Options.Now, isRefreshed || !p.HasSucceeded(r)
 }
 
-// followStopped returns r's entry in history.Stopped after result o.
-func (p *Records) followStopped(r *model.Resource, o *model.Result, id string) (since int64, ok bool) {
+// nextStoppedSince returns r's entry in history.Stopped after result o.
+func (p *Records) nextStoppedSince(r *model.Resource, o *model.Result, id string) (since int64, ok bool) {
 	switch {
-	case IsStopped(o):
+	case IsStoppedByOnlyif(o):
 		return p.StoppedSince(r, model.HasCause(o.Causes, model.CauseOwed))
 	case isSuccess(o):
 		return 0, false

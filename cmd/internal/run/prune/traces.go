@@ -6,14 +6,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// follow applies a resource's reported effect to the object's ownership record. It returns the new record, or nil if
+// applyTrace applies a resource's reported effect to the object's ownership record. It returns the new record, or nil if
 // unchanged, and the previous record.
-func (l *Ledger) follow(acted *model.Resource, trace model.Trace) (next, last *model.Creation) {
-	c := l.describe(acted, trace)
+func (l *Ledger) applyTrace(acted *model.Resource, trace model.Trace) (next, last *model.Creation) {
+	c := l.newRecord(acted, trace)
 	last = l.records[c.Key()]
 	recipient := l.findRecipient(acted, trace)
 	how := trace.How
-	if how == model.TraceChanged && l.isRespelled(c.Key()) {
+	if how == model.TraceChanged && l.isRecordedUnderAlias(c.Key()) {
 		how = model.TraceCreated
 	}
 	switch {
@@ -47,8 +47,8 @@ func changesRecord(how model.TraceKind, last *model.Creation) bool {
 	return !last.IsBaseline()
 }
 
-// describe converts a trace to an ownership record without resource details.
-func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
+// newRecord converts a trace to an ownership record without resource details.
+func (l *Ledger) newRecord(r *model.Resource, trace model.Trace) model.Creation {
 	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
 	if !r.Removal { // a removal's part is already in stored form
 		c.Part = storedPart(c.Part, l.review.Options.Sum)
@@ -74,9 +74,9 @@ func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.
 	return acted
 }
 
-// isRespelled reports whether settle created the object, but recorded it under another path that is equal through a
+// isRecordedUnderAlias reports whether settle created the object, but recorded it under another path that is equal through a
 // symlink.
-func (l *Ledger) isRespelled(key model.CreationKey) bool {
-	former := l.records[l.review.respelled[key]]
+func (l *Ledger) isRecordedUnderAlias(key model.CreationKey) bool {
+	former := l.records[l.review.pathAliases[key]]
 	return l.records[key] == nil && former != nil && !former.Found
 }

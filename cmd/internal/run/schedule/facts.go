@@ -195,13 +195,13 @@ func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string
 	for id, paths := range s.Input.LastStates {
 		if strings.HasPrefix(id, model.FactType+"#") {
 			for name := range strings.SplitSeq(paths, "\n") {
-				spared[s.Records.Options.Real(name)] = id
+				spared[s.Records.Options.EvalSymlinks(name)] = id
 			}
 		}
 	}
 	for _, c := range waiting {
 		if c.Kind == model.ObjectPath {
-			spared[s.Records.Options.Real(c.Name)] = c.ID
+			spared[s.Records.Options.EvalSymlinks(c.Name)] = c.ID
 		}
 	}
 	return spared
@@ -222,11 +222,11 @@ func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
 // findWaitingOwner returns the owner of a path in s.spared at or below o, or "". If there are several, it returns the
 // smallest id.
 func (s *Schedule) findWaitingOwner(o model.Object) (id string) {
-	if o.Kind != model.ObjectPath || len(s.spared) == 0 {
+	if o.Kind != model.ObjectPath || len(s.protectedPaths) == 0 {
 		return ""
 	}
-	dir := s.Records.Options.Real(o.Name)
-	for name, owner := range s.spared {
+	dir := s.Records.Options.EvalSymlinks(o.Name)
+	for name, owner := range s.protectedPaths {
 		if disk.IsWithin(name, dir) && (id == "" || owner < id) {
 			id = owner
 		}

@@ -14,7 +14,7 @@ func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
 	if s.needs(r, n) {
 		return true
 	}
-	if !isSkipped && !s.isOlder(n, r) {
+	if !isSkipped && !s.failedBeforeOrphaned(n, r) {
 		return true
 	}
 	return slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.Delays(n, isSkipped, on) })
@@ -43,8 +43,8 @@ func (s *Schedule) needs(r *Removal, n int) bool {
 // purged directory.
 func (r *Removal) wasDeclaredBy(declared *model.Resource) bool {
 	had := func(l *prune.Leftover) bool { return hasID(declared, l.ID) }
-	if r.Of != nil {
-		return had(r.Of)
+	if r.Orphan != nil {
+		return had(r.Orphan)
 	}
 	return slices.ContainsFunc(r.covers, had)
 }
@@ -57,14 +57,14 @@ func (s *Schedule) dependsOn(n, on int) bool {
 	return slices.ContainsFunc(s.Manifest.Resources[n].Upstream, func(e model.Edge) bool { return e.On == on })
 }
 
-// isOlder reports whether resource n was already failing before r's object was dropped from the manifest.
-func (s *Schedule) isOlder(n int, r *Removal) bool {
+// failedBeforeOrphaned reports whether resource n was already failing before r's object was dropped from the manifest.
+func (s *Schedule) failedBeforeOrphaned(n int, r *Removal) bool {
 	since, fails := s.Records.FailsSince(&s.Manifest.Resources[n])
 	if !fails {
 		return false
 	}
-	if r.Of != nil {
-		return since < r.Of.Left
+	if r.Orphan != nil {
+		return since < r.Orphan.Left
 	}
 	waitsSince := s.Records.PurgeWaitsSince(&s.Manifest.Resources[r.Dir])
 	return since < cmp.Or(waitsSince, s.Records.Options.Now)
@@ -73,7 +73,7 @@ func (s *Schedule) isOlder(n int, r *Removal) bool {
 // mayPrecede reports whether removal r may run before the failing resource n, because the failure delays neither r nor r's
 // prerequisites.
 func (s *Schedule) mayPrecede(r *Removal, n int) bool {
-	if !s.isOlder(n, r) || s.needs(r, n) {
+	if !s.failedBeforeOrphaned(n, r) || s.needs(r, n) {
 		return false
 	}
 	isDelayed := func(on *Removal) bool { return !s.mayPrecede(on, n) }
@@ -83,7 +83,7 @@ func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 // ListPurgesDelayedBy returns the directory purges that a failure of resource n would delay.
 func (s *Schedule) ListPurgesDelayedBy(n int) (purges []*Removal) {
 	for _, r := range s.Removals {
-		if r.Of == nil && s.Delays(n, false, r) {
+		if r.Orphan == nil && s.Delays(n, false, r) {
 			purges = append(purges, r)
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Schedule) ListPurgesDelayedBy(n int) (purges []*Removal) {
 // and so may never pass. From edition 3, a resource that has not created its new path yet delays the removal of its
 // previous path.
 func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon func(*Removal) bool) bool {
-	if r.Of == nil {
+	if r.Orphan == nil {
 		isDelayed := func(on *Removal) bool { return s.GuardDelays(n, isRefreshed, on, hasDaemon) }
 		return slices.ContainsFunc(r.Covered, isDelayed)
 	}
@@ -104,7 +104,7 @@ func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon fu
 		return s.lacksNewPath(n, own, r)
 	}
 	since, isStopped := s.Records.StoppedSince(stopped, isRefreshed)
-	isAwaited := func(on *Removal) bool { return on.Of != nil && on.Of.Left <= since }
+	isAwaited := func(on *Removal) bool { return on.Orphan != nil && on.Orphan.Left <= since }
 	if !isStopped || !isAwaited(r) {
 		return false
 	}
@@ -114,7 +114,7 @@ func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon fu
 // lacksNewPath reports whether r removes a previous object of resource n while n's new path, own, does not exist yet.
 func (s *Schedule) lacksNewPath(n int, own string, r *Removal) bool {
 	opts := &s.Records.Options
-	if !model.KeepsFormerPaths.In(opts.Whole.Edition) || r.Of.ID != s.Manifest.Resources[n].ID() {
+	if !model.KeepsFormerPaths.In(opts.Whole.Edition) || r.Orphan.ID != s.Manifest.Resources[n].ID() {
 		return false
 	}
 	return !opts.Exists(own) && !slices.Contains(r.Replacements, n) // a replacement needs the old object removed first

@@ -15,12 +15,12 @@ func (s *Schedule) ListRemovalIDs(l *prune.Leftover) []string {
 	if r := s.RemovalOf(l); r != nil {
 		return []string{s.Manifest.Resources[r.Index].ID()}
 	}
-	return []string{l.ID, takeName(l.ID, describeDetail(l), map[string]bool{l.ID: true}).String()}
+	return []string{l.ID, takeName(l.ID, removalSuffix(l), map[string]bool{l.ID: true}).String()}
 }
 
-// describeDetail returns the suffix that distinguishes the id of an orphan's removal from the id of the resource that
+// removalSuffix returns the suffix that distinguishes the id of an orphan's removal from the id of the resource that
 // declared it.
-func describeDetail(l *prune.Leftover) string {
+func removalSuffix(l *prune.Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	switch {
 	case l.Kind == model.ObjectKeys:

@@ -16,31 +16,31 @@ type neighbours struct {
 	resources []model.Resource // the selected resources
 	records   *prune.Records
 
-	byID      map[string]int
-	byClaim   map[model.Object][]int  // resources that own or provide an object; symlinks in paths are resolved
-	byUse     map[string][]int        // by path in Footprint.Uses
-	readers   map[int][]model.Edge    // for each resource, the commands and services that depend on it
-	readersOf map[string][]model.Edge // like readers, by the resource's parent directory (or its path, for a directory)
-	byAfter   map[string][]int        // by directory in Footprint.After
-	inputs    []int                   // resources with `inputs`
-	departing map[string]bool         // ids of services whose units are orphaned
+	byID             map[string]int
+	byClaim          map[model.Object][]int  // resources that own or provide an object; symlinks in paths are resolved
+	byUse            map[string][]int        // by path in Footprint.Uses
+	readers          map[int][]model.Edge    // for each resource, the commands and services that depend on it
+	readersOf        map[string][]model.Edge // like readers, by the resource's parent directory (or its path, for a directory)
+	byAfter          map[string][]int        // by directory in Footprint.After
+	inputs           []int                   // resources with `inputs`
+	orphanedServices map[string]bool         // ids of services whose units are orphaned
 }
 
 func (s *Schedule) findNeighbours() *neighbours {
 	t := &neighbours{
-		resources: s.Input.Selected.Resources,
-		records:   s.Records,
-		byID:      map[string]int{},
-		byClaim:   map[model.Object][]int{},
-		byUse:     map[string][]int{},
-		readers:   map[int][]model.Edge{},
-		readersOf: map[string][]model.Edge{},
-		byAfter:   map[string][]int{},
-		departing: map[string]bool{},
+		resources:        s.Input.Selected.Resources,
+		records:          s.Records,
+		byID:             map[string]int{},
+		byClaim:          map[model.Object][]int{},
+		byUse:            map[string][]int{},
+		readers:          map[int][]model.Edge{},
+		readersOf:        map[string][]model.Edge{},
+		byAfter:          map[string][]int{},
+		orphanedServices: map[string]bool{},
 	}
 	for _, l := range s.Records.Leftovers {
 		if l.Kind == model.ObjectUnit {
-			t.departing[l.ID] = true
+			t.orphanedServices[l.ID] = true
 		}
 	}
 	for n := range t.resources {
@@ -51,7 +51,7 @@ func (s *Schedule) findNeighbours() *neighbours {
 		t.byID[r.ID()] = n
 		t.byID[r.AliasID()] = n
 		t.addClaims(n, r)
-		if prune.IsReader(r) {
+		if prune.IsCommandOrService(r) {
 			t.addReader(n, r)
 		}
 	}
@@ -63,7 +63,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		o := c.Object
 		switch o.Kind {
 		case model.ObjectPath:
-			o.Name = t.records.Locate(o.Name)
+			o.Name = t.records.ResolveCached(o.Name)
 		case model.ObjectPackage, repositoryKind:
 			o.Name = "" // any package may replace any other; likewise repositories
 		}
@@ -75,7 +75,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		t.byAfter[dir] = append(t.byAfter[dir], n)
 	}
 	for _, name := range r.Footprint.Uses {
-		located := t.records.Locate(name)
+		located := t.records.ResolveCached(name)
 		t.byUse[located] = append(t.byUse[located], n)
 	}
 }
@@ -95,9 +95,9 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 		if name == "" {
 			continue
 		}
-		dir := path.Dir(t.records.Locate(name))
+		dir := path.Dir(t.records.ResolveCached(name))
 		if on.Footprint.Directory {
-			dir = t.records.Options.Real(name)
+			dir = t.records.Options.EvalSymlinks(name)
 		}
 		t.readersOf[dir] = appendUnlessLast(t.readersOf[dir], back)
 	}
@@ -156,7 +156,7 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 // mayReplace reports whether r may be the undeclared subscriber former under a new name: r is new, or has the same name in
 // another role instance. A service whose unit is orphaned was not renamed.
 func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
-	if r.Type != former.Type || t.departing[former.String()] {
+	if r.Type != former.Type || t.orphanedServices[former.String()] {
 		return false
 	}
 	isSibling := strings.Contains(former.Name, "#") && path.Base(former.Name) == path.Base(r.Name)
@@ -168,7 +168,7 @@ func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	if l.Kind != model.ObjectPath {
 		return nil
 	}
-	return t.readersOf[path.Dir(t.records.Locate(l.Name))]
+	return t.readersOf[path.Dir(t.records.ResolveCached(l.Name))]
 }
 
 // listReaders returns the commands and services that must run after orphan l is removed, so that they do not read both the
@@ -227,9 +227,9 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 		}
 		return list
 	}
-	name := t.records.Locate(l.Name)
+	name := t.records.ResolveCached(l.Name)
 	if l.IsInTheWay {
-		list = append(t.listBelow(t.records.Options.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
+		list = append(t.listBelow(t.records.Options.EvalSymlinks(l.Name)), t.byClaim[model.PathObject(name)]...)
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
@@ -264,7 +264,7 @@ func listIDs(l *prune.Leftover) (ids []model.Object) {
 
 // listEditors returns the new or changed resources that edit the file containing l, an orphaned line or block.
 func (t *neighbours) listEditors(l *prune.Leftover) []int {
-	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.records.Locate(l.Name))]), func(n int) bool {
+	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.records.ResolveCached(l.Name))]), func(n int) bool {
 		r := &t.resources[n]
 		return r.ID() != l.ID && t.records.HasSucceeded(r)
 	})

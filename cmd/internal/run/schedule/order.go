@@ -60,7 +60,7 @@ func (s *Schedule) listRemovable() []*prune.Leftover {
 			byRank[at] = append(byRank[at], l)
 		}
 	}
-	depth := func(l *prune.Leftover) int { return strings.Count(s.Records.Locate(l.Name), "/") }
+	depth := func(l *prune.Leftover) int { return strings.Count(s.Records.ResolveCached(l.Name), "/") }
 	deepestFirst := func(a, b *prune.Leftover) int { return cmp.Compare(depth(b), depth(a)) }
 	slices.SortStableFunc(byRank[rankDirectory], deepestFirst)
 	return slices.Concat(byRank[:]...)
@@ -72,7 +72,7 @@ func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 	for i, l := range list {
 		located[i] = *l.Creation
 		if l.Kind == model.ObjectPath {
-			located[i].Name = s.Records.Locate(l.Name)
+			located[i].Name = s.Records.ResolveCached(l.Name)
 		}
 	}
 	return located

@@ -20,26 +20,26 @@ type placing struct {
 
 	// position is each resource's index in the declared run order. A removal has the position of the first resource that
 	// follows it.
-	position []int
-	after    [][]int           // by node, the nodes to run first; ordering only, failures do not propagate
-	edged    map[wait]bool     // dependencies added by connect; true if the dependency triggers a refresh
-	ofUnit   map[*Removal]bool // cache for followsUnit
+	position         []int
+	after            [][]int              // by node, the nodes to run first; ordering only, failures do not propagate
+	addedEdges       map[removalEdge]bool // dependencies added by connect; true if the dependency triggers a refresh
+	followsUnitCache map[*Removal]bool    // cache for followsUnit
 }
 
-// wait is a dependency of a declared resource on a removal.
-type wait struct{ follower, removal int }
+// removalEdge is a dependency of a declared resource on a removal.
+type removalEdge struct{ follower, removal int }
 
 // place adds the removals' dependencies to the manifest and sets its run order.
 func (s *Schedule) place() {
 	m := s.Manifest
 	t := &placing{
-		schedule: s,
-		manifest: m,
-		near:     s.findNeighbours(),
-		position: make([]int, len(m.Resources)),
-		after:    make([][]int, len(m.Resources)),
-		edged:    map[wait]bool{},
-		ofUnit:   map[*Removal]bool{},
+		schedule:         s,
+		manifest:         m,
+		near:             s.findNeighbours(),
+		position:         make([]int, len(m.Resources)),
+		after:            make([][]int, len(m.Resources)),
+		addedEdges:       map[removalEdge]bool{},
+		followsUnitCache: map[*Removal]bool{},
 	}
 	var failing []int
 	for at, n := range m.Order {
@@ -55,10 +55,10 @@ func (s *Schedule) place() {
 	for _, r := range s.Removals {
 		t.position[r.Index] = len(m.Order)
 		switch {
-		case r.Closes:
+		case r.ExpiresAccount:
 			t.placeClosing(r)
 			continue
-		case r.Of != nil:
+		case r.Orphan != nil:
 			t.placeLeftover(r)
 		default:
 			t.placePurge(r)
@@ -76,7 +76,7 @@ func (s *Schedule) place() {
 }
 
 func (t *placing) placeLeftover(r *Removal) {
-	l := r.Of
+	l := r.Orphan
 	subscribers, notes := t.near.listSubscribers(l)
 	r.Notes = notes
 	r.Replacements = t.near.listReplacements(l)
@@ -86,7 +86,7 @@ func (t *placing) placeLeftover(r *Removal) {
 	t.connect(r, r.Replacements, ReplacedBy)
 	t.connect(r, t.near.listReaders(l, t.followsUnit(r)), ReadBy)
 	followers := t.near.listFollowers(l)
-	r.isSource = len(followers) > 0
+	r.isRepository = len(followers) > 0
 	if rank(l.Creation) == rankPiece {
 		r.Replacements = append(r.Replacements, t.near.listEditors(l)...)
 		followers = slices.Concat(followers, r.Replacements)
@@ -109,19 +109,19 @@ func without(list, unwanted []int) []int {
 }
 
 func (t *placing) placeClosing(r *Removal) {
-	if own := t.schedule.RemovalOf(r.Of); own != nil {
+	if own := t.schedule.RemovalOf(r.Orphan); own != nil {
 		t.after[r.Index] = []int{own.Index}
 	}
 }
 
 // followsUnit reports whether r must wait for the removal of a service unit.
 func (t *placing) followsUnit(r *Removal) bool {
-	if _, ok := t.ofUnit[r]; !ok {
-		t.ofUnit[r] = slices.ContainsFunc(r.Before, func(on *Removal) bool {
-			return on.Of.Kind == model.ObjectUnit || t.followsUnit(on)
+	if _, ok := t.followsUnitCache[r]; !ok {
+		t.followsUnitCache[r] = slices.ContainsFunc(r.Before, func(on *Removal) bool {
+			return on.Orphan.Kind == model.ObjectUnit || t.followsUnit(on)
 		})
 	}
-	return t.ofUnit[r]
+	return t.followsUnitCache[r]
 }
 
 // placePurge orders a directory purge. Orphans in the directory are removed first, and the purge also refreshes their
@@ -129,10 +129,10 @@ func (t *placing) followsUnit(r *Removal) bool {
 func (t *placing) placePurge(r *Removal) {
 	records := t.schedule.Records
 	name := prune.FindOwnPath(&t.manifest.Resources[r.Dir])
-	dir := records.Options.Real(name)
+	dir := records.Options.EvalSymlinks(name)
 	r.Successors = t.near.listBelow(dir)
 	for _, l := range records.Leftovers {
-		if l.Kind == model.ObjectPath && !l.IsInDoubt && strings.HasPrefix(records.Locate(l.Name), dir+"/") {
+		if l.Kind == model.ObjectPath && !l.IsInDoubt && strings.HasPrefix(records.ResolveCached(l.Name), dir+"/") {
 			r.covers = append(r.covers, l)
 		}
 	}
@@ -168,11 +168,11 @@ func (t *placing) connect(r *Removal, list []int, why Why) {
 	refreshes := why == Refreshes
 	for _, n := range list {
 		follower := &t.manifest.Resources[n]
-		key := wait{follower: n, removal: r.Index}
-		if refreshed, ok := t.edged[key]; ok && (refreshed || !refreshes) { // the dependency already exists
+		key := removalEdge{follower: n, removal: r.Index}
+		if refreshed, ok := t.addedEdges[key]; ok && (refreshed || !refreshes) { // the dependency already exists
 			continue
 		}
-		t.edged[key] = refreshes
+		t.addedEdges[key] = refreshes
 		edge := model.Edge{On: r.Index, By: model.ByObject}
 		if refreshes {
 			edge = model.Edge{On: r.Index, By: model.BySubscribe, Refresh: true}
@@ -216,8 +216,8 @@ func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
 // restarts reports whether subscriber listed the removed object under `restart_on`.
 func (t *placing) restarts(r *Removal, subscriber *model.Resource) bool {
 	had := func(l *prune.Leftover) bool { return slices.Contains(l.Restarts, subscriber.ID()) }
-	if r.Of != nil {
-		return had(r.Of)
+	if r.Orphan != nil {
+		return had(r.Orphan)
 	}
 	return subscriber.Restarts[t.manifest.Resources[r.Dir].ID()] || slices.ContainsFunc(r.covers, had)
 }
@@ -238,7 +238,7 @@ func (t *placing) advance(r *Removal, position int, why Reason) {
 // followPrerequisites makes r depend on its prerequisite removals, and moves them forward with it. The removal of a package
 // repository moves no package forward, because the package would be removed before its successor is installed.
 func (t *placing) followPrerequisites(r *Removal) {
-	if r.isSource {
+	if r.isRepository {
 		isLater := func(on *Removal) bool { return t.position[on.Index] > t.position[r.Index] }
 		r.Before = slices.DeleteFunc(r.Before, isLater)
 	}
@@ -286,7 +286,7 @@ func (t *placing) sort() {
 // happens when a resource depends on a purge but precedes the purged directory; its refresh then stays pending.
 func (t *placing) dropLoopingEdges(upstream [][]int) {
 	component, _ := graph.Components(upstream)
-	for w := range t.edged {
+	for w := range t.addedEdges {
 		if component[w.follower] != component[w.removal] {
 			continue
 		}

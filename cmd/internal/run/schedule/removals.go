@@ -10,9 +10,9 @@ import (
 
 // Removal is a node that removes an orphaned object, expires an account or purges a directory. The ints are node indexes.
 type Removal struct {
-	Index int
-	Of    *prune.Leftover // the orphan; nil for a purge
-	Dir   int             // for a purge, the directory resource
+	Index  int
+	Orphan *prune.Leftover // the orphan; nil for a purge
+	Dir    int             // for a purge, the directory resource
 
 	Before       []*Removal // removals that must run first
 	Covered      []*Removal // for a purge, the removals of orphans in the directory
@@ -21,15 +21,15 @@ type Removal struct {
 	Early        Reason     // why the removal is moved before a declared resource
 	IsFollowed   bool       // a declared resource runs after this removal
 
-	// Closes is set if the node expires the user account Of. It runs after all removals, even if they fail.
-	Closes bool
-	Twin   int // a resource that may declare the same object with another spelling, or -1
+	// ExpiresAccount is set if the node expires the user account Of. It runs after all removals, even if they fail.
+	ExpiresAccount bool
+	Twin           int // a resource that may declare the same object with another spelling, or -1
 
 	Spellings []string // other names of the path through symlinks, which a plan also treats as removed
 	Notes     []string // notes to add to the result
 
-	covers   []*prune.Leftover // for a purge, all orphans in the directory, including those that are kept
-	isSource bool              // the object is a package repository, removed before packages are installed
+	covers       []*prune.Leftover // for a purge, all orphans in the directory, including those that are kept
+	isRepository bool              // the object is a package repository, removed before packages are installed
 }
 
 // RemovalAt returns the removal at node index n, or nil for a declared resource.
@@ -46,11 +46,11 @@ func (s *Schedule) RemovalOf(l *prune.Leftover) *Removal { return s.removalOf[l]
 // Purges reports whether r is a directory whose undeclared entries are deleted, or the purge node that deletes them.
 func Purges(r *model.Resource) bool { return r.Footprint.Purge != nil && r.Off == "" }
 
-// HasProgram reports whether orphan l is removed by its resource type's script, not by built-in code.
-func HasProgram(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
+// IsRemovedByScript reports whether orphan l is removed by its resource type's script, not by built-in code.
+func IsRemovedByScript(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
 
-// RunsProgram reports whether r is implemented by a script, is enabled, and does not depend on an unread fact.
-func RunsProgram(r *model.Resource) bool {
+// RunsScript reports whether r is implemented by a script, is enabled, and does not depend on an unread fact.
+func RunsScript(r *model.Resource) bool {
 	if _, waits := r.Spec.(*model.Waiting); waits {
 		return false
 	}
@@ -71,7 +71,7 @@ func (s *Schedule) listPurged() (dirs []int) {
 // addRemovals appends the nodes for removals, account expiries and purges to the pass, and orders them.
 func (s *Schedule) addRemovals() {
 	list := s.listRemovable()
-	leavers := s.listLeavers()
+	leavers := s.listRemovedUsers()
 	dirs := s.listPurged()
 	if len(list)+len(leavers)+len(dirs) == 0 {
 		return
@@ -84,7 +84,7 @@ func (s *Schedule) addRemovals() {
 		s.addLeftover(l, taken)
 	}
 	for _, l := range leavers {
-		s.addClosing(l, taken)
+		s.addAccountExpiry(l, taken)
 	}
 	for _, n := range dirs {
 		s.addPurge(n, taken)
@@ -97,7 +97,7 @@ func (s *Schedule) addRemovals() {
 	s.place()
 	for i, l := range list {
 		if l.Kind == model.ObjectPath {
-			s.Removals[i].Spellings = s.Records.ListSpellings(l.Name)
+			s.Removals[i].Spellings = s.Records.ListPathAliases(l.Name)
 		}
 	}
 }
@@ -107,16 +107,16 @@ func (s *Schedule) addLeftover(l *prune.Leftover, taken map[string]bool) {
 	if prune.IsAccess(l.Creation) { // force a suffix: the bare id would suggest that the account is removed
 		taken[l.ID] = true
 	}
-	r := &Removal{Of: l, Twin: s.findTwin(l)}
+	r := &Removal{Orphan: l, Twin: s.findTwin(l)}
 	s.removalOf[l] = r
-	ref := takeName(l.ID, describeDetail(l), taken)
+	ref := takeName(l.ID, removalSuffix(l), taken)
 	s.addNode(KindRemoval, r, model.Resource{Ref: ref, Tries: 1, Spec: l.Spec})
 }
 
-func (s *Schedule) addClosing(l leaver, taken map[string]bool) {
+func (s *Schedule) addAccountExpiry(l removedUser, taken map[string]bool) {
 	ref := takeName(l.account.ID+" (login)", l.account.Name, taken)
-	s.addNode(KindClosing, &Removal{Of: l.account, Closes: true}, model.Resource{Ref: ref, Tries: 1, Spec: l.closing})
-	s.closings++
+	s.addNode(KindAccountExpiry, &Removal{Orphan: l.account, ExpiresAccount: true}, model.Resource{Ref: ref, Tries: 1, Spec: l.closing})
+	s.expiryCount++
 }
 
 func (s *Schedule) addPurge(n int, taken map[string]bool) {
@@ -149,5 +149,5 @@ func (s *Schedule) addNode(kind Kind, r *Removal, resource model.Resource) {
 // ListReported returns the resources of Manifest that appear in the report. Purges are left out, because they are reported
 // with their directory.
 func (s *Schedule) ListReported() []model.Resource {
-	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+s.closings]
+	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+s.expiryCount]
 }

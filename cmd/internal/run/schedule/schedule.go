@@ -51,10 +51,10 @@ type Schedule struct {
 	Removals []*Removal // the nodes of Manifest after the declared resources
 	IsLast   bool
 
-	failedFact *model.Fact
-	spared     map[string]string // see listWaitingPaths
-	removalOf  map[*prune.Leftover]*Removal
-	closings   int // number of Removals that expire an account
+	failedFact     *model.Fact
+	protectedPaths map[string]string // see listWaitingPaths
+	removalOf      map[*prune.Leftover]*Removal
+	expiryCount    int // number of Removals that expire an account
 }
 
 // Kind is the kind of a node.
@@ -62,11 +62,11 @@ type Kind uint8
 
 // The kinds of nodes.
 const (
-	KindResource Kind = iota
-	KindRemoval       // removes an object that is no longer declared
-	KindPurge         // deletes the undeclared entries of a directory
-	KindFact          // a fact to read after the pass
-	KindClosing       // expires a user account whose removal is delayed
+	KindResource      Kind = iota
+	KindRemoval            // removes an object that is no longer declared
+	KindPurge              // deletes the undeclared entries of a directory
+	KindFact               // a fact to read after the pass
+	KindAccountExpiry      // expires a user account whose removal is delayed
 )
 
 // Node is one unit of work in a run.
@@ -116,7 +116,7 @@ func New(in Input) *Schedule {
 	opts.Veto = s.findVeto()
 	opts.Prune = opts.Prune && s.IsLast
 	s.Records = prune.Review(opts)
-	s.spared = s.listWaitingPaths(waiting)
+	s.protectedPaths = s.listWaitingPaths(waiting)
 
 	s.Nodes = make([]Node, len(in.Selected.Resources))
 	for n := range s.Nodes {

@@ -184,12 +184,12 @@ func load(t *testing.T, names, fact string, factError bool) (prune.Options, []mo
 		t.Fatal(read.Problems)
 	}
 	if factError {
-		new(declaredfacts.Facts{Unread: read.Facts}).Abandon(read.Manifest, errors.New("exit 1"))
+		new(declaredfacts.Facts{Unread: read.Facts}).FailUnread(read.Manifest, errors.New("exit 1"))
 	}
 	same := func(text string) string { return text }
 	sum := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
 	return prune.Options{
-		Whole: read.Manifest, Types: read.Types, Prune: true, Now: 1, Redact: same, Real: same, Sum: sum, Facts: known.Sum(sum),
+		Whole: read.Manifest, Types: read.Types, Prune: true, Now: 1, Redact: same, EvalSymlinks: same, Sum: sum, Facts: known.Sum(sum),
 		Exists: func(string) bool { return false }, Others: func() [][]byte { return nil },
 	}, read.Facts
 }
@@ -239,13 +239,13 @@ func listTraces(r *model.Resource) (traces []model.Trace) {
 
 // describeDelays says which removals a resource delays when it fails, or which it stalls if it is the stopped one.
 func describeDelays(s *schedule.Schedule, n int, stopped string) (list []string) {
-	isUnit := func(r *schedule.Removal) bool { return r.Of.Kind == model.ObjectUnit }
+	isUnit := func(r *schedule.Removal) bool { return r.Orphan.Kind == model.ObjectUnit }
 	node := s.Nodes[n]
 	for _, r := range s.Removals {
 		switch {
 		case node.Kind != schedule.KindResource || s.Input.PruneNow:
-		case r.Closes && !s.DelaysClosing(n):
-		case r.Closes, node.String() != stopped && s.Delays(n, false, r):
+		case r.ExpiresAccount && !s.AffectsLogins(n):
+		case r.ExpiresAccount, node.String() != stopped && s.Delays(n, false, r):
 			list = append(list, fmt.Sprintf("%s delays %s", node, s.Nodes[r.Index]))
 		case node.String() == stopped && s.GuardDelays(n, false, r, isUnit):
 			list = append(list, fmt.Sprintf("%s stalls %s", node, s.Nodes[r.Index]))
@@ -261,7 +261,7 @@ func describe(s *schedule.Schedule, stopped string) string {
 	var walked, others []string
 	for _, n := range s.Manifest.Order {
 		r := s.RemovalAt(n)
-		if r != nil && r.Closes && s.RemovalOf(r.Of) != nil { // each removal of a user has one
+		if r != nil && r.ExpiresAccount && s.RemovalOf(r.Orphan) != nil { // each removal of a user has one
 			continue
 		}
 		if r != nil && r.Early.Why != "" {

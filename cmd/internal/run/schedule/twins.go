@@ -11,7 +11,7 @@ import (
 
 // findTwin returns the index of a resource that may declare orphan l under a different spelling, or -1.
 func (s *Schedule) findTwin(l *prune.Leftover) int {
-	if !HasProgram(l) {
+	if !IsRemovedByScript(l) {
 		return -1
 	}
 	for n := range s.Input.Selected.Resources {
@@ -30,7 +30,7 @@ func (s *Schedule) isTwin(r *model.Resource, l *prune.Leftover) bool {
 		return false
 	}
 	object := r.Objects[at].Object
-	if !hasID(r, l.ID) && !strings.EqualFold(dropSlashes(object.Name), dropSlashes(l.Name)) {
+	if !hasID(r, l.ID) && !strings.EqualFold(cleanPaths(object.Name), cleanPaths(l.Name)) {
 		return false
 	}
 	isCreated := func(c *model.Creation) bool { return c.Object == object && !c.IsForeign() }
@@ -44,11 +44,11 @@ func (s *Schedule) KeepsForTwin(r *Removal) bool {
 		return true
 	}
 	return slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
-		return c.Kind == r.Of.Kind && dropSlashes(c.Name) == dropSlashes(r.Of.Name)
+		return c.Kind == r.Orphan.Kind && cleanPaths(c.Name) == cleanPaths(r.Orphan.Name)
 	})
 }
 
 var withSlash = model.Pattern(`[^ "=]*/[^ "]*`)
 
-// dropSlashes applies path.Clean to every path inside an object name.
-func dropSlashes(name string) string { return withSlash().ReplaceAllStringFunc(name, path.Clean) }
+// cleanPaths applies path.Clean to every path inside an object name.
+func cleanPaths(name string) string { return withSlash().ReplaceAllStringFunc(name, path.Clean) }

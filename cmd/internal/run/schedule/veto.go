@@ -68,7 +68,7 @@ func (s *Schedule) findFactFailure() prune.Stay {
 	return prune.Stay{Why: prune.BlockedFact, ID: fact.ID, Text: text}
 }
 
-// isOfFact reports whether veto came from findFactFailure.
-func isOfFact(veto prune.Stay) bool {
+// isFactVeto reports whether veto came from findFactFailure.
+func isFactVeto(veto prune.Stay) bool {
 	return veto.Why == prune.UnreadFact || veto.Why == prune.BlockedFact
 }

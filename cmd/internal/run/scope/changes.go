@@ -7,8 +7,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Walked contains the results of the last pass of a run.
-type Walked struct {
+// LastPass contains the results of the last pass of a run.
+type LastPass struct {
 	Manifest  *model.Manifest // the selected resources, followed by the removals
 	Decisions []model.Result  // one result for each resource of Manifest
 	Results   []model.Result  // like Decisions, but each purge is merged into its directory, as in the report
@@ -19,15 +19,15 @@ type Walked struct {
 // NeedsReversal reports whether a resource's Check must describe how to roll its change back. This applies to plans too.
 func (r *Run) NeedsReversal() bool { return r.Undo != model.UndoNever }
 
-// Undoes reports whether the run is rolled back automatically if verification finds a regression.
-func (r *Run) Undoes() bool { return r.Undo == model.UndoAuto && r.Recorder != nil }
+// HasAutoUndo reports whether the run is rolled back automatically if verification finds a regression.
+func (r *Run) HasAutoUndo() bool { return r.Undo == model.UndoAuto && r.Recorder != nil }
 
 // Record returns the run's undo record. It is nil before the first change, unless the run continues an earlier run's
 // record.
 func (r *Run) Record() *undo.Record { return r.Recorder.Record() }
 
-// NeedsVerdict reports whether this run, or an interrupted earlier run, made changes that have not been verified yet.
-func (r *Run) NeedsVerdict() bool {
+// NeedsVerification reports whether this run, or an interrupted earlier run, made changes that have not been verified yet.
+func (r *Run) NeedsVerification() bool {
 	record := r.Record()
 	return record.HasChanged() && record.Verdict == undo.VerdictNone
 }

@@ -33,8 +33,8 @@ func (r *Run) Alert(message, suggestion string) {
 // Warn adds a warning about the run to the report.
 func (r *Run) Warn(message, suggestion string) { r.Project.Warn(message, suggestion) }
 
-// Insist adds a warning and prints it immediately, even with --quiet. Use it for a loss that no later run can detect.
-func (r *Run) Insist(message, suggestion string) {
+// WarnNow adds a warning and prints it immediately, even with --quiet. Use it for a loss that no later run can detect.
+func (r *Run) WarnNow(message, suggestion string) {
 	r.Warn(message, suggestion)
 	r.Progress.Insist(*r.findLastWarning())
 }

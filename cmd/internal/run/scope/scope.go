@@ -49,8 +49,8 @@ type Run struct {
 
 	// Set by the supervisor.
 	Recorder       *undo.Recorder // nil for a plan, and with `undo: never`
-	FollowsLockOut bool           // an undo hold exists for a run that locked the admins out
-	Walked         Walked         // zero until the last pass has ended
+	HasLockOutHold bool           // an undo hold exists for a run that locked the admins out
+	Walked         LastPass       // zero until the last pass has ended
 	refreshed      sync.Map       // set of resource ids; see NoteRefreshed
 
 	// Set by package lockout.
@@ -81,7 +81,7 @@ func (r *Run) LoadAgain(ctx context.Context) error {
 	known := r.Report().Warnings
 	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
 	next.Report.Warnings = slices.Concat(known, added)
-	next.Manifest = next.Facts.Succeed(r.Project.Whole, r.Project.Manifest, next.Whole, r.Selection, r.Planned)
+	next.Manifest = next.Facts.Reselect(r.Project.Whole, r.Project.Manifest, next.Whole, r.Selection, r.Planned)
 	*r.Project = next
 	return nil
 }
@@ -100,13 +100,13 @@ func (r *Run) NewReversers() map[string]model.Reverser {
 	return r.NewTable(r.Project.Redactor).Reversers
 }
 
-// ErrBarred means that the run may not change the machine, because the rollout's `before` hook failed.
-var ErrBarred = errors.New("nothing was changed, because the command before has not succeeded")
+// ErrBeforeHookFailed means that the run may not change the machine, because the rollout's `before` hook failed.
+var ErrBeforeHookFailed = errors.New("nothing was changed, because the command before has not succeeded")
 
-// PassGate returns ErrBarred unless the run may change the machine.
+// PassGate returns ErrBeforeHookFailed unless the run may change the machine.
 func (r *Run) PassGate(ctx context.Context) error {
 	if r.Gate == nil || r.IsPlan || r.Gate(ctx) {
 		return nil
 	}
-	return ErrBarred
+	return ErrBeforeHookFailed
 }

@@ -23,7 +23,7 @@ func TestWhenTheGateBarsAChange(t *testing.T) {
 	}{
 		{"a local run has no gate", &scope.Run{}, nil},
 		{"the command before has succeeded", &scope.Run{Gate: answer(true)}, nil},
-		{"it has failed", &scope.Run{Gate: answer(false)}, scope.ErrBarred},
+		{"it has failed", &scope.Run{Gate: answer(false)}, scope.ErrBeforeHookFailed},
 		{"a plan does not ask", &scope.Run{Gate: answer(false), IsPlan: true}, nil},
 	} {
 		if got := c.run.PassGate(t.Context()); !errors.Is(got, c.want) {

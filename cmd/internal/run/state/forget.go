@@ -13,7 +13,7 @@ func Forget(ref string, m *model.Manifest, memory model.Memory) (records []model
 	declared, add := map[string]bool{}, func(id, alias string) {
 		records = append(records, model.Record{Kind: model.RecordForget, ID: id, Alias: alias})
 	}
-	isOwn := findOwn(ref, m)
+	isOwn := matchInstance(ref, m)
 	for i := range m.Resources {
 		r := &m.Resources[i]
 		declared[r.ID()], declared[r.AliasID()] = true, true
@@ -34,9 +34,9 @@ func Forget(ref string, m *model.Manifest, memory model.Memory) (records []model
 	return records, known
 }
 
-// findOwn returns a predicate that matches the resources of a role instance. It excludes resources shared with another
+// matchInstance returns a predicate that matches the resources of a role instance. It excludes resources shared with another
 // instance, which may have triggered their refreshes.
-func findOwn(instance string, m *model.Manifest) func(*model.Resource) bool {
+func matchInstance(instance string, m *model.Manifest) func(*model.Resource) bool {
 	all, common := map[string]int{}, map[string]int{} // per instance: all its resources, and those shared with the given instance
 	for i := range m.Resources {
 		isInside := slices.Contains(m.Resources[i].Instances, instance)
@@ -71,7 +71,7 @@ func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 	add(refreshes, "owed refresh")
 	add(countIDs(m.Unfinished, meant), "unfinished resource")
 	add(countIDs(m.LastStates, meant), "file record")
-	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasRemains(m.Strays[id]) }), "process record")
+	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasLiveChild(m.Strays[id]) }), "process record")
 	creations := 0
 	for _, c := range m.Creations {
 		if meant(c.ID) && !c.IsBaseline() && m.LastStates[c.ID] == "" { // otherwise it is counted as a file record
@@ -82,9 +82,9 @@ func ListForgotten(m model.Memory, records []model.Record) (kinds []string) {
 	return kinds
 }
 
-// hasRemains reports whether a killed run left a live process other than the recorded process. Only such a process can be
+// hasLiveChild reports whether a killed run left a live process other than the recorded process. Only such a process can be
 // forgotten, because it may be a daemon.
-func hasRemains(stray model.StrayProcess) bool {
+func hasLiveChild(stray model.StrayProcess) bool {
 	found, alive := proc.FindStray(stray)
 	return alive && found != stray.Process
 }

@@ -1,15 +1,15 @@
 // Package supervisor verifies a run's changes with health checks, and rolls the run back after a regression: a check that
 // passed before the run and fails now. It also enforces holds. A hold blocks later runs from reapplying a rolled-back
-// change. Package run creates one Supervisor per run; start reading at [Supervisor.JudgeAndUndo].
+// change. Package run creates one Supervisor per run; start reading at [Supervisor.VerifyAndUndo].
 //
 // For example, an edit of file#conf breaks the health check check:site:
 //
 //  1. [Supervisor.Start] resumes any interrupted rollback, opens the run's undo record, and loads the holds.
 //  2. Package walk calls [Supervisor.BeforeChange] before the file is written. check:site is run, and passes.
-//  3. After the last change, [Supervisor.JudgeAndUndo] reruns check:site, which now fails. Package undo restores the file
+//  3. After the last change, [Supervisor.VerifyAndUndo] reruns check:site, which now fails. Package undo restores the file
 //     and saves a hold, and the checks run once more for the report.
 //  4. In the next run, Start plans file#conf. The change would be the same, so [Supervisor.Hold] makes the run skip it.
-//  5. Once the manifest is fixed, the plan shows a different change. The hold ends, and JudgeAndUndo deletes it.
+//  5. Once the manifest is fixed, the plan shows a different change. The hold ends, and VerifyAndUndo deletes it.
 //
 // Where to look:
 //

@@ -30,7 +30,7 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verd
 	s.logins.CompleteOrder(&order, atEnd)
 	u := &undoneRun{order: order, atEnd: atEnd}
 	u.err = s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
-	s.undoAndAsk(ctx, u, order)
+	s.undoAndVerify(ctx, u, order)
 	for _, followUp := range followUps {
 		followUp(s, ctx, u)
 	}
@@ -38,10 +38,10 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verd
 	return u.err
 }
 
-func (s *Supervisor) undoAndAsk(ctx context.Context, u *undoneRun, order undo.Order) {
-	err := s.followOrder(ctx, order)
+func (s *Supervisor) undoAndVerify(ctx context.Context, u *undoneRun, order undo.Order) {
+	err := s.undoGuardingLogin(ctx, order)
 	u.err = errors.Join(u.err, err)
-	u.answers = s.askAfterUndo(ctx)
+	u.answers = s.verifyAfterUndo(ctx)
 }
 
 func (s *Supervisor) undoRestIfBroken(ctx context.Context, u *undoneRun) {
@@ -52,7 +52,7 @@ func (s *Supervisor) undoRestIfBroken(ctx context.Context, u *undoneRun) {
 	rest := u.order
 	rest.Only = nil
 	steps := len(s.run.Report().Undo.Resources)
-	s.undoAndAsk(ctx, u, rest)
+	s.undoAndVerify(ctx, u, rest)
 	hasActed := func(step model.ResourceReport) bool { return step.Status != model.Stable }
 	if report := s.run.Report().Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // otherwise nothing more could be rolled back
 		report.Broken = broken
@@ -67,17 +67,17 @@ func (s *Supervisor) undoAllIfLockedOut(ctx context.Context, u *undoneRun) {
 	s.reportLockOutByUndo(*lost)
 	rest := s.newOrderForRun(append(slices.Clone(u.order.Worse), lost.ID), lost.Account)
 	s.logins.NameLostAdmins(&rest, u.answers)
-	s.undoAndAsk(ctx, u, rest)
+	s.undoAndVerify(ctx, u, rest)
 }
 
 func (s *Supervisor) readmitNextAdmin(ctx context.Context, u *undoneRun) {
 	for tried := []string{u.order.Login}; ; {
-		name := s.logins.FindFallback(s.judge.ListWorse(u.answers), tried)
+		name := s.logins.FindFallback(s.judge.ListRegressions(u.answers), tried)
 		if name == "" {
 			return
 		}
-		s.run.Insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
-		s.undoAndAsk(ctx, u, s.newOrderForRun(s.run.Report().Undo.Worse, name))
+		s.run.WarnNow("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
+		s.undoAndVerify(ctx, u, s.newOrderForRun(s.run.Report().Undo.Worse, name))
 		tried = append(tried, name)
 	}
 }
@@ -89,10 +89,10 @@ func (s *Supervisor) listBroken(atEnd, afterUndo []verdict.Answer) (ids []string
 		return nil
 	}
 	wasWorse := map[string]bool{}
-	for _, a := range s.judge.ListWorse(atEnd) {
+	for _, a := range s.judge.ListRegressions(atEnd) {
 		wasWorse[a.ID] = true
 	}
-	for _, a := range s.judge.ListWorse(afterUndo) {
+	for _, a := range s.judge.ListRegressions(afterUndo) {
 		if a.Undoes && !wasWorse[a.ID] {
 			ids = append(ids, a.ID)
 		}
@@ -102,8 +102,8 @@ func (s *Supervisor) listBroken(atEnd, afterUndo []verdict.Answer) (ids []string
 
 // findLockOut returns the first regressed health check that indicates a lockout, or nil.
 func (s *Supervisor) findLockOut(answers []verdict.Answer) *verdict.Answer {
-	for _, a := range s.judge.ListWorse(answers) {
-		if a.IsOfAccess() {
+	for _, a := range s.judge.ListRegressions(answers) {
+		if a.IsLockOutCheck() {
 			return &a
 		}
 	}

@@ -10,16 +10,16 @@ import (
 // A health check's "form" is its serialized definition. With `undo: auto`, the state stores the last form that passed, so
 // that this version can still be run after the check is edited.
 
-// readForms returns the stored health check definitions, by id.
-func (s *Supervisor) readForms() map[string][]byte {
+// readCheckDefinitions returns the stored health check definitions, by id.
+func (s *Supervisor) readCheckDefinitions() map[string][]byte {
 	forms := map[string][]byte{}
 	_ = json.Unmarshal(s.run.State().ReadCheckForms(), &forms) // on error, an edited check counts as new
 	return forms
 }
 
-// findForm serializes a health check's definition. It returns nil if the check is sensitive or contains a secret, which
+// encodeCheck serializes a health check's definition. It returns nil if the check is sensitive or contains a secret, which
 // must not be stored.
-func (s *Supervisor) findForm(c model.Check) []byte {
+func (s *Supervisor) encodeCheck(c model.Check) []byte {
 	storable, ok := c.Spec.(model.StorableCheck)
 	if !ok {
 		return nil
@@ -31,10 +31,10 @@ func (s *Supervisor) findForm(c model.Check) []byte {
 	return form
 }
 
-// findFormer returns the previous version of an edited health check, or nil.
-func (s *Supervisor) findFormer(c model.Check) model.FactReader {
-	stored := s.readForms()[c.ID]
-	if stored == nil || bytes.Equal(stored, s.findForm(c)) {
+// findPreviousVersion returns the previous version of an edited health check, or nil.
+func (s *Supervisor) findPreviousVersion(c model.Check) model.FactReader {
+	stored := s.readCheckDefinitions()[c.ID]
+	if stored == nil || bytes.Equal(stored, s.encodeCheck(c)) {
 		return nil
 	}
 	former, err := s.run.NewTable(s.run.Project.Redactor).RestoreCheck(stored)
@@ -44,16 +44,16 @@ func (s *Supervisor) findFormer(c model.Check) model.FactReader {
 	return former
 }
 
-// saveForms stores the definition of each passing health check, and drops the checks that are no longer declared.
-func (s *Supervisor) saveForms() error {
-	if !s.run.Undoes() {
+// saveCheckDefinitions stores the definition of each passing health check, and drops the checks that are no longer declared.
+func (s *Supervisor) saveCheckDefinitions() error {
+	if !s.run.HasAutoUndo() {
 		return nil
 	}
-	stored, forms := s.readForms(), map[string][]byte{}
+	stored, forms := s.readCheckDefinitions(), map[string][]byte{}
 	for _, a := range s.judge.ListLastAnswers() {
 		form := stored[a.ID]
 		if a.Status() == model.CheckPassed {
-			form = s.findForm(a.Check)
+			form = s.encodeCheck(a.Check)
 		}
 		if form != nil {
 			forms[a.ID] = form

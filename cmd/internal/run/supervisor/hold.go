@@ -19,12 +19,12 @@ import (
 
 // holdState is a stored undo hold and its effect on the current run.
 type holdState struct {
-	found     *undo.Hold      // as read from the state
-	stored    *undo.Hold      // a copy that this run updates
-	isInForce bool            // false if the hold does not apply to this run
-	ending    string          // message fragment: why the hold does not apply
-	isUnsure  bool            // see undo.Edits.IsUnknown
-	unseen    *guessed.Unseen // extra rules if this run could not detect the lockout; independent of isInForce
+	found     *undo.Hold          // as read from the state
+	stored    *undo.Hold          // a copy that this run updates
+	isInForce bool                // false if the hold does not apply to this run
+	endReason string              // message fragment: why the hold does not apply
+	isUnsure  bool                // see undo.Edits.IsUnknown
+	strict    *guessed.StrictHold // extra rules if this run could not detect the lockout; independent of isInForce
 
 	mu       sync.Mutex
 	removals map[dueRemoval]bool
@@ -41,27 +41,27 @@ type dueRemoval struct {
 func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Holds) *holdState {
 	stored := found.Clone()
 	h := &holdState{found: found, stored: stored, removals: map[dueRemoval]bool{}}
-	unseen := s.logins.FindUnseen(stored)
-	if unseen == nil && !stored.HoldsFor(s.run.Selection) {
-		h.ending = "this run selects other resources than the undone run"
+	unseen := s.logins.FindStrictHold(stored)
+	if unseen == nil && !stored.AppliesTo(s.run.Selection) {
+		h.endReason = "this run selects other resources than the undone run"
 		return h
 	}
 	if s.run.Again {
 		selected := s.run.Project.Manifest.ListIDs()
 		maps.DeleteFunc(stored.Changes, func(id, _ string) bool { return selected[id] })
 	} else {
-		h.unseen = unseen
+		h.strict = unseen
 	}
 	undo.Locate(s.run.State()).CompleteRunning(stored)
 	outlook := s.planHeld(ctx, h)
-	h.isUnsure = outlook.Edits.IsUnknown && h.unseen == nil
+	h.isUnsure = outlook.Edits.IsUnknown && h.strict == nil
 	outlook.Holds = all
-	if changes := h.listUnseenChanges(ctx, outlook.Planned); changes != nil {
+	if changes := h.listStrictlyHeld(ctx, outlook.Planned); changes != nil {
 		stored.Changes = changes
 		h.isInForce = true
 	} else {
-		h.ending = stored.Review(outlook)
-		h.isInForce = h.ending == ""
+		h.endReason = stored.Review(outlook)
+		h.isInForce = h.endReason == ""
 	}
 	if len(outlook.Planned) > 0 {
 		_ = s.run.LoadAgain(ctx) // on error, the manifest that was already loaded is kept
@@ -69,23 +69,23 @@ func (s *Supervisor) review(ctx context.Context, found *undo.Hold, all undo.Hold
 	return h
 }
 
-func (h *holdState) listUnseenChanges(ctx context.Context, planned []model.Result) map[string]string {
-	if h.unseen == nil {
+func (h *holdState) listStrictlyHeld(ctx context.Context, planned []model.Result) map[string]string {
+	if h.strict == nil {
 		return nil
 	}
-	return h.unseen.ListHeld(ctx, planned)
+	return h.strict.ListHeld(ctx, planned)
 }
 
 // planHeld plans the held resources and those connected to them, as input for undo.Hold.Review.
-func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
+func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.ReviewInput {
 	project, stored := s.run.Project, h.stored
 	var owners []string
-	if h.unseen != nil {
-		owners = h.unseen.ListOwners(project.Whole)
+	if h.strict != nil {
+		owners = h.strict.ListOwners(project.Whole)
 	}
 	edits := stored.FindEdits(project.Whole, s.digester())
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		mayCloseLogin := h.unseen != nil && len(t.Resource.Objects) > 0 // even if only a role update changed it
+		mayCloseLogin := h.strict != nil && len(t.Resource.Objects) > 0 // even if only a role update changed it
 		if !mayCloseLogin && !stored.IsWorthPlanning(edits, t.Resource) {
 			return model.Result{ID: t.ID, Status: model.Stable}, nil
 		}
@@ -97,9 +97,9 @@ func (s *Supervisor) planHeld(ctx context.Context, h *holdState) undo.Outlook {
 	}
 	part := stored.Select(project.Whole, owners...)
 	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.run.Memory}
-	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.run.SkipGuards})
-	return undo.Outlook{
-		Whole: project.Whole, Part: part, Planned: planned, Edits: edits, IsComplete: len(project.Facts.Unread) == 0, Sight: s.logins.Sight(),
+	planned := walk.Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: s.run.SkipGuards})
+	return undo.ReviewInput{
+		Whole: project.Whole, Part: part, Planned: planned, Edits: edits, IsComplete: len(project.Facts.Unread) == 0, Detection: s.logins.LockOutDetection(),
 	}
 }
 
@@ -109,9 +109,9 @@ func (h *holdState) noteRemoval(ctx context.Context, left model.Object, checked 
 	kind := guessed.OtherRemoval
 	switch {
 	case h.stored.Concerns(checked):
-		kind = guessed.RepeatsRemoval
-	case h.unseen != nil:
-		kind = h.unseen.JudgeRemoval(ctx, left, checked, h.isInForce)
+		kind = guessed.HeldRemoval
+	case h.strict != nil:
+		kind = h.strict.ClassifyRemoval(ctx, left, checked, h.isInForce)
 	}
 	if kind != guessed.OtherRemoval {
 		h.mu.Lock()
@@ -128,11 +128,11 @@ func (h *holdState) isNoted(id string, kind guessed.Removal) bool {
 
 // skip returns the reason why the hold blocks a resource or a removal, or "".
 func (h *holdState) skip(r *model.Resource) string {
-	if !h.isInForce && h.unseen == nil {
+	if !h.isInForce && h.strict == nil {
 		return ""
 	}
 	switch id := r.ID(); {
-	case h.isNoted(id, guessed.LeaversRemoval):
+	case h.isNoted(id, guessed.OffboardingRemoval):
 		return ""
 	case h.isHeld(r):
 		h.noteSkipped(id)
@@ -151,7 +151,7 @@ func (h *holdState) skip(r *model.Resource) string {
 
 func (h *holdState) isHeld(r *model.Resource) bool {
 	if r.Removal {
-		return h.wasUndone(r.ID())
+		return h.isRemovalHeld(r.ID())
 	}
 	return h.isInForce && h.stored.HasChange(r.ID())
 }
@@ -174,10 +174,10 @@ func (h *holdState) delaysRemoval(r *model.Resource) bool {
 	return schedule.Purges(r) && len(h.skipped) > 0 // a purge must run after the removals in its directory
 }
 
-// wasUndone reports whether the removal with this id would repeat a rolled-back change.
-func (h *holdState) wasUndone(id string) bool {
-	if h.unseen != nil {
-		return h.stored.HasRemoval(id) || h.isNoted(id, guessed.RepeatsRemoval)
+// isRemovalHeld reports whether the removal with this id would repeat a rolled-back change.
+func (h *holdState) isRemovalHeld(id string) bool {
+	if h.strict != nil {
+		return h.stored.HasRemoval(id) || h.isNoted(id, guessed.HeldRemoval)
 	}
 	return h.isInForce && h.stored.HasRemoval(id)
 }
@@ -185,9 +185,9 @@ func (h *holdState) wasUndone(id string) bool {
 // keep returns the hold to store for later runs, or nil if the hold has ended.
 func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	switch {
-	case h.unseen != nil: // only a run that could detect the lockout may end the hold
+	case h.strict != nil: // only a run that could detect the lockout may end the hold
 		return h.found
-	case s.isLiftedInVain(h):
+	case s.isLiftedButUnapplied(h):
 		return h.found
 	case !h.isInForce || s.hasNothingLeftToHold(h):
 		return nil
@@ -195,10 +195,10 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	return h.stored
 }
 
-// isLiftedInVain reports whether a lockout hold was lifted, but this run did not apply all of the held changes. The hold is
+// isLiftedButUnapplied reports whether a lockout hold was lifted, but this run did not apply all of the held changes. The hold is
 // then kept, to protect later runs that could not detect the lockout.
-func (s *Supervisor) isLiftedInVain(h *holdState) bool {
-	if h.isInForce || !h.stored.Escapes(undo.SeesFiles) {
+func (s *Supervisor) isLiftedButUnapplied(h *holdState) bool {
+	if h.isInForce || !h.stored.IsUndetectableWith(undo.DetectFromConfig) {
 		return false
 	}
 	return s.hasMissedChange(h) || s.hasMissedRemoval(h)
@@ -222,7 +222,7 @@ func (s *Supervisor) hasMissedRemoval(h *holdState) bool {
 		return true
 	}
 	return slices.ContainsFunc(s.run.Walked.Results, func(o model.Result) bool {
-		return o.Blocks() && (h.isNoted(o.ID, guessed.RepeatsRemoval) || h.stored.Concerns(&o))
+		return o.Blocks() && (h.isNoted(o.ID, guessed.HeldRemoval) || h.stored.Concerns(&o))
 	})
 }
 

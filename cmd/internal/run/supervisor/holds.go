@@ -25,7 +25,7 @@ func (s *Supervisor) findHolds(ctx context.Context) {
 	all := undo.DecodeHolds(s.run.State().ReadHold())
 	for _, found := range all {
 		s.holds = append(s.holds, s.review(ctx, found, all))
-		s.run.FollowsLockOut = s.run.FollowsLockOut || found.IsOfLockOut
+		s.run.HasLockOutHold = s.run.HasLockOutHold || found.IsOfLockOut
 	}
 }
 
@@ -48,13 +48,13 @@ func (s *Supervisor) Hold(r *model.Resource) (reason string) {
 
 // WasUndone reports whether the removal with this id would repeat a rolled-back change.
 func (s *Supervisor) WasUndone(id string) bool {
-	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.wasUndone(id) })
+	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.isRemovalHeld(id) })
 }
 
 // AwaitsSight reports whether a resource is held after a lockout that this run could not detect. The resource is skipped
 // until a run can, such as an apply over ssh.
 func (s *Supervisor) AwaitsSight(id string) bool {
-	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.unseen != nil && h.isInForce && h.stored.HasChange(id) })
+	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.strict != nil && h.isInForce && h.stored.HasChange(id) })
 }
 
 // reportHolds adds the ended holds and the skipped resources to the report, with advice for holds that this run cannot end.
@@ -63,7 +63,7 @@ func (s *Supervisor) reportHolds() {
 	isExplained := false
 	for _, h := range s.holds {
 		if s.keep(h) == nil {
-			s.run.Note("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.ending, "none of its changes is due"), "")
+			s.run.Note("the hold of run "+h.found.Run+" ends, because "+cmp.Or(h.endReason, "none of its changes is due"), "")
 		}
 		if len(h.skipped) == 0 {
 			continue
@@ -73,8 +73,8 @@ func (s *Supervisor) reportHolds() {
 				"if you have corrected the cause, apply --again")
 		}
 		held = append(held, h.stored.Describe(h.skipped))
-		if h.unseen != nil && !isExplained {
-			s.run.Note(h.unseen.Explain())
+		if h.strict != nil && !isExplained {
+			s.run.Note(h.strict.Explain())
 			isExplained = true
 		}
 	}
@@ -101,7 +101,7 @@ func (s *Supervisor) holdFailures() (added undo.Holds, err error) {
 		if o := &s.run.Walked.Decisions[n]; o.Holds && s.run.Journal != nil {
 			hold := undo.NewFailureHold(s.run.Report().Run, s.run.FindWhole(), s.digester(), &s.run.Walked.Manifest.Resources[n], o)
 			hold.Running = undo.ListRunning(s.judge.Before())
-			hold.IsFurther = len(s.holds) > 0
+			hold.OverlapsEarlierHold = len(s.holds) > 0
 			added = append(added, hold)
 			s.run.Note(o.ID+" is now held, so that no later apply repeats this failure", health.HoldAdvice)
 		}

@@ -14,10 +14,10 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 	postponed := s.run.ListPostponed()
 	unsealed := s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
 	err := s.undoLayers(ctx, s.run.Record())
-	answers := s.askAfterUndo(ctx)
-	causes := slices.DeleteFunc(s.judge.ListWorse(answers), func(a verdict.Answer) bool {
-		w := s.weigh(a, postponed)
-		return w == onlyFails || w == postponesVerdict
+	answers := s.verifyAfterUndo(ctx)
+	causes := slices.DeleteFunc(s.judge.ListRegressions(answers), func(a verdict.Answer) bool {
+		w := s.findConsequence(a, postponed)
+		return w == onlyFails || w == defersVerification
 	})
 	if len(causes) == 0 || ctx.Err() != nil {
 		s.reportAfterUndo(answers)
@@ -30,10 +30,10 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 // undoLayers rolls a record back in stages (network, sshd, accounts and so on), until an admin can log in.
 func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error {
 	ctx = context.WithoutCancel(ctx) // if a signal stopped this, nobody could log in to resume it
-	s.logins.SaveOpen(record.Run())
+	s.logins.SaveBaseline(record.Run())
 	var errs []error
-	for _, order := range s.logins.ListLayers(record) {
-		err := s.takeBack(ctx, record, order)
+	for _, order := range s.logins.ListLayerOrders(record) {
+		err := s.rollBack(ctx, record, order)
 		errs = append(errs, err)
 		if needsMore := s.logins.EndLayer(ctx, record, order.Layer); !needsMore {
 			break

@@ -12,20 +12,20 @@ import (
 // Reboots and some removals cannot be rolled back, so health checks run before them. An "objection" is a failing check that
 // delays them.
 
-// objectionCache reuses one health check result for consecutive removals of plain files.
-type objectionCache struct {
+// pruneBlockerCache reuses one health check result for consecutive removals of plain files.
+type pruneBlockerCache struct {
 	id atomic.Pointer[string] // id of the failing check, or ""; nil after any other kind of change
 }
 
-func (c *objectionCache) noteChange(r *model.Resource, checked *model.Result) {
-	if !r.Removal || !isPlain(checked) {
+func (c *pruneBlockerCache) noteChange(r *model.Resource, checked *model.Result) {
+	if !r.Removal || !removesOnlyFiles(checked) {
 		c.id.Store(nil)
 	}
 }
 
-// isPlain reports whether a removal deletes only files that any rollback can restore. If undo is off, every removal counts
+// removesOnlyFiles reports whether a removal deletes only files that any rollback can restore. If undo is off, every removal counts
 // as plain.
-func isPlain(checked *model.Result) bool {
+func removesOnlyFiles(checked *model.Result) bool {
 	how := checked.Reversal
 	if how == nil {
 		return true
@@ -36,35 +36,35 @@ func isPlain(checked *model.Result) bool {
 
 // FindObjection returns the id of a failing health check that should delay a removal at the end of the run, or "".
 func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) string {
-	if known := s.objection.id.Load(); known != nil && isPlain(checked) {
+	if known := s.pruneBlocker.id.Load(); known != nil && removesOnlyFiles(checked) {
 		return *known
 	}
-	id := s.askForObjection(ctx)
-	s.objection.id.Store(&id)
+	id := s.runPruneChecks(ctx)
+	s.pruneBlocker.id.Store(&id)
 	return id
 }
 
-func (s *Supervisor) askForObjection(ctx context.Context) string {
-	s.logins.ProveLogin(ctx)
-	return s.judge.FindObjection(ctx)
+func (s *Supervisor) runPruneChecks(ctx context.Context) string {
+	s.logins.CheckFirstLogin(ctx)
+	return s.judge.FindPruneBlocker(ctx)
 }
 
 // BeforeReboot returns the id of a failing health check that blocks a reboot, or "". If there is none, it marks the run as
 // verified now, because the reboot may end the run.
 func (s *Supervisor) BeforeReboot(ctx context.Context) (string, error) {
-	if id := s.findObjectionToReboot(ctx); id != "" {
+	if id := s.findRebootBlocker(ctx); id != "" {
 		return id, nil
 	}
 	return "", s.run.Recorder.Seal(ctx, undo.VerdictGiven, false)
 }
 
-func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
-	if id := s.askForObjection(ctx); id != "" {
+func (s *Supervisor) findRebootBlocker(ctx context.Context) string {
+	if id := s.runPruneChecks(ctx); id != "" {
 		return id
 	}
-	worse := s.judge.ListWorse(s.addFailures(s.judge.Ask(ctx)))
-	if len(worse) > 0 && s.run.Undoes() {
+	worse := s.judge.ListRegressions(s.addFailures(s.judge.RunChecks(ctx)))
+	if len(worse) > 0 && s.run.HasAutoUndo() {
 		return worse[0].ID
 	}
-	return s.logins.ObjectToReboot(ctx)
+	return s.logins.FindRebootBlocker(ctx)
 }

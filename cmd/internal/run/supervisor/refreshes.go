@@ -29,7 +29,7 @@ func (f failedRefresh) precedes(a *verdict.Answer) bool { return a.Started.After
 
 // WatchRefreshes wraps w to record which refreshes succeed and which fail, for post-apply verification.
 func (s *Supervisor) WatchRefreshes(w engine.Watch) engine.Watch {
-	if !s.run.Undoes() {
+	if !s.run.HasAutoUndo() {
 		return w
 	}
 	finished := w.Finished

@@ -17,11 +17,11 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 		switch {
 		case !a.IsSign:
 			s.reportCheck(a)
-		case !s.judge.IsWorse(a):
+		case !s.judge.IsRegression(a):
 			s.noteBadStart(a)
-		case !s.run.Undoes(): // without automatic rollback, built-in checks only warn of a lockout
+		case !s.run.HasAutoUndo(): // without automatic rollback, built-in checks only warn of a lockout
 			s.run.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
-		case s.run.NeedsVerdict():
+		case s.run.NeedsVerification():
 			s.reportCheck(a)
 		}
 	}
@@ -35,7 +35,7 @@ func (s *Supervisor) noteBadStart(a verdict.Answer) {
 	}
 	for n := range s.run.Project.Manifest.Resources {
 		r := &s.run.Walked.Manifest.Resources[n]
-		if r.ID() == a.ID && schedule.RunsProgram(r) && s.run.Walked.Results[n].Status == model.Changed {
+		if r.ID() == a.ID && schedule.RunsScript(r) && s.run.Walked.Results[n].Status == model.Changed {
 			s.run.Note(a.ID+" does not stay up: "+a.Err.Error(),
 				"see its logs; that causes no undo, because it did not run steadily before")
 		}
@@ -89,7 +89,7 @@ func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {
 // down.
 func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	report := s.run.Report()
-	for _, a := range s.judge.ListWorse(answers) {
+	for _, a := range s.judge.ListRegressions(answers) {
 		if !slices.ContainsFunc(report.Checks, func(c model.CheckReport) bool { return c.ID == a.ID }) {
 			report.Checks = append(report.Checks, model.CheckReport{ID: a.ID, Status: model.CheckPassed, Before: model.CheckPassed})
 		}
@@ -107,10 +107,10 @@ func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
 	}
 }
 
-// reportLasting adds a note to a plan that lists the changes which could not be rolled back.
-func (s *Supervisor) reportLasting() {
+// reportIrreversible adds a note to a plan that lists the changes which could not be rolled back.
+func (s *Supervisor) reportIrreversible() {
 	if s.run.IsPlan && s.run.NeedsReversal() {
-		notes := undo.NoteLasting(s.run.Walked.Manifest.Resources, s.run.Walked.Decisions, s.run.Redact)
+		notes := undo.NoteIrreversible(s.run.Walked.Manifest.Resources, s.run.Walked.Decisions, s.run.Redact)
 		s.run.Report().Warnings = append(s.run.Report().Warnings, notes...)
 	}
 }

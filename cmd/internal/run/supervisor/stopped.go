@@ -111,7 +111,7 @@ func (s *Supervisor) findPendingWork(ctx context.Context, skipped []*model.Resou
 		return engine.Preview(ctx, t)
 	}
 	for _, r := range skipped {
-		if !schedule.RunsProgram(r) {
+		if !schedule.RunsScript(r) {
 			continue
 		}
 		result := runAlone(ctx, model.Resource{Ref: r.Ref, Tries: 1, Spec: r.Spec}, preview)

@@ -21,10 +21,10 @@ type Supervisor struct {
 	logins *lockout.Policy
 	judge  *verdict.Judge
 
-	digester  func() undo.Digester
-	holds     holdStates
-	refreshes refreshLog
-	objection objectionCache
+	digester     func() undo.Digester
+	holds        holdStates
+	refreshes    refreshLog
+	pruneBlocker pruneBlockerCache
 }
 
 // New returns the Supervisor for a run whose state is open. Call Start next.
@@ -59,7 +59,7 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 	if s.run.Journal == nil { // this is a plan; only an apply reports err
 		if open.Unfinished() != nil {
 			s.run.Warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
-		} else if id := s.logins.FindUndoing(); id != "" {
+		} else if id := s.logins.FindUnfinishedUndoID(); id != "" {
 			s.run.Note("if no admin gets in, the apply first continues the undo of run "+id+", which this plan does not show", "")
 		}
 		return nil
@@ -96,12 +96,12 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 
 // startJudge creates the health checker, and connects it to the login policy. last is the previous run's stored results.
 func (s *Supervisor) startJudge(last []byte) {
-	opts := verdict.Options{Last: last, Access: s.logins, MayUndo: s.mayUndo, FindFormer: s.findFormer}
+	opts := verdict.Options{Last: last, Access: s.logins, MayUndo: s.mayUndo, FindPreviousVersion: s.findPreviousVersion}
 	if inherited := s.run.Record(); inherited != nil {
 		opts.Inherited = inherited.Before
 	}
 	s.judge = verdict.New(s.run, opts)
-	s.logins.Consult(s.judge)
+	s.logins.SetJudge(s.judge)
 }
 
 // ConfirmAccess reports whether the `access` login test would detect and roll back a lockout. It may run that test.
@@ -110,7 +110,7 @@ func (s *Supervisor) ConfirmAccess(ctx context.Context) bool { return s.logins.C
 // BeforeChange is called before each change. The first call records which health checks pass. If the change can break the
 // ssh login, BeforeChange has the host roll back should nobody be able to log in.
 func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
-	s.objection.noteChange(r, checked)
+	s.pruneBlocker.noteChange(r, checked)
 	s.logins.Begin(ctx)
 	s.judge.Begin(ctx)
 	s.logins.Guard(ctx, checked)
@@ -124,7 +124,7 @@ func (s *Supervisor) Close() error {
 	unclosed := s.run.Recorder.Close()
 	unexpired := undo.Locate(s.run.State()).Expire()
 	unsaved := s.run.Journal.SaveChecks(s.judge.Encode())
-	unsavedForms := s.saveForms()
+	unsavedForms := s.saveCheckDefinitions()
 	unsavedAccess := s.logins.Save()
 	return errors.Join(unclosed, unexpired, unsaved, unsavedForms, unsavedAccess)
 }

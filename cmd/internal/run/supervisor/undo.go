@@ -12,12 +12,12 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// followOrder rolls back the changes that order selects. If that locks the admins out, it continues with a lockout
+// undoGuardingLogin rolls back the changes that order selects. If that locks the admins out, it continues with a lockout
 // rollback.
-func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
+func (s *Supervisor) undoGuardingLogin(ctx context.Context, order undo.Order) error {
 	wasLockedOut := s.logins.IsLockOut()
-	s.logins.SaveOpen(s.run.Record().Run())
-	err := s.takeBack(ctx, s.run.Record(), order)
+	s.logins.SaveBaseline(s.run.Record().Run())
+	err := s.rollBack(ctx, s.run.Record(), order)
 	if isLockedOut := s.logins.TestLockOut(ctx); wasLockedOut || !isLockedOut {
 		return err
 	}
@@ -39,10 +39,10 @@ func joinReports(earlier, last *model.UndoReport) *model.UndoReport {
 	return last
 }
 
-// askAfterUndo reruns the login test and the health checks after a rollback.
-func (s *Supervisor) askAfterUndo(ctx context.Context) []verdict.Answer {
-	answers := s.logins.AskAfterUndo(ctx)
-	return append(answers, s.judge.AskAgain(ctx)...)
+// verifyAfterUndo reruns the login test and the health checks after a rollback.
+func (s *Supervisor) verifyAfterUndo(ctx context.Context) []verdict.Answer {
+	answers := s.logins.VerifyLoginAfterUndo(ctx)
+	return append(answers, s.judge.RunChecksAfterUndo(ctx)...)
 }
 
 // continueUndo finishes an interrupted rollback before the run makes its own changes.
@@ -54,7 +54,7 @@ func (s *Supervisor) continueUndo(ctx context.Context, open *undo.Record) error 
 	if open.Unfinished().Layer > 0 { // a lockout rollback ignores signals; see undoLayers
 		ctx = context.WithoutCancel(ctx)
 	}
-	err := s.takeBack(ctx, open, *open.Unfinished())
+	err := s.rollBack(ctx, open, *open.Unfinished())
 	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }
@@ -66,7 +66,7 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	if s.run.HasSavedPlan || hasJustUndone {
 		return nil
 	}
-	record, order := s.findOwing()
+	record, order := s.findPendingRefreshes()
 	if record == nil {
 		return nil
 	}
@@ -75,31 +75,31 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 			", which this plan does not show", "settle owed lists them")
 		return nil
 	}
-	err := s.takeBack(ctx, record, order)
+	err := s.rollBack(ctx, record, order)
 	*s.run.Memory = s.run.Journal.Memory()
 	return err
 }
 
-// findOwing returns the record of an active hold whose rollback left a refresh pending, and the Order that retries it. The
+// findPendingRefreshes returns the record of an active hold whose rollback left a refresh pending, and the Order that retries it. The
 // record is nil if there is none.
-func (s *Supervisor) findOwing() (*undo.Record, undo.Order) {
+func (s *Supervisor) findPendingRefreshes() (*undo.Record, undo.Order) {
 	for _, h := range slices.Backward(s.holds) {
-		if record, order := undo.Locate(s.run.State()).FindOwing(h.stored, s.run.Memory.Owed); h.isInForce && record != nil {
+		if record, order := undo.Locate(s.run.State()).FindPendingRefreshes(h.stored, s.run.Memory.Owed); h.isInForce && record != nil {
 			return record, order
 		}
 	}
 	return nil, undo.Order{}
 }
 
-// takeBack runs one rollback within an apply, and adds the result to Report.Undo.
-func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order undo.Order) error {
+// rollBack runs one rollback within an apply, and adds the result to Report.Undo.
+func (s *Supervisor) rollBack(ctx context.Context, record *undo.Record, order undo.Order) error {
 	redactor, _ := secret.New(slices.Concat(record.Secrets, s.run.Project.Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
 		RunID: s.run.Report().Run, State: s.run.State(), Journal: s.run.Journal, Logins: lockout.RuleOnUndo, Whole: s.run.FindWhole(),
 		Reversers: s.run.NewTable(redactor).Reversers, Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 		FollowsHold: len(s.holds) > 0 && !order.OnlyRefreshes,
 	})
-	s.logins.NoteUndo(ctx, order, result.Report.Stayed)
+	s.logins.AfterUndo(ctx, order, result.Report.Stayed)
 	for n := range result.Results {
 		step := model.NewResourceReport(&result.Steps[n], &result.Results[n], redactor.RedactPaths)
 		result.Report.Resources = append(result.Report.Resources, step)

@@ -13,59 +13,59 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// JudgeAndUndo runs the health checks after the last change, and rolls the run back if it caused a regression.
-func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked scope.Walked) error {
+// VerifyAndUndo runs the health checks after the last change, and rolls the run back if it caused a regression.
+func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) error {
 	s.run.Walked = walked
 	failures, unheld := s.holdFailures() // first, because the run may be killed during slow health checks
-	s.logins.GiveOwedRefresh(ctx)
+	s.logins.ReloadSkippedSSHD(ctx)
 	s.startStoppedServices(ctx)
-	answers := s.askAtEnd(ctx)
+	answers := s.runFinalChecks(ctx)
 	s.logins.NoteLogin()
 	s.reportAnswers(answers)
 	s.noteRecovered(answers)
-	s.logins.Judge(ctx, walked.Manifest.Resources, walked.Decisions, answers)
+	s.logins.Verify(ctx, walked.Manifest.Resources, walked.Decisions, answers)
 	if s.run.Report().IsUndone() { // the run began by resuming a rollback
 		s.reportAfterUndo(answers)
 	}
-	s.reportLasting()
+	s.reportIrreversible()
 	s.reportHolds()
 	unsaved := s.saveHolds(failures)
-	err := s.giveVerdict(ctx, answers)
+	err := s.acceptOrUndo(ctx, answers)
 	s.noteOwedRestarts()
 	s.logins.Finish(ctx)
 	return errors.Join(unsaved, err, unheld)
 }
 
-// askAtEnd runs the declared and built-in health checks and the login test.
-func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
+// runFinalChecks runs the declared and built-in health checks and the login test.
+func (s *Supervisor) runFinalChecks(ctx context.Context) []verdict.Answer {
 	if s.run.Walked.WithFacts != nil {
 		s.judge.Expire()
 	}
-	answers := s.addFailures(s.logins.AskChecks(ctx))
-	return append(answers, s.logins.AskLogin(ctx)...)
+	answers := s.addFailures(s.logins.RunChecks(ctx))
+	return append(answers, s.logins.VerifyLogin(ctx)...)
 }
 
-// giveVerdict accepts the recorded changes, defers the decision to a later run, or rolls them back.
-func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) error {
-	if !s.run.NeedsVerdict() {
+// acceptOrUndo accepts the recorded changes, defers the decision to a later run, or rolls them back.
+func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer) error {
+	if !s.run.NeedsVerification() {
 		return nil
 	}
 	if ctx.Err() != nil { // interrupted: the next run verifies this one
 		return s.run.Recorder.Seal(ctx, undo.VerdictNone, false)
 	}
-	if s.run.Undoes() && s.logins.IsLockOut() {
+	if s.run.HasAutoUndo() && s.logins.IsLockOut() {
 		return s.undoLockOut(ctx)
 	}
-	worse, postponed := s.judge.ListWorse(answers), s.run.ListPostponed()
-	weighed := map[weight][]verdict.Answer{}
+	worse, postponed := s.judge.ListRegressions(answers), s.run.ListPostponed()
+	weighed := map[consequence][]verdict.Answer{}
 	for _, a := range worse {
-		w := s.weigh(a, postponed)
+		w := s.findConsequence(a, postponed)
 		weighed[w] = append(weighed[w], a)
 	}
 	if causes := weighed[causesUndo]; len(causes) > 0 {
 		return s.undoRun(ctx, s.newOrder(causes), answers)
 	}
-	for _, a := range weighed[postponesVerdict] {
+	for _, a := range weighed[defersVerification] {
 		s.run.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
 			"the next apply that changes something is verified together with this one; settle undo --dry-run previews the rollback")
 	}
@@ -73,34 +73,34 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
 	}
 	outcome := undo.VerdictGiven
-	if len(postponed)+len(weighed[postponesVerdict]) > 0 {
+	if len(postponed)+len(weighed[defersVerification]) > 0 {
 		outcome = undo.VerdictPostponed
 	}
 	return s.run.Recorder.Seal(ctx, outcome, len(worse) == 0)
 }
 
-// weight is the consequence of a regressed health check.
-type weight int
+// consequence is the consequence of a regressed health check.
+type consequence int
 
 const (
-	onlyFails        weight = iota // the run fails, but its changes are kept
-	coversNoChange                 // no rollback, because nothing that the check covers has changed
-	postponesVerdict               // the next run that changes something verifies both runs
+	onlyFails          consequence = iota // the run fails, but its changes are kept
+	coversNoChange                        // no rollback, because nothing that the check covers has changed
+	defersVerification                    // the next run that changes something verifies both runs
 	causesUndo
 )
 
-// weigh decides the consequence of a regressed health check. postponed lists the resources whose pending refresh was not
+// findConsequence decides the consequence of a regressed health check. postponed lists the resources whose pending refresh was not
 // attempted.
-func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
+func (s *Supervisor) findConsequence(a verdict.Answer, postponed []string) consequence {
 	switch {
-	case !s.run.Undoes() || !a.Undoes:
+	case !s.run.HasAutoUndo() || !a.Undoes:
 		return onlyFails
-	case a.IsOfAccess() || a.ID == model.CheckPort: // after a lockout there may be no next run
+	case a.IsLockOutCheck() || a.ID == model.CheckPort: // after a lockout there may be no next run
 		return causesUndo
 	case !s.run.Selection.SelectsAll(): // a filtered run may need the rest of the manifest to work
-		return postponesVerdict
+		return defersVerification
 	case !a.CoversAll && s.awaitsRefresh(a, postponed): // the change is incomplete until the refresh runs
-		return postponesVerdict
+		return defersVerification
 	case !s.mayUndo(a.ListUndone()):
 		return coversNoChange
 	}
@@ -114,7 +114,7 @@ func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
 
 // mayUndo reports whether a regression of a health check that covers these resources would roll anything back.
 func (s *Supervisor) mayUndo(covers []string) bool {
-	if !s.run.NeedsVerdict() || !s.run.Selection.SelectsAll() {
+	if !s.run.NeedsVerification() || !s.run.Selection.SelectsAll() {
 		return false
 	}
 	return s.run.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
@@ -152,5 +152,5 @@ func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
 
 // newOrderForRun returns a request to roll back the whole run. login is the locked-out account, or "".
 func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
-	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Sight: s.logins.Sight()}
+	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.run.Selection, Detection: s.logins.LockOutDetection()}
 }

@@ -48,10 +48,10 @@ func findCheck(whole *model.Manifest, id string) *model.Check {
 	return nil
 }
 
-// isCheckOfRole reports whether a health check's id names a role instance, as check:app#shop/answers does. It is for a
-// check that is gone from the manifest, where only the id is left. For a check that still exists, use isOfType, which
+// idNamesInstance reports whether a health check's id names a role instance, as check:app#shop/answers does. It is for a
+// check that is gone from the manifest, where only the id is left. For a check that still exists, use isDefinedInRole, which
 // inspects the loaded check.
-func isCheckOfRole(id string) bool { return strings.Contains(id, "#") }
+func idNamesInstance(id string) bool { return strings.Contains(id, "#") }
 
 // join returns the Cause for two merged holds. It is nil if either is nil, because fewer edits end a hold without a Cause.
 func (c *Cause) join(further *Cause) *Cause {

@@ -31,7 +31,7 @@ var causes = []struct {
 	{name: "a person has chosen settle undo, which no commit overrules", order: undo.Order{Force: true}, edit: func(m *model.Manifest) { m.Again++ }},
 	{
 		name: "a timer does not try a lock-out again", edit: func(m *model.Manifest) { m.Again++ },
-		order: undo.Order{IsAutomatic: true, Worse: []string{"check:site"}, Login: "ann", Sight: undo.SeesLogin},
+		order: undo.Order{IsAutomatic: true, Worse: []string{"check:site"}, Login: "ann", Detection: undo.DetectByLogin},
 	},
 }
 
@@ -68,7 +68,7 @@ func TestAHoldEndsWhenItsCauseMayBeGone(t *testing.T) {
 			if c.edit != nil {
 				c.edit(whole)
 			}
-			reason := review(hold, undo.Outlook{Whole: whole, IsComplete: !c.waits}, changes, nil)
+			reason := review(hold, undo.ReviewInput{Whole: whole, IsComplete: !c.waits}, changes, nil)
 			expect(t, "the hold ends", reason != "", c.want)
 		})
 	}

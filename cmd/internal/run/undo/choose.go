@@ -10,7 +10,7 @@ import (
 )
 
 // stayRules exclude objects from a rollback. The first matching rule gives the reason in the report. Objects without a
-// snapshot, such as oversized files, never reach these rules (see noteLasting). A model.Reverser may still refuse later, if
+// snapshot, such as oversized files, never reach these rules (see noteIrreversible). A model.Reverser may still refuse later, if
 // restoring an object would destroy data.
 var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepByRequest,
@@ -38,7 +38,7 @@ type choice struct {
 	rulings   []Ruling            // the login policy's decision for each item
 
 	chosen  []int        // items to restore, excluding refreshes
-	foreign map[int]bool // chosen items that may have been modified since the run
+	drifted map[int]bool // chosen items that may have been modified since the run
 	stayed  []model.Stayed
 	outside []string // see model.UndoReport.Outside
 }
@@ -48,21 +48,21 @@ type candidate struct {
 	number int
 	item   *item
 	owners []*step
-	// presence reads the object lazily and once, because most rules do not need it.
-	presence func() presence
+	// drift reads the object lazily and once, because most rules do not need it.
+	drift func() drift
 }
 
-// presence is whether an object has been modified since the recorded run.
-type presence int
+// drift is whether an object has been modified since the recorded run.
+type drift int
 
 const (
-	isAsKnown    presence = iota // same as before or after the run, or not comparable
-	isForeign                    // modified by something else
-	mayBeForeign                 // unknown
+	noDrift        drift = iota // same as before or after the run, or not comparable
+	hasDrifted                  // modified by something else
+	mayHaveDrifted              // unknown
 )
 
 func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice {
-	c := &choice{record: r, order: order, reversers: opts.Reversers, owners: map[int][]*step{}, foreign: map[int]bool{}}
+	c := &choice{record: r, order: order, reversers: opts.Reversers, owners: map[int][]*step{}, drifted: map[int]bool{}}
 	steps := r.listSteps()
 	for _, s := range steps {
 		for _, n := range s.Items {
@@ -73,59 +73,59 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	c.followers = c.listFollowers()
 	c.askLoginPolicy(ctx, opts.Logins)
 	for _, s := range steps {
-		if order.names(s) {
-			c.noteLasting(s)
-		} else if c.leavesOutside(s) {
+		if order.includes(s) {
+			c.noteIrreversible(s)
+		} else if c.isOutOfScopeChange(s) {
 			c.outside = append(c.outside, s.ID)
 		}
 	}
 	for n, it := range r.items {
-		if it.canReturn() && slices.ContainsFunc(c.owners[n], order.names) {
+		if it.canRestore() && slices.ContainsFunc(c.owners[n], order.includes) {
 			c.decide(ctx, n)
 		}
 	}
 	return c
 }
 
-// noteLasting reports a step as not rolled back if it made a change that no snapshot restores.
-func (c *choice) noteLasting(s *step) {
-	switch lasting := c.record.findLasting(s); {
+// noteIrreversible reports a step as not rolled back if it made a change that no snapshot restores.
+func (c *choice) noteIrreversible(s *step) {
+	switch lasting := c.record.findIrreversible(s); {
 	case lasting != "":
-		c.leave(model.Stayed{ID: s.ID, Reason: lasting})
-	case s.Stays && len(s.Items) == 0:
-		c.leave(model.Stayed{ID: s.ID, Reason: hasUndoFalse})
-	case s.Remainder != "" && slices.ContainsFunc(s.Items, c.canReturn):
-		c.leave(model.Stayed{ID: s.ID, Reason: s.Remainder})
+		c.noteKept(model.Stayed{ID: s.ID, Reason: lasting})
+	case s.HasUndoFalse && len(s.Items) == 0:
+		c.noteKept(model.Stayed{ID: s.ID, Reason: hasUndoFalse})
+	case s.Remainder != "" && slices.ContainsFunc(s.Items, c.canRestore):
+		c.noteKept(model.Stayed{ID: s.ID, Reason: s.Remainder})
 	}
 }
 
-func (c *choice) canReturn(n int) bool { return c.record.items[n].canReturn() }
+func (c *choice) canRestore(n int) bool { return c.record.items[n].canRestore() }
 
-// leavesOutside reports whether a step outside the scope of an automatic rollback has a change that remains in place.
-func (c *choice) leavesOutside(s *step) bool {
+// isOutOfScopeChange reports whether a step outside the scope of an automatic rollback has a change that remains in place.
+func (c *choice) isOutOfScopeChange(s *step) bool {
 	if !c.order.IsAutomatic || c.order.OnlyRefreshes {
 		return false
 	}
-	isLeft := func(n int) bool { return c.canReturn(n) && !slices.ContainsFunc(c.owners[n], c.order.names) }
-	return c.record.findLasting(s) != "" || slices.ContainsFunc(s.Items, isLeft)
+	isLeft := func(n int) bool { return c.canRestore(n) && !slices.ContainsFunc(c.owners[n], c.order.includes) }
+	return c.record.findIrreversible(s) != "" || slices.ContainsFunc(s.Items, isLeft)
 }
 
 // decide selects item n for restoring, or records why it is kept.
 func (c *choice) decide(ctx context.Context, n int) {
 	cand := &candidate{number: n, item: c.record.items[n], owners: c.owners[n]}
-	cand.presence = sync.OnceValue(func() presence { return c.readPresence(ctx, n) })
+	cand.drift = sync.OnceValue(func() drift { return c.readDrift(ctx, n) })
 	for _, rule := range stayRules {
 		if stayed := rule(c, cand); stayed != nil {
-			c.leave(*stayed)
+			c.noteKept(*stayed)
 			return
 		}
 	}
 	c.chosen = append(c.chosen, n)
-	c.foreign[n] = cand.presence() != isAsKnown
+	c.drifted[n] = cand.drift() != noDrift
 }
 
-// leave records a change as not rolled back. It skips a repeated entry, which several items of one resource can produce.
-func (c *choice) leave(s model.Stayed) {
+// noteKept records a change as not rolled back. It skips a repeated entry, which several items of one resource can produce.
+func (c *choice) noteKept(s model.Stayed) {
 	if last := len(c.stayed) - 1; last < 0 || c.stayed[last] != s {
 		c.stayed = append(c.stayed, s)
 	}
@@ -140,7 +140,7 @@ const hasUndoFalse = "it has undo: false"
 // keepByRequest keeps an object if any resource that changed it has `undo: false`.
 func (*choice) keepByRequest(cand *candidate) *model.Stayed {
 	for _, s := range cand.owners {
-		if s.Stays {
+		if s.HasUndoFalse {
 			return &model.Stayed{ID: s.ID, Reason: hasUndoFalse}
 		}
 	}
@@ -173,7 +173,7 @@ func (c *choice) keepNewPackageOrAccount(cand *candidate) *model.Stayed {
 
 // keepForLogins keeps an object that the login policy excludes from the rollback.
 func (c *choice) keepForLogins(cand *candidate) *model.Stayed {
-	if reason := c.rulings[cand.number].Stays; reason != "" {
+	if reason := c.rulings[cand.number].KeepReason; reason != "" {
 		return cand.stay(reason)
 	}
 	return nil
@@ -203,7 +203,7 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 
 // keepChangedSince keeps an object that something else modified after the run.
 func (c *choice) keepChangedSince(cand *candidate) *model.Stayed {
-	if c.order.Force || cand.presence() != isForeign {
+	if c.order.Force || cand.drift() != hasDrifted {
 		return nil
 	}
 	stayed := cand.stay("it has been changed since the run")
@@ -211,22 +211,22 @@ func (c *choice) keepChangedSince(cand *candidate) *model.Stayed {
 	return stayed
 }
 
-func (c *choice) readPresence(ctx context.Context, n int) presence {
+func (c *choice) readDrift(ctx context.Context, n int) drift {
 	it := c.record.items[n]
 	if it.Former.Sum == "" {
-		return isAsKnown
+		return noDrift
 	}
 	sum, err := it.readSum(ctx, c.reversers)
-	after := cmp.Or(it.after, it.own) // it.after is empty if the run was killed
+	after := cmp.Or(it.sumAfterRun, it.sumAfterStep) // it.after is empty if the run was killed
 	switch {
 	case err != nil: // the rollback may fix the error first, such as by starting a server
-		return mayBeForeign
+		return mayHaveDrifted
 	case sum == after || sum == it.Former.Sum:
-		return isAsKnown
+		return noDrift
 	case after == "": // the run was killed while changing the object
-		return mayBeForeign
+		return mayHaveDrifted
 	case slices.Contains(c.record.tried, n): // an interrupted rollback may have partly restored the object
-		return mayBeForeign
+		return mayHaveDrifted
 	}
-	return isForeign
+	return hasDrifted
 }

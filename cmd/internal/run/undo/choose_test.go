@@ -350,7 +350,7 @@ func TestAPlanNamesWhatCannotBeUndone(t *testing.T) {
 	results[4].Reversal = nil
 	results[5].Reversal, results[5].Status = nil, model.MayRun // its check has not come far enough to tell
 	resources := declare("", changes).Resources
-	notes := undo.NoteLasting(resources, results, strings.TrimSpace)
+	notes := undo.NoteIrreversible(resources, results, strings.TrimSpace)
 	want := model.Advice{
 		Message:    "an undo cannot take back exec#migrate, exec#seed (it is a command); odd#one (its type cannot describe this change)",
 		Suggestion: "give it undo",
@@ -358,5 +358,5 @@ func TestAPlanNamesWhatCannotBeUndone(t *testing.T) {
 	if len(notes) != 1 || notes[0].Advice != want || !notes[0].Note {
 		t.Errorf("the notes are %+v", notes)
 	}
-	expect(t, "the notes of a plan of one file", len(undo.NoteLasting(resources[:1], results[:1], strings.TrimSpace)), 0)
+	expect(t, "the notes of a plan of one file", len(undo.NoteIrreversible(resources[:1], results[:1], strings.TrimSpace)), 0)
 }

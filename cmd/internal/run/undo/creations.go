@@ -13,7 +13,7 @@ import (
 // restoreCreations returns the journal records that reset the ownership records of the restored objects to their state
 // before the run.
 func (a *attempt) restoreCreations() (records []model.Record) {
-	objects := a.listObjectsBack()
+	objects := a.listRestoredObjects()
 	isRestored, names := map[model.Object]bool{}, resolver{}
 	for _, o := range objects {
 		isRestored[o] = true
@@ -32,11 +32,11 @@ func (a *attempt) restoreCreations() (records []model.Record) {
 	return records
 }
 
-// listObjectsBack returns the objects that the rollback has fully restored.
-func (a *attempt) listObjectsBack() (objects []model.Object) {
-	isSubject, isBack := a.judgeSubjects()
+// listRestoredObjects returns the objects that the rollback has fully restored.
+func (a *attempt) listRestoredObjects() (objects []model.Object) {
+	isSubject, isBack := a.classifyTargets()
 	for _, s := range a.record.listSteps() {
-		returned, staying := a.countBack(s)
+		returned, staying := a.countRestored(s)
 		isRestored := func(o model.Object) bool {
 			switch {
 			case isBack[o]: // a unit counts as restored even if its start failed
@@ -58,8 +58,8 @@ func (a *attempt) listObjectsBack() (objects []model.Object) {
 	return objects
 }
 
-// judgeSubjects returns the changed objects that have a snapshot, and which of them were restored.
-func (a *attempt) judgeSubjects() (isSubject, isBack map[model.Object]bool) {
+// classifyTargets returns the changed objects that have a snapshot, and which of them were restored.
+func (a *attempt) classifyTargets() (isSubject, isBack map[model.Object]bool) {
 	isSubject, isBack = map[model.Object]bool{}, map[model.Object]bool{}
 	for n, it := range a.record.items {
 		if it.isRefresh() || !a.choice.isChanged(n) {
@@ -69,7 +69,7 @@ func (a *attempt) judgeSubjects() (isSubject, isBack map[model.Object]bool) {
 		if it.Kind == model.ObjectUnit && !it.Former.IsAbsent { // settle owns the unit again even if it fails to start
 			isBack[o] = isBack[o] || slices.Contains(a.choice.chosen, n)
 		} else {
-			isPartBack := a.isBack[n] || it.isBack
+			isPartBack := a.isRestored[n] || it.isRestored
 			areOthersBack := isBack[o] || !isSubject[o]
 			isBack[o] = isPartBack && areOthersBack
 		}

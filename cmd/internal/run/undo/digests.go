@@ -26,7 +26,7 @@ type Digest struct {
 	// Values covers a resource's evaluated properties, a health check's retry settings, or the manifest's text.
 	Values     string            `json:"values,omitempty"`
 	Inputs     string            `json:"inputs,omitempty"`     // see model.ResourceDigests
-	Sources    string            `json:"sources,omitempty"`    // content of the source files; see listSources
+	Sources    string            `json:"sources,omitempty"`    // content of the source files; see listTrackedSources
 	Properties map[string]string `json:"properties,omitempty"` // see model.CheckDigests
 	Instances  []string          `json:"instances,omitempty"`  // the properties of each instance that declares the resource or check
 }
@@ -115,20 +115,20 @@ func (d Digester) digest(whole *model.Manifest, ids map[string]bool, withAllSour
 		r := &whole.Resources[n]
 		if r.Off == "" && ids[r.ID()] {
 			all.ByID[r.ID()] = Digest{
-				Values: d.hashDigest(r.Digests.Values), Inputs: d.hashDigest(r.Digests.Inputs), Sources: d.hashSources(listSources(whole, n)),
+				Values: d.hashDigest(r.Digests.Values), Inputs: d.hashDigest(r.Digests.Inputs), Sources: d.hashSources(listTrackedSources(whole, n)),
 				Instances: d.hashInstances(whole, r),
 			}
 		}
 		if withAllSources {
 			// Skip `type: file` properties. Their files may be missing, which would make the combined hash unknown.
-			local = append(local, slices.DeleteFunc(listSources(whole, n), func(c argfiles.Copied) bool { return c.IsProjectFile })...)
+			local = append(local, slices.DeleteFunc(listTrackedSources(whole, n), func(c argfiles.Copied) bool { return c.IsProjectFile })...)
 		}
 	}
 	if whole.Digests.Inputs != (model.Digest{}) { // zero if a resource depends on an unread fact, so its source is unknown
 		all.Manifest.Sources = d.hashSources(local)
 	}
 	for i := range whole.Checks {
-		if c := &whole.Checks[i]; isOfType(c) {
+		if c := &whole.Checks[i]; isDefinedInRole(c) {
 			all.ByID[c.ID] = d.digestCheck(c)
 		}
 	}
@@ -170,9 +170,9 @@ func (d Digester) listInstances(whole *model.Manifest) map[string]bool {
 	return instances
 }
 
-// isOfType reports whether a loaded health check is defined inside a role, not by the manifest itself or an imported
-// play. Only such checks have digests. For a check that is gone from the manifest, use isCheckOfRole.
-func isOfType(c *model.Check) bool { return c.Digests.Properties != nil }
+// isDefinedInRole reports whether a loaded health check is defined inside a role, not by the manifest itself or an imported
+// play. Only such checks have digests. For a check that is gone from the manifest, use idNamesInstance.
+func isDefinedInRole(c *model.Check) bool { return c.Digests.Properties != nil }
 
 func (d Digester) digestCheck(c *model.Check) Digest {
 	digest := Digest{Properties: map[string]string{}}
@@ -198,12 +198,12 @@ func (d Digester) hashSources(sources []argfiles.Copied) string {
 	return d.hash(strings.Join(slices.Sorted(maps.Values(sums)), " "))
 }
 
-// listSources returns the source files of resource n whose modification counts as a manifest edit: files that it copies
+// listTrackedSources returns the source files of resource n whose modification counts as a manifest edit: files that it copies
 // from the manifest's directory, and files named by a `type: file` property, wherever they are.
 //
 // Other files are omitted, because they can change without an edit: files outside that directory, and files in a type's
 // folder. If another resource writes one of the sources, the result is nil.
-func listSources(whole *model.Manifest, n int) []argfiles.Copied {
+func listTrackedSources(whole *model.Manifest, n int) []argfiles.Copied {
 	r := &whole.Resources[n]
 	if slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.By == model.BySource }) {
 		return nil
@@ -216,9 +216,9 @@ func listSources(whole *model.Manifest, n int) []argfiles.Copied {
 	})
 }
 
-// digestRun fingerprints the current manifest for the undo record. If the run is rolled back, now or by a later `settle
+// digestForHold fingerprints the current manifest for the undo record. If the run is rolled back, now or by a later `settle
 // undo`, its hold uses these digests to detect edits. They cover the changed resources and the resources connected to them.
-func (c *Recorder) digestRun(verdict Verdict) Digests {
+func (c *Recorder) digestForHold(verdict Verdict) Digests {
 	whole, _ := c.Current()
 	mayLockOut := verdict == VerdictNone // only an unverified run can be rolled back for a lockout
 	return c.Digester().digest(whole, c.record.findConnectable(whole), mayLockOut)

@@ -60,17 +60,17 @@ func (e *Edits) isManifestEdited() bool {
 // isManifestEditedOrUnknown is like isManifestEdited, but is also true if a hold from settle 0.7 has no digests to compare.
 func (e *Edits) isManifestEditedOrUnknown() bool { return e.IsUnknown || e.isManifestEdited() }
 
-// hasOtherValues reports whether a resource's evaluated properties or source files have changed. Unlike
-// isChangedByManifest, it also counts a change caused by a role update.
-func (e *Edits) hasOtherValues(id string) bool {
+// isDeclarationChanged reports whether a resource's evaluated properties or source files have changed. Unlike
+// isEditedByUser, it also counts a change caused by a role update.
+func (e *Edits) isDeclarationChanged(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
 	return differ(before.Values, now.Values) || differ(before.Sources, now.Sources)
 }
 
-// isChangedByManifest reports whether the user edited a resource, as opposed to updating its role. A changed source file
+// isEditedByUser reports whether the user edited a resource, as opposed to updating its role. A changed source file
 // alone is enough. Changed properties (Values) count only if what the manifest provides (Inputs) changed too. Outside a
 // role, the two are the same. Inside a role, Inputs covers the role instance's properties.
-func (e *Edits) isChangedByManifest(id string) bool {
+func (e *Edits) isEditedByUser(id string) bool {
 	before, now := e.before.ByID[id], e.now.ByID[id]
 	hasOtherProperties := differ(before.Values, now.Values) && differ(before.Inputs, now.Inputs)
 	return hasOtherProperties || differ(before.Sources, now.Sources)
@@ -95,7 +95,7 @@ func (e *Edits) isCheckEdited(id string) bool {
 			return true
 		}
 	}
-	return e.isChangedByManifest(id)
+	return e.isEditedByUser(id)
 }
 
 // isDeletedByManifest reports whether a missing resource or role health check was deleted by a manifest edit. If one of its
@@ -109,10 +109,10 @@ func (e *Edits) isDeletedByManifest(id string) bool {
 	return !isInstanceUnchanged && e.isManifestEdited()
 }
 
-// acceptEdits makes the current manifest the baseline for detecting edits. It is called if the edits so far did not end the
+// resetEditBaseline makes the current manifest the baseline for detecting edits. It is called if the edits so far did not end the
 // hold. With the old baseline, such an edit would wrongly end the hold later, as soon as an outage or drift makes the
 // edited resource need a change.
-func (h *Hold) acceptEdits(o Outlook) {
+func (h *Hold) resetEditBaseline(o ReviewInput) {
 	e := o.Edits
 	byID := map[string]Digest{}
 	if !o.IsComplete { // an unread fact may hide resources, so keep their digests

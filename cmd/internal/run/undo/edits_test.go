@@ -43,7 +43,7 @@ func TestWhichEditOfARolesCheckEndsAHold(t *testing.T) {
 			next := declare(c.text, changes)
 			next.Checks = []model.Check{declareCheck()}
 			c.edit(&next.Checks[0])
-			hold, o := m.readHold(), undo.Outlook{Whole: next, IsComplete: true}
+			hold, o := m.readHold(), undo.ReviewInput{Whole: next, IsComplete: true}
 			expect(t, "the reason", review(hold, o, changes, nil), c.want)
 			if c.want == "" {
 				next.Digests.Text = digestOf("with a comment")
@@ -76,7 +76,7 @@ func TestAHoldRemembersTheLastManifest(t *testing.T) {
 			}
 			apply := func(content string, status model.Status) bool {
 				changes := []change{with(tuning, content), tunedRelease}
-				o := undo.Outlook{Whole: declare(content, changes), IsComplete: true}
+				o := undo.ReviewInput{Whole: declare(content, changes), IsComplete: true}
 				return review(hold, o, changes, map[string]model.Status{tuning.id: status}) != ""
 			}
 			expect(t, "the first apply ends the hold", apply(c.first, c.status), false)
@@ -90,7 +90,7 @@ func TestAnotherKeyIsNoEdit(t *testing.T) {
 	m.apply(conf)
 	m.undo(lockOut)
 	hold, whole := m.readHold(), declare("first", []change{conf})
-	o := undo.Outlook{Whole: whole, Part: whole, Planned: plan(whole, []change{conf}, nil), Sight: undo.SeesLogin}
+	o := undo.ReviewInput{Whole: whole, Part: whole, Planned: plan(whole, []change{conf}, nil), Detection: undo.DetectByLogin}
 	o.Edits = hold.FindEdits(whole, undo.NewDigester([]byte("a new key")))
 	expect(t, "the reason", hold.Review(o), "")
 }
@@ -101,5 +101,5 @@ func TestJoinedHoldsKeepARepairedServiceApart(t *testing.T) {
 	m.apply(conf, cluster)
 	m.undo(undo.Order{})
 	m.undo(undo.Order{})
-	expect(t, "the resources that end no hold", strings.Join(m.readHold().Apart, " "), cluster.id)
+	expect(t, "the resources that end no hold", strings.Join(m.readHold().IgnoredEdits, " "), cluster.id)
 }

@@ -21,7 +21,7 @@ type entry struct {
 	Step         *step               `json:"step,omitempty"`
 	Secrets      []string            `json:"secrets,omitempty"`
 	OmitsSecrets bool                `json:"omits_secrets,omitempty"` // see Record.lacksSecrets
-	Mixed        []int               `json:"mixed,omitempty"`         // see item.isMixed
+	Mixed        []int               `json:"mixed,omitempty"`         // see item.isModifiedByOthers
 	End          *end                `json:"end,omitempty"`
 	Seal         *seal               `json:"seal,omitempty"`
 	Undo         *Order              `json:"undo,omitempty"`
@@ -52,16 +52,16 @@ type end struct {
 	Step    int            `json:"step"`
 	Outcome outcome        `json:"outcome"`
 	Objects []model.Object `json:"objects,omitempty"` // added to step.Objects
-	Own     map[int]string `json:"own,omitempty"`     // see item.own
+	Own     map[int]string `json:"own,omitempty"`     // see item.sumAfterStep
 }
 
 // seal is the entry written at the end of a run, and before its rollback. After has each item's checksum at that time.
 type seal struct {
 	After   map[int]string `json:"after,omitempty"`
 	Verdict Verdict        `json:"verdict,omitempty"`
-	// AsksAgain is set if no health check regressed. A run that continues the record then measures its own baseline instead
+	// DropsBaseline is set if no health check regressed. A run that continues the record then measures its own baseline instead
 	// of using Before.
-	AsksAgain bool `json:"asks_again,omitempty"`
+	DropsBaseline bool `json:"asks_again,omitempty"`
 	// Digests cover the changed resources and the resources connected to them.
 	Digests Digests `json:"digests,omitzero"`
 }
@@ -89,7 +89,7 @@ func (r *Record) replay(e *entry) {
 		r.creations[c.Object] = c.List
 	}
 	for _, n := range e.Mixed {
-		r.items[n].isMixed = true
+		r.items[n].isModifiedByOthers = true
 	}
 	switch {
 	case e.Start != nil:
@@ -126,7 +126,7 @@ func (r *Record) replayStep(s *step) {
 	r.Verdict = VerdictNone
 	for _, n := range s.Items {
 		r.unseal(r.items[n].Object)
-		r.items[n].own = ""
+		r.items[n].sumAfterStep = ""
 	}
 	for _, n := range s.Secret {
 		if !slices.Contains(s.Hidden, n) {
@@ -143,7 +143,7 @@ func (r *Record) replayEnd(e *end) {
 	s.outcome = e.Outcome
 	s.Objects = append(s.Objects, e.Objects...)
 	for n, sum := range e.Own {
-		r.items[n].own = sum
+		r.items[n].sumAfterStep = sum
 	}
 	if s.outcome == outcomeChanged {
 		r.handOver(s)
@@ -171,10 +171,10 @@ func (r *Record) handOver(s *step) {
 func (r *Record) replaySeal(s *seal) {
 	for n, sum := range s.After {
 		it := r.items[n]
-		it.after = sum
+		it.sumAfterRun = sum
 		r.sealed[it.Object] = append(r.sealed[it.Object], it)
 	}
-	if s.AsksAgain {
+	if s.DropsBaseline {
 		r.Before = nil
 	}
 	if s.Digests.ByID != nil {
@@ -187,7 +187,7 @@ func (r *Record) replaySeal(s *seal) {
 // others.
 func (r *Record) unseal(o model.Object) {
 	for _, it := range r.sealed[o] {
-		it.after = ""
+		it.sumAfterRun = ""
 	}
 	delete(r.sealed, o)
 }
@@ -202,6 +202,6 @@ func (r *Record) replayUndone(u *undone) {
 	r.attempts = 0
 	r.tried = nil
 	for _, n := range u.Items {
-		r.items[n].isBack = true
+		r.items[n].isRestored = true
 	}
 }

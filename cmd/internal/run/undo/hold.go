@@ -28,37 +28,37 @@ type Hold struct {
 	Undone map[string]string `json:"undone,omitempty"`
 	Cause  *Cause            `json:"cause,omitempty"`
 
-	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
-	IsOfAccess  bool  `json:"is_of_access,omitempty"` // the `access` login test found the lockout
-	Sight       Sight `json:"sight,omitempty"`        // the minimum that a run needs to detect this lockout
-	// Gates are the rolled-back objects that can affect logins. A run that could not detect the lockout must not change
+	IsOfLockOut bool             `json:"is_of_lock_out,omitempty"`
+	IsOfAccess  bool             `json:"is_of_access,omitempty"` // the `access` login test found the lockout
+	Detection   LockOutDetection `json:"sight,omitempty"`        // the minimum that a run needs to detect this lockout
+	// LoginObjects are the rolled-back objects that can affect logins. A run that could not detect the lockout must not change
 	// them, under any resource id.
-	Gates []model.Object `json:"gates,omitempty"`
+	LoginObjects []model.Object `json:"gates,omitempty"`
 	// Selection is the rolled-back run's --only and tag filter. If set, the hold applies only to runs with the same filter,
 	// because the change may work together with other resources.
 	Selection model.Selection `json:"selection,omitzero"`
 
-	// Apart lists the resources whose edits do not end this hold: those of other concurrent holds, and services that the
+	// IgnoredEdits lists the resources whose edits do not end this hold: those of other concurrent holds, and services that the
 	// run had to start again.
-	Apart []string `json:"apart,omitempty"`
+	IgnoredEdits []string `json:"apart,omitempty"`
 	// IsOlder is set if a later run was rolled back before this one. Hash then comes from the later run.
 	IsOlder bool `json:"is_older,omitempty"`
 	// IsOfFailure is set if the hold blocks retrying a failed change, and nothing was rolled back. Record is then "".
 	IsOfFailure bool `json:"is_of_failure,omitempty"`
-	// IsFurther is set if another hold existed when this one began. `settle check` then reports this hold under a separate
+	// OverlapsEarlierHold is set if another hold existed when this one began. `settle check` then reports this hold under a separate
 	// fault id.
-	IsFurther bool `json:"is_further,omitempty"`
+	OverlapsEarlierHold bool `json:"is_further,omitempty"`
 }
 
-// Sight is how well a run can detect that it has locked an admin out. It depends on how the run was started. A lockout hold
+// LockOutDetection is how well a run can detect that it has locked an admin out. It depends on how the run was started. A lockout hold
 // can be ended only by a run with at least the Sight of the run that caused it, or with --again.
-type Sight int
+type LockOutDetection int
 
 // The levels of lockout detection, from weakest to strongest. The numbers are stored in holds and undo records.
 const (
-	SeesFiles  Sight = iota // unattended, as from a timer: it can only inspect the configuration
-	SeesCaller              // started through sudo or in an ssh session: it can check the caller's access
-	SeesLogin               // started from a controller over ssh: it can test a new login
+	DetectFromConfig LockOutDetection = iota // unattended, as from a timer: it can only inspect the configuration
+	DetectForCaller                          // started through sudo or in an ssh session: it can check the caller's access
+	DetectByLogin                            // started from a controller over ssh: it can test a new login
 )
 
 // newHold returns a hold for the steps that were at least partly rolled back.
@@ -67,19 +67,19 @@ func (a *attempt) newHold() *Hold {
 	h := &Hold{
 		Run: a.record.Run(), Record: filepath.Base(a.record.log.dir), Hash: a.record.hash,
 		Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{},
-		IsOfLockOut: order.endsLockOut(), Sight: order.Sight, Gates: a.listGates(), Selection: order.Selection,
+		IsOfLockOut: order.endsLockOut(), Detection: order.Detection, LoginObjects: a.listLoginObjects(), Selection: order.Selection,
 		Cause: newCause(order, a.opts.Whole), IsOfAccess: order.Layer > 0,
-		Digests: a.record.digests, Running: a.record.running, IsFurther: a.opts.FollowsHold,
+		Digests: a.record.digests, Running: a.record.running, OverlapsEarlierHold: a.opts.FollowsHold,
 	}
 	inexact := a.listInexact()
 	for _, s := range a.record.listSteps() {
-		returned, staying := a.countBack(s)
+		returned, staying := a.countRestored(s)
 		switch {
 		case returned == 0, s.outcome == outcomeParents:
 		case a.record.hasRepair(s): // not held: the next plan lacks the service start, which would look like a fix
-			h.Apart = append(h.Apart, s.ID)
+			h.IgnoredEdits = append(h.IgnoredEdits, s.ID)
 		case s.IsRemoval:
-			h.Removals[s.ID] = s.HasLeft
+			h.Removals[s.ID] = s.IsUndeclared
 		default:
 			isExact := staying == 0 && !slices.ContainsFunc(s.Items, func(n int) bool { return inexact[n] })
 			h.addChange(s, isExact && len(a.record.Runs) == 1)
@@ -131,9 +131,9 @@ func (a *attempt) listInexact() map[int]bool {
 	return inexact
 }
 
-func (a *attempt) listGates() (gates []model.Object) {
+func (a *attempt) listLoginObjects() (gates []model.Object) {
 	for n, it := range a.record.items {
-		if a.isBack[n] && it.IsGate && !it.isRefresh() {
+		if a.isRestored[n] && it.IsGate && !it.isRefresh() {
 			gates = append(gates, it.Object)
 		}
 	}
@@ -163,19 +163,19 @@ func (h *Hold) join(further *Hold) *Hold {
 		further.Digests = overlay(h.Digests, further.Digests)
 		further.Running = h.Running
 	}
-	further.Apart = slices.Compact(slices.Sorted(slices.Values(slices.Concat(h.Apart, further.Apart))))
-	further.IsFurther = further.IsFurther || h.IsFurther
+	further.IgnoredEdits = slices.Compact(slices.Sorted(slices.Values(slices.Concat(h.IgnoredEdits, further.IgnoredEdits))))
+	further.OverlapsEarlierHold = further.OverlapsEarlierHold || h.OverlapsEarlierHold
 	for _, id := range slices.Concat(h.ListChanged(), further.ListChanged()) {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
-	further.Gates = append(slices.DeleteFunc(further.Gates, h.HasGate), h.Gates...)
+	further.LoginObjects = append(slices.DeleteFunc(further.LoginObjects, h.HasLoginObject), h.LoginObjects...)
 	if h.IsOfAccess {
 		further.IsOfAccess = true
 	}
-	if h.Escapes(SeesFiles) {
+	if h.IsUndetectableWith(DetectFromConfig) {
 		further.IsOfLockOut = true
-		further.Sight = max(h.Sight, further.Sight)
+		further.Detection = max(h.Detection, further.Detection)
 	}
 	if h.Selection.SelectsAll() {
 		further.Selection = h.Selection
@@ -216,23 +216,25 @@ func (h *Hold) HasRemoval(id string) bool {
 	return isHeld
 }
 
-// HasGate reports whether o is a rolled-back object that can affect logins.
-func (h *Hold) HasGate(o model.Object) bool { return slices.Contains(h.Gates, o) }
+// HasLoginObject reports whether o is a rolled-back object that can affect logins.
+func (h *Hold) HasLoginObject(o model.Object) bool { return slices.Contains(h.LoginObjects, o) }
 
 // Concerns reports whether a planned change or removal is held, or touches one of h.Gates under another resource id.
 func (h *Hold) Concerns(o *model.Result) bool {
 	if h.HasChange(o.ID) || h.HasRemoval(o.ID) {
 		return true
 	}
-	changesGate := func(s model.Subject) bool { return s.Part != model.PartRefresh && h.HasGate(s.Object) }
+	changesGate := func(s model.Subject) bool { return s.Part != model.PartRefresh && h.HasLoginObject(s.Object) }
 	return o.Reversal != nil && slices.ContainsFunc(o.Reversal.Subjects, changesGate)
 }
 
-// Escapes reports whether the hold follows a lockout that a run with the given detection level might miss.
-func (h *Hold) Escapes(sight Sight) bool { return h.IsOfLockOut && sight < h.Sight }
+// IsUndetectableWith reports whether the hold follows a lockout that a run with the given detection level might miss.
+func (h *Hold) IsUndetectableWith(sight LockOutDetection) bool {
+	return h.IsOfLockOut && sight < h.Detection
+}
 
-// HoldsFor reports whether the hold applies to a run with the resource filter s.
-func (h *Hold) HoldsFor(s model.Selection) bool {
+// AppliesTo reports whether the hold applies to a run with the resource filter s.
+func (h *Hold) AppliesTo(s model.Selection) bool {
 	own := h.Selection
 	if own.SelectsAll() {
 		return true

@@ -38,7 +38,7 @@ func TestWhenAHoldHasToLearnTheChangeAnew(t *testing.T) {
 			changes = changes[len(changes)-1:]
 			changes[0].from = "another diff"
 			whole := declare("first", changes)
-			isLifted := review(hold, undo.Outlook{Whole: whole}, changes, nil) != ""
+			isLifted := review(hold, undo.ReviewInput{Whole: whole}, changes, nil) != ""
 			expect(t, "another diff of the same manifest ends the hold", isLifted, !c.want)
 			expect(t, "the sum is known afterwards", hold.Changes["path#conf"] != "", true)
 		})
@@ -64,7 +64,7 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 			whole, checked := declareChecked("first", []change{c.undone}), c.undone.check()
 			checked.Reversal.Goal = "same"
 			recorder := m.newRecorder(m.nameRun(0), whole)
-			_, err := recorder.Intend(t.Context(), whole, 0, &checked)
+			_, err := recorder.BeginStep(t.Context(), whole, 0, &checked)
 			m.must(err)
 			m.values[name] = c.undone.to
 			m.end(recorder, undo.VerdictGiven)
@@ -73,7 +73,7 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 			planned := (&change{id: name, from: "another", to: "diff"}).check()
 			planned.Reversal.Goal = c.goal
 			hold := m.readHold()
-			outlook := undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}, Edits: hold.FindEdits(whole, digester)}
+			outlook := undo.ReviewInput{Whole: whole, Part: whole, Planned: []model.Result{planned}, Edits: hold.FindEdits(whole, digester)}
 			expect(t, "the hold ends", hold.Review(outlook) != "", c.want)
 		})
 	}
@@ -130,8 +130,8 @@ func TestTheHoldOfSomeResourcesIsOnlyForThose(t *testing.T) {
 	m.apply(conf)
 	tagged := model.Selection{Tags: []string{"ssh"}}
 	m.undo(undo.Order{IsAutomatic: true, Selection: tagged})
-	expect(t, "it holds for the same selection", m.readHold().HoldsFor(tagged), true)
-	expect(t, "it holds for the whole manifest", m.readHold().HoldsFor(model.Selection{}), false)
+	expect(t, "it holds for the same selection", m.readHold().AppliesTo(tagged), true)
+	expect(t, "it holds for the whole manifest", m.readHold().AppliesTo(model.Selection{}), false)
 }
 
 // A run that cannot end the hold of a lock-out says nothing about it when no held change is due.
@@ -142,8 +142,8 @@ func TestTheHoldOfALockOutFollowsItsObjects(t *testing.T) {
 	m.apply(conf)
 	m.undo(automatic) // a later undo must not make it an ordinary hold
 	hold := m.readHold()
-	expect(t, "a timer might miss the lock-out", hold.Escapes(undo.SeesFiles), true)
-	expect(t, "a run over ssh might miss it", hold.Escapes(undo.SeesLogin), false)
+	expect(t, "a timer might miss the lock-out", hold.IsUndetectableWith(undo.DetectFromConfig), true)
+	expect(t, "a run over ssh might miss it", hold.IsUndetectableWith(undo.DetectByLogin), false)
 	for object, want := range map[string]bool{"path#pam": true, "path#motd": false} {
 		renamed := (&change{id: "path#renamed", object: object, to: "new"}).check()
 		expect(t, "it concerns "+object+" under another id", hold.Concerns(&renamed), want)

@@ -29,7 +29,7 @@ func DecodeHolds(text []byte) Holds {
 	}
 	holds := slices.DeleteFunc(stored.Holds, func(h *Hold) bool { return h == nil })
 	for n, h := range holds {
-		h.IsFurther = h.IsFurther || n > 0 // holds are stored in the order of creation
+		h.OverlapsEarlierHold = h.OverlapsEarlierHold || n > 0 // holds are stored in the order of creation
 	}
 	return holds
 }
@@ -55,7 +55,7 @@ func (hs Holds) Encode() []byte {
 // Clone returns a copy of h whose Changes, Undone, Removals and Gates can be modified independently.
 func (h *Hold) Clone() *Hold {
 	c := *h
-	c.Changes, c.Undone, c.Removals, c.Gates = map[string]string{}, map[string]string{}, map[string]bool{}, slices.Clone(h.Gates)
+	c.Changes, c.Undone, c.Removals, c.LoginObjects = map[string]string{}, map[string]string{}, map[string]bool{}, slices.Clone(h.LoginObjects)
 	maps.Copy(c.Changes, h.Changes)
 	maps.Copy(c.Undone, h.Undone)
 	maps.Copy(c.Removals, h.Removals)
@@ -103,7 +103,7 @@ func (hs Holds) listRecords() (names []string) {
 	return names
 }
 
-// HoldWholeRuns reports whether any of the holds applies to an unfiltered run.
-func (hs Holds) HoldWholeRuns() bool {
-	return slices.ContainsFunc(hs, func(h *Hold) bool { return h.HoldsFor(model.Selection{}) })
+// ApplyToFullRuns reports whether any of the holds applies to an unfiltered run.
+func (hs Holds) ApplyToFullRuns() bool {
+	return slices.ContainsFunc(hs, func(h *Hold) bool { return h.AppliesTo(model.Selection{}) })
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Outlook is the input of Hold.Review: the current manifest, its edits since the rollback, and a plan of the held resources
+// ReviewInput is the input of Hold.Review: the current manifest, its edits since the rollback, and a plan of the held resources
 // and the resources connected to them.
-type Outlook struct {
+type ReviewInput struct {
 	Whole      *model.Manifest
 	Part       *model.Manifest // the result of Hold.Select
 	Planned    []model.Result  // one result for each resource of Part
 	IsComplete bool            // no resource depends on an unread fact
-	Sight      Sight
+	Detection  LockOutDetection
 	Holds      Holds // all stored holds
 	Edits      *Edits
 }
@@ -26,19 +26,19 @@ type Outlook struct {
 //
 // After the run, saveHolds in ../supervisor/holds.go deletes an ended hold, unless other runs still need it as protection
 // from a lockout.
-func (h *Hold) Review(o Outlook) (reason string) {
-	h.noteApart(o.Holds)
+func (h *Hold) Review(o ReviewInput) (reason string) {
+	h.ignoreOtherHolds(o.Holds)
 	for _, rule := range endRules {
 		if reason = rule(h, o); reason != "" {
 			return reason
 		}
 	}
-	h.acceptEdits(o)
+	h.resetEditBaseline(o)
 	return ""
 }
 
 // endRules each return the reason why a hold ends, or "". The rules with the most specific messages come first.
-var endRules = []func(*Hold, Outlook) string{
+var endRules = []func(*Hold, ReviewInput) string{
 	(*Hold).endByDeletion,
 	(*Hold).endByRedeclaration,
 	(*Hold).endByHeldChange,
@@ -49,15 +49,15 @@ var endRules = []func(*Hold, Outlook) string{
 
 // endLockOutByAnyEdit ends a lockout hold after any manifest edit, provided that this run could detect the same lockout.
 // The fix, such as a missing account, rule or `notify`, need not be connected to a held resource.
-func (h *Hold) endLockOutByAnyEdit(o Outlook) string {
-	if h.followsLockOut() && !h.Escapes(o.Sight) && o.Edits.isManifestEdited() {
+func (h *Hold) endLockOutByAnyEdit(o ReviewInput) string {
+	if h.followsLockOut() && !h.IsUndetectableWith(o.Detection) && o.Edits.isManifestEdited() {
 		return "the manifest or one of its values has changed, which may correct the lock-out"
 	}
 	return ""
 }
 
 // endByRedeclaration ends the hold if a resource whose removal was rolled back is declared again.
-func (h *Hold) endByRedeclaration(o Outlook) string {
+func (h *Hold) endByRedeclaration(o ReviewInput) string {
 	at := slices.IndexFunc(o.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] })
 	if at >= 0 && o.Edits.isManifestEditedOrUnknown() {
 		return o.Whole.Resources[at].ID() + " is declared again"
@@ -67,7 +67,7 @@ func (h *Hold) endByRedeclaration(o Outlook) string {
 
 // endByCause ends the hold if an edit may have fixed the failure behind it: `again` was increased, a failed health check
 // was edited or deleted, or a connected resource was added, such as a missing directory.
-func (h *Hold) endByCause(o Outlook) string {
+func (h *Hold) endByCause(o ReviewInput) string {
 	if h.Cause == nil {
 		return ""
 	}
@@ -94,17 +94,17 @@ const (
 )
 
 // describeCheckEdit returns a message fragment if a manifest edit changed or deleted the failed health check id, or "".
-func (h *Hold) describeCheckEdit(o Outlook, id string) string {
+func (h *Hold) describeCheckEdit(o ReviewInput, id string) string {
 	check, before := findCheck(o.Whole, id), h.Cause.Checks[id]
 	if check == nil {
-		isRoleUpdate := isCheckOfRole(id) && !o.Edits.isDeletedByManifest(id)
+		isRoleUpdate := idNamesInstance(id) && !o.Edits.isDeletedByManifest(id)
 		if isRoleUpdate || !o.IsComplete { // the check may reappear once all facts are read
 			return ""
 		}
 		return wasDeleted
 	}
 	isChanged := check.Sum != "" && before != "" && check.Sum != before // Sum is empty if the check depends on an unread fact
-	if isOfType(check) {
+	if isDefinedInRole(check) {
 		isChanged = o.Edits.isCheckEdited(id)
 	}
 	if isChanged {
@@ -115,7 +115,7 @@ func (h *Hold) describeCheckEdit(o Outlook, id string) string {
 
 // endByDeletion ends the hold if a manifest edit deleted a held resource. If a role update deleted the resource, or
 // h.IsOlder is set, the resource is only dropped from the hold.
-func (h *Hold) endByDeletion(o Outlook) string {
+func (h *Hold) endByDeletion(o ReviewInput) string {
 	for _, id := range h.listUndeclared(o) {
 		if !h.IsOlder && o.Edits.isDeletedByManifest(id) {
 			return id + wasDeleted
@@ -125,18 +125,18 @@ func (h *Hold) endByDeletion(o Outlook) string {
 	return ""
 }
 
-// noteApart adds the resources of the other holds to h.Apart. They stay listed after those holds end, because a fix can
+// ignoreOtherHolds adds the resources of the other holds to h.Apart. They stay listed after those holds end, because a fix can
 // take several edits.
-func (h *Hold) noteApart(all Holds) {
+func (h *Hold) ignoreOtherHolds(all Holds) {
 	for _, other := range all {
 		if other.Run != h.Run { // holds from the same run belong to the same change
-			h.Apart = slices.Concat(h.Apart, other.ListChanged())
+			h.IgnoredEdits = slices.Concat(h.IgnoredEdits, other.ListChanged())
 		}
 	}
-	h.Apart = slices.Compact(slices.Sorted(slices.Values(h.Apart)))
+	h.IgnoredEdits = slices.Compact(slices.Sorted(slices.Values(h.IgnoredEdits)))
 }
 
-func (h *Hold) listUndeclared(o Outlook) []string {
+func (h *Hold) listUndeclared(o ReviewInput) []string {
 	if !o.IsComplete { // a missing resource may reappear once all facts are read
 		return nil
 	}
@@ -151,7 +151,7 @@ func (h *Hold) listUndeclared(o Outlook) []string {
 // endByConnectedEdit ends the hold if a connected resource was edited or added, and would make a change. That may complete
 // the rolled-back change, such as by updating an application's copy of a password. A service that a held resource refreshes
 // does not count: it would be refreshed anyway, and its status is not WouldRun.
-func (h *Hold) endByConnectedEdit(o Outlook) string {
+func (h *Hold) endByConnectedEdit(o ReviewInput) string {
 	for n := range o.Planned {
 		r := &o.Part.Resources[n]
 		switch id := r.ID(); {
@@ -169,19 +169,19 @@ func (h *Hold) endByConnectedEdit(o Outlook) string {
 // without objects (commands) do not count.
 func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
 	id := r.ID()
-	if h.HasChange(id) || slices.Contains(h.Apart, id) || len(r.Objects) == 0 {
+	if h.HasChange(id) || slices.Contains(h.IgnoredEdits, id) || len(r.Objects) == 0 {
 		return false
 	}
-	return e.isChangedByManifest(id) || e.isNewlyConnected(id)
+	return e.isEditedByUser(id) || e.isNewlyConnected(id)
 }
 
 // endByHeldChange ends the hold if a held resource would make a different change, or none.
-func (h *Hold) endByHeldChange(o Outlook) string {
+func (h *Hold) endByHeldChange(o ReviewInput) string {
 	for n := range o.Planned {
 		r, planned := &o.Part.Resources[n], &o.Planned[n]
 		switch id := r.ID(); {
-		case !h.HasChange(id) || !h.followChange(o.Edits, r, planned):
-		case o.Edits.isChangedByManifest(id):
+		case !h.HasChange(id) || !h.reviewChange(o.Edits, r, planned):
+		case o.Edits.isEditedByUser(id):
 			return id + wasChanged
 		case planned.Status == model.Stable:
 			return id + " needs no change now"
@@ -192,19 +192,19 @@ func (h *Hold) endByHeldChange(o Outlook) string {
 	return ""
 }
 
-// followChange reports whether a held resource would now make a different change, or none, which ends the hold. Otherwise
+// reviewChange reports whether a held resource would now make a different change, or none, which ends the hold. Otherwise
 // it may update h.Changes from the plan.
-func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
+func (h *Hold) reviewChange(e *Edits, r *model.Resource, planned *model.Result) (isCorrected bool) {
 	switch id := r.ID(); {
 	case e.isUndecidedByMissingFile(id):
 		return false
 	case planned.Status == model.WouldRun && e.hasNewProjectFile(id):
 		return true
 	case planned.Status == model.Stable:
-		return h.followStable(r, e.hasOtherValues(id))
+		return h.reviewUnchanged(r, e.isDeclarationChanged(id))
 	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
-		return h.followDue(r, planned, e.hasOtherValues(id))
-	case !e.isChangedByManifest(id): // the plan failed or is uncertain, as when a git server is down
+		return h.reviewPending(r, planned, e.isDeclarationChanged(id))
+	case !e.isEditedByUser(id): // the plan failed or is uncertain, as when a git server is down
 		return false
 	case h.Changes[id] == "": // no fingerprint to compare, so any edit may be the fix
 		return true
@@ -213,8 +213,8 @@ func (h *Hold) followChange(e *Edits, r *model.Resource, planned *model.Result) 
 	return isLikely && !isSameChange(sumChange(r, planned), h.Changes[r.ID()])
 }
 
-// followStable implements followChange for a resource that needs no change.
-func (h *Hold) followStable(r *model.Resource, hasOtherValues bool) (isCorrected bool) {
+// reviewUnchanged implements reviewChange for a resource that needs no change.
+func (h *Hold) reviewUnchanged(r *model.Resource, hasOtherValues bool) (isCorrected bool) {
 	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // not restored exactly, or a command
 	if tellsNothing && !hasOtherValues {
 		delete(h.Changes, r.ID())
@@ -223,8 +223,8 @@ func (h *Hold) followStable(r *model.Resource, hasOtherValues bool) (isCorrected
 	return true // the commit was reverted, or someone made the change by hand
 }
 
-// followDue implements followChange for a resource that is certain to make a change.
-func (h *Hold) followDue(r *model.Resource, planned *model.Result, hasOtherValues bool) (isCorrected bool) {
+// reviewPending implements reviewChange for a resource that is certain to make a change.
+func (h *Hold) reviewPending(r *model.Resource, planned *model.Result, hasOtherValues bool) (isCorrected bool) {
 	id, now := planned.ID, sumChange(r, planned)
 	switch held, undone := h.Changes[id], h.Undone[id]; {
 	case undone != "" && isSameChange(now, undone):

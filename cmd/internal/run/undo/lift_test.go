@@ -18,7 +18,7 @@ var endings = []struct {
 	isEdited bool                    // its files or values differ
 	statuses map[string]model.Status // of its plan, where that is not WouldRun
 	waits    bool                    // one of its resources waits for a fact
-	sight    undo.Sight
+	sight    undo.LockOutDetection
 	// isUpgraded says that the text of a type or role differs. isOld says that settle 0.7 has stored the hold.
 	isUpgraded, isOld bool
 	want              bool
@@ -137,7 +137,7 @@ var endings = []struct {
 		name: "a hold of 0.7 stays if a connected resource may have been edited", isOld: true, isEdited: true,
 		undone: []change{idle(tuning), tunedRelease}, next: []change{with(tuning, "16MB"), tunedRelease},
 	},
-	{name: "a lock-out of 0.7 survives the upgrade", isOld: true, isUpgraded: true, undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
+	{name: "a lock-out of 0.7 survives the upgrade", isOld: true, isUpgraded: true, undone: []change{conf}, order: lockOut, sight: undo.DetectByLogin},
 	{name: "a correction ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf}, next: []change{corrected}, want: true},
 	{name: "a deletion ends a hold of 0.7", isOld: true, isEdited: true, undone: []change{conf, motd}, next: []change{motd}, want: true},
 	{
@@ -173,13 +173,13 @@ var endings = []struct {
 
 	{
 		name: "after a lock-out, any edit may add the missing key", undone: []change{conf}, order: lockOut,
-		next: []change{conf, motd}, isEdited: true, sight: undo.SeesLogin, want: true,
+		next: []change{conf, motd}, isEdited: true, sight: undo.DetectByLogin, want: true,
 	},
-	{name: "an upgrade is no edit", undone: []change{conf}, order: lockOut, isUpgraded: true, sight: undo.SeesLogin},
-	{name: "without an edit, a lock-out stays held", undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
+	{name: "an upgrade is no edit", undone: []change{conf}, order: lockOut, isUpgraded: true, sight: undo.DetectByLogin},
+	{name: "without an edit, a lock-out stays held", undone: []change{conf}, order: lockOut, sight: undo.DetectByLogin},
 	{
 		name: "a timer would not notice the lock-out again", undone: []change{conf}, order: lockOut,
-		next: []change{conf, motd}, isEdited: true, sight: undo.SeesFiles,
+		next: []change{conf, motd}, isEdited: true, sight: undo.DetectFromConfig,
 	},
 }
 
@@ -190,7 +190,7 @@ var (
 	userWithHome = change{id: "user#app", from: "only a home", to: "there"}
 	cluster      = change{id: "unit#cluster", part: model.PartStarted, to: "on"} // it ran before the run
 	worker       = change{id: "unit#worker", part: model.PartStarted, to: "on"}
-	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
+	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Detection: undo.DetectByLogin}
 
 	confCopy     = change{id: "path#copy", from: "old", to: "new", requires: "path#conf"}
 	database     = change{id: "unit#db", part: model.PartStarted, to: "on"}
@@ -215,7 +215,7 @@ func inRole(c change, properties string) change {
 }
 
 // review returns why a manifest ends a hold, or "". It completes the outlook.
-func review(hold *undo.Hold, o undo.Outlook, changes []change, statuses map[string]model.Status) string {
+func review(hold *undo.Hold, o undo.ReviewInput, changes []change, statuses map[string]model.Status) string {
 	o.Edits = hold.FindEdits(o.Whole, digester)
 	o.Part = hold.Select(o.Whole)
 	o.Planned = plan(o.Part, changes, statuses)
@@ -255,7 +255,7 @@ func TestWhenAHoldEnds(t *testing.T) {
 			if c.isOld {
 				hold.Digests = undo.Digests{}
 			}
-			reason := review(hold, undo.Outlook{Whole: whole, IsComplete: !c.waits, Sight: c.sight}, changes, c.statuses)
+			reason := review(hold, undo.ReviewInput{Whole: whole, IsComplete: !c.waits, Detection: c.sight}, changes, c.statuses)
 			expect(t, "the hold ends", reason != "", c.want)
 		})
 	}

@@ -8,10 +8,10 @@ import (
 )
 
 // LoginPolicy decides how a rollback treats the objects that control who can log in. Package lockout implements it.
-type LoginPolicy func(Situation) Rulings
+type LoginPolicy func(LoginPolicyInput) Rulings
 
-// Situation is the input of a LoginPolicy.
-type Situation struct {
+// LoginPolicyInput is the input of a LoginPolicy.
+type LoginPolicyInput struct {
 	Order   Order
 	Changes []Change // one for each item of the record
 	HasPins bool     // the run made an irreversible change
@@ -22,14 +22,14 @@ type Change struct {
 	Subject model.Subject
 	ID      string // the resource that changed it
 
-	IsChanged, CanReturn, IsRefresh, WasAbsent bool
+	IsChanged, CanRestore, IsRefresh, WasAbsent bool
 
 	Owners      []string // ids of all resources that changed it
 	Subscribers []string // ids of their subscribers
 
-	// The remaining fields are set only if Order.IsGuessed, and only for a readable sudo or sshd file.
-	Former, Present []model.Grant
-	FeedsWorse      bool // a regressed service subscribes to the file
+	// The remaining fields are set only if Order.UsesHeuristics, and only for a readable sudo or sshd file.
+	Former, Present    []model.Grant
+	RefreshesRegressed bool // a regressed service subscribes to the file
 }
 
 // Rulings are the result of a LoginPolicy.
@@ -40,16 +40,16 @@ type Rulings struct {
 
 // Ruling is a LoginPolicy's decision for one object.
 type Ruling struct {
-	Stays       string // why the object is not rolled back, or ""
+	KeepReason  string // why the object is not rolled back, or ""
 	EndsLockOut bool   // restoring it may let an admin log in, so irreversible changes do not block it
 	Readmits    bool   // the report must say that restoring it may restore someone's access
 }
 
-// ListChanges returns a Change for each item of the record. Former, Present and FeedsWorse are not set.
+// ListChanges returns a Change for each item of the record. Former, Present and RefreshesRegressed are not set.
 func (r *Record) ListChanges() []Change {
 	changes := make([]Change, len(r.items))
 	for n, it := range r.items {
-		changes[n] = Change{Subject: it.Subject, ID: it.ID, CanReturn: it.canReturn(), IsRefresh: it.isRefresh(), WasAbsent: it.Former.IsAbsent}
+		changes[n] = Change{Subject: it.Subject, ID: it.ID, CanRestore: it.canRestore(), IsRefresh: it.isRefresh(), WasAbsent: it.Former.IsAbsent}
 	}
 	for _, s := range r.listSteps() {
 		for _, n := range s.Items {
@@ -63,12 +63,12 @@ func (r *Record) ListChanges() []Change {
 
 func (c *choice) askLoginPolicy(ctx context.Context, policy LoginPolicy) {
 	changes := c.record.ListChanges()
-	if c.order.IsGuessed() {
+	if c.order.UsesHeuristics() {
 		for n := range changes {
 			c.addGrants(ctx, n, &changes[n])
 		}
 	}
-	rulings := policy(Situation{Order: c.order, Changes: changes, HasPins: len(c.pins) > 0})
+	rulings := policy(LoginPolicyInput{Order: c.order, Changes: changes, HasPins: len(c.pins) > 0})
 	c.order.Login, c.rulings = rulings.Login, rulings.Changes
 }
 
@@ -83,7 +83,7 @@ func (c *choice) addGrants(ctx context.Context, n int, change *Change) {
 	}
 	isWorse := func(id string) bool { return slices.Contains(c.order.Worse, id) }
 	change.Former, change.Present = it.Former.Grants, now.Grants
-	change.FeedsWorse = slices.ContainsFunc(c.listSubscribers(n), isWorse)
+	change.RefreshesRegressed = slices.ContainsFunc(c.listSubscribers(n), isWorse)
 }
 
 // HasChangedAccount reports whether the run changed a user's account or ssh keys.
@@ -95,7 +95,7 @@ func (r *Record) HasChangedAccount(user string) bool {
 func (r *Record) MayCloseLogin() bool {
 	isGate := func(n int) bool { return r.items[n].IsGate }
 	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
-		return s.Lasting != "" || slices.ContainsFunc(s.Items, isGate)
+		return s.Irreversible != "" || slices.ContainsFunc(s.Items, isGate)
 	})
 }
 

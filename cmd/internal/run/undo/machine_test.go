@@ -286,7 +286,7 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 			continue
 		}
 		o := c.check()
-		pending, err := recorder.Intend(ctx, manifest, n, &o)
+		pending, err := recorder.BeginStep(ctx, manifest, n, &o)
 		m.must(err)
 		o.Status, o.Began = cmp.Or(c.outcome, model.Changed), c.outcome != model.Stable
 		if c.hasObject() && o.Began {
@@ -295,7 +295,7 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 		if c.forAnother != "" {
 			m.values[c.forAnother] = "brought along"
 		}
-		m.must(recorder.Conclude(ctx, pending, &o, len(o.Traces)))
+		m.must(recorder.EndStep(ctx, pending, &o, len(o.Traces)))
 		m.told = append(m.told, o.Notes...)
 	}
 	return recorder

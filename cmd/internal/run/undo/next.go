@@ -65,19 +65,19 @@ func (r *Record) hasLeftSomething() bool {
 func (r *Record) hasWork() bool { return slices.ContainsFunc(r.listSteps(), r.hasWorkOf) }
 
 func (r *Record) hasWorkOf(s *step) bool {
-	return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool { return isWork(s, r.items[n]) })
+	return !s.HasUndoFalse && slices.ContainsFunc(s.Items, func(n int) bool { return isWork(s, r.items[n]) })
 }
 
 func isWork(s *step, it *item) bool {
 	if s.outcome == outcomeFailed && it.Former.Sum == "" { // or a command that always fails would evict useful records
 		return false
 	}
-	return it.canReturn()
+	return it.canRestore()
 }
 
-// FindOwing returns the hold's undo record if the rollback left a refresh pending, and an Order that retries the refresh.
+// FindPendingRefreshes returns the hold's undo record if the rollback left a refresh pending, and an Order that retries the refresh.
 // Otherwise the record is nil.
-func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
+func (s Store) FindPendingRefreshes(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
 	if len(owed) == 0 || h.IsOfFailure {
 		return nil, Order{}
 	}

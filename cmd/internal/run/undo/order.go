@@ -22,8 +22,8 @@ type Order struct {
 	// Replaced lists the admins who lost access in a run that also added a new admin.
 	Replaced []string `json:"replaced,omitempty"`
 	// Selection is the --only and tag filter of the run that is rolled back automatically.
-	Selection model.Selection `json:"selection,omitzero"`
-	Sight     Sight           `json:"sight,omitempty"` // how well that run could detect a lockout
+	Selection model.Selection  `json:"selection,omitzero"`
+	Detection LockOutDetection `json:"sight,omitempty"` // how well that run could detect a lockout
 	// OnlyRefreshes restores nothing, and only retries the refreshes that failed in the last rollback.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 
@@ -43,18 +43,18 @@ type Layer int
 // IsLockOut reports whether the run locked out the user who started it, or every admin.
 func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Worse, model.CheckAdmin) }
 
-// IsGuessed reports whether this is an automatic rollback without an `access` test result, so that heuristics decide whose
+// UsesHeuristics reports whether this is an automatic rollback without an `access` test result, so that heuristics decide whose
 // access is restored.
-func (o *Order) IsGuessed() bool { return o.IsAutomatic && o.Layer == 0 && !o.KeepsLogin }
+func (o *Order) UsesHeuristics() bool { return o.IsAutomatic && o.Layer == 0 && !o.KeepsLogin }
 
-// IsOfPort reports whether the run configured sshd with an unreachable port.
-func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
+// HasUnreachablePort reports whether the run configured sshd with an unreachable port.
+func (o *Order) HasUnreachablePort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
 // endsLockOut reports whether the rollback is for a lockout, including one that would begin when sshd next starts.
-func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() || o.Layer > 0 }
+func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.HasUnreachablePort() || o.Layer > 0 }
 
-// names reports whether step s is within the scope of the rollback.
-func (o *Order) names(s *step) bool {
+// includes reports whether step s is within the scope of the rollback.
+func (o *Order) includes(s *step) bool {
 	_, name, _ := strings.Cut(s.ID, "#")
 	isNamed := func(id string) bool { return slices.Contains(o.Only, id) }
 	switch {
@@ -71,7 +71,7 @@ func (o *Order) names(s *step) bool {
 
 // Concerns reports whether the record has a change, other than a refresh, within the scope of o.
 func (r *Record) Concerns(o Order) bool {
-	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return o.names(s) && !r.onlyRefreshes(s) })
+	return r != nil && slices.ContainsFunc(r.listSteps(), func(s *step) bool { return o.includes(s) && !r.onlyRefreshes(s) })
 }
 
 // Refreshes reports whether the resource id subscribes to any recorded change. r may be nil.
@@ -80,7 +80,7 @@ func (r *Record) Refreshes(id string) bool {
 }
 
 func (r *Record) onlyRefreshes(s *step) bool {
-	if s.Lasting != "" || s.Stays {
+	if s.Irreversible != "" || s.HasUndoFalse {
 		return false
 	}
 	return !slices.ContainsFunc(s.Items, func(n int) bool { return !r.items[n].isRefresh() })

@@ -11,9 +11,9 @@ import (
 // To "pin" a resource is to block its rollback. An irreversible change pins its own resource, and all its dependencies and
 // dependents. A command that ran also pins the resources in its `pins` property, but not their dependencies or dependents.
 
-// findLasting describes the irreversible part of a step, or returns "".
-func (r *Record) findLasting(s *step) string {
-	lasting := s.Lasting
+// findIrreversible describes the irreversible part of a step, or returns "".
+func (r *Record) findIrreversible(s *step) string {
+	lasting := s.Irreversible
 	for _, n := range s.Items {
 		lasting = cmp.Or(lasting, r.items[n].Former.Lasting)
 	}
@@ -22,7 +22,7 @@ func (r *Record) findLasting(s *step) string {
 
 // isPinning reports whether a step made an irreversible change, which blocks the rollback of related resources. A resource
 // with `undo: false` blocks nothing.
-func (r *Record) isPinning(s *step) bool { return !s.Stays && r.findLasting(s) != "" }
+func (r *Record) isPinning(s *step) bool { return !s.HasUndoFalse && r.findIrreversible(s) != "" }
 
 // findPins maps each resource whose rollback is blocked to the id of the change that blocks it.
 func (r *Record) findPins() map[string]string {

@@ -7,13 +7,13 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// NoteLasting returns a single note that lists a plan's irreversible changes, or nil if there are none.
-func NoteLasting(resources []model.Resource, results []model.Result, redact func(string) string) []model.Problem {
+// NoteIrreversible returns a single note that lists a plan's irreversible changes, or nil if there are none.
+func NoteIrreversible(resources []model.Resource, results []model.Result, redact func(string) string) []model.Problem {
 	var reasons, advice []string
 	ids := map[string][]string{}
 	for n := range results {
 		r, o := &resources[n], &results[n]
-		reason := foreseeLasting(r, o)
+		reason := predictIrreversible(r, o)
 		if reason == "" {
 			continue
 		}
@@ -36,13 +36,13 @@ func NoteLasting(resources []model.Resource, results []model.Result, redact func
 	return []model.Problem{{Advice: note, Note: true}}
 }
 
-// foreseeLasting describes the irreversible part of a planned change, or returns "".
-func foreseeLasting(r *model.Resource, planned *model.Result) string {
+// predictIrreversible describes the irreversible part of a planned change, or returns "".
+func predictIrreversible(r *model.Resource, planned *model.Result) string {
 	if !planned.Pending || !IsRecorded(r) {
 		return ""
 	}
 	if planned.Reversal == nil && planned.Status == model.MayRun { // Check could not determine the change yet
 		return ""
 	}
-	return explainLasting(r, planned)
+	return explainIrreversible(r, planned)
 }

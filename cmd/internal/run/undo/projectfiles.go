@@ -29,7 +29,7 @@ func findProjectFiles(whole *model.Manifest) projectFiles {
 // isUndecidedByMissingFile reports whether a resource's plan must be ignored because a `type: file` file is missing. The
 // script may then keep the deployed version, which looks like a reverted change. It is false if the resource was edited.
 func (e *Edits) isUndecidedByMissingFile(id string) bool {
-	return e.files.lacking[id] && !e.isChangedByManifest(id)
+	return e.files.lacking[id] && !e.isEditedByUser(id)
 }
 
 // hasNewProjectFile reports whether the content of a resource's `type: file` file changed since the rolled-back run. The

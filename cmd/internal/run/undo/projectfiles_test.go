@@ -58,7 +58,7 @@ func TestWhenAFileOfTheProjectEndsAHold(t *testing.T) {
 			m.undo(undo.Order{})
 			hold := m.readHold()
 			ends := func(changes []change, content string, planned statuses) bool {
-				return review(hold, undo.Outlook{Whole: declareCheckout(t, changes, content), IsComplete: true}, changes, planned) != ""
+				return review(hold, undo.ReviewInput{Whole: declareCheckout(t, changes, content), IsComplete: true}, changes, planned) != ""
 			}
 			expect(t, "the held content ends the hold", ends(undone, "bad", nil), false)
 			expect(t, "the hold ends", ends([]change{c.first, dependent, motd}, c.content, c.statuses), c.want)

@@ -55,24 +55,24 @@ const (
 
 // step is the record of one resource's change.
 type step struct {
-	ID          string         `json:"id"`
-	Pos         model.Pos      `json:"pos"`
-	Instances   []string       `json:"instances,omitempty"`
-	Subscribers []string       `json:"subscribers,omitempty"`
-	Followers   []string       `json:"followers,omitempty"` // for a removal: the declared resources that depended on it
-	Items       []int          `json:"items,omitempty"`
-	Secret      []int          `json:"secret,omitempty"`  // the items in which it replaced a secret, plus most of Hidden
-	Hidden      []int          `json:"hidden,omitempty"`  // other items whose rollback may print a secret
-	Objects     []model.Object `json:"objects,omitempty"` // objects whose ownership records it may change; see resolver
-	Lasting     string         `json:"lasting,omitempty"`
-	Remainder   string         `json:"remainder,omitempty"` // see model.Reversal
-	Pins        []string       `json:"pins,omitempty"`      // see model.Resource
-	Sum         string         `json:"sum,omitempty"`       // see sumChange
-	Stays       bool           `json:"stays,omitempty"`
-	IsSensitive bool           `json:"sensitive,omitempty"`
-	Removes     bool           `json:"removes,omitempty"`
-	IsRemoval   bool           `json:"removal,omitempty"`  // the pruning of an orphaned object, or a purge
-	HasLeft     bool           `json:"has_left,omitempty"` // the manifest no longer declared this id
+	ID           string         `json:"id"`
+	Pos          model.Pos      `json:"pos"`
+	Instances    []string       `json:"instances,omitempty"`
+	Subscribers  []string       `json:"subscribers,omitempty"`
+	Followers    []string       `json:"followers,omitempty"` // for a removal: the declared resources that depended on it
+	Items        []int          `json:"items,omitempty"`
+	Secret       []int          `json:"secret,omitempty"`  // the items in which it replaced a secret, plus most of Hidden
+	Hidden       []int          `json:"hidden,omitempty"`  // other items whose rollback may print a secret
+	Objects      []model.Object `json:"objects,omitempty"` // objects whose ownership records it may change; see resolver
+	Irreversible string         `json:"lasting,omitempty"`
+	Remainder    string         `json:"remainder,omitempty"` // see model.Reversal
+	Pins         []string       `json:"pins,omitempty"`      // see model.Resource
+	Sum          string         `json:"sum,omitempty"`       // see sumChange
+	HasUndoFalse bool           `json:"stays,omitempty"`
+	IsSensitive  bool           `json:"sensitive,omitempty"`
+	Removes      bool           `json:"removes,omitempty"`
+	IsRemoval    bool           `json:"removal,omitempty"`  // the pruning of an orphaned object, or a purge
+	IsUndeclared bool           `json:"has_left,omitempty"` // the manifest no longer declared this id
 
 	outcome outcome
 }
@@ -98,11 +98,11 @@ type item struct {
 	// refreshes that service, and does not put it on hold.
 	IsRepair bool `json:"repair,omitempty"`
 
-	after    string // checksum after the run, or "" if unknown
-	own      string // for a file: checksum after the last step that changed it
-	isMixed  bool   // something else also modified the file during the run
-	isBack   bool
-	isHidden bool // see step.Hidden
+	sumAfterRun        string // checksum after the run, or "" if unknown
+	sumAfterStep       string // for a file: checksum after the last step that changed it
+	isModifiedByOthers bool   // something else also modified the file during the run
+	isRestored         bool
+	isHidden           bool // see step.Hidden
 }
 
 // isContent reports whether the item is a whole path, so that restoring it may overwrite someone else's content.
@@ -110,9 +110,9 @@ func (it *item) isContent() bool { return it.Kind == model.ObjectPath && it.Part
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
-// canReturn reports whether the item still needs restoring, and has a usable snapshot.
-func (it *item) canReturn() bool {
-	if it.isRefresh() || it.isBack || it.isUnchanged() {
+// canRestore reports whether the item still needs restoring, and has a usable snapshot.
+func (it *item) canRestore() bool {
+	if it.isRefresh() || it.isRestored || it.isUnchanged() {
 		return false
 	}
 	return it.Former.Lasting == ""
@@ -132,7 +132,7 @@ func (it *item) readSum(ctx context.Context, reversers map[string]model.Reverser
 }
 
 // isUnchanged reports whether the object's checksum after the run equals its snapshot's.
-func (it *item) isUnchanged() bool { return it.after != "" && it.after == it.Former.Sum }
+func (it *item) isUnchanged() bool { return it.sumAfterRun != "" && it.sumAfterRun == it.Former.Sum }
 
 // Run returns the id of the last run that wrote to the record.
 func (r *Record) Run() string { return r.Runs[len(r.Runs)-1] }

@@ -41,7 +41,7 @@ type Recorder struct {
 	former    map[model.Object][]*model.Creation
 	indexed   *model.Manifest
 	byID      map[string]*model.Resource // the resources of indexed
-	spares    []spare
+	deletable []deletableRecord
 	notes     []string // reported with the next resource that finishes
 }
 
@@ -58,14 +58,14 @@ func (c *Recorder) Inherit(open *Record) error {
 	if open == nil {
 		return nil
 	}
-	if !open.awaitsVerdict() {
+	if !open.needsVerification() {
 		return c.Store.Close(open)
 	}
 	c.record = open
 	return nil
 }
 
-func (r *Record) awaitsVerdict() bool {
+func (r *Record) needsVerification() bool {
 	if r.Verdict == VerdictGiven || r.begun != nil || !r.HasChanged() {
 		return false
 	}
@@ -86,9 +86,9 @@ type Pending struct {
 	isThere bool
 }
 
-// Intend takes snapshots of the objects that resource n of walked is about to change, and syncs them to disk. For a
+// BeginStep takes snapshots of the objects that resource n of walked is about to change, and syncs them to disk. For a
 // removal, left is the orphaned object. After an error, the change must not be made.
-func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
+func (c *Recorder) BeginStep(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
 	if c == nil || !IsRecorded(&walked.Resources[n]) {
 		return Pending{}, nil
 	}
@@ -118,7 +118,7 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	r := &walked.Resources[n]
 	whole, secrets := c.Current()
 	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
-	if err := c.describeAll(ctx, e, r, checked); err != nil {
+	if err := c.takeSnapshots(ctx, e, r, checked); err != nil {
 		return err
 	}
 	c.noteSecrets(e, r, checked, secrets)
@@ -142,7 +142,7 @@ func (c *Recorder) begin() error {
 		return nil
 	}
 	held := DecodeHolds(c.ReadHold()).listRecords()
-	c.spares = c.Store.listSpares(held)
+	c.deletable = c.Store.listDeletable(held)
 	c.makeRoom()
 	if c.record == nil {
 		created, err := c.Store.create(c.Run, slices.Max(append(held, "")))
@@ -188,14 +188,14 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 	}
 	return &step{
 		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers, Pins: r.Pins,
-		Lasting: explainLasting(r, checked), Sum: sumChange(r, checked), Stays: r.Stays, IsSensitive: r.Sensitive,
+		Irreversible: explainIrreversible(r, checked), Sum: sumChange(r, checked), HasUndoFalse: r.Stays, IsSensitive: r.Sensitive,
 		Remainder: cmp.Or(checked.Reversal, &model.Reversal{}).Remainder,
-		Removes:   r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
+		Removes:   r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, IsUndeclared: c.byID[r.ID()] == nil,
 	}
 }
 
-// explainLasting describes the irreversible part of a change, or returns "".
-func explainLasting(r *model.Resource, checked *model.Result) string {
+// explainIrreversible describes the irreversible part of a change, or returns "".
+func explainIrreversible(r *model.Resource, checked *model.Result) string {
 	switch {
 	case r.Stays:
 		return ""
@@ -214,10 +214,10 @@ func sumChange(r *model.Resource, checked *model.Result) string {
 	return fmt.Sprintf("%x%s", sum, cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 
-// describeAll adds to e the snapshots for a step: of the objects that it changes, and of the resources that it may refresh.
-func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource, checked *model.Result) error {
+// takeSnapshots adds to e the snapshots for a step: of the objects that it changes, and of the resources that it may refresh.
+func (c *Recorder) takeSnapshots(ctx context.Context, e *entry, r *model.Resource, checked *model.Result) error {
 	for _, s := range cmp.Or(checked.Reversal, &model.Reversal{}).Subjects {
-		n, err := c.describe(ctx, e, r, s)
+		n, err := c.takeSnapshot(ctx, e, r, s)
 		if err != nil {
 			return err
 		}
@@ -231,19 +231,19 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 		if subscriber == nil || subscriber.Footprint.Refresh == nil {
 			continue
 		}
-		if _, err := c.describe(ctx, e, subscriber, *subscriber.Footprint.Refresh); err != nil {
+		if _, err := c.takeSnapshot(ctx, e, subscriber, *subscriber.Footprint.Refresh); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// describe takes a snapshot of s and adds it to e, unless the record already has one. It returns the item's index.
-func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
+// takeSnapshot takes a snapshot of s and adds it to e, unless the record already has one. It returns the item's index.
+func (c *Recorder) takeSnapshot(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
 	key := itemKey{s.Object, s.Part}
 	if n, ok := c.described[key]; ok {
 		isOfEarlierStep := n < len(c.record.items)
-		if isOfEarlierStep && c.isMixed(ctx, n) {
+		if isOfEarlierStep && c.isModifiedByOthers(ctx, n) {
 			e.Mixed = append(e.Mixed, n)
 		}
 		if e.Step.Removes {
@@ -270,10 +270,10 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	return c.described[key], nil
 }
 
-// isMixed reports whether something else modified a file since the last step that changed it.
-func (c *Recorder) isMixed(ctx context.Context, n int) bool {
+// isModifiedByOthers reports whether something else modified a file since the last step that changed it.
+func (c *Recorder) isModifiedByOthers(ctx context.Context, n int) bool {
 	it := c.record.items[n]
-	return it.isContent() && c.readSum(ctx, n) != it.own
+	return it.isContent() && c.readSum(ctx, n) != it.sumAfterStep
 }
 
 // readSum returns the current checksum of item n, or "" on error, which a rollback treats as unknown.
@@ -305,8 +305,8 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 	return objects
 }
 
-// Conclude records the outcome of a step. traces is the number of o.Traces that Intend already recorded.
-func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, traces int) error {
+// EndStep records the outcome of a step. traces is the number of o.Traces that Intend already recorded.
+func (c *Recorder) EndStep(ctx context.Context, p Pending, o *model.Result, traces int) error {
 	if !p.isThere {
 		return nil
 	}
@@ -341,7 +341,7 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 
 // hasMadeParent reports whether a step created a parent directory, which may be all that a failed download did.
 func (c *Recorder) hasMadeParent(ctx context.Context, s *step) bool {
-	if s.Removes || c.record.findLasting(s) != "" { // the irreversible change was not made, and must not block a rollback
+	if s.Removes || c.record.findIrreversible(s) != "" { // the irreversible change was not made, and must not block a rollback
 		return false
 	}
 	dirs := map[model.Object]bool{}
@@ -363,21 +363,21 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := &seal{After: map[int]string{}, Verdict: verdict, AsksAgain: asksAgain}
+	s := &seal{After: map[int]string{}, Verdict: verdict, DropsBaseline: asksAgain}
 	e := &entry{Seal: s}
 	for n, it := range c.record.items {
-		if it.Former.Sum == "" || it.after != "" {
+		if it.Former.Sum == "" || it.sumAfterRun != "" {
 			continue
 		}
 		s.After[n] = c.readSum(ctx, n)
-		if it.isContent() && s.After[n] != it.own {
+		if it.isContent() && s.After[n] != it.sumAfterStep {
 			e.Mixed = append(e.Mixed, n)
 		}
 	}
 	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
 		return nil
 	}
-	s.Digests = c.digestRun(verdict)
+	s.Digests = c.digestForHold(verdict)
 	err := c.record.add(e, true)
 	if err != nil { // keep it in memory, or a rollback on a full disk would back up these objects as modified
 		c.record.replay(e)

@@ -45,7 +45,7 @@ func (a *attempt) report() *model.UndoReport {
 	}
 	for n, node := range a.nodes {
 		it, o := a.record.items[node.item], &a.results[n]
-		if a.isBack[node.item] {
+		if a.isRestored[node.item] {
 			if it.hadSecret() && o.Status != model.Stable {
 				report.Secrets = append(report.Secrets, it.ID)
 			}

@@ -48,9 +48,9 @@ type attempt struct {
 	choice *choice
 	nodes  []node
 
-	manifest *model.Manifest // one resource for each node
-	results  []model.Result  // one result for each node
-	isBack   map[int]bool    // by item: whether it was restored, or would be
+	manifest   *model.Manifest // one resource for each node
+	results    []model.Result  // one result for each node
+	isRestored map[int]bool    // by item: whether it was restored, or would be
 }
 
 // Run rolls back the changes in r that order selects. If opts.Journal is nil, it only plans. The Result is valid even with
@@ -104,11 +104,11 @@ func (a *attempt) walk(ctx context.Context) (err error) {
 		opts.RemembersState = true
 	}
 	a.results, err = engine.Run(ctx, &model.Plan{Manifest: a.manifest, Memory: a.opts.Memory, Run: a.opts.RunID}, opts)
-	a.isBack = map[int]bool{}
+	a.isRestored = map[int]bool{}
 	for n, node := range a.nodes { // if a path has two steps, the second result counts
 		o := a.reword(n, a.results[n])
 		a.results[n] = o
-		a.isBack[node.item] = o.Keep == "" && !o.Blocks()
+		a.isRestored[node.item] = o.Keep == "" && !o.Blocks()
 	}
 	return err
 }
@@ -162,26 +162,26 @@ func (a *attempt) describeEnd() *undone {
 	hasFailed := func(o model.Result) bool { return o.Status == model.Failed }
 	end := &undone{At: time.Now(), HasFailed: slices.ContainsFunc(a.results, hasFailed)}
 	for _, n := range a.choice.chosen {
-		if a.isBack[n] {
+		if a.isRestored[n] {
 			end.Items = append(end.Items, n)
 		}
 	}
 	for _, node := range a.nodes {
-		if a.record.items[node.item].isRefresh() && !a.isBack[node.item] {
+		if a.record.items[node.item].isRefresh() && !a.isRestored[node.item] {
 			end.Owed = append(end.Owed, node.item)
 		}
 	}
 	return end
 }
 
-// countBack returns how many of a step's changed objects this rollback restored, and how many remain changed.
-func (a *attempt) countBack(s *step) (returned, staying int) {
+// countRestored returns how many of a step's changed objects this rollback restored, and how many remain changed.
+func (a *attempt) countRestored(s *step) (returned, staying int) {
 	for _, n := range s.Items {
 		switch it := a.record.items[n]; {
 		case it.isRefresh() || it.isUnchanged():
-		case a.isBack[n]:
+		case a.isRestored[n]:
 			returned++
-		case !it.isBack:
+		case !it.isRestored:
 			staying++
 		}
 	}

@@ -23,7 +23,7 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	if len(secrets) == 0 {
 		return
 	}
-	e.Secrets = c.listSpelledOut(e, secrets)
+	e.Secrets = c.listPlaintextSecrets(e, secrets)
 	e.OmitsSecrets = slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) })
 	for i, it := range e.Items {
 		if it.runsProgram() || c.hasSecret(string(it.Former.State)) {
@@ -70,10 +70,10 @@ func (s *step) hide(n int, it *item) {
 	}
 }
 
-// listSpelledOut returns the secrets, or lines of secrets, that appear in clear text in e and that the record does not list
+// listPlaintextSecrets returns the secrets, or lines of secrets, that appear in clear text in e and that the record does not list
 // yet.
-func (c *Recorder) listSpelledOut(e *entry, secrets []string) (found []string) {
-	texts := []string{e.Step.ID, e.Step.Lasting}
+func (c *Recorder) listPlaintextSecrets(e *entry, secrets []string) (found []string) {
+	texts := []string{e.Step.ID, e.Step.Irreversible}
 	for _, it := range e.Items {
 		texts = append(texts, it.ID, it.Name, it.Detail, it.Former.Lasting)
 	}
@@ -116,7 +116,7 @@ func (c *choice) hides(n int) bool {
 	if !c.record.lacksSecrets {
 		return false
 	}
-	isOfOthers := it.isMixed || c.foreign[n] // content written by others is unknown
+	isOfOthers := it.isModifiedByOthers || c.drifted[n] // content written by others is unknown
 	hasSecret := it.isHidden || it.HasSecret
 	return it.runsProgram() || hasSecret || isOfOthers
 }

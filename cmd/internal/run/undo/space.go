@@ -16,21 +16,21 @@ import (
 // largeCopy is the size in bytes from which the report mentions a step's file snapshots.
 const largeCopy = 10 << 20
 
-// spare is an older undo record that may be deleted to free disk space.
-type spare struct {
+// deletableRecord is an older undo record that may be deleted to free disk space.
+type deletableRecord struct {
 	name string
 	size int64
 }
 
-// listSpares returns the deletable records, oldest first. Records that are open or listed in held are excluded.
-func (s Store) listSpares(held []string) (spares []spare) {
+// listDeletable returns the deletable records, oldest first. Records that are open or listed in held are excluded.
+func (s Store) listDeletable(held []string) (spares []deletableRecord) {
 	names, _ := s.list() // creating the record reports any error
 	for _, name := range slices.Backward(names) {
 		if slices.Contains(held, name) || strings.HasSuffix(name, openSuffix) {
 			continue
 		}
 		if size := s.measure(name); size > 0 { // a stray file is not a record
-			spares = append(spares, spare{name, size})
+			spares = append(spares, deletableRecord{name, size})
 		}
 	}
 	return spares
@@ -46,7 +46,7 @@ func (s Store) measure(name string) (size int64) {
 	return size
 }
 
-func sumSizes(spares []spare) (size int64) {
+func sumSizes(spares []deletableRecord) (size int64) {
 	for _, s := range spares {
 		size += s.size
 	}
@@ -56,24 +56,24 @@ func sumSizes(spares []spare) (size int64) {
 // makeRoom deletes the oldest undo records while the deletable ones take more space than the disk has free. Small records
 // therefore survive on a disk that something else filled, where deleting them would not help.
 func (c *Recorder) makeRoom() {
-	if !c.isCrowded(c.spares) {
+	if !c.isCrowded(c.deletable) {
 		return
 	}
-	var gone []spare
+	var gone []deletableRecord
 	for older := c.listOlder(); c.isCrowded(older); older = older[1:] {
 		if c.Store.remove(older[0].name) != nil { // Expire reports the error
 			break
 		}
 		gone = append(gone, older[0])
 	}
-	c.spares = c.spares[len(gone):]
+	c.deletable = c.deletable[len(gone):]
 	if len(gone) > 0 {
 		const note = "the disk of the state is nearly full, so settle has removed the oldest records for undo: %s, %s"
 		c.notes = append(c.notes, fmt.Sprintf(note, model.CountNoun(len(gone), "run"), download.Size(sumSizes(gone))))
 	}
 }
 
-func (c *Recorder) isCrowded(records []spare) bool {
+func (c *Recorder) isCrowded(records []deletableRecord) bool {
 	if len(records) == 0 {
 		return false
 	}
@@ -82,16 +82,16 @@ func (c *Recorder) isCrowded(records []spare) bool {
 }
 
 // listOlder returns the deletable records that are older than the newest record that can still restore something.
-func (c *Recorder) listOlder() []spare {
+func (c *Recorder) listOlder() []deletableRecord {
 	if c.record != nil && c.record.hasEndedWork() {
-		return c.spares
+		return c.deletable
 	}
-	for n, s := range slices.Backward(c.spares) {
+	for n, s := range slices.Backward(c.deletable) {
 		if r, err := c.Store.read(s.name); err == nil && r.hasWork() {
-			return c.spares[:n]
+			return c.deletable[:n]
 		}
 	}
-	return c.spares[:len(c.spares)-1]
+	return c.deletable[:len(c.deletable)-1]
 }
 
 // hasEndedWork is like hasWork, but ignores unfinished steps, which may still fail and leave the record empty.

@@ -99,7 +99,7 @@ func TestAFileThatWasNotRemovedLeavesItsRecord(t *testing.T) {
 			checked.Action = model.ActionRemove
 			checked.Reversal.Subjects[0].Detail = "removed"
 			recorder := m.newRecorder(m.nameRun(0), manifest)
-			_, err := recorder.Intend(t.Context(), manifest, 0, &checked)
+			_, err := recorder.BeginStep(t.Context(), manifest, 0, &checked)
 			m.must(err)
 			nameCopy := func() string { return files.NameCopy(filepath.Dir(m.listRecords()[0]), path) }
 			m.must(os.Link(path, nameCopy()))

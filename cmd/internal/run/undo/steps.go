@@ -27,7 +27,7 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
 			ID: it.ID, Subject: subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths,
 			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
-			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
+			IsForeign: c.drifted[node.item], IsMixed: it.isModifiedByOthers, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
 		})
 		m.Resources = append(m.Resources, r)
 		m.Order = append(m.Order, n)
@@ -91,7 +91,7 @@ func (c *choice) listRefreshable(nodes []node) map[string]bool {
 		}
 	}
 	for _, s := range c.record.listSteps() {
-		if s.Lasting != "" && !s.IsRemoval {
+		if s.Irreversible != "" && !s.IsRemoval {
 			ids[s.ID] = true
 		}
 	}
@@ -101,7 +101,7 @@ func (c *choice) listRefreshable(nodes []node) map[string]bool {
 // hideFormerSecrets hides the output of the service and refresh steps that run after a secret file is restored. The old
 // secret's value is unknown, so it cannot be redacted.
 func (c *choice) hideFormerSecrets(m *model.Manifest, nodes []node) {
-	isSecretBack := slices.ContainsFunc(c.record.items, func(it *item) bool { return it.isBack && it.hadSecretFile() })
+	isSecretBack := slices.ContainsFunc(c.record.items, func(it *item) bool { return it.isRestored && it.hadSecretFile() })
 	for n, node := range nodes {
 		it := c.record.items[node.item]
 		mayPrint := it.Kind == model.ObjectUnit || it.isRefresh()

@@ -196,14 +196,14 @@ func TestARefreshThatHasFailedInAnUndoIsGivenLater(t *testing.T) {
 	expect(t, "the undo", tell(m.undo(automatic)), "path#conf; unit#web fails")
 
 	m.fails = ""
-	record, order := m.store().FindOwing(m.readHold(), m.journal.Memory().Owed)
+	record, order := m.store().FindPendingRefreshes(m.readHold(), m.journal.Memory().Owed)
 	if record == nil {
 		t.Fatal("no refresh is owed")
 	}
 	result, err := undo.Run(t.Context(), record, order, m.newOptions())
 	m.must(err)
 	expect(t, "the repetition", tell(result), "refresh unit#web")
-	record, _ = m.store().FindOwing(m.readHold(), m.journal.Memory().Owed)
+	record, _ = m.store().FindPendingRefreshes(m.readHold(), m.journal.Memory().Owed)
 	expect(t, "a refresh is still owed", record != nil, false)
 }
 
@@ -212,7 +212,7 @@ func TestAnObjectThatCannotBeDescribedMustNotChange(t *testing.T) {
 	m.values["path#conf"] = unreadable
 	manifest, checked := declare("", []change{conf}), conf.check()
 	recorder := m.newRecorder(m.nameRun(0), manifest)
-	_, err := recorder.Intend(t.Context(), manifest, 0, &checked)
+	_, err := recorder.BeginStep(t.Context(), manifest, 0, &checked)
 	if err == nil || err.Error() != "record conf for undo: no answer" {
 		t.Errorf("the error is %v", err)
 	}

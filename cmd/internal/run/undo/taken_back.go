@@ -2,9 +2,9 @@ package undo
 
 import "slices"
 
-// IsTakenBack reports whether a finished rollback reverted all of the record's changes, ignoring each
+// IsRolledBack reports whether a finished rollback reverted all of the record's changes, ignoring each
 // model.Reversal.Remainder, such as a migration. r may be nil.
-func (r *Record) IsTakenBack() bool {
+func (r *Record) IsRolledBack() bool {
 	if r == nil || r.ended == nil {
 		return false
 	}
@@ -16,7 +16,7 @@ func (r *Record) IsTakenBack() bool {
 
 // isInPlace reports whether any change of a step is still on the machine.
 func (r *Record) isInPlace(s *step) bool {
-	staysWithoutItems := s.Stays && len(s.Items) == 0
-	isNotBack := func(n int) bool { return r.items[n].canReturn() }
-	return staysWithoutItems || r.findLasting(s) != "" || slices.ContainsFunc(s.Items, isNotBack)
+	staysWithoutItems := s.HasUndoFalse && len(s.Items) == 0
+	isNotBack := func(n int) bool { return r.items[n].canRestore() }
+	return staysWithoutItems || r.findIrreversible(s) != "" || slices.ContainsFunc(s.Items, isNotBack)
 }

@@ -36,7 +36,7 @@ func TestWhenARunIsTakenBack(t *testing.T) {
 				_, err := undo.Run(t.Context(), record, order, m.newOptions())
 				m.must(err)
 			}
-			expect(t, "it is taken back", record.IsTakenBack(), c.want)
+			expect(t, "it is taken back", record.IsRolledBack(), c.want)
 		})
 	}
 }

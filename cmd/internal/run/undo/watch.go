@@ -25,7 +25,7 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 		}
 		watched := model.Result{Status: statusWatched}
 		watched.Reversal = &model.Reversal{Subjects: subjects}
-		if _, err := c.Intend(ctx, walked, n, &watched); err != nil {
+		if _, err := c.BeginStep(ctx, walked, n, &watched); err != nil {
 			return err
 		}
 	}

@@ -10,11 +10,11 @@ import (
 // Access guesses whether an admin can still log in. Package lockout/guessed implements it. It is used only with `undo:
 // auto`.
 type Access interface {
-	// AddSigns extends the built-in check results with the firewall state and whether an admin can log in.
-	AddSigns(ctx context.Context, before Before, signs []Answer) []Answer
-	// ForeseeAdmins predicts whether an admin can log in once sshd reloads its configuration. It returns nil if it cannot
+	// AddBuiltinChecks extends the built-in check results with the firewall state and whether an admin can log in.
+	AddBuiltinChecks(ctx context.Context, before Before, signs []Answer) []Answer
+	// PredictAdmins predicts whether an admin can log in once sshd reloads its configuration. It returns nil if it cannot
 	// tell.
-	ForeseeAdmins(ctx context.Context, before Before) []Answer
+	PredictAdmins(ctx context.Context, before Before) []Answer
 	// Remember stores in before what it needs from the results before the first change.
 	Remember(before Before, answers []Answer)
 }
@@ -42,12 +42,12 @@ func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lo
 	return lockOut
 }
 
-// ForeseeAdmins predicts, for a run over ssh, whether the admins and the current user will keep their access. A real login
+// PredictAdmins predicts, for a run over ssh, whether the admins and the current user will keep their access. A real login
 // cannot test configuration that sshd has not loaded yet.
-func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
-	if !j.run.Undoes() || !j.run.HasLogin {
+func (j *Judge) PredictAdmins(ctx context.Context) []Answer {
+	if !j.run.HasAutoUndo() || !j.run.HasLogin {
 		return nil
 	}
-	admins := j.opts.Access.ForeseeAdmins(ctx, j.before)
-	return append(admins, j.readSignsOf(ctx, func(t model.Type) bool { return t.LocksOut })...)
+	admins := j.opts.Access.PredictAdmins(ctx, j.before)
+	return append(admins, j.runBuiltinChecksOf(ctx, func(t model.Type) bool { return t.LocksOut })...)
 }

@@ -25,8 +25,8 @@ type Answer struct {
 	IsOfFirewall bool              // only for model.CheckPort: a firewall caused Err
 }
 
-// NewSign converts the result of a built-in health check to an Answer.
-func NewSign(ctx context.Context, s model.Sign) Answer {
+// NewBuiltinAnswer converts the result of a built-in health check to an Answer.
+func NewBuiltinAnswer(ctx context.Context, s model.Sign) Answer {
 	a := Answer{
 		Check: model.Check{ID: s.ID, Patience: model.DefaultPatience, Undoes: true},
 		Err:   s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account, Started: s.Started,
@@ -64,8 +64,8 @@ func (a *Answer) Status() model.CheckStatus {
 	return model.CheckPassed
 }
 
-// IsOfAccess reports whether a failure of this check means a lockout.
-func (a *Answer) IsOfAccess() bool { return a.Account != "" || a.ID == model.CheckAdmin }
+// IsLockOutCheck reports whether a failure of this check means a lockout.
+func (a *Answer) IsLockOutCheck() bool { return a.Account != "" || a.ID == model.CheckAdmin }
 
 // DescribeLockOut formats the message for a failed check whose Account is set.
 func (a *Answer) DescribeLockOut() string {

@@ -6,8 +6,8 @@
 //
 // For example, a manifest has check:site and service#web, and a run breaks the service's configuration:
 //  1. Before the first change, [Judge.Begin] runs both checks. They pass.
-//  2. Before pruning, [Judge.FindObjection] reruns them. They have regressed, so pruning is postponed.
-//  3. At the end, [Judge.Ask] retries until the patience runs out or the service has failed permanently.
-//  4. The supervisor rolls back, and [Judge.AskAgain] shows whether that helped.
+//  2. Before pruning, [Judge.FindPruneBlocker] reruns them. They have regressed, so pruning is postponed.
+//  3. At the end, [Judge.RunChecks] retries until the patience runs out or the service has failed permanently.
+//  4. The supervisor rolls back, and [Judge.RunChecksAfterUndo] shows whether that helped.
 //  5. [Judge.Encode] returns the results to store for the next run.
 package verdict

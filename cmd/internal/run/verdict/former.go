@@ -13,13 +13,13 @@ import (
 // formerPrefix plus a check's id is the key in Before that marks its previous version as passed.
 const formerPrefix = "former "
 
-// askFormerForms runs the previous version of each edited check that fails before the run.
-func (j *Judge) askFormerForms(ctx context.Context) {
+// runPreviousVersions runs the previous version of each edited check that fails before the run.
+func (j *Judge) runPreviousVersions(ctx context.Context) {
 	for _, a := range j.answers {
 		if a.IsSign || a.Status() != model.CheckFailed {
 			continue
 		}
-		if former := j.opts.FindFormer(a.Check); former != nil && j.passes(ctx, a.Check, former) {
+		if former := j.opts.FindPreviousVersion(a.Check); former != nil && j.passes(ctx, a.Check, former) {
 			j.before[formerPrefix+a.ID] = true
 		}
 	}
@@ -28,13 +28,13 @@ func (j *Judge) askFormerForms(ctx context.Context) {
 // IsEdited reports whether an edited check passed before the run only in its previous version.
 func (j *Judge) IsEdited(id string) bool { return j.before[formerPrefix+id] }
 
-// askFormerForm sets a.Former by running the previous version of an edited check that failed.
-func (j *Judge) askFormerForm(ctx context.Context, a *Answer) {
+// runPreviousVersion sets a.Former by running the previous version of an edited check that failed.
+func (j *Judge) runPreviousVersion(ctx context.Context, a *Answer) {
 	a.Former = model.CheckUnasked
-	if a.Err == nil || !j.IsEdited(a.ID) || !j.run.Undoes() {
+	if a.Err == nil || !j.IsEdited(a.ID) || !j.run.HasAutoUndo() {
 		return
 	}
-	former := j.opts.FindFormer(a.Check)
+	former := j.opts.FindPreviousVersion(a.Check)
 	if former == nil {
 		return
 	}

@@ -43,13 +43,13 @@ func (j *Judge) wait(ctx context.Context, matters func(Answer) bool) {
 		if err := Pause(ctx, min(time.Second, awaited.Patience)); err != nil {
 			return
 		}
-		j.askFailed(ctx)
+		j.retryFailed(ctx)
 	}
 }
 
 func (j *Judge) announce(a *Answer) {
 	state := " fails"
-	if j.IsWorse(*a) {
+	if j.IsRegression(*a) {
 		state = " passed before this run, and fails now"
 	}
 	j.run.Progress.Inform(a.ID + state + ": asking again for " + a.Patience.String())
@@ -57,9 +57,9 @@ func (j *Judge) announce(a *Answer) {
 
 // findAwaited returns the failed check with the longest `patience` that may still pass in time, or nil.
 func (j *Judge) findAwaited(matters func(Answer) bool) *Answer {
-	patient := j.listAnswers(j.isDecisive)
+	patient := j.listAnswers(j.decidesRollback)
 	if len(patient) == 0 { // other checks must not delay a rollback
-		patient = j.listAnswers(func(a Answer) bool { return j.hasOwnPatience(a) && matters(a) })
+		patient = j.listAnswers(func(a Answer) bool { return j.hasExplicitPatience(a) && matters(a) })
 	}
 	slices.SortStableFunc(patient, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
 	for i := range patient {
@@ -76,18 +76,18 @@ func (j *Judge) listAnswers(isListed func(Answer) bool) []Answer {
 	return slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !isListed(a) })
 }
 
-// isDecisive reports whether a failure would trigger a rollback, or shows that the rollback did not help. Such a check is
+// decidesRollback reports whether a failure would trigger a rollback, or shows that the rollback did not help. Such a check is
 // always retried for its `patience`.
-func (j *Judge) isDecisive(a Answer) bool {
-	if !j.run.Undoes() || !a.Undoes || !j.IsWorse(a) {
+func (j *Judge) decidesRollback(a Answer) bool {
+	if !j.run.HasAutoUndo() || !a.Undoes || !j.IsRegression(a) {
 		return false
 	}
 	return j.isUndone || j.opts.MayUndo(a.ListUndone())
 }
 
-// hasOwnPatience reports whether a check with an explicit `patience` fails after a change. It is retried even if it did not
+// hasExplicitPatience reports whether a check with an explicit `patience` fails after a change. It is retried even if it did not
 // pass before, since a first start or a fix also takes time.
-func (j *Judge) hasOwnPatience(a Answer) bool {
+func (j *Judge) hasExplicitPatience(a Answer) bool {
 	if !j.hasActed || j.isUndone {
 		return false
 	}
@@ -103,15 +103,15 @@ func (a *Answer) coversFailed(other Answer) bool {
 	return a.ListUndone() == nil || slices.Contains(a.Covers, other.ID)
 }
 
-// askFailed reruns the checks that regressed, or that fail and have an explicit `patience`.
-func (j *Judge) askFailed(ctx context.Context) {
-	signs := sync.OnceValue(func() []Answer { return j.readSigns(ctx) })
+// retryFailed reruns the checks that regressed, or that fail and have an explicit `patience`.
+func (j *Judge) retryFailed(ctx context.Context) {
+	signs := sync.OnceValue(func() []Answer { return j.runBuiltinChecks(ctx) })
 	for i := range j.answers {
 		switch a := &j.answers[i]; {
-		case !j.IsWorse(*a) && !j.hasOwnPatience(*a):
+		case !j.IsRegression(*a) && !j.hasExplicitPatience(*a):
 		case !a.IsSign:
 			j.await(a.ID, func() { a.ask(ctx) })
-			j.askFormerForm(ctx, a)
+			j.runPreviousVersion(ctx, a)
 		default:
 			if at := slices.IndexFunc(signs(), func(s Answer) bool { return s.ID == a.ID }); at >= 0 {
 				*a = signs()[at]

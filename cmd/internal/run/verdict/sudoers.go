@@ -39,7 +39,7 @@ func FindSudoersErrors(ctx context.Context, resources []model.Resource) (found [
 	if len(writers) == 0 {
 		return nil
 	}
-	for _, e := range askVisudo(ctx) {
+	for _, e := range runVisudo(ctx) {
 		e.Writers = writers[e.File]
 		if e.Writers == nil { // it may be part of a copied directory
 			e.Writers = writers[path.Dir(e.File)]
@@ -72,8 +72,8 @@ var visudoError = model.Pattern(`(?m)^(?:visudo: )?((/[^:\n]+):\d+:.*)`)
 // support.
 var visudoWarning = model.Pattern(`referenced but not defined|: cycle in |unknown setting`)
 
-// askVisudo checks all sudoers files together, because they share aliases. It returns nil if visudo is missing.
-func askVisudo(ctx context.Context) (found []SudoersError) {
+// runVisudo checks all sudoers files together, because they share aliases. It returns nil if visudo is missing.
+func runVisudo(ctx context.Context) (found []SudoersError) {
 	program, err := exec.LookPath("/usr/sbin/visudo") // cron's PATH lacks /usr/sbin
 	if err != nil {
 		program = "visudo"
@@ -112,9 +112,9 @@ func (j *Judge) readSudoers(ctx context.Context) []Answer {
 	if !mayWriteSudoers(m) {
 		return nil
 	}
-	sign := NewSign(ctx, model.Sign{ID: CheckSudoers, IsFinal: true})
+	sign := NewBuiltinAnswer(ctx, model.Sign{ID: CheckSudoers, IsFinal: true})
 	if !j.before[CheckSudoers] {
-		for _, e := range askVisudo(ctx) {
+		for _, e := range runVisudo(ctx) {
 			j.before[wasBrokenPrefix+e.File] = true
 		}
 		return []Answer{sign}

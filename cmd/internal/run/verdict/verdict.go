@@ -26,8 +26,8 @@ type Options struct {
 	// MayUndo reports whether rolling back the given resources would change anything. If not, retrying their failed check
 	// is pointless.
 	MayUndo func(covers []string) bool
-	// FindFormer returns the version of a health check that last passed, or nil if the check was not edited since.
-	FindFormer func(model.Check) model.FactReader
+	// FindPreviousVersion returns the version of a health check that last passed, or nil if the check was not edited since.
+	FindPreviousVersion func(model.Check) model.FactReader
 }
 
 // Judge runs the health checks of one run, and detects regressions.
@@ -56,35 +56,35 @@ func New(run *scope.Run, opts Options) *Judge {
 func (j *Judge) Begin(ctx context.Context) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.askBefore(ctx)
+	j.recordBaseline(ctx)
 	j.isFresh = false
 	j.hasActed = true
 }
 
-func (j *Judge) askBefore(ctx context.Context) {
+func (j *Judge) recordBaseline(ctx context.Context) {
 	if j.before != nil {
 		return
 	}
 	j.before = Before{}
 	// Do not retry a check that failed last time: it will probably fail again, and would delay the fix.
-	j.answers = j.askChecks(ctx, func(id string) bool { return j.last[id] })
-	j.answers = append(j.answers, j.readSigns(ctx)...)
+	j.answers = j.runDeclaredChecks(ctx, func(id string) bool { return j.last[id] })
+	j.answers = append(j.answers, j.runBuiltinChecks(ctx)...)
 	j.isFresh = true
-	all := slices.Concat(j.answers, j.ForeseeAdmins(ctx))
+	all := slices.Concat(j.answers, j.PredictAdmins(ctx))
 	for _, a := range all {
 		j.before[a.ID] = j.countsAsPassed(a)
 	}
-	if j.run.Recorder != nil && !j.run.Undoes() { // an undo hold after `settle undo` needs the running services
-		all = append(all, j.readSignsOf(ctx, func(t model.Type) bool { return t.Name == "service" })...)
+	if j.run.Recorder != nil && !j.run.HasAutoUndo() { // an undo hold after `settle undo` needs the running services
+		all = append(all, j.runBuiltinChecksOf(ctx, func(t model.Type) bool { return t.Name == "service" })...)
 	}
 	for _, a := range all {
 		if a.Err == nil && !a.Started.IsZero() {
 			j.before[undo.RunningPrefix+a.ID] = true
 		}
 	}
-	if j.run.Undoes() {
+	if j.run.HasAutoUndo() {
 		j.opts.Access.Remember(j.before, all)
-		j.askFormerForms(ctx)
+		j.runPreviousVersions(ctx)
 	}
 }
 
@@ -102,30 +102,30 @@ func (j *Judge) Before() Before { return j.before }
 // idle socket-activated sshd. The result is set only if the run records changes for undo.
 func (j *Judge) WasRunning(id string) bool { return j.before[undo.RunningPrefix+id] }
 
-// IsWorse reports whether a health check regressed: it passed before the run's first change, and fails now.
-func (j *Judge) IsWorse(a Answer) bool {
+// IsRegression reports whether a health check regressed: it passed before the run's first change, and fails now.
+func (j *Judge) IsRegression(a Answer) bool {
 	return a.Status() == model.CheckFailed && (j.before[a.ID] || a.Former == model.CheckFailed)
 }
 
-// ListWorse returns the results that are regressions.
-func (j *Judge) ListWorse(answers []Answer) []Answer {
-	return slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return !j.IsWorse(a) })
+// ListRegressions returns the results that are regressions.
+func (j *Judge) ListRegressions(answers []Answer) []Answer {
+	return slices.DeleteFunc(slices.Clone(answers), func(a Answer) bool { return !j.IsRegression(a) })
 }
 
-// Ask returns the current health check results, retrying failures while their `patience` lasts. A run without changes skips
+// RunChecks returns the current health check results, retrying failures while their `patience` lasts. A run without changes skips
 // the built-in checks.
-func (j *Judge) Ask(ctx context.Context) []Answer {
-	return j.ask(ctx, func(Answer) bool { return true })
+func (j *Judge) RunChecks(ctx context.Context) []Answer {
+	return j.runChecks(ctx, func(Answer) bool { return true })
 }
 
-// ask is like Ask, but waits for a failure that is not a regression only if matters returns true for it.
-func (j *Judge) ask(ctx context.Context, matters func(Answer) bool) []Answer {
+// runChecks is like Ask, but waits for a failure that is not a regression only if matters returns true for it.
+func (j *Judge) runChecks(ctx context.Context, matters func(Answer) bool) []Answer {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !j.isFresh {
-		j.answers = j.askChecks(ctx, func(string) bool { return true })
+		j.answers = j.runDeclaredChecks(ctx, func(string) bool { return true })
 		if j.before != nil {
-			j.answers = append(j.answers, j.readSigns(ctx)...)
+			j.answers = append(j.answers, j.runBuiltinChecks(ctx)...)
 		}
 		j.askedAt = time.Now()
 		j.isFresh = true
@@ -137,15 +137,15 @@ func (j *Judge) ask(ctx context.Context, matters func(Answer) bool) []Answer {
 // Expire discards the cached results, so that the next Ask reruns the health checks.
 func (j *Judge) Expire() { j.isFresh = false }
 
-// AskAgain reruns the health checks after a rollback.
-func (j *Judge) AskAgain(ctx context.Context) []Answer {
+// RunChecksAfterUndo reruns the health checks after a rollback.
+func (j *Judge) RunChecksAfterUndo(ctx context.Context) []Answer {
 	j.isUndone = true
 	j.Expire()
-	return j.Ask(ctx)
+	return j.RunChecks(ctx)
 }
 
-// askChecks runs the manifest's health checks. A check gets its `tries` only if getsTries returns true.
-func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
+// runDeclaredChecks runs the manifest's health checks. A check gets its `tries` only if getsTries returns true.
+func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
 	for _, c := range j.run.FindWhole().Checks {
 		a := Answer{Check: c}
 		switch {
@@ -155,7 +155,7 @@ func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (
 		default:
 			j.await(c.ID, func() { a.ask(ctx) })
 		}
-		j.askFormerForm(ctx, &a)
+		j.runPreviousVersion(ctx, &a)
 		answers = append(answers, a)
 	}
 	return answers
@@ -173,58 +173,58 @@ func (j *Judge) skips(c model.Check) bool {
 	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
 }
 
-// readSigns runs the built-in health checks. Without automatic rollback, it runs only the lockout checks.
-func (j *Judge) readSigns(ctx context.Context) []Answer {
-	signs := j.readSignsOf(ctx, func(t model.Type) bool {
+// runBuiltinChecks runs the built-in health checks. Without automatic rollback, it runs only the lockout checks.
+func (j *Judge) runBuiltinChecks(ctx context.Context) []Answer {
+	signs := j.runBuiltinChecksOf(ctx, func(t model.Type) bool {
 		if t.LocksOut {
 			return !j.run.HasLogin // a real login is the better test
 		}
-		return j.run.Undoes()
+		return j.run.HasAutoUndo()
 	})
-	if !j.run.Undoes() {
+	if !j.run.HasAutoUndo() {
 		return signs
 	}
 	signs = append(signs, j.readSudoers(ctx)...)
-	return j.opts.Access.AddSigns(ctx, j.before, signs)
+	return j.opts.Access.AddBuiltinChecks(ctx, j.before, signs)
 }
 
-func (j *Judge) readSignsOf(ctx context.Context, isAsked func(model.Type) bool) (answers []Answer) {
+func (j *Judge) runBuiltinChecksOf(ctx context.Context, isAsked func(model.Type) bool) (answers []Answer) {
 	for _, t := range j.run.Project.Types {
 		if t.ReadSigns == nil || !isAsked(t) {
 			continue
 		}
 		for _, s := range t.ReadSigns(ctx) {
-			answers = append(answers, NewSign(ctx, s))
+			answers = append(answers, NewBuiltinAnswer(ctx, s))
 		}
 	}
 	return answers
 }
 
-// FindObjection returns the id of a failed health check that must postpone pruning at the end of the run, or "".
-func (j *Judge) FindObjection(ctx context.Context) string {
+// FindPruneBlocker returns the id of a failed health check that must postpone pruning at the end of the run, or "".
+func (j *Judge) FindPruneBlocker(ctx context.Context) string {
 	if !j.run.IsPlan {
 		j.mu.Lock()
-		j.askBefore(ctx)
+		j.recordBaseline(ctx)
 		j.mu.Unlock()
 	}
-	answers := j.ask(ctx, j.objects) // do not wait for other checks: pruning may fix them
-	if at := slices.IndexFunc(answers, j.objects); at >= 0 {
+	answers := j.runChecks(ctx, j.blocksPruning) // do not wait for other checks: pruning may fix them
+	if at := slices.IndexFunc(answers, j.blocksPruning); at >= 0 {
 		return answers[at].ID
 	}
 	return ""
 }
 
-// objects reports whether result a must postpone pruning.
-func (j *Judge) objects(a Answer) bool {
+// blocksPruning reports whether result a must postpone pruning.
+func (j *Judge) blocksPruning(a Answer) bool {
 	if a.ID == model.CheckPort { // sshd may be refreshed only after pruning
 		return false
 	}
 	if a.IsSign {
-		return j.run.Undoes() && j.IsWorse(a)
+		return j.run.HasAutoUndo() && j.IsRegression(a)
 	}
 	_, hasEverPassed := j.last[a.ID]
 	isUnproven := a.Status() == model.CheckFailed && !hasEverPassed // the replacement may not work yet
-	return j.IsWorse(a) || isUnproven
+	return j.IsRegression(a) || isUnproven
 }
 
 // ListLastAnswers returns the latest results without running any check.

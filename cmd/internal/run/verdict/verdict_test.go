@@ -103,7 +103,7 @@ func (s scene) begin() *trial {
 	}
 	tr.judge = verdict.New(run, verdict.Options{
 		Last: []byte(s.last), Inherited: s.inherited, Access: guessed.New(run, guessed.Machine{AddFirewalls: slices.Clone[[]model.Type]}),
-		FindFormer: func(model.Check) model.FactReader {
+		FindPreviousVersion: func(model.Check) model.FactReader {
 			if s.former == "" {
 				return nil
 			}
@@ -119,7 +119,7 @@ func (tr *trial) tell(answers []verdict.Answer) string {
 	var parts []string
 	for _, a := range answers {
 		status, asked := string(a.Status()), tr.site.asked
-		if tr.judge.IsWorse(a) {
+		if tr.judge.IsRegression(a) {
 			status = "worse"
 		}
 		if a.IsSign {
@@ -216,8 +216,8 @@ func TestWhatIsWorse(t *testing.T) {
 				tr := c.begin()
 				tr.judge.Begin(t.Context())
 				tr.judge.Begin(t.Context()) // a second change asks nothing
-				expect(t, "the answers", tr.tell(tr.judge.Ask(t.Context())), c.want)
-				expect(t, "the answers without a further change", tr.tell(tr.judge.Ask(t.Context())), c.want)
+				expect(t, "the answers", tr.tell(tr.judge.RunChecks(t.Context())), c.want)
+				expect(t, "the answers without a further change", tr.tell(tr.judge.RunChecks(t.Context())), c.want)
 			})
 		})
 	}
@@ -225,16 +225,16 @@ func TestWhatIsWorse(t *testing.T) {
 
 func TestARunWithoutAChangeAsksOnlyTheChecks(t *testing.T) {
 	tr := scene{site: "-", sign: "-", last: passedLast, check: written}.begin()
-	expect(t, "the answers", tr.tell(tr.judge.Ask(t.Context())), "check:site failed after 1")
+	expect(t, "the answers", tr.tell(tr.judge.RunChecks(t.Context())), "check:site failed after 1")
 }
 
 func TestAWrittenPatienceDelaysNoRemovalThatMayBeTheRepair(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := scene{site: "---+", check: written, last: failedLast}.begin()
 		tr.judge.Begin(t.Context())
-		expect(t, "the objection", tr.judge.FindObjection(t.Context()), "")
+		expect(t, "the objection", tr.judge.FindPruneBlocker(t.Context()), "")
 		expect(t, "the questions until then", tr.site.asked, 2)
-		expect(t, "the answers at the end", tr.tell(tr.judge.Ask(t.Context())), "check:site passed after 4")
+		expect(t, "the answers at the end", tr.tell(tr.judge.RunChecks(t.Context())), "check:site passed after 4")
 		expect(t, "what was said", strings.Join(tr.said, "\n"), "check:site fails: asking again for 5s")
 	})
 }
@@ -243,9 +243,9 @@ func TestTheAnswersAfterAnUndo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := scene{site: "+--+", sign: "+!!+"}.begin()
 		tr.judge.Begin(t.Context())
-		tr.judge.Ask(t.Context())
+		tr.judge.RunChecks(t.Context())
 		// The undo has started the service, so its failure no longer ends the patience of the check.
-		expect(t, "the answers", tr.tell(tr.judge.AskAgain(t.Context())), "check:site passed after 4; service#web passed after 4")
+		expect(t, "the answers", tr.tell(tr.judge.RunChecksAfterUndo(t.Context())), "check:site passed after 4; service#web passed after 4")
 		expect(t, "what was said", len(tr.said), 0)
 	})
 }
@@ -256,7 +256,7 @@ func TestASignalEndsThePatience(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
 		defer cancel()
 		tr.judge.Begin(ctx)
-		expect(t, "the answers", tr.tell(tr.judge.Ask(ctx)), "check:site worse after 3")
+		expect(t, "the answers", tr.tell(tr.judge.RunChecks(ctx)), "check:site worse after 3")
 		expect(t, "what was said", strings.Join(tr.said, "\n"), "check:site passed before this run, and fails now: asking again for 5s")
 	})
 }
@@ -281,7 +281,7 @@ func TestWhatKeepsALateRemovalWaiting(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tr := c.begin()
 				tr.judge.Begin(t.Context())
-				expect(t, "the objection", tr.judge.FindObjection(t.Context()), c.want)
+				expect(t, "the objection", tr.judge.FindPruneBlocker(t.Context()), c.want)
 			})
 		})
 	}
@@ -291,7 +291,7 @@ func TestARemovalThatIsTheFirstChange(t *testing.T) {
 	// An apply reads what passes before it. A plan knows only that a check has never passed.
 	for isPlan, want := range map[bool]int{false: 1, true: 0} {
 		tr := scene{site: "-", sign: "+", isPlan: isPlan}.begin()
-		expect(t, "the objection", tr.judge.FindObjection(t.Context()), "check:site")
+		expect(t, "the objection", tr.judge.FindPruneBlocker(t.Context()), "check:site")
 		expect(t, "how often the service is read", tr.sign.asked, want)
 	}
 }
@@ -311,7 +311,7 @@ func TestWhatTheNextRunLearns(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			tr := c.begin()
 			tr.judge.Begin(t.Context())
-			tr.judge.Ask(t.Context())
+			tr.judge.RunChecks(t.Context())
 			expect(t, "the saved text", string(tr.judge.Encode()), c.want)
 		})
 	}

@@ -15,17 +15,17 @@ import (
 
 const staysOpen = "the account stays open"
 
-// checkClosing is the Check for a node that expires a removed user's account.
-func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	why := r.explainClosing()
+// checkAccountExpiry is the Check for a node that expires a removed user's account.
+func (r *removal) checkAccountExpiry(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	why := r.explainAccountExpiry()
 	if why == "" {
 		return model.Decision{Reason: "nothing to close"}, nil
 	}
 	ask.Departure = &model.Departure{}
-	if own := r.walk.removalOf(r.left); own != nil && own.endsLogins {
-		ask.Departure.Remains = r.walk.listRemains(ctx, ask)
+	if own := r.walk.removalOf(r.orphan); own != nil && own.endsLogins {
+		ask.Departure.Remains = r.walk.listKeptPaths(ctx, ask)
 	}
-	d, err := r.ofType.Check(ctx, ask)
+	d, err := r.typeSpec.Check(ctx, ask)
 	d.Traces = nil
 	if err != nil || !d.Act {
 		return d, err
@@ -41,19 +41,19 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	return d, nil
 }
 
-// explainClosing returns why the account still exists and must be expired, or "".
-func (r *removal) explainClosing() string {
+// explainAccountExpiry returns why the account still exists and must be expired, or "".
+func (r *removal) explainAccountExpiry() string {
 	w := r.walk
-	own := w.removalOf(r.left)
+	own := w.removalOf(r.orphan)
 	switch {
-	case r.left.Stay.Why == prune.NeededForHome:
+	case r.orphan.Stay.Why == prune.NeededForHome:
 		return "it has left the manifest, and is left behind only for its home"
 	case own == nil:
 		return "its removal waits for a fact"
 	}
 	o := own.result()
 	switch {
-	case w.limit.excess != "", w.opts.Supervisor.WasUndone(own.resource.ID()): // removing the user may be a mistake
+	case w.limit.excess != "", w.opts.Supervisor.IsRemovalHeld(own.resource.ID()): // removing the user may be a mistake
 		return ""
 	case o == nil:
 		return "the run has stopped before its removal"
@@ -71,7 +71,7 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 	w := r.walk
 	if w.isOverLimit(ctx, ask) {
 		text := staysOpen + ": " + w.limit.excess
-		if r.left.Stay.Why == prune.NeededForHome { // there is no removal node that would fail the run
+		if r.orphan.Stay.Why == prune.NeededForHome { // there is no removal node that would fail the run
 			return "", errors.New(text)
 		}
 		return text, nil
@@ -79,10 +79,10 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 	if id := w.findLockOutRisk(ctx, ask); id != "" {
 		return staysOpen + ", because " + id + " has not succeeded", nil
 	}
-	if w.opts.Supervisor.WasUndone(ask.ID) { // calling Hold also reports the undo hold and keeps it in force
-		return staysOpen + ": " + w.opts.Supervisor.Hold(&r.resource), nil
+	if w.opts.Supervisor.IsRemovalHeld(ask.ID) { // calling Hold also reports the undo hold and keeps it in force
+		return staysOpen + ": " + w.opts.Supervisor.FindHoldReason(&r.resource), nil
 	}
-	if !ask.Preview && r.isUnplannedClosing() {
+	if !ask.Preview && r.isUnplannedExpiry() {
 		return "", errors.New(staysOpen + ": the plan did not show its expiry; make a new plan")
 	}
 	return "", nil
@@ -91,25 +91,25 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 // findLockOutRisk returns the id of a failed login-related resource, or of a health check that fails after a login-related
 // change, or "".
 func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
-	if id := w.findAccessFailure(ctx, w.Schedule.DelaysClosing); id != "" {
+	if id := w.findAccessFailure(ctx, w.Schedule.AffectsLogins); id != "" {
 		return id
 	}
 	if ask.Preview || !w.hasChangedAccess(ctx) {
 		return ""
 	}
-	return w.opts.Supervisor.FindObjection(ctx, &model.Result{})
+	return w.opts.Supervisor.FindPruneBlocker(ctx, &model.Result{})
 }
 
-// mayNeedLeaver reports whether a removed user may have to keep access as a precaution against a lockout. It is false if
+// mayNeedRemovedUser reports whether a removed user may have to keep access as a precaution against a lockout. It is false if
 // the `access` key's login test protects the run. Call it last, because it may run that test.
-func (w *Walk) mayNeedLeaver(ctx context.Context) bool {
+func (w *Walk) mayNeedRemovedUser(ctx context.Context) bool {
 	return !w.opts.Supervisor.ConfirmAccess(ctx)
 }
 
 // findAccessFailure returns the id of a failure that may lock out the remaining admins, or "". counts selects the nodes
 // that affect logins.
 func (w *Walk) findAccessFailure(ctx context.Context, counts func(n int) bool) string {
-	if id := w.guessAccessFailure(counts); id != "" && w.mayNeedLeaver(ctx) {
+	if id := w.guessAccessFailure(counts); id != "" && w.mayNeedRemovedUser(ctx) {
 		return id
 	}
 	return ""
@@ -123,7 +123,7 @@ func (w *Walk) guessAccessFailure(counts func(n int) bool) string {
 		}
 	}
 	for n := range w.declared {
-		if w.isCutShort && counts(n) && w.isStillDue(n) {
+		if w.stoppedByFailFast && counts(n) && w.isStillDue(n) {
 			return w.declared[n].ID()
 		}
 	}
@@ -155,8 +155,8 @@ func (w *Walk) hasChangedAccess(ctx context.Context) bool {
 	for n := range w.declared {
 		typ := w.declared[n].Type
 		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup || isLoginKey(w.declared[n].Spec)
-		if !isAccount && w.isChanged(n) && w.Schedule.DelaysClosing(n) {
-			return w.mayNeedLeaver(ctx)
+		if !isAccount && w.isChanged(n) && w.Schedule.AffectsLogins(n) {
+			return w.mayNeedRemovedUser(ctx)
 		}
 	}
 	return false
@@ -168,8 +168,8 @@ func (w *Walk) isChanged(n int) bool {
 	return o != nil && (o.Status == model.Changed || o.Pending)
 }
 
-// closeAfterStop runs the account expiries and the removals of group memberships and ssh keys that `fail_fast` skipped.
-func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
+// revokeAccessAfterStop runs the account expiries and the removals of group memberships and ssh keys that `fail_fast` skipped.
+func (w *Walk) revokeAccessAfterStop(ctx context.Context, opts engine.Options) error {
 	var unreached []int
 	plan := w.makePlan(w.opts.Memory, nil)
 	plan.Later = map[string]bool{}
@@ -183,8 +183,8 @@ func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
 	if len(unreached) == 0 {
 		return nil
 	}
-	w.foreseeRest(ctx, opts.SkipGuards) // isStillDue needs these results
-	w.isCutShort = true
+	w.planRemaining(ctx, opts.SkipGuards) // isStillDue needs these results
+	w.stoppedByFailFast = true
 	opts.FailFast = false
 	results, err := engine.Run(ctx, plan, opts)
 	for _, n := range unreached {
@@ -199,12 +199,12 @@ func (w *Walk) endsAccess(n int) bool {
 	if r == nil || r.isPurge() {
 		return false
 	}
-	return r.isClosing() || r.takesAccess()
+	return r.isAccountExpiry() || r.revokesAccess()
 }
 
-// takesAccess reports whether r removes a group membership or ssh keys.
-func (r *removal) takesAccess() bool {
-	return prune.IsAccess(r.left.Creation) || isLoginKey(r.left.Spec)
+// revokesAccess reports whether r removes a group membership or ssh keys.
+func (r *removal) revokesAccess() bool {
+	return prune.IsAccess(r.orphan.Creation) || isLoginKey(r.orphan.Spec)
 }
 
 func isLoginKey(spec model.Spec) bool { return spec != nil && spec.About().IsLoginKey }
@@ -215,13 +215,13 @@ func (w *Walk) isStillDue(n int) bool {
 		return false
 	}
 	refreshes := func(e model.Edge) bool { return e.Refresh && w.isChanged(e.On) }
-	return slices.ContainsFunc(w.node(n).Upstream, refreshes) || w.foreseen[n].Pending || w.foreseen[n].Blocks()
+	return slices.ContainsFunc(w.node(n).Upstream, refreshes) || w.predictedResults[n].Pending || w.predictedResults[n].Blocks()
 }
 
 // describeDeparture returns the Ask.Departure for a user removal (the paths that remain and the units that stop), or nil
 // for other removals.
 func (r *removal) describeDeparture(ctx context.Context, ask model.Ask) *model.Departure {
-	if r.left.Kind != model.ObjectUser {
+	if r.orphan.Kind != model.ObjectUser {
 		return nil
 	}
 	w := r.walk
@@ -235,19 +235,19 @@ func (r *removal) describeDeparture(ctx context.Context, ask model.Ask) *model.D
 	}
 	isReplaced := len(r.scheduled.Replacements) > 0 // a declared account takes over the uid, and so its files
 	if model.ExpiresLeavers.In(w.whole.Edition) && !isReplaced {
-		d.Remains = w.listRemains(ctx, ask)
+		d.Remains = w.listKeptPaths(ctx, ask)
 	}
 	return d
 }
 
-// listRemains returns the paths of objects that are no longer declared but are kept.
-func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
+// listKeptPaths returns the paths of objects that are no longer declared but are kept.
+func (w *Walk) listKeptPaths(ctx context.Context, ask model.Ask) (paths []string) {
 	for _, l := range w.records.Leftovers {
 		own := listPaths(l)
 		if len(own) == 0 {
 			continue
 		}
-		if !w.isLeaving(ctx, ask, l.Object) {
+		if !w.isBeingRemoved(ctx, ask, l.Object) {
 			paths = append(paths, own...)
 		}
 	}

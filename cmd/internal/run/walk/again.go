@@ -13,17 +13,17 @@ import (
 // A guard (`onlyif`, `unless`) may read something that a later removal deletes, such as files from which its command builds
 // a list. So the walk evaluates the guards before and after removals, and traverses the manifest again if a result changed.
 
-// guardAnswers tracks the guard results of finished resources before and after removals. The ints are node indexes.
-type guardAnswers struct {
+// guardResults tracks the guard results of finished resources before and after removals. The ints are node indexes.
+type guardResults struct {
 	mu         sync.Mutex
 	isRemoving bool         // the last node applied was a removal
 	stopped    []int        // resources that their guards skipped before the current removals
 	due        map[int]bool // resources that need a change because of a removal
 }
 
-// askGuards reevaluates the guards of finished resources whenever a sequence of removals starts or ends. It is called
+// recheckGuards reevaluates the guards of finished resources whenever a sequence of removals starts or ends. It is called
 // before each node is applied, and after the last node.
-func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
+func (w *Walk) recheckGuards(ctx context.Context, isRemoval bool) {
 	g := &w.guards
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -85,7 +85,7 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	}
 	if w.isPlan {
 		w.announceGuards()
-		w.doubtOvertakers(ctx)
+		w.markOvertakersMayRun(ctx)
 		return nil
 	}
 	if w.repeatsForRemovals(ctx) {
@@ -96,7 +96,7 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 
 // repeatsForRemovals reports whether a removal made a resource need a change, and a second traversal is allowed.
 func (w *Walk) repeatsForRemovals(ctx context.Context) bool {
-	w.askGuards(ctx, false)
+	w.recheckGuards(ctx, false)
 	due := w.listIDs(func(n int) bool { return w.guards.due[n] })
 	if len(due) == 0 {
 		return false
@@ -110,7 +110,7 @@ func (w *Walk) repeatsForRemovals(ctx context.Context) bool {
 		w.noteRun(madeDue+"which the plan did not show", "apply once more")
 		return false
 	}
-	if fact := w.run.Project.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with the fact's old value
+	if fact := w.run.Project.Facts.FindStale(ctx); fact != "" { // the manifest was loaded with the fact's old value
 		w.noteRun(madeDue+"and "+fact+" has to be read again for that", "apply once more")
 		return false
 	}
@@ -165,7 +165,7 @@ func (w *Walk) repeat(ctx context.Context, first int) error {
 		r.early = nil
 	}
 
-	second := &secondWalk{walk: w, shown: w.follow(ctx, w.opts.Engine.Watch), isMerged: map[int]bool{}}
+	second := &secondWalk{walk: w, shown: w.trackResults(ctx, w.opts.Engine.Watch), isMerged: map[int]bool{}}
 	opts := w.opts.Engine
 	opts.Jobs = 1
 	opts.Act = second.act

@@ -31,11 +31,11 @@ type batches struct {
 
 // batchedType tracks the batched reads of one resource type in a round.
 type batchedType struct {
-	nodes   []int // nodes not checked yet
-	specs   []model.Batchable
-	calls   int
-	isQuiet bool   // one of its nodes was checked since the last change
-	current *batch // nil if no valid batch exists
+	nodes              []int // nodes not checked yet
+	specs              []model.Batchable
+	calls              int
+	checkedSinceChange bool   // one of its nodes was checked since the last change
+	current            *batch // nil if no valid batch exists
 }
 
 // batch is one call to model.Batchable.ReadBatch.
@@ -101,7 +101,7 @@ func (t *batchedType) call(ctx context.Context, isSecondLook bool) {
 }
 
 func (t *batchedType) isWorthAnotherCall() bool {
-	return t.isQuiet && len(t.nodes) > 1 && t.calls < maxBatches
+	return t.checkedSinceChange && len(t.nodes) > 1 && t.calls < maxBatches
 }
 
 // take returns the model.Ask.Batched function for node n. It is called before the node is checked.
@@ -123,7 +123,7 @@ func (b *batches) take(ctx context.Context, typ string, n int) func() model.Batc
 		t.call(ctx, b.isSecondLook)
 	}
 	t.nodes, t.specs = slices.Delete(t.nodes, at, at+1), slices.Delete(t.specs, at, at+1)
-	t.isQuiet = b.acting == 0
+	t.checkedSinceChange = b.acting == 0
 	c := t.current
 	if c == nil {
 		return nil
@@ -168,7 +168,7 @@ func (b *batches) expire() {
 			t.current.cancel()
 			ending = append(ending, t.current)
 		}
-		t.current, t.isQuiet = nil, false
+		t.current, t.checkedSinceChange = nil, false
 	}
 	for _, c := range ending {
 		<-c.done // no deadlock: a call never takes b.mu

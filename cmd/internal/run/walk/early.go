@@ -20,7 +20,7 @@ import (
 // retryAfterPurges retries a failed configuration test after running the directory purges that its failure would delay. If
 // the test fails again, the purged files are restored.
 func (t *turn) retryAfterPurges(ctx context.Context) {
-	suspects := t.listSuspects()
+	suspects := t.listSuspectPurges()
 	if len(suspects) == 0 {
 		return
 	}
@@ -58,8 +58,8 @@ func (t *turn) attemptAgain(ctx context.Context) {
 	t.result.Began = t.result.Began || first.Began
 }
 
-// listSuspects returns the pending directory purges whose files may have caused this node to fail.
-func (t *turn) listSuspects() (list []*removal) {
+// listSuspectPurges returns the pending directory purges whose files may have caused this node to fail.
+func (t *turn) listSuspectPurges() (list []*removal) {
 	w := t.walk
 	if w.ledger == nil || t.task.Resource.Removal { // a run without state has no backup to restore from
 		return nil
@@ -68,15 +68,15 @@ func (t *turn) listSuspects() (list []*removal) {
 		return nil
 	}
 	for _, scheduled := range w.Schedule.ListPurgesDelayedBy(t.task.Index) {
-		if purge := w.removalAt(scheduled.Index); purge.early == nil && t.mayObjectTo(purge) {
+		if purge := w.removalAt(scheduled.Index); purge.early == nil && t.mayFailBecauseOf(purge) {
 			list = append(list, purge)
 		}
 	}
 	return list
 }
 
-// mayObjectTo reports whether the node failed in a configuration test, which the files that purge deletes may have caused.
-func (t *turn) mayObjectTo(purge *removal) bool {
+// mayFailBecauseOf reports whether the node failed in a configuration test, which the files that purge deletes may have caused.
+func (t *turn) mayFailBecauseOf(purge *removal) bool {
 	r := t.task.Resource
 	switch {
 	case r.Spec.About().Check: // a read-only command
@@ -88,7 +88,7 @@ func (t *turn) mayObjectTo(purge *removal) bool {
 	}
 	// For a service, only its output shows whether the configuration caused the failure.
 	dir := prune.FindOwnPath(t.walk.node(purge.scheduled.Dir))
-	return prune.IsReader(r) && strings.Contains(t.result.Output, dir+"/")
+	return prune.IsCommandOrService(r) && strings.Contains(t.result.Output, dir+"/")
 }
 
 // mayGoEarly reports whether purge has not run yet, and nothing but this failed node prevents it from running now.
@@ -99,7 +99,7 @@ func (t *turn) mayGoEarly(purge *removal) bool {
 		return false
 	case purge.early != nil:
 		return false
-	case w.opts.Supervisor.Hold(&purge.resource) != "":
+	case w.opts.Supervisor.FindHoldReason(&purge.resource) != "":
 		return false
 	case purge.result() != nil:
 		return false
@@ -122,8 +122,8 @@ func (t *turn) hasSuccessors(r *schedule.Removal) bool {
 	})
 }
 
-// mayTakeCovered reports whether purge may delete the orphaned files in its directory before their own removal nodes run.
-func (t *turn) mayTakeCovered(ctx context.Context, purge *removal) bool {
+// mayPurgeOrphansEarly reports whether purge may delete the orphaned files in its directory before their own removal nodes run.
+func (t *turn) mayPurgeOrphansEarly(ctx context.Context, purge *removal) bool {
 	w := t.walk
 	covered := purge.scheduled.Covered
 	isOutOfTheWay := func(before *schedule.Removal) bool {
@@ -149,7 +149,7 @@ func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 	if ctx.Err() != nil || !t.mayGoEarly(purge) {
 		return false
 	}
-	if !t.mayTakeCovered(ctx, purge) {
+	if !t.mayPurgeOrphansEarly(ctx, purge) {
 		return false
 	}
 	early := t.checkEarly(ctx, purge)
@@ -161,7 +161,7 @@ func (t *turn) purgeEarly(ctx context.Context, purge *removal) bool {
 		return false
 	}
 	early.superviseChange(ctx)
-	w.askGuards(ctx, true)
+	w.recheckGuards(ctx, true)
 	early.attempt(ctx)
 	early.result.Acted = false // concludeEarly writes the journal's end record
 	purge.early = &early.result

@@ -42,14 +42,14 @@ func isFailure(r *model.Resource, o *model.Result) bool {
 func (w *Walk) listFailures() []failure {
 	w.progress.mu.Lock()
 	defer w.progress.mu.Unlock()
-	awaitsSight := func(f failure) bool { return w.opts.Supervisor.AwaitsSight(f.cause()) }
+	awaitsSight := func(f failure) bool { return w.opts.Supervisor.IsHeldUntilLoginTest(f.cause()) }
 	return slices.DeleteFunc(slices.Clone(w.progress.failures), awaitsSight)
 }
 
-// listForeseenFailures returns the failures that foreseeRest predicted among the resources not processed yet.
-func (w *Walk) listForeseenFailures() (failures []failure) {
-	for n := range w.foreseen {
-		o := &w.foreseen[n]
+// listPredictedFailures returns the failures that planRemaining predicted among the resources not processed yet.
+func (w *Walk) listPredictedFailures() (failures []failure) {
+	for n := range w.predictedResults {
+		o := &w.predictedResults[n]
 		if o.Status != model.Skipped && isFailure(w.node(n), o) && w.resultOf(n) == nil {
 			failures = append(failures, failure{n, o})
 		}
@@ -78,10 +78,10 @@ func (w *Walk) isDelayed(r *removal) bool { return w.findFailure(r, w.listFailur
 // revealFailure replaces a skipped resource's result with its predicted failure, if that failure delayed a removal and the
 // delay in turn caused the skip.
 func (w *Walk) revealFailure(n int, o *model.Result) {
-	if o.Status != model.Skipped || o.RootCause != o.ID || w.foreseen == nil {
+	if o.Status != model.Skipped || o.RootCause != o.ID || w.predictedResults == nil {
 		return
 	}
-	foreseen := &w.foreseen[n]
+	foreseen := &w.predictedResults[n]
 	o.Status = model.Failed
 	o.RootCause = ""
 	o.Reason = foreseen.Reason

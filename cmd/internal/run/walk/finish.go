@@ -16,10 +16,10 @@ import (
 // that something else has removed.
 func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model.LeftBehind, err error) {
 	w.noteCommands()
-	w.noteFound(ctx, results)
+	w.notePreexisting(ctx, results)
 	if len(w.records.Leftovers) > 0 {
 		remaining, gone := w.listRemaining(ctx, results)
-		list = w.describe(remaining)
+		list = w.listLeftBehind(remaining)
 		err = errors.Join(w.ledger.Put(gone...), w.dropLastStates(results))
 	}
 	redact := w.records.Options.Redact
@@ -39,7 +39,7 @@ func (w *Walk) dropLastStates(results []model.Result) error {
 	isPruned := map[string]bool{}
 	for _, r := range w.removals {
 		if !r.isPurge() && results[r.scheduled.Index].Status == model.Changed {
-			isPruned[r.left.ID] = true
+			isPruned[r.orphan.ID] = true
 		}
 	}
 	var records []model.Record
@@ -51,8 +51,8 @@ func (w *Walk) dropLastStates(results []model.Result) error {
 	return w.opts.Engine.Journal.Append(records, false)
 }
 
-// remainder is an orphan that still exists after the run, with its details for model.LeftBehind.
-type remainder struct {
+// remainingOrphan is an orphan that still exists after the run, with its details for model.LeftBehind.
+type remainingOrphan struct {
 	left     *prune.Leftover
 	kept     string
 	waitsFor string
@@ -61,15 +61,15 @@ type remainder struct {
 
 // listRemaining returns the orphans that still exist and, in gone, the journal records that drop the orphans that something
 // else removed.
-func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list []remainder, gone []*model.Creation) {
+func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list []remainingOrphan, gone []*model.Creation) {
 	purged := w.listPurged(results)
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	for _, l := range w.records.Leftovers {
-		item := remainder{left: l, kept: l.Stay.Text}
+		item := remainingOrphan{left: l, kept: l.Stay.Text}
 		mayBeGone := true
 		if r := w.removalOf(l); r != nil {
 			if r.waiting.IsSet() {
-				list = append(list, remainder{left: l, waitsFor: r.waiting.ID})
+				list = append(list, remainingOrphan{left: l, waitsFor: r.waiting.ID})
 				continue
 			}
 			o := &results[r.scheduled.Index]
@@ -145,7 +145,7 @@ func (w *Walk) followsWaitingRemoval(r *removal) bool {
 
 // checkGone reports whether an orphan no longer exists. For a script-implemented type, it also stores the script's reason
 // to keep the object in item.
-func (w *Walk) checkGone(ctx context.Context, item *remainder) bool {
+func (w *Walk) checkGone(ctx context.Context, item *remainingOrphan) bool {
 	l := item.left
 	if l.Spec == nil || ctx.Err() != nil {
 		return false
@@ -154,15 +154,15 @@ func (w *Walk) checkGone(ctx context.Context, item *remainder) bool {
 	if err != nil {
 		return false
 	}
-	if item.kept == "" && schedule.HasProgram(l) {
+	if item.kept == "" && schedule.IsRemovedByScript(l) {
 		item.kept = d.Keep // --prune would not remove it either
 	}
 	return isGone(&d)
 }
 
-// describe converts the remaining orphans to report entries. Parent directories that were created for a listed path are
+// listLeftBehind converts the remaining orphans to report entries. Parent directories that were created for a listed path are
 // omitted.
-func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
+func (w *Walk) listLeftBehind(remaining []remainingOrphan) (list []model.LeftBehind) {
 	redact := w.records.Options.Redact
 	parents := listParents(remaining)
 	listed := map[model.LeftBehind]bool{}
@@ -191,7 +191,7 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 // parent is a parent directory of a path owned by the resource id.
 type parent struct{ id, dir string }
 
-func listParents(remaining []remainder) map[parent]bool {
+func listParents(remaining []remainingOrphan) map[parent]bool {
 	parents := map[parent]bool{}
 	for _, item := range remaining {
 		if item.left.Kind != model.ObjectPath {
@@ -237,7 +237,7 @@ func (w *Walk) noteCommands() {
 	if !w.records.Options.Prune || w.records.Options.Veto.IsSet() {
 		return
 	}
-	if ids := w.records.ListDepartedCommands(); len(ids) > 0 {
+	if ids := w.records.ListRemovedCommands(); len(ids) > 0 {
 		w.noteRun("no longer in the manifest: "+model.ListPaths(ids),
 			"pruning cannot take a command back, so its effect is left behind")
 	}

@@ -40,12 +40,12 @@ func (w *Walk) refuseOwn(t *engine.Task) *model.Result {
 	return &model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Reason: reason}
 }
 
-// noteFound adds a note for each preexisting object that is no longer declared and still exists.
-func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
+// notePreexisting adds a note for each preexisting object that is no longer declared and still exists.
+func (w *Walk) notePreexisting(ctx context.Context, results []model.Result) {
 	if w.limit.excess != "" { // the resources may have been deleted by accident
-		w.records.PutOffFound()
+		w.records.DeferPreexistingNotes()
 	}
-	departed := w.records.ListDepartedFound()
+	departed := w.records.ListUndeclaredPreexisting()
 	if len(departed) == 0 {
 		return
 	}
@@ -63,12 +63,12 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 		if isLoginKey(l.Spec) {
 			message = nameFound(l) + " has left the manifest, and still logs in: settle did not add it, and it had no own: true"
 		}
-		if w.goesAlong(l, purged) {
+		if w.isRemovedIndirectly(l, purged) {
 			continue
 		}
 		if w.records.IsSetting(l) {
 			w.noteRun(l.ID+" has left the manifest", "its effect is left behind")
-		} else if !isNoted[message] && !w.checkGone(ctx, &remainder{left: l}) {
+		} else if !isNoted[message] && !w.checkGone(ctx, &remainingOrphan{left: l}) {
 			isNoted[message] = true
 			advice := model.Advice{Message: message, Suggestion: w.adviseRemoval(ctx, l, packages[l.Name])}
 			w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true, IsAlert: !w.isPlan}) // an alert, because only one apply shows it, possibly a quiet timer run
@@ -76,9 +76,9 @@ func (w *Walk) noteFound(ctx context.Context, results []model.Result) {
 	}
 }
 
-// goesAlong reports whether orphan l disappears as a side effect: of a purge or, for a unit, of removing its package. A
+// isRemovedIndirectly reports whether orphan l disappears as a side effect: of a purge or, for a unit, of removing its package. A
 // plan would still find l on the machine.
-func (w *Walk) goesAlong(l *prune.Leftover, purged map[string]bool) bool {
+func (w *Walk) isRemovedIndirectly(l *prune.Leftover, purged map[string]bool) bool {
 	if l.Kind == model.ObjectPath {
 		return isWithin(l.Name, purged)
 	}
@@ -106,14 +106,14 @@ func (w *Walk) adviseRemoval(ctx context.Context, l *prune.Leftover, packages []
 		return "to remove it, declare it again with ensure: absent"
 	case user != "":
 		return user + " still needs it"
-	case schedule.IsWayIn(l.Object):
+	case schedule.MayLockOutIfRemoved(l.Object):
 		return "its removal could lock the admins out"
 	case len(packages) > 0:
 		return "it belongs to the " + packages[0].String()
 	}
 	line := "- " + ref.Type + ": [" + strconv.Quote(ref.Name) + ": {" + strings.Join(properties, ", ") + "}]"
 	line = strings.ReplaceAll(line, "${", "$${")
-	if schedule.IsOfLogins(l.Object) {
+	if schedule.IsLoginRelated(l.Object) {
 		return "logins or sudo may depend on it; to remove it all the same, add: " + line
 	}
 	if slices.Contains(l.Proofs, model.ProofOfDirectory) {

@@ -14,7 +14,7 @@ import (
 // all.
 //
 // The walk calls recall at the start and finish at the end. For each node it calls before, stopForRetry and after, or
-// announce in a plan. These lock Walk.outOfTurn. A removal never runs in parallel, so it reads its own daemon field without
+// announce in a plan. These lock Walk.crossNode. A removal never runs in parallel, so it reads its own daemon field without
 // that lock.
 type handover struct {
 	walk      *Walk
@@ -23,7 +23,7 @@ type handover struct {
 
 // daemon is the handover's state for one removal.
 type daemon struct {
-	isAsked       bool            // see predictStops
+	isPredicted   bool            // see predictStops
 	beforeStop    *model.Decision // the removal's decision from before this pass stopped its unit
 	isLeftStopped bool            // a killed run left the unit stopped
 	exists        *bool           // cache for endsDaemon
@@ -44,8 +44,8 @@ const (
 	afterFailure
 )
 
-// recall loads the units that a killed run left stopped.
-func (h *handover) recall() {
+// loadSuspended loads the units that a killed run left stopped.
+func (h *handover) loadSuspended() {
 	w := h.walk
 	suspended := w.opts.Memory.Suspended
 	if len(suspended) > 0 && !w.isPlan {
@@ -54,7 +54,7 @@ func (h *handover) recall() {
 	h.suspended = slices.Clone(suspended)
 	for _, u := range h.suspended {
 		if r := h.findRemoval(u); r != nil {
-			r.daemon.isLeftStopped = r.left.Kind == model.ObjectUnit
+			r.daemon.isLeftStopped = r.orphan.Kind == model.ObjectUnit
 		}
 	}
 }
@@ -64,18 +64,18 @@ func (h *handover) announce(ctx context.Context, t *engine.Task, o *model.Result
 	if !o.Pending || h.chooseTime(t, o) != beforeAttempt {
 		return
 	}
-	h.walk.outOfTurn.Lock()
-	defer h.walk.outOfTurn.Unlock()
+	h.walk.crossNode.Lock()
+	defer h.walk.crossNode.Unlock()
 	const why = " first, which has left the manifest and may hold a port, and starts it again if this fails"
 	for _, r := range h.walk.removals {
 		if h.predictStops(ctx, t.Ask, r) != nil {
-			o.Notes = append(o.Notes, "stops "+r.left.String()+why)
+			o.Notes = append(o.Notes, "stops "+r.orphan.String()+why)
 		}
 	}
 }
 
-// before stops the orphaned daemons if the resource may start a daemon of its own.
-func (h *handover) before(ctx context.Context, t *turn) stops {
+// stopBeforeAttempt stops the orphaned daemons if the resource may start a daemon of its own.
+func (h *handover) stopBeforeAttempt(ctx context.Context, t *turn) stops {
 	if h.chooseTime(&t.task, &t.checked) != beforeAttempt {
 		return stops{}
 	}
@@ -94,8 +94,8 @@ func (h *handover) stopForRetry(ctx context.Context, t *turn) bool {
 	return len(h.suspend(ctx, t.task.Ask)) > 0
 }
 
-// after restarts the orphaned daemons if their successor failed, and otherwise notes which were stopped.
-func (h *handover) after(ctx context.Context, t *turn, done stops) {
+// resumeOrNote restarts the orphaned daemons if their successor failed, and otherwise notes which were stopped.
+func (h *handover) resumeOrNote(ctx context.Context, t *turn, done stops) {
 	isDown := t.result.Status == model.Failed || t.result.Status == model.Interrupted
 	switch {
 	case done.areNeeded && isDown:
@@ -165,7 +165,7 @@ func (h *handover) precedesService(index int) bool {
 func (h *handover) repeatsFailure(r *model.Resource) bool {
 	w := h.walk
 	_, fails := w.records.FailsSince(r)
-	if !fails || w.run.Again || !w.records.IsRepeated() {
+	if !fails || w.run.Again || !w.records.IsManifestUnchanged() {
 		return false
 	}
 	for n := range w.declared {
@@ -194,10 +194,10 @@ func (h *handover) endsDaemon(ctx context.Context, ask model.Ask, r *removal) bo
 	if !mayHaveDaemon(r) {
 		return false
 	}
-	h.walk.outOfTurn.Lock()
-	defer h.walk.outOfTurn.Unlock()
+	h.walk.crossNode.Lock()
+	defer h.walk.crossNode.Unlock()
 	if r.daemon.exists == nil {
-		isSuspended := slices.ContainsFunc(h.suspended, func(u model.Suspension) bool { return u.Of == r.left.Key() })
+		isSuspended := slices.ContainsFunc(h.suspended, func(u model.Suspension) bool { return u.Of == r.orphan.Key() })
 		d := r.predict(ctx, ask)
 		r.daemon.exists = new(isSuspended || stopsUnits(&d))
 	}
@@ -215,10 +215,10 @@ func (h *handover) predictStops(ctx context.Context, ask model.Ask, r *removal) 
 	if h.walk.isOverLimit(ctx, ask) {
 		return nil
 	}
-	if r.daemon.isAsked || r.result() != nil || h.walk.isDelayed(r) {
+	if r.daemon.isPredicted || r.result() != nil || h.walk.isDelayed(r) {
 		return nil
 	}
-	r.daemon.isAsked = true
+	r.daemon.isPredicted = true
 	d := r.predict(ctx, ask)
 	if !stopsUnits(&d) {
 		return nil
@@ -229,7 +229,7 @@ func (h *handover) predictStops(ctx context.Context, ask model.Ask, r *removal) 
 // findRemoval returns the removal for which unit u was stopped, or nil if this pass has none.
 func (h *handover) findRemoval(u model.Suspension) *removal {
 	for _, r := range h.walk.removals {
-		if !r.isPurge() && r.left.Key() == u.Of {
+		if !r.isPurge() && r.orphan.Key() == u.Of {
 			return r
 		}
 	}
@@ -249,8 +249,8 @@ func (h *handover) findUsage() *model.Usage {
 // suspend stops the units of the removals that have not run yet, and returns the units' names.
 func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) {
 	w := h.walk
-	w.outOfTurn.Lock()
-	defer w.outOfTurn.Unlock()
+	w.crossNode.Lock()
+	defer w.crossNode.Unlock()
 	usage := h.findUsage()
 	if usage == nil {
 		return nil
@@ -269,19 +269,19 @@ func (h *handover) suspend(ctx context.Context, ask model.Ask) (names []string) 
 
 // suspendUnits stops the units in d.Stops for removal r, and returns those recorded in the journal.
 func (h *handover) suspendUnits(ctx context.Context, usage *model.Usage, r *removal, d *model.Decision) []string {
-	if err := h.walk.describeStops(ctx, r, d); err != nil {
+	if err := h.walk.snapshotStops(ctx, r, d); err != nil {
 		return nil // the removal reports the error
 	}
 	var names []string
 	for _, unit := range d.Stops {
-		u := model.Suspension{Unit: unit.Name, Of: r.left.Key()}
+		u := model.Suspension{Unit: unit.Name, Of: r.orphan.Key()}
 		isRecorded, err := h.halt(ctx, usage, &u)
 		if !isRecorded {
 			continue
 		}
 		h.suspended = append(h.suspended, u) // even if the stop failed, the successor is still tried
 		names = append(names, u.Unit)
-		if err == nil && r.left.Kind == model.ObjectUnit {
+		if err == nil && r.orphan.Kind == model.ObjectUnit {
 			r.daemon.beforeStop = d
 		}
 	}
@@ -305,8 +305,8 @@ func (h *handover) halt(ctx context.Context, usage *model.Usage, u *model.Suspen
 // resume restarts the stopped units that were not removed, and adds notes to report. Unless force is set, a unit stays
 // stopped if another process has taken its ports.
 func (h *handover) resume(ctx context.Context, force bool, report *model.Result) {
-	h.walk.outOfTurn.Lock()
-	defer h.walk.outOfTurn.Unlock()
+	h.walk.crossNode.Lock()
+	defer h.walk.crossNode.Unlock()
 	for _, u := range h.suspended {
 		if r := h.findRemoval(u); r != nil {
 			if h.walk.hasStatus(r.scheduled.Index, model.Changed, model.WouldRun) {

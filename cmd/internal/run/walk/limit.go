@@ -14,7 +14,7 @@ const tooMany = "the run has too many removals"
 type limit struct {
 	counting sync.Once
 	excess   string // the error message if the limit is exceeded, or ""
-	blamed   string // id of the removal that reports the error
+	failedID string // id of the removal that reports the error
 }
 
 // isOverLimit reports whether the run has more removals than `prune.max` allows. The first call counts them, and happens
@@ -37,7 +37,7 @@ func (w *Walk) describeExcess(ctx context.Context, ask model.Ask) string {
 		if !r.mayAct(ctx, ask) {
 			continue
 		}
-		key := r.left.Key()
+		key := r.orphan.Key()
 		if key.Kind == model.ObjectUnit { // stopping and disabling a unit count as one removal
 			key.Part = model.Whole
 		}
@@ -54,10 +54,10 @@ func (w *Walk) describeExcess(ctx context.Context, ask model.Ask) string {
 // its expiry.
 func (r *removal) countsForLimit() bool {
 	switch {
-	case r.isPurge(), r.left.Part == model.PartParent, r.left.GoesWithAccount:
+	case r.isPurge(), r.orphan.Part == model.PartParent, r.orphan.GoesWithAccount:
 		return false
-	case r.isClosing():
-		return r.walk.removalOf(r.left) == nil
+	case r.isAccountExpiry():
+		return r.walk.removalOf(r.orphan) == nil
 	}
 	return true
 }
@@ -66,8 +66,8 @@ func (r *removal) countsForLimit() bool {
 // succeed after the others, as with a daemon's account.
 func (r *removal) mayAct(ctx context.Context, asking model.Ask) bool {
 	spec, ask := model.Spec(r), r.askBefore(asking)
-	if r.isClosing() { // bypass checkClosing, which calls isOverLimit
-		spec = r.ofType
+	if r.isAccountExpiry() { // bypass checkAccountExpiry, which calls isOverLimit
+		spec = r.typeSpec
 		ask.Departure = &model.Departure{}
 	}
 	d, err := probe(ctx, spec, ask)

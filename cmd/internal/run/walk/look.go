@@ -14,17 +14,17 @@ import (
 // settle cannot know what a resource type's script reads, so a later resource may silently revert its work. An apply
 // therefore rechecks script-implemented resources after the last change.
 
-// looks tracks which resources were checked before the latest change, and so may need a recheck.
-type looks struct {
+// recheckTracker tracks which resources were checked before the latest change, and so may need a recheck.
+type recheckTracker struct {
 	changes atomic.Int64 // number of nodes that made changes
 	seen    []int64      // by node, how many of those changes its last check covered
 }
 
 // noteCheck records that node n is about to be checked.
-func (l *looks) noteCheck(n int) { l.seen[n] = l.changes.Load() }
+func (l *recheckTracker) noteCheck(n int) { l.seen[n] = l.changes.Load() }
 
 // noteResult counts the change that node n made. The node's own change needs no recheck, because a script type verifies it.
-func (l *looks) noteResult(n int, o *model.Result) {
+func (l *recheckTracker) noteResult(n int, o *model.Result) {
 	if o.Status != model.Stable {
 		l.changes.Add(1)
 		l.seen[n]++
@@ -32,11 +32,11 @@ func (l *looks) noteResult(n int, o *model.Result) {
 }
 
 // hasMissedChange reports whether another node made a change after node n was checked.
-func (l *looks) hasMissedChange(n int) bool { return l.seen[n] < l.changes.Load() }
+func (l *recheckTracker) hasMissedChange(n int) bool { return l.seen[n] < l.changes.Load() }
 
-// recallObjects rechecks script-implemented resources from earlier passes if their type has an orphan. The manifest was
+// recheckEarlierScripts rechecks script-implemented resources from earlier passes if their type has an orphan. The manifest was
 // reloaded since, and the type needs the list of declared objects before it removes any.
-func (w *Walk) recallObjects(ctx context.Context) {
+func (w *Walk) recheckEarlierScripts(ctx context.Context) {
 	earlier := w.Schedule.Input.Done
 	if !w.Schedule.IsLast || len(earlier) == 0 || w.opts.Engine.SkipGuards {
 		return
@@ -51,14 +51,14 @@ func (w *Walk) recallObjects(ctx context.Context) {
 		if ctx.Err() != nil || !isEarlier || o.Blocks() {
 			continue
 		}
-		if isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
+		if isLeft[program.KindOf(r.Type)] && schedule.RunsScript(r) {
 			_, _ = w.probeDeclared(ctx, n, w.askAfter(n, &o)) // the final recheck reports any difference
 		}
 	}
 }
 
-// lookAgain rechecks the script-implemented resources that were followed by another change.
-func (w *Walk) lookAgain(ctx context.Context) {
+// recheckScripts rechecks the script-implemented resources that were followed by another change.
+func (w *Walk) recheckScripts(ctx context.Context) {
 	if w.isPlan || !w.Schedule.IsLast {
 		return
 	}
@@ -70,25 +70,25 @@ func (w *Walk) lookAgain(ctx context.Context) {
 	isLookedAt := func(n int) bool {
 		_, isEarlier := earlier[w.Decisions[n].ID]
 		isStale := w.looks.hasMissedChange(n) || (isEarlier && hasActedEarlier)
-		return ctx.Err() == nil && isStale && w.hasProgramSucceeded(n)
+		return ctx.Err() == nil && isStale && w.hasScriptSucceeded(n)
 	}
 	w.beginBatches(ctx, true, isLookedAt)
 	defer w.batches.end()
 	for n := range w.declared {
-		if isLookedAt(n) && w.lookAt(ctx, n) {
+		if isLookedAt(n) && w.recheckScript(ctx, n) {
 			w.opts.Engine.Watch.Finished(n, &w.Decisions[n])
 		}
 	}
 }
 
-// hasProgramSucceeded reports whether resource n is implemented by a script and left its object as declared.
-func (w *Walk) hasProgramSucceeded(n int) bool {
+// hasScriptSucceeded reports whether resource n is implemented by a script and left its object as declared.
+func (w *Walk) hasScriptSucceeded(n int) bool {
 	o := &w.Decisions[n]
-	return hasSucceeded(o) && !isStoppedByGuard(o) && schedule.RunsProgram(w.node(n))
+	return hasSucceeded(o) && !isStoppedByGuard(o) && schedule.RunsScript(w.node(n))
 }
 
-// lookAt rechecks resource n, and reports whether its result changed.
-func (w *Walk) lookAt(ctx context.Context, n int) bool {
+// recheckScript rechecks resource n, and reports whether its result changed.
+func (w *Walk) recheckScript(ctx context.Context, n int) bool {
 	const differs = "at the end of the run it is no longer as declared: "
 	o := &w.Decisions[n]
 	ask := w.askAfter(n, o)

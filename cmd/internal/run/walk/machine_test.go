@@ -293,18 +293,18 @@ func (answers) BeforeChange(context.Context, *model.Resource, *model.Result) {}
 
 func (answers) NoteRemoval(context.Context, model.Object, *model.Result) {}
 
-func (a answers) Hold(r *model.Resource) string {
+func (a answers) FindHoldReason(r *model.Resource) string {
 	if r.ID() == a.undone || r.ID() == a.held {
 		return "its change was undone"
 	}
 	return ""
 }
 
-func (a answers) AwaitsSight(id string) bool { return a.awaitsSight && id == a.undone }
+func (a answers) IsHeldUntilLoginTest(id string) bool { return a.awaitsSight && id == a.undone }
 
-func (a answers) WasUndone(id string) bool { return id == a.undone }
+func (a answers) IsRemovalHeld(id string) bool { return id == a.undone }
 
-func (a answers) FindObjection(context.Context, *model.Result) string { return a.failingCheck }
+func (a answers) FindPruneBlocker(context.Context, *model.Result) string { return a.failingCheck }
 
 func (answers) ConfirmAccess(context.Context) bool { return false }
 

@@ -117,7 +117,7 @@ func (w *Walk) repeatForPackages(ctx context.Context) error {
 	if len(due) == 0 || ctx.Err() != nil {
 		return nil //nolint:nilerr // the caller reports an interrupted run
 	}
-	if w.hasBlockingResult() || w.run.Project.Facts.FindUnsteady(ctx) != "" {
+	if w.hasBlockingResult() || w.run.Project.Facts.FindStale(ctx) != "" {
 		for _, o := range due {
 			w.alertRun(w.node(o.node).ID()+" now needs a change: "+w.explainOvertaking(o),
 				"apply once more, and add require: "+w.node(o.overtaken).ID())
@@ -135,10 +135,10 @@ func (w *Walk) explainOvertaking(o overtaker) string {
 	return "it was processed before " + w.node(o.overtaken).ID() + ", which waited for " + w.node(o.repository).ID()
 }
 
-// doubtOvertakers marks resources as "may run" in a plan if they run ahead of a package that is likely to make them need a
+// markOvertakersMayRun marks resources as "may run" in a plan if they run ahead of a package that is likely to make them need a
 // change, and likewise their subscribers. A saved plan still binds the other overtakers, as after any package that they do
 // not require.
-func (w *Walk) doubtOvertakers(ctx context.Context) {
+func (w *Walk) markOvertakersMayRun(ctx context.Context) {
 	isDoubted := map[int]bool{}
 	for _, o := range w.listOvertakers() {
 		n := o.node
@@ -147,7 +147,7 @@ func (w *Walk) doubtOvertakers(ctx context.Context) {
 		}
 		if w.foundNothingToDo(n) && w.reliesOnAbsence(ctx, n) {
 			isDoubted[n] = true
-			w.doubt(n, o.overtaken, "needs no change now, but may need one after "+w.node(o.overtaken).ID())
+			w.markMayRunAfter(n, o.overtaken, "needs no change now, but may need one after "+w.node(o.overtaken).ID())
 		}
 	}
 	if len(isDoubted) == 0 {
@@ -158,7 +158,7 @@ func (w *Walk) doubtOvertakers(ctx context.Context) {
 		at := slices.IndexFunc(edges, func(e model.Edge) bool { return e.Refresh && isDoubted[e.On] })
 		if at >= 0 && w.kindOf(n) == schedule.KindResource && w.foundNothingToDo(n) {
 			isDoubted[n] = true
-			w.doubt(n, edges[at].On, "if "+w.node(edges[at].On).ID()+" changes")
+			w.markMayRunAfter(n, edges[at].On, "if "+w.node(edges[at].On).ID()+" changes")
 		}
 	}
 }
@@ -173,10 +173,10 @@ func (w *Walk) reliesOnAbsence(ctx context.Context, n int) bool {
 	return err == nil && d.Action == model.ActionRemove
 }
 
-// doubt changes the plan result of node n to "may run", with node on as the cause.
-func (w *Walk) doubt(n, on int, reason string) {
+// markMayRunAfter changes the plan result of node n to "may run", with node on as the cause.
+func (w *Walk) markMayRunAfter(n, on int, reason string) {
 	o := &w.Decisions[n]
-	makeUnsure(o)
+	markMayRun(o)
 	o.Reason = reason
 	o.Pending = true
 	o.IsAmended = true

@@ -48,18 +48,18 @@ func (r *removal) predict(ctx context.Context, asking model.Ask) model.Decision 
 	return d
 }
 
-// Foresee plans resources outside a Walk and returns their results, without recording or displaying anything. opts.Act must
+// Predict plans resources outside a Walk and returns their results, without recording or displaying anything. opts.Act must
 // be engine.Preview or a wrapper around it.
-func Foresee(ctx context.Context, plan *model.Plan, opts engine.Options) []model.Result {
+func Predict(ctx context.Context, plan *model.Plan, opts engine.Options) []model.Result {
 	opts.Journal = engine.NoJournal{}
 	opts.Now = time.Now
 	results, _ := engine.Run(ctx, plan, opts) // only a journal or a saved plan can cause an error
 	return results
 }
 
-// foreseeRest plans the nodes not processed yet, and stores the results in w.foreseen. Later calls do nothing.
-func (w *Walk) foreseeRest(ctx context.Context, skipGuards bool) {
-	if w.foreseen != nil {
+// planRemaining plans the nodes not processed yet, and stores the results in w.foreseen. Later calls do nothing.
+func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
+	if w.predictedResults != nil {
 		return
 	}
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
@@ -67,5 +67,5 @@ func (w *Walk) foreseeRest(ctx context.Context, skipGuards bool) {
 		return engine.Preview(ctx, t)
 	}
 	plan := &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: w.opts.Memory, Done: w.listEnded()}
-	w.foreseen = Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
+	w.predictedResults = Predict(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
 }

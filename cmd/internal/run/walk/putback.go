@@ -19,20 +19,20 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 	if len(w.removals) == 0 || w.pruneNow || !leavesPlaceEmpty(o) {
 		return
 	}
-	w.outOfTurn.Lock()
-	defer w.outOfTurn.Unlock()
+	w.crossNode.Lock()
+	defer w.crossNode.Unlock()
 	var back []string
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
 		r := w.removalAt(earlier)
-		if r == nil || !r.hasMadeRoomInVain(n) {
+		if r == nil || !r.wasRemovedInVain(n) {
 			continue
 		}
-		if err := r.takeBack(ctx); err != nil {
-			o.Warn(r.left.String() + " was removed to make room, and is not back: " + err.Error())
+		if err := r.restore(ctx); err != nil {
+			o.Warn(r.orphan.String() + " was removed to make room, and is not back: " + err.Error())
 			continue
 		}
 		r.waiting = waitFor(failedResource, o.ID, "has failed")
-		back = append(back, r.left.String())
+		back = append(back, r.orphan.String())
 	}
 	if len(back) > 0 {
 		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
@@ -43,27 +43,27 @@ func (w *Walk) putBack(ctx context.Context, n int, o *model.Result) {
 // them and the checkout does not provide them.
 func (w *Walk) putBackNeeded(ctx context.Context, n int, o *model.Result) {
 	hasMadeRoom := func(r *removal) bool {
-		return r != nil && !r.isPurge() && r.left.IsInTheWay && slices.Contains(r.scheduled.Replacements, n)
+		return r != nil && !r.isPurge() && r.orphan.IsInTheWay && slices.Contains(r.scheduled.Replacements, n)
 	}
 	if !slices.ContainsFunc(w.removals, hasMadeRoom) {
 		return
 	}
-	w.outOfTurn.Lock()
-	defer w.outOfTurn.Unlock()
+	w.crossNode.Lock()
+	defer w.crossNode.Unlock()
 	for _, earlier := range slices.Backward(w.Schedule.Manifest.Order) {
 		r := w.removalAt(earlier)
-		if !hasMadeRoom(r) || r.undo == nil || w.records.Options.Exists(r.left.Name) {
+		if !hasMadeRoom(r) || r.undo == nil || w.records.Options.Exists(r.orphan.Name) {
 			continue
 		}
-		user, _, _ := w.findUsers(ctx, model.Ask{}, r.left) // the service reports any error itself
+		user, _, _ := w.findUsers(ctx, model.Ask{}, r.orphan) // the service reports any error itself
 		if user == "" {
 			continue
 		}
-		if err := r.takeBack(ctx); err != nil {
-			o.Warn(user + " needs " + r.left.Name + ", which was removed to make room, and is not back: " + err.Error())
+		if err := r.restore(ctx); err != nil {
+			o.Warn(user + " needs " + r.orphan.Name + ", which was removed to make room, and is not back: " + err.Error())
 			continue
 		}
-		note := user + " needs " + r.left.Name + ", so settle has put it back"
+		note := user + " needs " + r.orphan.Name + ", so settle has put it back"
 		if o.Status == model.Changed {
 			note += "; delete that file before you deploy a commit that adds it to the checkout"
 		}
@@ -78,15 +78,15 @@ func leavesPlaceEmpty(o *model.Result) bool {
 	return o.Stop != nil && o.Status != model.Changed
 }
 
-// hasMadeRoomInVain reports whether r removed its object to make room for node n, and no replacement was created.
-func (r *removal) hasMadeRoomInVain(n int) bool {
+// wasRemovedInVain reports whether r removed its object to make room for node n, and no replacement was created.
+func (r *removal) wasRemovedInVain(n int) bool {
 	replacements := r.scheduled.Replacements
 	hasActed := func(n int) bool { return r.walk.hasStatus(n, model.Changed) }
 	return r.undo != nil && slices.Contains(replacements, n) && !slices.ContainsFunc(replacements, hasActed)
 }
 
-// takeBack restores the removed object and its ownership record. It makes one attempt, even after a signal.
-func (r *removal) takeBack(ctx context.Context) error {
+// restore restores the removed object and its ownership record. It makes one attempt, even after a signal.
+func (r *removal) restore(ctx context.Context) error {
 	resume := r.walk.batches.pause()
 	defer resume()
 	undo := r.undo
@@ -94,7 +94,7 @@ func (r *removal) takeBack(ctx context.Context) error {
 	if err := undo(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
-	return r.walk.ledger.Put(r.left.Creation)
+	return r.walk.ledger.Put(r.orphan.Creation)
 }
 
 // backUpRecord saves an ownership record in the backup, so that settle restore restores it along with the file.

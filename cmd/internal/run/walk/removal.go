@@ -17,8 +17,8 @@ import (
 type removal struct {
 	walk      *Walk
 	scheduled *schedule.Removal
-	left      *prune.Leftover // the orphan; nil for a purge
-	ofType    model.Spec
+	orphan    *prune.Leftover // the orphan; nil for a purge
+	typeSpec  model.Spec
 	resource  model.Resource // the node that represents the removal
 
 	kept    prune.Stay // why the last Check kept the object
@@ -29,14 +29,14 @@ type removal struct {
 	keepsGate  bool           // Prospects.KeepsGate from the last Check
 
 	daemon    daemon
-	predicted *model.Decision             // cache for isLeaving
+	predicted *model.Decision             // cache for isBeingRemoved
 	early     *model.Result               // result of a purge that ran early; see retryAfterPurges
 	undo      func(context.Context) error // restores the removed object; see model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
 	node := w.node(scheduled.Index)
-	r := &removal{walk: w, scheduled: scheduled, left: scheduled.Of, ofType: node.Spec, resource: *node}
+	r := &removal{walk: w, scheduled: scheduled, orphan: scheduled.Orphan, typeSpec: node.Spec, resource: *node}
 	if !r.isPurge() {
 		r.resource.Spec = r
 	}
@@ -60,16 +60,16 @@ func (w *Walk) removalOf(l *prune.Leftover) *removal {
 	return w.removalAt(scheduled.Index)
 }
 
-func (r *removal) isPurge() bool { return r.left == nil }
+func (r *removal) isPurge() bool { return r.orphan == nil }
 
-func (r *removal) isClosing() bool { return r.scheduled.Closes }
+func (r *removal) isAccountExpiry() bool { return r.scheduled.ExpiresAccount }
 
 // object returns the object to remove, or the zero Object for a purge.
 func (r *removal) object() model.Object {
 	if r.isPurge() {
 		return model.Object{}
 	}
-	return r.left.Object
+	return r.orphan.Object
 }
 
 // result returns the removal's result, or nil if it has not finished.
@@ -82,21 +82,21 @@ func (r *removal) wait(stay prune.Stay) model.Result {
 }
 
 // About implements model.Spec by delegating to the resource type's removal step.
-func (r *removal) About() model.About { return r.ofType.About() }
+func (r *removal) About() model.About { return r.typeSpec.About() }
 
 // Check calls the resource type to find out whether the object exists, and then applies the rules in stay.go that may keep
 // it.
 func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	switch {
-	case r.isClosing():
-		return r.checkClosing(ctx, ask)
+	case r.isAccountExpiry():
+		return r.checkAccountExpiry(ctx, ask)
 	case r.daemon.beforeStop != nil:
 		return *r.daemon.beforeStop, nil
-	case r.walk.ledger.IsDropped(r.left.Key()):
+	case r.walk.ledger.IsDropped(r.orphan.Key()):
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.traceGone(nil)}, nil
 	}
 	ask.Departure = r.describeDeparture(ctx, ask)
-	d, err := r.ofType.Check(ctx, ask)
+	d, err := r.typeSpec.Check(ctx, ask)
 	r.stops = d.Stops
 	r.endsLogins = d.Closes
 	r.keepsGate = d.KeepsGate
@@ -122,7 +122,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Traces = r.traceGone(traces)
 	case d.Act:
 		d.Reason = r.explain(ask, d.Reason)
-		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.left.Object})
+		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.orphan.Object})
 		d.Notes = slices.Concat(d.Notes, r.scheduled.Notes)
 		d.Leaves = append(d.Leaves, r.respell(d.Leaves)...)
 	}
@@ -134,8 +134,8 @@ func isGone(d *model.Decision) bool { return !d.Act && d.Keep == "" && len(d.Unr
 
 // Run removes the object.
 func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	effect, err := r.ofType.Run(ctx, stage)
-	if r.isClosing() { // expiring an account keeps its ownership record
+	effect, err := r.typeSpec.Run(ctx, stage)
+	if r.isAccountExpiry() { // expiring an account keeps its ownership record
 		return effect, err
 	}
 	if r.daemon.beforeStop != nil || r.daemon.isLeftStopped { // stopping the unit earlier counts as part of this removal
@@ -165,7 +165,7 @@ func (r *removal) traceGone(ofType []model.Trace) (traces []model.Trace) {
 			traces = append(traces, t)
 		}
 	}
-	return append(traces, model.Trace{Object: r.left.Object, Part: r.left.Part, How: model.TraceGone})
+	return append(traces, model.Trace{Object: r.orphan.Object, Part: r.orphan.Part, How: model.TraceGone})
 }
 
 // respell returns copies of a removal's planned outcomes under each other name of its path, including those for files that
@@ -191,14 +191,14 @@ func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 // the removal runs before.
 func (r *removal) explain(ask model.Ask, ofType string) string {
 	reason := "no longer in the manifest"
-	if r.left.OffBy.Property != "" {
-		reason = "its condition no longer holds: " + r.left.OffBy.Condition
+	if r.orphan.OffBy.Property != "" {
+		reason = "its condition no longer holds: " + r.orphan.OffBy.Condition
 	}
-	isNamed := strings.Contains(ask.ID, r.left.Name) || prune.IsAccess(r.left.Creation)
-	if isLoginKey(r.ofType) && ofType != "" { // the type's reason says whose key is removed
+	isNamed := strings.Contains(ask.ID, r.orphan.Name) || prune.IsAccess(r.orphan.Creation)
+	if isLoginKey(r.typeSpec) && ofType != "" { // the type's reason says whose key is removed
 		reason = ofType + ": " + reason
 	} else if !isNamed {
-		reason = r.left.String() + ": " + reason
+		reason = r.orphan.String() + ": " + reason
 	}
 	if ask.Preview && r.scheduled.Early.ID != "" {
 		reason += "; goes before " + r.scheduled.Early.ID
@@ -206,9 +206,9 @@ func (r *removal) explain(ask model.Ask, ofType string) string {
 	return reason
 }
 
-// askTwin checks whether the resource scheduled.Twin may declare the removed object under another spelling, and returns a
+// checkOtherSpelling checks whether the resource scheduled.Twin may declare the removed object under another spelling, and returns a
 // message fragment if so, or "". A type with knowsSpellings detects that itself, unless a guard skipped the resource.
-func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings bool) string {
+func (r *removal) checkOtherSpelling(ctx context.Context, ask model.Ask, knowsSpellings bool) string {
 	w := r.walk
 	twin := w.node(r.scheduled.Twin)
 	if knowsSpellings && !twin.Spec.About().Guarded {
@@ -220,7 +220,7 @@ func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings boo
 	} else {
 		found, _ = probe(ctx, twin.Spec, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards}) // the resource reports any error when it is processed
 	}
-	isForeign := func(t model.Trace) bool { return t.Kind == r.left.Kind && t.How == model.TraceFound }
+	isForeign := func(t model.Trace) bool { return t.Kind == r.orphan.Kind && t.How == model.TraceFound }
 	if !knowsSpellings && slices.ContainsFunc(found.Traces, isForeign) {
 		return "finds an object that settle has not created, which may be this one in another spelling"
 	}
@@ -231,9 +231,9 @@ func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings boo
 	return ""
 }
 
-// isLeaving reports whether this run removes object o.
-func (w *Walk) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
-	at := slices.IndexFunc(w.removals, func(r *removal) bool { return !r.isPurge() && r.left.Object == o })
+// isBeingRemoved reports whether this run removes object o.
+func (w *Walk) isBeingRemoved(ctx context.Context, ask model.Ask, o model.Object) bool {
+	at := slices.IndexFunc(w.removals, func(r *removal) bool { return !r.isPurge() && r.orphan.Object == o })
 	if at < 0 {
 		return false
 	}

@@ -21,9 +21,9 @@ type progress struct {
 	declared int             // number of finished declared resources
 }
 
-// follow wraps shown in a Watch that also records results in w.progress. A directory and its purge are displayed as one
+// trackResults wraps shown in a Watch that also records results in w.progress. A directory and its purge are displayed as one
 // resource, which finishes with the purge.
-func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
+func (w *Walk) trackResults(ctx context.Context, shown engine.Watch) engine.Watch {
 	if len(w.Schedule.Nodes) == len(w.declared) {
 		return shown
 	}
@@ -77,7 +77,7 @@ func (w *Walk) noteResult(n int, o *model.Result) {
 	p.results[n] = o
 	if w.kindOf(n) == schedule.KindResource {
 		p.declared++
-		if prune.IsStopped(o) || mayBeStopped(o) {
+		if prune.IsStoppedByOnlyif(o) || mayBeStopped(o) {
 			p.guarded = append(p.guarded, n)
 		}
 	}

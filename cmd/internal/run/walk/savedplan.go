@@ -17,7 +17,7 @@ func (w *Walk) chooseAct(n int) engine.Act {
 	if r == nil || w.isPlan {
 		return w.opts.Engine.Act
 	}
-	if r.isClosing() || r.goesWithShownAccount() {
+	if r.isAccountExpiry() || r.goesWithShownAccount() {
 		return engine.Apply
 	}
 	return w.opts.Engine.Act
@@ -25,23 +25,23 @@ func (w *Walk) chooseAct(n int) engine.Act {
 
 // goesWithShownAccount reports whether r removes a group membership of an account whose removal the saved plan showed.
 func (r *removal) goesWithShownAccount() bool {
-	if r.isPurge() || !r.left.GoesWithAccount {
+	if r.isPurge() || !r.orphan.GoesWithAccount {
 		return false
 	}
 	return slices.ContainsFunc(r.walk.removals, func(other *removal) bool {
-		removesUser := other.object().Kind == model.ObjectUser && !other.isClosing()
-		return removesUser && other.left.ID == r.left.ID && r.walk.wasShown(other.resource.ID())
+		removesUser := other.object().Kind == model.ObjectUser && !other.isAccountExpiry()
+		return removesUser && other.orphan.ID == r.orphan.ID && r.walk.wasShown(other.resource.ID())
 	})
 }
 
-// isUnplannedClosing reports whether the run follows a saved plan that showed neither this account's expiry nor its
+// isUnplannedExpiry reports whether the run follows a saved plan that showed neither this account's expiry nor its
 // removal.
-func (r *removal) isUnplannedClosing() bool {
+func (r *removal) isUnplannedExpiry() bool {
 	w := r.walk
 	if !w.run.HasSavedPlan || w.wasShown(r.resource.ID()) {
 		return false
 	}
-	return !slices.ContainsFunc(w.Schedule.ListRemovalIDs(r.left), w.wasShown)
+	return !slices.ContainsFunc(w.Schedule.ListRemovalIDs(r.orphan), w.wasShown)
 }
 
 func (w *Walk) wasShown(id string) bool {

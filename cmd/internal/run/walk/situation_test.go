@@ -269,7 +269,7 @@ func (s situation) describe(m *machine, creations []*model.Creation) prune.Optio
 	same := func(text string) string { return text }
 	opts := prune.Options{
 		Whole: s.makeManifest(m), Types: s.makeTypes(m), Prune: true, Confirmed: s.isConfirmed, Now: 1,
-		Redact: same, Real: same, Exists: files.Exists, Others: func() [][]byte { return nil },
+		Redact: same, EvalSymlinks: same, Exists: files.Exists, Others: func() [][]byte { return nil },
 		Sum: func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) },
 	}
 	var earlier []model.Result

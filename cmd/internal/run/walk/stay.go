@@ -41,11 +41,11 @@ const (
 // may check another removal.
 func listKeepRules() []keepRule {
 	return []keepRule{
-		findTwin,             // a resource may declare the object under another spelling
-		findHeldGate,         // removing this firewall rule was rolled back before
-		findObjectionOfType,  // for example, someone has edited the file
+		findOtherSpelling,    // a resource may declare the object under another spelling
+		findHeldFirewallRule, // removing this firewall rule was rolled back before
+		findKeptByType,       // for example, someone has edited the file
 		findStayingDependent, // another orphan that depends on this object is still in use
-		findUser,             // a declared resource runs this program, or runs as this account
+		findUsingResource,    // a declared resource runs this program, or runs as this account
 		findOwningPackage,    // the path now belongs to an installed package
 	}
 }
@@ -61,11 +61,11 @@ var waitRules = []waitRule{
 	{find: findUndoneChange, then: skip, despitePruneNow: true},
 	{find: findFailedResource, then: wait},
 	{find: findStoppedResource, then: wait},
-	{find: findForeseenFailure, then: wait},
-	{find: findPossibleFailure, then: doubtForResource},
-	{find: findPossibleStop, then: doubtForResource},
+	{find: findPredictedFailure, then: wait},
+	{find: findPossibleFailure, then: mayRunForResource},
+	{find: findPossibleStop, then: mayRunForResource},
 	{find: findFailedCheck, then: wait},
-	{find: findCheckToPass, then: doubt},
+	{find: findCheckToPass, then: mayRun},
 }
 
 // accessRules delay the removal of a person's group membership or ssh keys. Access must be revoked even while other
@@ -73,7 +73,7 @@ var waitRules = []waitRule{
 var accessRules = []waitRule{
 	{find: findOwnUndoneChange, then: skip, despitePruneNow: true},
 	{find: whenLockingOut(findFailedCheck), then: wait},
-	{find: whenLockingOut(findCheckToPass), then: doubt},
+	{find: whenLockingOut(findCheckToPass), then: mayRun},
 }
 
 // failedAccessRules replace accessRules while a failing resource may lock out the other admins.
@@ -88,7 +88,7 @@ type checkedRemoval struct {
 	ask      model.Ask
 	decision *model.Decision
 	err      error          // from the type's Check, or from a rule that queried the machine
-	packages []model.Object // packages that contain the path; set by findUser
+	packages []model.Object // packages that contain the path; set by findUsingResource
 }
 
 // findStay returns the reason from the first rule that keeps the object.
@@ -108,14 +108,14 @@ func isInUse(stay prune.Stay) bool {
 	return stay.Why == dependentStays || stay.Why == usedByResource || stay.Why == ownedByPackage
 }
 
-// findTwin keeps the object if a declared resource may manage it under another spelling: that resource found a similar
+// findOtherSpelling keeps the object if a declared resource may manage it under another spelling: that resource found a similar
 // object, or was skipped by its guard. In older editions the rule may only add a note.
-func findTwin(ctx context.Context, c *checkedRemoval) prune.Stay {
+func findOtherSpelling(ctx context.Context, c *checkedRemoval) prune.Stay {
 	r := c.removal
 	if r.scheduled.Twin < 0 || !c.decision.Act {
 		return prune.Stay{}
 	}
-	finding := r.askTwin(ctx, c.ask, c.decision.KnowsSpellings)
+	finding := r.checkOtherSpelling(ctx, c.ask, c.decision.KnowsSpellings)
 	if finding == "" {
 		return prune.Stay{}
 	}
@@ -127,17 +127,17 @@ func findTwin(ctx context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{Why: respelled, ID: id, Text: id + " " + finding}
 }
 
-// findHeldGate keeps a firewall rule whose removal was rolled back. It overrides the firewall type's own message, which
+// findHeldFirewallRule keeps a firewall rule whose removal was rolled back. It overrides the firewall type's own message, which
 // would advise `force` because the successor rule, blocked by an undo hold, is missing.
-func findHeldGate(_ context.Context, c *checkedRemoval) prune.Stay {
+func findHeldFirewallRule(_ context.Context, c *checkedRemoval) prune.Stay {
 	w, resource := c.removal.walk, &c.removal.resource
-	if !c.decision.KeepsGate || w.whole.Access == nil || !w.opts.Supervisor.WasUndone(resource.ID()) {
+	if !c.decision.KeepsGate || w.whole.Access == nil || !w.opts.Supervisor.IsRemovalHeld(resource.ID()) {
 		return prune.Stay{}
 	}
 	return prune.Stay{Why: undoneChange, Text: "its removal was undone, and would close ssh"}
 }
 
-func findObjectionOfType(_ context.Context, c *checkedRemoval) prune.Stay {
+func findKeptByType(_ context.Context, c *checkedRemoval) prune.Stay {
 	if c.decision.Keep == "" {
 		return prune.Stay{}
 	}
@@ -151,17 +151,17 @@ func findStayingDependent(_ context.Context, c *checkedRemoval) prune.Stay {
 	r := c.removal
 	for _, before := range r.scheduled.Before {
 		other := r.walk.removalAt(before.Index)
-		if isInUse(other.kept) && slices.Contains(other.left.After, r.left.ID) {
-			return prune.Stay{Why: dependentStays, ID: other.left.ID, Text: other.left.ID + " is left behind, and depends on it"}
+		if isInUse(other.kept) && slices.Contains(other.orphan.After, r.orphan.ID) {
+			return prune.Stay{Why: dependentStays, ID: other.orphan.ID, Text: other.orphan.ID + " is left behind, and depends on it"}
 		}
 	}
 	return prune.Stay{}
 }
 
-// findUser keeps an object that a declared resource still uses. It ignores lines and blocks, whose file stays anyway, and
+// findUsingResource keeps an object that a declared resource still uses. It ignores lines and blocks, whose file stays anyway, and
 // paths that must make room for a declared resource.
-func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
-	left := c.removal.left
+func findUsingResource(ctx context.Context, c *checkedRemoval) prune.Stay {
+	left := c.removal.orphan
 	isRefusedAccount := c.err != nil && left.Kind == model.ObjectUser // for example, because a unit's processes run as the user
 	if !c.isDue() && !isRefusedAccount || model.IsPiece(left.Part) || left.IsInTheWay {
 		return prune.Stay{}
@@ -176,11 +176,11 @@ func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
 	return prune.Stay{Why: usedByResource, ID: id, Text: id + " still needs it"}
 }
 
-// findOwningPackage keeps a path that belongs to a package that stays installed. It must come after findUser, which sets
+// findOwningPackage keeps a path that belongs to a package that stays installed. It must come after findUsingResource, which sets
 // c.packages.
 func findOwningPackage(ctx context.Context, c *checkedRemoval) prune.Stay {
 	for _, o := range c.packages {
-		if !c.removal.walk.isLeaving(ctx, c.ask, o) {
+		if !c.removal.walk.isBeingRemoved(ctx, c.ask, o) {
 			return prune.Stay{Why: ownedByPackage, Text: "it belongs to the " + o.String() + " now"}
 		}
 	}
@@ -197,7 +197,7 @@ func findExcess(ctx context.Context, d *dueRemoval) prune.Stay {
 
 // findUndoneChange applies if an undo hold, which blocks reapplying a rolled-back change, covers the removal.
 func findUndoneChange(_ context.Context, d *dueRemoval) prune.Stay {
-	why := d.walk.opts.Supervisor.Hold(&d.removal.resource)
+	why := d.walk.opts.Supervisor.FindHoldReason(&d.removal.resource)
 	if why == "" {
 		return prune.Stay{}
 	}
@@ -206,7 +206,7 @@ func findUndoneChange(_ context.Context, d *dueRemoval) prune.Stay {
 
 // findOwnUndoneChange applies only if this same removal was rolled back.
 func findOwnUndoneChange(ctx context.Context, d *dueRemoval) prune.Stay {
-	if !d.walk.opts.Supervisor.WasUndone(d.result.ID) {
+	if !d.walk.opts.Supervisor.IsRemovalHeld(d.result.ID) {
 		return prune.Stay{}
 	}
 	return findUndoneChange(ctx, d)
@@ -226,18 +226,18 @@ func findFailedResource(ctx context.Context, d *dueRemoval) prune.Stay {
 
 // findStoppedResource delays a removal if `onlyif` skipped its successor, for example because a configuration test failed.
 func findStoppedResource(ctx context.Context, d *dueRemoval) prune.Stay {
-	id := d.walk.findStopped(ctx, d.ask, d.removal, prune.IsStopped)
+	id := d.walk.findStopped(ctx, d.ask, d.removal, prune.IsStoppedByOnlyif)
 	return waitFor(stoppedByGuard, id, "is stopped by its onlyif")
 }
 
-// findForeseenFailure delays a removal that runs before declared resources if a later resource is predicted to fail.
-func findForeseenFailure(ctx context.Context, d *dueRemoval) prune.Stay {
+// findPredictedFailure delays a removal that runs before declared resources if a later resource is predicted to fail.
+func findPredictedFailure(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
 	}
 	w := d.walk
-	w.foreseeRest(ctx, d.ask.SkipGuards)
-	return waitFor(foreseenFailure, w.findFailure(d.removal, w.listForeseenFailures(), willFail), "would fail")
+	w.planRemaining(ctx, d.ask.SkipGuards)
+	return waitFor(foreseenFailure, w.findFailure(d.removal, w.listPredictedFailures(), willFail), "would fail")
 }
 
 // findPossibleFailure applies if a plan cannot predict whether a resource will fail, such as a package that is missing from
@@ -265,7 +265,7 @@ func findFailedCheck(ctx context.Context, d *dueRemoval) prune.Stay {
 	if d.walk.isPlan || d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
 	}
-	return waitFor(failedCheck, d.walk.opts.Supervisor.FindObjection(ctx, d.result), "fails")
+	return waitFor(failedCheck, d.walk.opts.Supervisor.FindPruneBlocker(ctx, d.result), "fails")
 }
 
 // findCheckToPass is findFailedCheck for a plan, whose changes may still fix the health check.
@@ -273,7 +273,7 @@ func findCheckToPass(ctx context.Context, d *dueRemoval) prune.Stay {
 	if !d.walk.isPlan || d.removal.scheduled.IsFollowed {
 		return prune.Stay{}
 	}
-	id := d.walk.opts.Supervisor.FindObjection(ctx, d.result)
+	id := d.walk.opts.Supervisor.FindPruneBlocker(ctx, d.result)
 	if id == "" || d.result.Status != model.WouldRun {
 		return prune.Stay{}
 	}

@@ -30,10 +30,10 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	o, rest := w.checkNode(ctx, t)
 	if rest == nil {
 		w.failOnWarnings(t.Resource, &o)
-		w.confirm(t.Resource, &o)
+		w.recordUnchanged(t.Resource, &o)
 	}
-	w.doubtPurge(&t, &o)
-	if w.putOff(ctx, &t, &o, rest != nil) {
+	w.markPurgeMayRun(&t, &o)
+	if w.delayRemoval(ctx, &t, &o, rest != nil) {
 		return o, nil
 	}
 	if rest != nil {
@@ -41,7 +41,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 			return *refused, nil
 		}
 	}
-	w.doubtForFact(&t, &o)
+	w.markMayRunForFact(&t, &o)
 	w.handover.announce(ctx, &t, &o)
 	w.putBack(ctx, t.Index, &o)
 	if rest == nil {
@@ -63,7 +63,7 @@ func (w *Walk) checkNode(ctx context.Context, t engine.Task) (model.Result, engi
 
 // admit returns a result if a node that needs a change must not start, or nil.
 func (w *Walk) admit(ctx context.Context, t *engine.Task) *model.Result {
-	if waiting := w.putOffReboot(ctx, t); waiting != nil {
+	if waiting := w.delayReboot(ctx, t); waiting != nil {
 		return waiting
 	}
 	if t.Resource.Spec.About().Check {
@@ -95,15 +95,15 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.stage = stage
 
 	t.superviseChange(ctx)
-	w.askGuards(ctx, t.task.Resource.Removal)
-	stops := w.handover.before(ctx, t)
+	w.recheckGuards(ctx, t.task.Resource.Removal)
+	stops := w.handover.stopBeforeAttempt(ctx, t)
 	t.attempt(ctx)
 	if w.handover.stopForRetry(ctx, t) {
 		stops.areNeeded = true
 		t.attempt(ctx)
 	}
 	t.retryAfterPurges(ctx)
-	w.handover.after(ctx, t, stops)
+	w.handover.resumeOrNote(ctx, t, stops)
 	w.putBack(ctx, t.task.Index, &t.result)
 	t.noteStaleFact()
 	w.looks.noteResult(t.task.Index, &t.result)
@@ -114,7 +114,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 // them afterwards.
 func (t *turn) attempt(ctx context.Context) {
 	w := t.walk
-	step, isDescribed := t.describeChange(ctx)
+	step, isDescribed := t.snapshotChange(ctx)
 	if !isDescribed {
 		return
 	}
@@ -128,7 +128,7 @@ func (t *turn) attempt(ctx context.Context) {
 	w.failOnWarnings(t.task.Resource, &t.result)
 
 	ledgerErr := w.ledger.Conclude(intent, &t.result)
-	recorderErr := w.run.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces))
+	recorderErr := w.run.Recorder.EndStep(ctx, step, &t.result, len(t.checked.Traces))
 	journalErr := t.oweRestarts()
 	t.result.Stop = cmp.Or(t.result.Stop, ledgerErr, recorderErr, journalErr)
 }
@@ -174,7 +174,7 @@ func (w *Walk) waitUntilAlone() (end func()) {
 // prepare fills in the run-wide parts of t.Ask, such as the lookups for object owners and cached guard results.
 func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	t.Ask.Owner = w.owners[t.Resource.Type]
-	t.Ask.Proof = w.ledger.FindProof
+	t.Ask.Proof = w.ledger.FindFingerprint
 	t.Ask.NeedsReversal = w.run.NeedsReversal()
 	if schedule.Purges(t.Resource) {
 		typ := t.Resource.Type
@@ -183,11 +183,11 @@ func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
 	if r := w.removalAt(t.Index); r != nil {
 		t.Resource = &r.resource
 		if r.object().Kind == model.ObjectUser {
-			t.Ask.Owner = w.spareUsed(ctx, t.Ask, model.ObjectGroup)
+			t.Ask.Owner = w.treatUsersAsOwners(ctx, t.Ask, model.ObjectGroup)
 		}
 	}
 	if w.kindOf(t.Index) == schedule.KindPurge {
-		t.Ask.Owner = w.spareUsed(ctx, t.Ask, model.ObjectPath)
+		t.Ask.Owner = w.treatUsersAsOwners(ctx, t.Ask, model.ObjectPath)
 	}
 	if w.opts.Guards != nil {
 		t.Ask.Recall = w.opts.Guards.Recall
@@ -206,8 +206,8 @@ func (w *Walk) failOnWarnings(r *model.Resource, o *model.Result) {
 	o.Reason = o.Warnings[0] + " (--strict)"
 }
 
-// confirm writes the ownership records for a resource that needs no change.
-func (w *Walk) confirm(r *model.Resource, o *model.Result) {
+// recordUnchanged writes the ownership records for a resource that needs no change.
+func (w *Walk) recordUnchanged(r *model.Resource, o *model.Result) {
 	if o.Status == model.Stable && len(o.Traces) > 0 {
 		o.Stop = w.ledger.Confirm(r, o.Traces)
 	}

@@ -13,22 +13,22 @@ import (
 type Supervisor interface {
 	// BeforeChange is called after a resource's Check, before anything is changed for it.
 	BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result)
-	// Hold returns a message fragment if an undo hold blocks r, or "".
-	Hold(r *model.Resource) string
-	// NoteRemoval is called for each removal that would make a change, before Hold and WasUndone.
+	// FindHoldReason returns a message fragment if an undo hold blocks r, or "".
+	FindHoldReason(r *model.Resource) string
+	// NoteRemoval is called for each removal that would make a change, before Hold and IsRemovalHeld.
 	NoteRemoval(ctx context.Context, left model.Object, checked *model.Result)
-	// AwaitsSight reports whether an undo hold blocks the resource until a person runs an apply, which can detect a
+	// IsHeldUntilLoginTest reports whether an undo hold blocks the resource until a person runs an apply, which can detect a
 	// lockout. Revoking a removed user's access must not wait that long.
-	AwaitsSight(id string) bool
-	// WasUndone reports whether the removal with this id would repeat a rolled-back change.
-	WasUndone(id string) bool
-	// FindObjection returns the id of a failing health check that should delay a removal, or "". The result is reused for
+	IsHeldUntilLoginTest(id string) bool
+	// IsRemovalHeld reports whether the removal with this id would repeat a rolled-back change.
+	IsRemovalHeld(id string) bool
+	// FindPruneBlocker returns the id of a failing health check that should delay a removal, or "". The result is reused for
 	// later removals of plain files.
-	FindObjection(ctx context.Context, checked *model.Result) string
+	FindPruneBlocker(ctx context.Context, checked *model.Result) string
 	// ConfirmAccess reports whether the `access` key's login test would detect and roll back a lockout. It may run that
 	// test.
 	ConfirmAccess(ctx context.Context) bool
-	// BeforeReboot is like FindObjection, for a reboot. If no health check fails, it marks the run as verified.
+	// BeforeReboot is like FindPruneBlocker, for a reboot. If no health check fails, it marks the run as verified.
 	BeforeReboot(ctx context.Context) (string, error)
 }
 
@@ -37,14 +37,14 @@ func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 	if t.Resource.Removal {
 		return nil
 	}
-	if why := w.opts.Supervisor.Hold(t.Resource); why != "" {
+	if why := w.opts.Supervisor.FindHoldReason(t.Resource); why != "" {
 		return &model.Result{ID: t.ID, Status: model.Skipped, Reason: why}
 	}
 	return nil
 }
 
-// putOffReboot returns a result if a reboot must wait because the run caused a regression, or nil.
-func (w *Walk) putOffReboot(ctx context.Context, t *engine.Task) *model.Result {
+// delayReboot returns a result if a reboot must wait because the run caused a regression, or nil.
+func (w *Walk) delayReboot(ctx context.Context, t *engine.Task) *model.Result {
 	if !t.Resource.Spec.About().Reboots {
 		return nil
 	}
@@ -68,18 +68,18 @@ func (t *turn) superviseChange(ctx context.Context) {
 	}
 }
 
-// describeChange takes the rollback snapshots for the node's change. On error it marks the node as failed and returns
+// snapshotChange takes the rollback snapshots for the node's change. On error it marks the node as failed and returns
 // false.
-func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
+func (t *turn) snapshotChange(ctx context.Context) (undo.Pending, bool) {
 	w := t.walk
 	var left []model.Object
 	if r := w.removalAt(t.task.Index); r != nil && !r.isPurge() {
-		left = append(left, r.left.Object)
+		left = append(left, r.orphan.Object)
 	}
 	var step undo.Pending
 	err := t.watchUnits(ctx)
 	if err == nil {
-		step, err = w.run.Recorder.Intend(ctx, w.Schedule.Manifest, t.task.Index, &t.checked, left...)
+		step, err = w.run.Recorder.BeginStep(ctx, w.Schedule.Manifest, t.task.Index, &t.checked, left...)
 	}
 	if err != nil {
 		t.result = model.Result{ID: t.task.ID, Status: model.Failed, Ignored: t.task.Resource.IgnoreFailure, Acted: true}
@@ -106,16 +106,16 @@ func (t *turn) watchUnits(ctx context.Context) error {
 	return w.units.err
 }
 
-// describeStops takes rollback snapshots of a removal's units before they are stopped for a successor, because the removal
+// snapshotStops takes rollback snapshots of a removal's units before they are stopped for a successor, because the removal
 // itself may never run.
-func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision) error {
+func (w *Walk) snapshotStops(ctx context.Context, r *removal, d *model.Decision) error {
 	stop := model.Result{Status: model.Changed}
 	stop.Reversal = &model.Reversal{Subjects: listUnits(d.Reversal)}
-	step, err := w.run.Recorder.Intend(ctx, w.Schedule.Manifest, r.scheduled.Index, &stop)
+	step, err := w.run.Recorder.BeginStep(ctx, w.Schedule.Manifest, r.scheduled.Index, &stop)
 	if err != nil {
 		return err
 	}
-	return w.run.Recorder.Conclude(ctx, step, &stop, 0)
+	return w.run.Recorder.EndStep(ctx, step, &stop, 0)
 }
 
 // listUnits returns the units among the objects that r rolls back. r may be nil.

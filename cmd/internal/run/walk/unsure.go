@@ -9,35 +9,35 @@ import (
 // A plan shows a removal as "may run" if only the apply can decide it. stay.go covers uncertainty about failures, guards
 // and health checks. This file covers uncertainty about what the manifest declares.
 
-func makeUnsure(o *model.Result) {
+func markMayRun(o *model.Result) {
 	o.Status = model.MayRun
 	o.Refreshes = model.Maybe
 }
 
-// doubtPurge marks a planned purge as "may run" if its directory is, or if unread facts may declare more entries.
-func (w *Walk) doubtPurge(t *engine.Task, o *model.Result) {
+// markPurgeMayRun marks a planned purge as "may run" if its directory is, or if unread facts may declare more entries.
+func (w *Walk) markPurgeMayRun(t *engine.Task, o *model.Result) {
 	if !schedule.Purges(t.Resource) {
 		return
 	}
 	if o.Status == model.WouldRun && w.Schedule.MayDeclareMore() {
-		makeUnsure(o)
+		markMayRun(o)
 		return
 	}
 	purge := w.Schedule.RemovalAt(t.Index) // nil for the directory itself
 	if purge != nil && w.hasStatus(purge.Dir, model.MayRun) && !hasFailed(o) {
-		makeUnsure(o)
+		markMayRun(o)
 	}
 }
 
-// doubtForFact marks a planned removal as "may run" if a resource that depends on an unread fact may declare the same
+// markMayRunForFact marks a planned removal as "may run" if a resource that depends on an unread fact may declare the same
 // object.
-func (w *Walk) doubtForFact(t *engine.Task, o *model.Result) {
+func (w *Walk) markMayRunForFact(t *engine.Task, o *model.Result) {
 	r := w.removalAt(t.Index)
-	if r == nil || r.isPurge() || r.isClosing() {
+	if r == nil || r.isPurge() || r.isAccountExpiry() {
 		return
 	}
 	if o.Status == model.WouldRun && w.Schedule.MayDeclareAgain(r.scheduled) {
-		makeUnsure(o)
-		o.Reason = "will be removed, unless a resource that waits for a fact has it: " + r.left.String()
+		markMayRun(o)
+		o.Reason = "will be removed, unless a resource that waits for a fact has it: " + r.orphan.String()
 	}
 }

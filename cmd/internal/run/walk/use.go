@@ -52,9 +52,9 @@ func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) 
 	return "", nil, nil
 }
 
-// spareUsed wraps ask.Owner so that a resource that only uses an object of the given kind counts as its owner. Purges and
+// treatUsersAsOwners wraps ask.Owner so that a resource that only uses an object of the given kind counts as its owner. Purges and
 // user removals then keep that object.
-func (w *Walk) spareUsed(ctx context.Context, ask model.Ask, kind string) func(model.Object) string {
+func (w *Walk) treatUsersAsOwners(ctx context.Context, ask model.Ask, kind string) func(model.Object) string {
 	return func(o model.Object) string {
 		if owner := ask.Owner(o); owner != "" || o.Kind != kind {
 			return owner
@@ -141,10 +141,10 @@ func (w *Walk) describeComingFiles(ctx context.Context) model.ComingFiles {
 	}
 	isPruned := func(name string) bool {
 		return slices.ContainsFunc(w.removals, func(r *removal) bool {
-			if r.object() != model.PathObject(name) || model.IsPiece(r.left.Part) {
+			if r.object() != model.PathObject(name) || model.IsPiece(r.orphan.Part) {
 				return false
 			}
-			d, err := probe(ctx, r.ofType, model.Ask{ID: r.left.ID}) // not r.Check, whose rules would call listUses again
+			d, err := probe(ctx, r.typeSpec, model.Ask{ID: r.orphan.ID}) // not r.Check, whose rules would call listUses again
 			return err == nil && d.Act
 		})
 	}
@@ -158,7 +158,7 @@ func (w *Walk) addUse(u *uses, o model.Object, id string) {
 		u.objects[o] = id
 		return
 	}
-	spellings := []string{o.Name, w.records.Resolve(o.Name), w.records.Options.Real(o.Name)}
+	spellings := []string{o.Name, w.records.Resolve(o.Name), w.records.Options.EvalSymlinks(o.Name)}
 	for _, name := range slices.Compact(spellings) {
 		u.paths = append(u.paths, name)
 		for ; len(name) > 1; name = path.Dir(name) {
@@ -194,7 +194,7 @@ func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []mode
 		var paths []string
 		for _, r := range w.removals {
 			if r.object().Kind == model.ObjectPath {
-				paths = append(paths, r.left.Name)
+				paths = append(paths, r.orphan.Name)
 			}
 		}
 		w.uses.packages, err = w.askPackages(ctx, paths)

@@ -34,10 +34,10 @@ type dueRemoval struct {
 	mayLockOut    bool
 }
 
-// putOff reports whether the checked node is a removal that must be delayed. If so, it replaces the result o.
-func (w *Walk) putOff(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
+// delayRemoval reports whether the checked node is a removal that must be delayed. If so, it replaces the result o.
+func (w *Walk) delayRemoval(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
 	r := w.removalAt(t.Index)
-	if r == nil || r.isClosing() {
+	if r == nil || r.isAccountExpiry() {
 		return false
 	}
 	if o.Stop != nil && isInUse(r.kept) { // keeping an object that is in use does not violate a saved plan
@@ -68,19 +68,19 @@ func (r *removal) isReplaced() bool {
 			return false
 		}
 		work := r.walk.resultOf(n).Change.Shared
-		return work != nil && slices.Contains(work.Removes, r.left.Object)
+		return work != nil && slices.Contains(work.Removes, r.orphan.Object)
 	})
 }
 
 // chooseRules returns the rules to evaluate after limitRules.
 func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	w, r := d.walk, d.removal
-	if !r.endsLogins || !r.takesAccess() {
+	if !r.endsLogins || !r.revokesAccess() {
 		return waitRules
 	}
 	d.accessFailure = w.findAccessFailure(ctx, func(n int) bool {
-		areBothKeys := isLoginKey(r.left.Spec) && isLoginKey(w.node(n).Spec) // the key type decides itself whether one key waits for another
-		return w.Schedule.DelaysClosing(n) && !areBothKeys
+		areBothKeys := isLoginKey(r.orphan.Spec) && isLoginKey(w.node(n).Spec) // the key type decides itself whether one key waits for another
+		return w.Schedule.AffectsLogins(n) && !areBothKeys
 	})
 	if d.accessFailure != "" && !w.pruneNow {
 		return failedAccessRules
@@ -89,7 +89,7 @@ func (d *dueRemoval) chooseRules(ctx context.Context) []waitRule {
 	case w.hasChangedAccess(ctx):
 		d.mayLockOut = true
 	case !w.isPlan:
-		d.mayLockOut = isLockOut(w.opts.Supervisor.FindObjection(ctx, d.result))
+		d.mayLockOut = isLockOut(w.opts.Supervisor.FindPruneBlocker(ctx, d.result))
 	}
 	return accessRules
 }
@@ -128,26 +128,26 @@ func skip(d *dueRemoval, stay prune.Stay) bool {
 func failFirst(d *dueRemoval, stay prune.Stay) bool {
 	skip(d, stay)
 	l := &d.walk.limit
-	if l.blamed != "" {
-		d.result.RootCause = l.blamed
+	if l.failedID != "" {
+		d.result.RootCause = l.failedID
 		return true
 	}
-	l.blamed = d.result.ID
+	l.failedID = d.result.ID
 	d.result.Status = model.Failed
 	d.result.Reason = l.excess
 	return true
 }
 
-// doubt marks the removal as "may run" in a plan.
-func doubt(d *dueRemoval, stay prune.Stay) bool {
-	makeUnsure(d.result)
+// mayRun marks the removal as "may run" in a plan.
+func mayRun(d *dueRemoval, stay prune.Stay) bool {
+	markMayRun(d.result)
 	d.result.Reason = stay.Text
 	return false
 }
 
-// doubtForResource is like doubt, and also records the resource stay.ID as the cause.
-func doubtForResource(d *dueRemoval, stay prune.Stay) bool {
+// mayRunForResource is like doubt, and also records the resource stay.ID as the cause.
+func mayRunForResource(d *dueRemoval, stay prune.Stay) bool {
 	resource := model.Object{Kind: model.ObjectResource, Name: stay.ID}
 	d.result.Causes = append(d.result.Causes, model.Cause{Kind: model.CauseUpstream, Object: resource})
-	return doubt(d, stay)
+	return mayRun(d, stay)
 }

@@ -48,23 +48,23 @@ type Walk struct {
 	owners   map[string]func(model.Object) string // the Ask.Owner function for each resource type
 
 	working   sync.RWMutex // read-locked while a node is checked or applied; see waitUntilAlone
-	outOfTurn sync.Mutex   // locked while a node stops, starts or restores another node's object
+	crossNode sync.Mutex   // locked while a node stops, starts or restores another node's object
 
 	progress progress
 	handover handover
-	guards   guardAnswers
-	looks    looks
+	guards   guardResults
+	looks    recheckTracker
 	batches  batches
 	uses     useCache
 	limit    limit
 	units    unitWatch
 
-	outcomes     model.Outcomes            // the planned state, in a plan
-	packaged     map[string][]model.Object // see findPackaged
-	skippedEdits sync.Map                  // cache for hasEdit
-	foreseen     []model.Result            // see foreseeRest
-	secondNotes  map[int]string            // by node, why the second traversal rechecked it
-	isCutShort   bool                      // see closeAfterStop
+	outcomes          model.Outcomes            // the planned state, in a plan
+	packaged          map[string][]model.Object // see findPackaged
+	skippedEdits      sync.Map                  // cache for hasEdit
+	predictedResults  []model.Result            // see planRemaining
+	secondNotes       map[int]string            // by node, why the second traversal rechecked it
+	stoppedByFailFast bool                      // see revokeAccessAfterStop
 }
 
 // New returns a Walk that executes s.
@@ -105,14 +105,14 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		cancel(fmt.Errorf("the run stopped: %w", stop))
 		ctx = stopped
 	}
-	w.recallObjects(ctx)
-	w.handover.recall()
+	w.recheckEarlierScripts(ctx)
+	w.handover.loadSuspended()
 	w.findPackaged(ctx)
 
 	opts := w.opts.Engine
 	opts.Act = w.act
 	opts.WarningsFail = w.run.Strict
-	opts.Watch = w.follow(ctx, opts.Watch)
+	opts.Watch = w.trackResults(ctx, opts.Watch)
 	opts.Outcomes = &w.outcomes
 	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
 	plan.Later = w.Schedule.ListLater()
@@ -124,7 +124,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	w.Decisions, err = engine.Run(ctx, plan, opts)
 	w.batches.end()
 	if err == nil && opts.FailFast && ctx.Err() == nil {
-		err = w.closeAfterStop(ctx, opts)
+		err = w.revokeAccessAfterStop(ctx, opts)
 	}
 
 	w.handover.finish(ctx)
@@ -133,7 +133,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		err = w.walkAgain(ctx)
 	}
 	if err == nil {
-		w.lookAgain(ctx)
+		w.recheckScripts(ctx)
 		w.review(opts.Outcomes)
 		w.advise(ctx, opts.Outcomes.Foresight())
 	}

@@ -11,14 +11,14 @@ import (
 
 const noAdminLeft = "no admin can log in and become root any more: "
 
-// ForeseeAdmins implements verdict.Access. It ignores firewalls, because a real login has just passed them.
-func (g *guesser) ForeseeAdmins(ctx context.Context, before verdict.Before) []verdict.Answer {
-	return g.askAdmins(ctx, past(before), nil)
+// PredictAdmins implements verdict.Access. It ignores firewalls, because a real login has just passed them.
+func (g *guesser) PredictAdmins(ctx context.Context, before verdict.Before) []verdict.Answer {
+	return g.checkAdmins(ctx, baseline(before), nil)
 }
 
-// askAdmins returns the built-in check that at least one admin can log in, or nil if the admins cannot be determined.
+// checkAdmins returns the built-in check that at least one admin can log in, or nil if the admins cannot be determined.
 // closure is non-nil if a firewall blocks everybody.
-func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdict.Answer {
+func (g *guesser) checkAdmins(ctx context.Context, p baseline, closure error) []verdict.Answer {
 	if g.isOff() {
 		return nil
 	}
@@ -36,7 +36,7 @@ func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdic
 		putOutOfReach(users)
 	}
 	admins := g.compareAdmins(p, users)
-	a := verdict.NewSign(ctx, model.Sign{ID: model.CheckAdmin, Err: explainNoAdmin(admins), IsFinal: true})
+	a := verdict.NewBuiltinAnswer(ctx, model.Sign{ID: model.CheckAdmin, Err: explainNoAdmin(admins), IsFinal: true})
 	a.Admins = admins
 	return []verdict.Answer{a}
 }
@@ -62,12 +62,12 @@ func explainNoAdmin(admins verdict.Admins) error {
 	case slices.ContainsFunc(admins.Users, isOutOfReach):
 		return errors.New(noAdminLeft + errOutOfReach.Error())
 	}
-	return errors.New(noAdminLeft + findMistaken(admins.Missed).Err.Error())
+	return errors.New(noAdminLeft + findLikelyMistake(admins.Missed).Err.Error())
 }
 
-// findMistaken returns the locked-out admin least likely to have been removed on purpose. It prefers a usable account, then
+// findLikelyMistake returns the locked-out admin least likely to have been removed on purpose. It prefers a usable account, then
 // one that is not locked.
-func findMistaken(lost []model.Admin) model.Admin {
+func findLikelyMistake(lost []model.Admin) model.Admin {
 	at := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed })
 	if at < 0 {
 		at = slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsExpired })
@@ -75,7 +75,7 @@ func findMistaken(lost []model.Admin) model.Admin {
 	return lost[max(at, 0)]
 }
 
-func (g *guesser) compareAdmins(p past, users []model.Admin) verdict.Admins {
+func (g *guesser) compareAdmins(p baseline, users []model.Admin) verdict.Admins {
 	admins := verdict.Admins{Users: users}
 	for _, u := range users {
 		switch {
@@ -93,7 +93,7 @@ func (g *guesser) compareAdmins(p past, users []model.Admin) verdict.Admins {
 		}
 	}
 	admins.HasSuccessor = slices.ContainsFunc(admins.Now, func(name string) bool { return !p.wasAdmin(name) })
-	admins.Missed = filter(admins.Lost, func(u model.Admin) bool { return !g.isLeaver(u.Name) })
+	admins.Missed = filter(admins.Lost, func(u model.Admin) bool { return !g.isRemovedUser(u.Name) })
 	if len(admins.Missed) == 0 {
 		admins.Missed = admins.Lost
 	}

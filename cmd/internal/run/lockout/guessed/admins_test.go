@@ -135,7 +135,7 @@ func TestWhoHasLostAccess(t *testing.T) {
 			m := &machine{users: "ann; ben", leavers: c.leavers}
 			guesses, answers := m.change(t, func() { m.users = c.after })
 			order := undo.Order{Worse: c.worse}
-			isLastResort := guesses.NameLost(&order, answers, func(user string) bool { return strings.Contains(c.changed, user) })
+			isLastResort := guesses.RecordLostAdmins(&order, answers, func(user string) bool { return strings.Contains(c.changed, user) })
 			expect(t, "the lost admins", strings.Join(order.Lost, " "), c.lost)
 			expect(t, "the replaced admins", strings.Join(order.Replaced, " "), c.replaced)
 			expect(t, "the last resort", order.Login, c.lastResort)

@@ -15,10 +15,10 @@ type firewall struct {
 	admitsPort bool     // a firewall may exist, but none blocks sshd's port
 }
 
-// AddSigns implements verdict.Access. It fails the sshd port check if a firewall blocks that port, and appends the check
+// AddBuiltinChecks implements verdict.Access. It fails the sshd port check if a firewall blocks that port, and appends the check
 // that an admin can log in.
-func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []verdict.Answer) []verdict.Answer {
-	p := past(before)
+func (g *guesser) AddBuiltinChecks(ctx context.Context, before verdict.Before, signs []verdict.Answer) []verdict.Answer {
+	p := baseline(before)
 	types := g.machine.AddFirewalls(g.run.Project.Types)
 	lockOut := verdict.ReadLockOut(ctx, types, p.list(reachedPrefix)...)
 	g.firewall = firewall{}
@@ -26,7 +26,7 @@ func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []v
 		g.firewall.reached = lockOut.Reached
 	}
 	port := slices.IndexFunc(signs, func(a verdict.Answer) bool { return a.ID == model.CheckPort })
-	switch closure := g.findClosure(p, lockOut); {
+	switch closure := g.findFirewallError(p, lockOut); {
 	case port < 0:
 	case closure != nil:
 		signs[port].Err = closure
@@ -37,19 +37,19 @@ func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []v
 	if g.run.HasLogin { // a real login is the better test
 		return signs
 	}
-	return append(signs, g.askAdmins(ctx, p, lockOut.Now)...)
+	return append(signs, g.checkAdmins(ctx, p, lockOut.Now)...)
 }
 
-// findClosure returns the firewall error that fails the sshd port check, or nil. A port that is already blocked counts only
+// findFirewallError returns the firewall error that fails the sshd port check, or nil. A port that is already blocked counts only
 // if neither the login check nor the admin check would catch it.
-func (g *guesser) findClosure(p past, lockOut model.LockOut) error {
+func (g *guesser) findFirewallError(p baseline, lockOut model.LockOut) error {
 	if p[reachableKey] && !g.run.HasLogin {
 		return cmp.Or(lockOut.Now, lockOut.Later)
 	}
 	return lockOut.Later
 }
 
-func (g *guesser) rememberFirewall(p past) {
+func (g *guesser) rememberFirewall(p baseline) {
 	p.add(reachedPrefix, g.firewall.reached)
 	hasBetterSign := g.run.HasLogin || p.hadAdmin() || g.isOff()
 	if hasBetterSign || !g.firewall.admitsPort {

@@ -28,18 +28,18 @@ import (
 type Guesses interface {
 	verdict.Access
 
-	// NameLost records in order which admins lost access. isLastResort means that Order.Login was set to an account that
+	// RecordLostAdmins records in order which admins lost access. isLastResort means that Order.Login was set to an account that
 	// the run disabled, possibly on purpose.
-	NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(name string) bool) (isLastResort bool)
+	RecordLostAdmins(order *undo.Order, answers []verdict.Answer, isAccountChanged func(name string) bool) (isLastResort bool)
 	// FindFallback returns the next user to restore if a rollback left no admin, or "". tried lists the previous choices in
 	// order, and must not be empty.
 	FindFallback(worse []verdict.Answer, tried []string) string
 
-	// Sight returns how well this run can detect a lockout.
-	Sight() undo.Sight
-	// FindUnseen returns stricter rules for an undo hold if this run might not detect the lockout that caused the hold.
+	// LockOutDetection returns how well this run can detect a lockout.
+	LockOutDetection() undo.LockOutDetection
+	// FindStrictHold returns stricter rules for an undo hold if this run might not detect the lockout that caused the hold.
 	// Otherwise it returns nil.
-	FindUnseen(hold *undo.Hold) *Unseen
+	FindStrictHold(hold *undo.Hold) *StrictHold
 }
 
 // Machine provides the host queries that the heuristics need.
@@ -60,7 +60,7 @@ type guesser struct {
 	firewall firewall
 }
 
-// isOff reports whether the `access` test replaces the heuristic check for a remaining admin. FindUnseen ignores isOff,
+// isOff reports whether the `access` test replaces the heuristic check for a remaining admin. FindStrictHold ignores isOff,
 // since it matters only after a lockout that the `access` test missed.
 func (g *guesser) isOff() bool { return g.run.TestsAccess.Load() }
 
@@ -70,14 +70,14 @@ func HasAccount(name string) bool {
 	return err == nil
 }
 
-// isLeaver reports whether a user was removed from the host or the manifest. The account may still exist, because health
+// isRemovedUser reports whether a user was removed from the host or the manifest. The account may still exist, because health
 // checks run before pruning.
-func (g *guesser) isLeaver(name string) bool {
-	return !g.machine.HasAccount(name) || g.hasLeft(model.UserObject(name))
+func (g *guesser) isRemovedUser(name string) bool {
+	return !g.machine.HasAccount(name) || g.isOrphaned(model.UserObject(name))
 }
 
-// hasLeft reports whether settle created o and no resource declares it any more.
-func (g *guesser) hasLeft(o model.Object) bool {
+// isOrphaned reports whether settle created o and no resource declares it any more.
+func (g *guesser) isOrphaned(o model.Object) bool {
 	if !slices.ContainsFunc(g.run.Memory.Creations, func(c *model.Creation) bool { return c.Object == o }) {
 		return false
 	}

@@ -104,16 +104,16 @@ func (e *edit) listLeavers(login string, gained map[gainer]bool) (users []string
 		users = append(users, g.User)
 	}
 	for _, g := range e.given {
-		if !e.isOfJoiner(g, login) {
+		if !e.extendsExistingRule(g, login) {
 			return nil
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(users)))
 }
 
-// isOfJoiner reports whether g merely extends an existing rule to another user. A new rule may have caused the lockout, and
+// extendsExistingRule reports whether g merely extends an existing rule to another user. A new rule may have caused the lockout, and
 // so may a new user who replaces root's login.
-func (e *edit) isOfJoiner(g model.Grant, login string) bool {
+func (e *edit) extendsExistingRule(g model.Grant, login string) bool {
 	if !g.IsPersonal() || g.User == login || login == "root" {
 		return false
 	}
@@ -146,8 +146,8 @@ func findReplaced(order undo.Order, edits []edit, kept map[int]string) string {
 
 // mayBeOnlyWayIn reports whether a file has a new rule that admits someone, and is unlikely to have caused the failure.
 func (e *edit) mayBeOnlyWayIn(order undo.Order) bool {
-	mayHaveWrongPort := order.IsOfPort() && model.FindGrantor(e.change.Subject.Name) == "sshd"
-	if e.change.FeedsWorse || mayHaveWrongPort {
+	mayHaveWrongPort := order.HasUnreachablePort() && model.FindGrantor(e.change.Subject.Name) == "sshd"
+	if e.change.RefreshesRegressed || mayHaveWrongPort {
 		return false
 	}
 	return slices.ContainsFunc(e.given, admits)

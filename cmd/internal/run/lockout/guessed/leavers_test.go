@@ -44,7 +44,7 @@ func changeAccount(user string, revokes bool) undo.Change {
 }
 
 func feedWorse(c undo.Change) undo.Change {
-	c.FeedsWorse = true
+	c.RefreshesRegressed = true
 	return c
 }
 

@@ -11,12 +11,12 @@ import (
 
 // When all admins are locked out, the rollback restores only one, because the others may have been removed on purpose. The
 // candidates are, in order:
-//  1. the admin with a usable account who lost the least (NameLost and chooseLogin);
-//  2. if the run disabled all accounts, the one most likely disabled by mistake (NameLost);
+//  1. the admin with a usable account who lost the least (RecordLostAdmins and chooseLogin);
+//  2. if the run disabled all accounts, the one most likely disabled by mistake (RecordLostAdmins);
 //  3. if that does not help, the next admin, and finally a removed user (FindFallback).
 
-// NameLost implements Guesses. Order.Lost omits accounts that the run disabled, since that may be intentional.
-func (*guesser) NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(string) bool) (isLastResort bool) {
+// RecordLostAdmins implements Guesses. Order.Lost omits accounts that the run disabled, since that may be intentional.
+func (*guesser) RecordLostAdmins(order *undo.Order, answers []verdict.Answer, isAccountChanged func(string) bool) (isLastResort bool) {
 	at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin })
 	if at < 0 {
 		return false
@@ -37,7 +37,7 @@ func (*guesser) NameLost(order *undo.Order, answers []verdict.Answer, isAccountC
 	if !order.IsLockOut() || order.Login != "" || order.Lost != nil {
 		return false
 	}
-	order.Login = findMistaken(lost).Name
+	order.Login = findLikelyMistake(lost).Name
 	return true
 }
 
@@ -74,7 +74,7 @@ func (*guesser) FindFallback(worse []verdict.Answer, tried []string) string {
 	closed := filter(admins.Missed, func(u model.Admin) bool { return u.IsClosed })
 	others := filter(admins.Missed, func(u model.Admin) bool { return !slices.Contains(tried, u.Name) })
 	if hasName(closed, tried[len(tried)-1]) && len(others) > 0 {
-		return findMistaken(others).Name
+		return findLikelyMistake(others).Name
 	}
 	leavers := filter(admins.Lost, func(u model.Admin) bool { return !u.IsClosed && !hasName(admins.Missed, u.Name) })
 	if len(leavers) == 0 || slices.Contains(tried, leavers[0].Name) {

@@ -93,7 +93,7 @@ func (m *machine) newGuesses() guessed.Guesses {
 	}
 	run := &scope.Run{
 		Project: &project.Loaded{Whole: &model.Manifest{Edition: m.edition}, Types: types}, Memory: &model.Memory{},
-		HasLogin: m.hasLogin, FollowsLockOut: m.followsLockOut,
+		HasLogin: m.hasLogin, HasLockOutHold: m.followsLockOut,
 	}
 	if m.isOverSSH {
 		run.Rollout = time.Now()
@@ -115,7 +115,7 @@ func (m *machine) change(t *testing.T, change func()) (guessed.Guesses, []verdic
 	t.Helper()
 	guesses, before := m.newGuesses(), verdict.Before{}
 	ask := func() []verdict.Answer {
-		return guesses.AddSigns(t.Context(), before, []verdict.Answer{verdict.NewSign(t.Context(), model.Sign{ID: model.CheckPort})})
+		return guesses.AddBuiltinChecks(t.Context(), before, []verdict.Answer{verdict.NewBuiltinAnswer(t.Context(), model.Sign{ID: model.CheckPort})})
 	}
 	answers := ask()
 	for _, a := range answers {

@@ -8,9 +8,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// past is the state before the run's first change: a verdict.Before with this package's extra keys. It is stored in the
+// baseline is the state before the run's first change: a verdict.Before with this package's extra keys. It is stored in the
 // undo record.
-type past verdict.Before
+type baseline verdict.Before
 
 // Prefixes of the keys in past.
 const (
@@ -25,7 +25,7 @@ const reachableKey = model.CheckPort + "/reachable"
 
 // Remember records in before the admins, their allowed addresses, and the addresses that the firewalls admit.
 func (g *guesser) Remember(before verdict.Before, answers []verdict.Answer) {
-	p := past(before)
+	p := baseline(before)
 	for _, a := range answers {
 		p.add(adminPrefix, a.Admins.Now)
 		for _, u := range a.Admins.Users {
@@ -37,14 +37,14 @@ func (g *guesser) Remember(before verdict.Before, answers []verdict.Answer) {
 	g.rememberFirewall(p)
 }
 
-func (p past) add(prefix string, texts []string) {
+func (p baseline) add(prefix string, texts []string) {
 	for _, text := range texts {
 		p[prefix+text] = true
 	}
 }
 
 // list returns the keys that begin with prefix, sorted and without the prefix.
-func (p past) list(prefix string) (found []string) {
+func (p baseline) list(prefix string) (found []string) {
 	for key := range p {
 		if rest, ok := strings.CutPrefix(key, prefix); ok {
 			found = append(found, rest)
@@ -54,7 +54,7 @@ func (p past) list(prefix string) (found []string) {
 	return found
 }
 
-func (p past) hadAdmin() bool                   { return p[model.CheckAdmin] }
-func (p past) wasAdmin(name string) bool        { return p[adminPrefix+name] }
-func (p past) listAdmins() []string             { return p.list(adminPrefix) }
-func (p past) listSources(name string) []string { return p.list(sourcePrefix + name + " ") }
+func (p baseline) hadAdmin() bool                   { return p[model.CheckAdmin] }
+func (p baseline) wasAdmin(name string) bool        { return p[adminPrefix+name] }
+func (p baseline) listAdmins() []string             { return p.list(adminPrefix) }
+func (p baseline) listSources(name string) []string { return p.list(sourcePrefix + name + " ") }

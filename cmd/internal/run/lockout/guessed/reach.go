@@ -32,7 +32,7 @@ func putOutOfReach(users []model.Admin) {
 
 // isWithinReach reports whether an admin can probably still connect. It is false if the run removed an allowed address or
 // an admin, and no remaining admin is known to get through.
-func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin) bool {
+func (g *guesser) isWithinReach(ctx context.Context, p baseline, users []model.Admin) bool {
 	admins := filter(users, func(u model.Admin) bool { return u.Err == nil })
 	keepers := filter(admins, p.keepsSources)
 	// A removed admin may have had the only correct address.
@@ -40,11 +40,11 @@ func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin
 	if len(admins) == 0 || !hasLostReach {
 		return true
 	}
-	known, isAdmitted := g.tryLogins(ctx, admins)
+	known, isAdmitted := g.matchLoginHistory(ctx, admins)
 	if isAdmitted {
 		return true
 	}
-	if g.run.FollowsLockOut { // the rollback fixed only one admin's keys; the others are still wrong
+	if g.run.HasLockOutHold { // the rollback fixed only one admin's keys; the others are still wrong
 		known = append(known, "*")
 	}
 	if len(known) == 0 {
@@ -56,14 +56,14 @@ func (g *guesser) isWithinReach(ctx context.Context, p past, users []model.Admin
 
 // looksLikeRightEdit guesses whether an address change is safe when there is no login history and no admin kept all
 // previous addresses.
-func (p past) looksLikeRightEdit(admins []model.Admin) bool {
+func (p baseline) looksLikeRightEdit(admins []model.Admin) bool {
 	areAllNew := !slices.ContainsFunc(admins, func(u model.Admin) bool { return p.wasAdmin(u.Name) }) // as in a first run
 	return areAllNew || slices.ContainsFunc(admins, p.keepsOneSource)
 }
 
-// tryLogins reports whether any admin is still allowed from an address in their own login history. If not, it returns the
+// matchLoginHistory reports whether any admin is still allowed from an address in their own login history. If not, it returns the
 // past addresses of the admins who were not removed.
-func (g *guesser) tryLogins(ctx context.Context, admins []model.Admin) (known []string, isAdmitted bool) {
+func (g *guesser) matchLoginHistory(ctx context.Context, admins []model.Admin) (known []string, isAdmitted bool) {
 	root := slices.IndexFunc(admins, func(u model.Admin) bool { return u.Name == "root" })
 	for _, u := range slices.Concat(admins[root+1:], admins[:root+1]) { // root comes last
 		own := known
@@ -73,7 +73,7 @@ func (g *guesser) tryLogins(ctx context.Context, admins []model.Admin) (known []
 		if slices.ContainsFunc(own, u.Reach.Admits) {
 			return nil, true
 		}
-		if !g.isLeaver(u.Name) {
+		if !g.isRemovedUser(u.Name) {
 			known = append(known, own...)
 		}
 	}
@@ -82,7 +82,7 @@ func (g *guesser) tryLogins(ctx context.Context, admins []model.Admin) (known []
 
 // keepsOneSource reports whether an admin kept a previous address and gained none, as when a removed user's address is
 // dropped. A new address may be a typo.
-func (p past) keepsOneSource(u model.Admin) bool {
+func (p baseline) keepsOneSource(u model.Admin) bool {
 	former := p.listSources(u.Name)
 	isRefused := func(source string) bool { return strings.HasPrefix(source, "!") }
 	isNew := func(source string) bool { return !slices.Contains(former, source) }
@@ -92,7 +92,7 @@ func (p past) keepsOneSource(u model.Admin) bool {
 
 // keepsSources reports whether an admin is still allowed from all previous addresses. A new admin needs all addresses of
 // one previous admin.
-func (p past) keepsSources(u model.Admin) bool {
+func (p baseline) keepsSources(u model.Admin) bool {
 	keeps := func(name string) bool { return u.Reach.Keeps(p.listSources(name)) }
 	if p.wasAdmin(u.Name) {
 		return keeps(u.Name)

@@ -10,44 +10,44 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Sight implements Guesses. The result depends on whether the run was started over ssh, by a logged-in user, or unattended.
-func (g *guesser) Sight() undo.Sight {
+// LockOutDetection implements Guesses. The result depends on whether the run was started over ssh, by a logged-in user, or unattended.
+func (g *guesser) LockOutDetection() undo.LockOutDetection {
 	switch {
 	case !g.run.Rollout.IsZero():
-		return undo.SeesLogin
+		return undo.DetectByLogin
 	case os.Getenv("SUDO_USER")+os.Getenv("SSH_CONNECTION") != "":
-		return undo.SeesCaller
+		return undo.DetectForCaller
 	}
-	return undo.SeesFiles
+	return undo.DetectFromConfig
 }
 
-// Unseen tightens the undo hold after a lockout, for a run that could not detect that lockout and so cannot tell a fix from
+// StrictHold tightens the undo hold after a lockout, for a run that could not detect that lockout and so cannot tell a fix from
 // the same mistake. Such a run changes no rolled-back object, under any resource id, and no sshd or sudo file. It still
 // revokes a removed user's access.
-type Unseen struct {
+type StrictHold struct {
 	guesser       *guesser
 	hold          *undo.Hold
 	skipsSudoFile bool // ListHeld saw a pending sudoers write, which may replace another file
 }
 
-// FindUnseen implements Guesses. It compares this run's ability to detect a lockout with the rolled-back run's.
-func (g *guesser) FindUnseen(hold *undo.Hold) *Unseen {
-	if !hold.Escapes(g.Sight()) {
+// FindStrictHold implements Guesses. It compares this run's ability to detect a lockout with the rolled-back run's.
+func (g *guesser) FindStrictHold(hold *undo.Hold) *StrictHold {
+	if !hold.IsUndetectableWith(g.LockOutDetection()) {
 		return nil
 	}
-	return &Unseen{guesser: g, hold: hold}
+	return &StrictHold{guesser: g, hold: hold}
 }
 
 // Explain returns the note to show if the run skipped changes because of these rules.
-func (*Unseen) Explain() (message, suggestion string) {
+func (*StrictHold) Explain() (message, suggestion string) {
 	return "an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
 		"apply the correction in the same way as that run, from your own machine if it came from there"
 }
 
 // ListOwners returns the ids of the resources that manage a rolled-back login-related object, or a sudo or sshd file.
-func (u *Unseen) ListOwners(whole *model.Manifest) (ids []string) {
+func (u *StrictHold) ListOwners(whole *model.Manifest) (ids []string) {
 	isHeld := func(c model.Claim) bool {
-		return c.IsExclusive() && (u.hold.HasGate(c.Object) || model.FindGrantor(c.Name) != "")
+		return c.IsExclusive() && (u.hold.HasLoginObject(c.Object) || model.FindGrantor(c.Name) != "")
 	}
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
@@ -59,8 +59,8 @@ func (u *Unseen) ListOwners(whole *model.Manifest) (ids []string) {
 }
 
 // ListHeld returns the changes to block, in the format of undo.Hold.Changes, or nil if none is pending. planned must cover
-// the resources of ListOwners. Call it before JudgeRemoval.
-func (u *Unseen) ListHeld(ctx context.Context, planned []model.Result) map[string]string {
+// the resources of ListOwners. Call it before ClassifyRemoval.
+func (u *StrictHold) ListHeld(ctx context.Context, planned []model.Result) map[string]string {
 	u.skipsSudoFile = slices.ContainsFunc(planned, func(o model.Result) bool {
 		return wouldAct(&o) && o.Action != model.ActionRemove && len(listFilesOf("sudo", &o)) > 0
 	})
@@ -97,7 +97,7 @@ func listFilesOf(grantor string, o *model.Result) []model.Subject {
 
 // changesRules reports whether a resource would change an sshd or sudo file. Deleting a removed user's sudoers file does
 // not count.
-func (u *Unseen) changesRules(ctx context.Context, o *model.Result) bool {
+func (u *StrictHold) changesRules(ctx context.Context, o *model.Result) bool {
 	if len(listFilesOf("sshd", o)) > 0 {
 		return true
 	}
@@ -107,7 +107,7 @@ func (u *Unseen) changesRules(ctx context.Context, o *model.Result) bool {
 }
 
 // mayBeNeeded reports whether a remaining admin may depend on a sudoers file.
-func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
+func (u *StrictHold) mayBeNeeded(ctx context.Context, file model.Subject) bool {
 	now, err := u.guesser.machine.Reversers()[file.Reverser].Describe(ctx, file, "")
 	if err != nil {
 		return true
@@ -116,7 +116,7 @@ func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
 		if !g.IsPersonal() {
 			return true
 		}
-		return u.skipsSudoFile && !u.guesser.isLeaver(g.User)
+		return u.skipsSudoFile && !u.guesser.isRemovedUser(g.User)
 	})
 }
 
@@ -125,26 +125,26 @@ type Removal int
 
 // The kinds of removals.
 const (
-	OtherRemoval   Removal = iota // waits while any change is blocked by an undo hold
-	RepeatsRemoval                // is itself blocked by the undo hold
-	LeaversRemoval                // revokes a removed user's access, and does not wait
+	OtherRemoval       Removal = iota // waits while any change is blocked by an undo hold
+	HeldRemoval                       // is itself blocked by the undo hold
+	OffboardingRemoval                // revokes a removed user's access, and does not wait
 )
 
-// JudgeRemoval classifies the pending removal of an orphaned object. skipsChanges means that the undo hold currently blocks
+// ClassifyRemoval classifies the pending removal of an orphaned object. skipsChanges means that the undo hold currently blocks
 // declared resources.
-func (u *Unseen) JudgeRemoval(ctx context.Context, left model.Object, checked *model.Result, skipsChanges bool) Removal {
+func (u *StrictHold) ClassifyRemoval(ctx context.Context, left model.Object, checked *model.Result, skipsChanges bool) Removal {
 	switch {
 	case u.changesRules(ctx, checked):
-		return RepeatsRemoval
-	case skipsChanges && u.isOfDepartedGroup(left): // a blocked file may still use a renamed group's old name
-		return RepeatsRemoval
+		return HeldRemoval
+	case skipsChanges && u.isInOrphanedGroup(left): // a blocked file may still use a renamed group's old name
+		return HeldRemoval
 	case left.Kind == model.ObjectUser || len(listFilesOf("sudo", checked)) > 0:
-		return LeaversRemoval
+		return OffboardingRemoval
 	}
 	return OtherRemoval
 }
 
-func (u *Unseen) isOfDepartedGroup(left model.Object) bool {
+func (u *StrictHold) isInOrphanedGroup(left model.Object) bool {
 	_, group, _ := strings.Cut(left.Name, " in ")
-	return left.Kind == model.ObjectMembership && u.guesser.hasLeft(model.GroupObject(group))
+	return left.Kind == model.ObjectMembership && u.guesser.isOrphaned(model.GroupObject(group))
 }

@@ -14,28 +14,28 @@ import (
 const pam = "/etc/pam.d/sshd"
 
 // newHold returns the hold of a lock-out by file#pam.
-func newHold(sight undo.Sight) *undo.Hold {
-	return &undo.Hold{IsOfLockOut: true, Sight: sight, Changes: map[string]string{"file#pam": ""}, Gates: []model.Object{model.PathObject(pam)}}
+func newHold(sight undo.LockOutDetection) *undo.Hold {
+	return &undo.Hold{IsOfLockOut: true, Detection: sight, Changes: map[string]string{"file#pam": ""}, LoginObjects: []model.Object{model.PathObject(pam)}}
 }
 
 func TestWhichRunMightNotNoticeALockOut(t *testing.T) {
 	for _, c := range []struct {
 		name      string
-		undone    undo.Sight
+		undone    undo.LockOutDetection
 		sudoUser  string
 		isOverSSH bool
 		want      bool
 	}{
-		{name: "a timer after a timer", undone: undo.SeesFiles},
-		{name: "a timer after a person", undone: undo.SeesCaller, want: true},
-		{name: "a person after a person", undone: undo.SeesCaller, sudoUser: "ann"},
-		{name: "a local run after one over ssh", undone: undo.SeesLogin, sudoUser: "ann", want: true},
-		{name: "a run over ssh after one over ssh", undone: undo.SeesLogin, isOverSSH: true},
+		{name: "a timer after a timer", undone: undo.DetectFromConfig},
+		{name: "a timer after a person", undone: undo.DetectForCaller, want: true},
+		{name: "a person after a person", undone: undo.DetectForCaller, sudoUser: "ann"},
+		{name: "a local run after one over ssh", undone: undo.DetectByLogin, sudoUser: "ann", want: true},
+		{name: "a run over ssh after one over ssh", undone: undo.DetectByLogin, isOverSSH: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Setenv("SSH_CONNECTION", "")
 			t.Setenv("SUDO_USER", c.sudoUser)
-			unseen := (&machine{isOverSSH: c.isOverSSH}).newGuesses().FindUnseen(newHold(c.undone))
+			unseen := (&machine{isOverSSH: c.isOverSSH}).newGuesses().FindStrictHold(newHold(c.undone))
 			expect(t, "it sees less", unseen != nil, c.want)
 		})
 	}
@@ -53,12 +53,12 @@ func withStatus(o model.Result, status model.Status) model.Result {
 }
 
 // newUnseen returns the hold for a timer, on a machine with the admin ann and the leaver ben.
-func newUnseen() *guessed.Unseen {
+func newUnseen() *guessed.StrictHold {
 	m := &machine{users: "ann; ben", leavers: "ben", grants: map[string][]model.Grant{}}
 	for name, rule := range map[string]string{"ann": "ann ALL", "ben": "ben ALL", "ops": "%ops ALL"} {
 		m.grants["/etc/sudoers.d/"+name] = parseGrants(sudoers, rule)
 	}
-	return m.newGuesses().FindUnseen(newHold(undo.SeesLogin))
+	return m.newGuesses().FindStrictHold(newHold(undo.DetectByLogin))
 }
 
 func TestWhatARunThatSeesLessSkips(t *testing.T) {
@@ -97,16 +97,16 @@ func TestWhatARunThatSeesLessPrunes(t *testing.T) {
 		skipsChanges bool
 		want         guessed.Removal
 	}{
-		{"a leaver's account goes", model.UserObject("ben"), true, guessed.LeaversRemoval},
-		{"so does his own file of sudoers", model.PathObject("/etc/sudoers.d/ben"), true, guessed.LeaversRemoval},
-		{"a file of sshd stays", model.PathObject("/etc/ssh/sshd_config.d/port.conf"), false, guessed.RepeatsRemoval},
-		{"a membership of a renamed group stays while the new rule is skipped", membership("ann in ben"), true, guessed.RepeatsRemoval},
+		{"a leaver's account goes", model.UserObject("ben"), true, guessed.OffboardingRemoval},
+		{"so does his own file of sudoers", model.PathObject("/etc/sudoers.d/ben"), true, guessed.OffboardingRemoval},
+		{"a file of sshd stays", model.PathObject("/etc/ssh/sshd_config.d/port.conf"), false, guessed.HeldRemoval},
+		{"a membership of a renamed group stays while the new rule is skipped", membership("ann in ben"), true, guessed.HeldRemoval},
 		{"it goes when nothing is skipped", membership("ann in ben"), false, guessed.OtherRemoval},
 		{"any other file has the rules of each hold", model.PathObject("/etc/motd"), true, guessed.OtherRemoval},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			checked := plan("removal#it", c.left.Name, model.ActionRemove)
-			expect(t, "the kind of removal", newUnseen().JudgeRemoval(t.Context(), c.left, &checked, c.skipsChanges), c.want)
+			expect(t, "the kind of removal", newUnseen().ClassifyRemoval(t.Context(), c.left, &checked, c.skipsChanges), c.want)
 		})
 	}
 }

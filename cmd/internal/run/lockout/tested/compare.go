@@ -42,9 +42,9 @@ func (c *Comparison) MayGetIn(r model.AccessRow) bool {
 	return IsRoot(r) || r.Result == model.AccessUnknown && !c.Before.Has(model.AccessRoot)
 }
 
-// ListRelied returns the latest results for the listed logins that worked before the run. If there are none, as when a new
+// ListPreviouslyWorking returns the latest results for the listed logins that worked before the run. If there are none, as when a new
 // admin takes over, it uses the previously listed logins.
-func (c *Comparison) ListRelied() model.AccessRows {
+func (c *Comparison) ListPreviouslyWorking() model.AccessRows {
 	relied := c.Before.Filter(c.MayGetIn)
 	if listed := relied.Filter(c.isListed); len(listed) > 0 {
 		relied = listed
@@ -54,18 +54,20 @@ func (c *Comparison) ListRelied() model.AccessRows {
 	})
 }
 
-// GetsIn reports whether a listed admin, or one from ListRelied, can log in and become root.
+// GetsIn reports whether a listed admin, or one from ListPreviouslyWorking, can log in and become root.
 func (c *Comparison) GetsIn() bool {
-	return c.ListRows().Has(model.AccessRoot) || c.ListRelied().Has(model.AccessRoot)
+	return c.ListRows().Has(model.AccessRoot) || c.ListPreviouslyWorking().Has(model.AccessRoot)
 }
 
 // IsOpen is like GetsIn, but accepts an unknown result if no login passed before the run.
 func (c *Comparison) IsOpen() bool {
-	return slices.ContainsFunc(slices.Concat(c.ListRows(), c.ListRelied()), c.MayGetIn)
+	return slices.ContainsFunc(slices.Concat(c.ListRows(), c.ListPreviouslyWorking()), c.MayGetIn)
 }
 
 // IsLockOut reports whether no login works, and one that worked before is now refused.
-func (c *Comparison) IsLockOut() bool { return !c.IsOpen() && c.ListRelied().Has(model.AccessNo) }
+func (c *Comparison) IsLockOut() bool {
+	return !c.IsOpen() && c.ListPreviouslyWorking().Has(model.AccessNo)
+}
 
 // Remember returns the state to store for the next run. If the edited `access` section admits nobody, the previous section
 // is kept, so that the next run tests both again.

@@ -98,7 +98,7 @@ func TestEditsOfTheList(t *testing.T) {
 		{"no former address stays", "ana @a", "ana @b", true, true},
 	} {
 		m := tested.Memory{List: list(c.former)}
-		if m.IsEdited(list(c.list)) != c.isEdited || m.Moves(list(c.list)) != c.moves {
+		if m.IsEdited(list(c.list)) != c.isEdited || m.ReplacesAllAddresses(list(c.list)) != c.moves {
 			t.Errorf("%s: want edited %t and moved %t", c.situation, c.isEdited, c.moves)
 		}
 	}

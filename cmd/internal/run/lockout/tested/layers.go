@@ -70,7 +70,7 @@ func ListLayers(changes []undo.Change) []undo.Layer {
 // HasLayer reports whether layer has a change that can still be rolled back.
 func HasLayer(changes []undo.Change, layer undo.Layer) bool {
 	for n, own := range ListLayers(changes) {
-		if own == layer && changes[n].CanReturn {
+		if own == layer && changes[n].CanRestore {
 			return true
 		}
 	}

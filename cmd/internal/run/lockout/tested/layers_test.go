@@ -63,7 +63,7 @@ func TestWhatRefreshesTheNetworkBelongsToIt(t *testing.T) {
 		{"the file has a layer of its own", sudoers, "nftables.service", true, tested.LayerLogin},
 	} {
 		changes := []undo.Change{
-			{Subject: c.file, Subscribers: []string{"service#it"}, CanReturn: true},
+			{Subject: c.file, Subscribers: []string{"service#it"}, CanRestore: true},
 			{Subject: makeGate(model.ObjectUnit, c.unit), ID: "service#it", IsRefresh: c.isRefresh},
 		}
 		if got := tested.ListLayers(changes)[0]; got != c.want {

@@ -17,12 +17,12 @@ type Memory struct {
 	Left       []string     `json:"left,omitempty"`     // addresses recently removed from `from`
 	IsViolated bool         `json:"violated,omitempty"` // the last test found a violation
 
-	Returned []ReturnedKey `json:"returned,omitempty"` // ssh keys restored by `settle undo`
+	Returned []RestoredKey `json:"returned,omitempty"` // ssh keys restored by `settle undo`
 
 	// These fields let the next run finish the work of a killed run.
-	Exposure *Exposure        `json:"exposure,omitempty"` // who had access before the unverified changes
-	Before   model.AccessRows `json:"before,omitempty"`   // admin results before the unverified changes
-	Undoing  string           `json:"undoing,omitempty"`  // id of the run being rolled back
+	Exposure *OutsidersBaseline `json:"exposure,omitempty"` // who had access before the unverified changes
+	Before   model.AccessRows   `json:"before,omitempty"`   // admin results before the unverified changes
+	Undoing  string             `json:"undoing,omitempty"`  // id of the run being rolled back
 }
 
 // DecodeMemory parses the output of Encode.
@@ -58,8 +58,8 @@ func (m *Memory) IsNew(admin string) bool {
 	return m.List == nil || !slices.Contains(m.List.Admins, admin)
 }
 
-// Moves reports whether list replaces all previously stored `from` addresses.
-func (m *Memory) Moves(list *model.Access) bool {
+// ReplacesAllAddresses reports whether list replaces all previously stored `from` addresses.
+func (m *Memory) ReplacesAllAddresses(list *model.Access) bool {
 	if m.List == nil || len(m.List.From) == 0 || len(list.From) == 0 {
 		return false
 	}

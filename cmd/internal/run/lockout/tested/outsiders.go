@@ -13,8 +13,8 @@ type RevokedKey struct {
 	Key   string `json:"key"` // its fingerprint
 }
 
-// Exposure records who had access before a run's first change.
-type Exposure struct {
+// OutsidersBaseline records who had access before a run's first change.
+type OutsidersBaseline struct {
 	Survey     model.AccessSurvey `json:"survey"`
 	Violations model.Openings     `json:"violations,omitempty"`
 }
@@ -25,21 +25,21 @@ type Outsiders struct {
 	Former    Memory
 	List      *model.Access
 	IsPartial bool               // the run has --only or tags, so it may not revoke anything
-	Before    *Exposure          // nil if the run changed nothing
+	Before    *OutsidersBaseline // nil if the run changed nothing
 	Survey    model.AccessSurvey // current firewall rules, and keys of the ListSurveyed accounts
 }
 
-// maxLeft limits the removed addresses to remember, because testing each one needs a copy of the firewall.
-const maxLeft = 20
+// maxRemovedAddresses limits the removed addresses to remember, because testing each one needs a copy of the firewall.
+const maxRemovedAddresses = 20
 
-// ListLeft returns the addresses and networks that were removed from `from`, most recent first.
-func (o *Outsiders) ListLeft() []string {
+// ListRemovedAddresses returns the addresses and networks that were removed from `from`, most recent first.
+func (o *Outsiders) ListRemovedAddresses() []string {
 	var former []string
 	if o.Former.List != nil {
 		former = o.Former.List.From
 	}
 	left := slices.DeleteFunc(join(former, o.Former.Left), func(text string) bool { return covers(o.List.From, text) })
-	return left[:min(len(left), maxLeft)]
+	return left[:min(len(left), maxRemovedAddresses)]
 }
 
 func (o *Outsiders) listAllowed() []string { return join(o.List.Admins, o.List.Others) }
@@ -65,8 +65,8 @@ func (o *Outsiders) addReturned(keys []RevokedKey) []RevokedKey {
 	return keys
 }
 
-// listDeparted returns the users that this run removed from `admins`, unless they are in `others`.
-func (o *Outsiders) listDeparted() []string {
+// listRemovedAdmins returns the users that this run removed from `admins`, unless they are in `others`.
+func (o *Outsiders) listRemovedAdmins() []string {
 	if o.Former.List == nil || o.IsPartial {
 		return nil
 	}
@@ -80,8 +80,8 @@ func (o *Outsiders) findEarlierSurvey() model.AccessSurvey {
 	return o.Before.Survey
 }
 
-// listTaken returns the ssh keys that this run removed from admins.
-func (o *Outsiders) listTaken() (taken []RevokedKey) {
+// listNewlyRevoked returns the ssh keys that this run removed from admins.
+func (o *Outsiders) listNewlyRevoked() (taken []RevokedKey) {
 	earlier := o.findEarlierSurvey().Keys
 	for _, admin := range slices.Sorted(slices.Values(o.Former.Join(o.List).Admins)) {
 		for _, key := range earlier[admin] {
@@ -97,7 +97,7 @@ func (o *Outsiders) listTaken() (taken []RevokedKey) {
 // keys.
 func (o *Outsiders) isLost(k RevokedKey) bool {
 	keys, isRead := o.Survey.Keys[k.Admin]
-	return slices.Contains(o.listDeparted(), k.Admin) || isRead && !slices.Contains(keys, k.Key)
+	return slices.Contains(o.listRemovedAdmins(), k.Admin) || isRead && !slices.Contains(keys, k.Key)
 }
 
 // listHolders returns the current admins who have key according to survey.
@@ -105,8 +105,8 @@ func (o *Outsiders) listHolders(survey model.AccessSurvey, key string) []string 
 	return slices.DeleteFunc(slices.Clone(o.List.Admins), func(admin string) bool { return !slices.Contains(survey.Keys[admin], key) })
 }
 
-// isHeld reports whether a current admin has key, not counting keys restored by `settle undo`.
-func (o *Outsiders) isHeld(key string) bool {
+// isAdminKey reports whether a current admin has key, not counting keys restored by `settle undo`.
+func (o *Outsiders) isAdminKey(key string) bool {
 	return slices.ContainsFunc(o.listHolders(o.Survey, key), func(admin string) bool { return o.findReturned(admin, key) == nil })
 }
 
@@ -121,16 +121,16 @@ func (o *Outsiders) listRevoked() []RevokedKey {
 	isBack := func(k RevokedKey) bool {
 		return slices.Contains(o.listAllowed(), k.Admin) && slices.Contains(o.Survey.Keys[k.Admin], k.Key)
 	}
-	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listTaken()), isBack)
+	return slices.DeleteFunc(slices.Concat(o.Former.Revoked, o.listNewlyRevoked()), isBack)
 }
 
 // listKeys returns the ssh keys to test: those that this run revoked. With `others`, it adds earlier revoked keys that no
 // admin has, and keys restored by `settle undo`.
 func (o *Outsiders) listKeys() (keys []string) {
-	taken := o.listTaken()
+	taken := o.listNewlyRevoked()
 	for _, k := range o.listRevoked() {
 		isNews := slices.Contains(taken, k) && !o.hasMoved(k.Key)
-		if isNews || o.List.Others != nil && !o.isHeld(k.Key) {
+		if isNews || o.List.Others != nil && !o.isAdminKey(k.Key) {
 			keys = join(keys, []string{k.Key})
 		}
 	}
@@ -152,11 +152,11 @@ func (o *Outsiders) hasNarrowed() bool {
 // Query returns the access to probe for: everything that `access` forbids, and whatever this run tried to revoke.
 func (o *Outsiders) Query() model.OpeningQuery {
 	q := model.OpeningQuery{
-		From: o.List.From, Accounts: o.listDeparted(), TriesAllLocal: o.List.Others != nil, Allowed: o.listAllowed(),
+		From: o.List.From, Accounts: o.listRemovedAdmins(), TriesAllLocal: o.List.Others != nil, Allowed: o.listAllowed(),
 		Keys: o.listKeys(), TriesInternet: o.List.OnlyFrom || o.hasNarrowed(),
 	}
 	if o.List.OnlyFrom {
-		q.Addresses = o.ListLeft()
+		q.Addresses = o.ListRemovedAddresses()
 	}
 	return q
 }
@@ -182,7 +182,7 @@ func (o *Outsiders) isForbidden(v model.Opening) bool {
 	case v.From != "":
 		return o.List.OnlyFrom
 	case v.Key != "" && o.findReturned(v.Account, v.Key) == nil:
-		return slices.Contains(o.List.Others, v.Account) && !o.isHeld(v.Key)
+		return slices.Contains(o.List.Others, v.Account) && !o.isAdminKey(v.Key)
 	}
 	return o.List.Others != nil
 }
@@ -249,7 +249,7 @@ func (o *Outsiders) describeAlert(v model.Opening) string {
 		return "this run has limited a rule for ssh, but all addresses still reach sshd: " + v.Reason
 	case v.Key == "":
 		return v.Account + " has left admins, and can still become root over ssh " + v.Reason
-	case slices.Contains(o.List.Admins, v.Account), slices.Contains(o.listDeparted(), v.Account):
+	case slices.Contains(o.List.Admins, v.Account), slices.Contains(o.listRemovedAdmins(), v.Account):
 		return ""
 	case o.List.Others != nil && !slices.Contains(o.List.Others, v.Account):
 		return ""
@@ -259,7 +259,7 @@ func (o *Outsiders) describeAlert(v model.Opening) string {
 
 // listSharedKeys warns about ssh keys that were removed from one admin but that another admin already had and still has.
 func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
-	for _, k := range o.listTaken() {
+	for _, k := range o.listNewlyRevoked() {
 		for _, admin := range o.listHolders(o.Survey, k.Key) {
 			if slices.Contains(o.findEarlierSurvey().Keys[admin], k.Key) {
 				alerts = append(alerts, model.Advice{
@@ -273,7 +273,7 @@ func (o *Outsiders) listSharedKeys() (alerts []model.Advice) {
 
 // Remember stores in next the revoked keys, removed addresses and violation status for the next run.
 func (o *Outsiders) Remember(next *Memory, violations model.Openings) {
-	next.Revoked, next.Left, next.Exposure = o.listRevoked(), o.ListLeft(), nil
+	next.Revoked, next.Left, next.Exposure = o.listRevoked(), o.ListRemovedAddresses(), nil
 	next.Returned = o.listReturned()
 	next.IsViolated = slices.ContainsFunc(violations, model.Opening.IsOpen)
 }

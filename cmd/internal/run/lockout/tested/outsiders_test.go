@@ -96,7 +96,7 @@ func runSites(sites []string) string {
 		}
 		o := &tested.Outsiders{Former: memory, List: s.list, IsPartial: isPartial}
 		before := o.ListViolations(earlier.test(o))
-		o.Before = &tested.Exposure{Survey: o.Survey, Violations: before}
+		o.Before = &tested.OutsidersBaseline{Survey: o.Survey, Violations: before}
 		o.AcceptReturned(func(string) bool { return !isHeld })
 		openings := s.test(o)
 		violations := o.ListViolations(openings)
@@ -190,7 +190,7 @@ func TestOnlyTheLastFormerAddressesAreKept(t *testing.T) {
 	for n := range 30 {
 		o.Former.Left = append(o.Former.Left, fmt.Sprint(n))
 	}
-	if left := o.ListLeft(); len(left) != 20 || left[0] != "newest" {
+	if left := o.ListRemovedAddresses(); len(left) != 20 || left[0] != "newest" {
 		t.Errorf("got %q", left)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/settle-cm/settle/providers/posix"
 )
 
-// ReturnedKey is a revoked ssh key that `settle undo` restored. With `others`, it is a violation until it is removed, or
+// RestoredKey is a revoked ssh key that `settle undo` restored. With `others`, it is a violation until it is removed, or
 // until the resources that revoked it are applied again and keep it.
-type ReturnedKey struct {
+type RestoredKey struct {
 	RevokedKey
 	undo.Closure
 }
@@ -22,8 +22,8 @@ func (m *Memory) AddReturned(reentries []undo.Reentry) {
 			continue
 		}
 		key := RevokedKey{r.Account, r.Key}
-		m.Returned = slices.DeleteFunc(m.Returned, func(k ReturnedKey) bool { return k.RevokedKey == key })
-		m.Returned = append(m.Returned, ReturnedKey{key, r.Closure})
+		m.Returned = slices.DeleteFunc(m.Returned, func(k RestoredKey) bool { return k.RevokedKey == key })
+		m.Returned = append(m.Returned, RestoredKey{key, r.Closure})
 	}
 }
 
@@ -44,18 +44,18 @@ func AdviseClosing(c undo.Closure) string {
 // manifest declares it.
 func (o *Outsiders) AcceptReturned(isCarriedOut func(id string) bool) {
 	isUnfinished := func(id string) bool { return !isCarriedOut(id) }
-	isAccepted := func(k ReturnedKey) bool { return !slices.ContainsFunc(k.IDs, isUnfinished) }
+	isAccepted := func(k RestoredKey) bool { return !slices.ContainsFunc(k.IDs, isUnfinished) }
 	o.Former.Returned = slices.DeleteFunc(slices.Clone(o.Former.Returned), isAccepted)
 }
 
 // listReturned returns the ssh keys restored by `settle undo` that an account in `admins` or `others` still has.
-func (o *Outsiders) listReturned() []ReturnedKey {
-	isOver := func(k ReturnedKey) bool { return !slices.Contains(o.listAllowed(), k.Admin) || o.isLost(k.RevokedKey) }
+func (o *Outsiders) listReturned() []RestoredKey {
+	isOver := func(k RestoredKey) bool { return !slices.Contains(o.listAllowed(), k.Admin) || o.isLost(k.RevokedKey) }
 	return slices.DeleteFunc(slices.Clone(o.Former.Returned), isOver)
 }
 
 // findReturned returns the entry of listReturned for account and key, or nil.
-func (o *Outsiders) findReturned(account, key string) *ReturnedKey {
+func (o *Outsiders) findReturned(account, key string) *RestoredKey {
 	for _, k := range o.listReturned() {
 		if k.RevokedKey == (RevokedKey{account, key}) {
 			return &k
