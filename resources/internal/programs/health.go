@@ -29,7 +29,7 @@ const (
 	healthTimeout = 20 * time.Second
 )
 
-// watch tracks the health of one object during a run. Only runs with `undo: auto` call `health`.
+// watch tracks the health of one object during a run. An apply calls `health` only with `undo: auto`.
 type watch struct {
 	wasSteady, wasDown bool      // health before the run changed the object
 	hasActed           bool      // the run called the script to change the object
