@@ -24,7 +24,7 @@ var traitsOf = map[string]traits{
 	"line":       {named: "path", identity: []string{"path", "line", "match", "section"}},
 	"block":      {named: "path", identity: []string{"path", "name"}},
 	"archive":    {named: "path", identity: []string{"path", "url", "extract_parent"}, overlaps: true},
-	"provision":  {named: "identity", identity: []string{}}, // no identity, so never merged, like a command
+	"provision":  {named: "identity", identity: []string{}}, // runs a helper, so like a command it is never merged
 	"package": {
 		named: "package", overlaps: true,
 		verbs: model.Verbs{model.ActionCreate: {Future: "install", Past: "installed"}},
