@@ -22,7 +22,7 @@ const maxProbed = 1 << 20
 type Probe struct {
 	URL      string // may include a user and password
 	Header   http.Header
-	Address  string // HOST or HOST:PORT to connect to instead of the URL's host; may be ""
+	Address  string // if set, the HOST or HOST:PORT to connect to instead, also after redirects
 	CA       string // path of the only CA certificates to trust; "" for the system's
 	Statuses []int  // accepted status codes; nil for any 2xx
 	Contains string
