@@ -85,7 +85,7 @@ type Reach interface {
 // Admin describes whether a user can log in over ssh and become root.
 type Admin struct {
 	Name      string
-	Err       error  // nil if the user can
+	Err       error  // nil if the user can log in and become root
 	IsClosed  bool   // the account has expired, or lacks a usable shell, key or password
 	IsExpired bool   // for example by `locked: true`
 	Excludes  string // the sshd setting that denies the user, evaluated for the caller's address if any

@@ -78,7 +78,7 @@ func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) fun
 	// A resource that is not a dependency runs later, and may still be skipped.
 	mayFail := func(on string) bool { return !fulfilled[on] }
 	hasOpenWay := slices.ContainsFunc(s.Sure, func(awaited []string) bool { return !slices.ContainsFunc(awaited, mayFail) })
-	spared := map[string]bool{} // dependencies that only those instances have
+	spared := map[string]bool{} // resources required only by role instances that lack a dependency
 	for _, ofHeld := range []bool{true, false} {
 		for id := range held {
 			for i := 0; held[id] == ofHeld && i < len(s.Requires[id]); i++ {
