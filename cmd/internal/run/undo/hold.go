@@ -86,7 +86,7 @@ func (a *attempt) newHold() *Hold {
 		}
 	}
 	for _, id := range a.opts.WaitingRemovals {
-		if len(h.Removals) > 0 { // these resources were deleted together with a held one
+		if len(h.Removals) > 0 { // these were deleted from the manifest together with a held resource
 			h.Removals[id] = true
 		}
 	}
