@@ -155,7 +155,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	inv.isReversed = mode.Parse(c.Payload.Args[0]) == mode.Undo && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
-	} else { // rollout settings apply only to commands that make changes
+	} else { // the manifest's rollout settings apply only to plan, apply and undo
 		inv.rollout = project.Rollout{}
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
