@@ -50,8 +50,8 @@ type Hold struct {
 	OverlapsEarlierHold bool `json:"is_further,omitempty"`
 }
 
-// LockOutDetection is how well a run can detect that it has locked an admin out. It depends on how the run was started. A lockout hold
-// can be ended only by a run with at least the Sight of the run that caused it, or with --again.
+// LockOutDetection is how well a run can detect that it has locked an admin out. It depends on how the run was started. A
+// lockout hold can be ended only by a run with at least the detection level of the run that caused it, or with --again.
 type LockOutDetection int
 
 // The levels of lockout detection, from weakest to strongest. The numbers are stored in holds and undo records.
@@ -219,7 +219,7 @@ func (h *Hold) HasRemoval(id string) bool {
 // HasLoginObject reports whether o is a rolled-back object that can affect logins.
 func (h *Hold) HasLoginObject(o model.Object) bool { return slices.Contains(h.LoginObjects, o) }
 
-// Concerns reports whether a planned change or removal is held, or touches one of h.Gates under another resource id.
+// Concerns reports whether a planned change or removal is held, or touches one of h.LoginObjects under another resource id.
 func (h *Hold) Concerns(o *model.Result) bool {
 	if h.HasChange(o.ID) || h.HasRemoval(o.ID) {
 		return true

@@ -52,7 +52,7 @@ func (hs Holds) Encode() []byte {
 	return text
 }
 
-// Clone returns a copy of h whose Changes, Undone, Removals and Gates can be modified independently.
+// Clone returns a copy of h whose Changes, Undone, Removals and LoginObjects can be modified independently.
 func (h *Hold) Clone() *Hold {
 	c := *h
 	c.Changes, c.Undone, c.Removals, c.LoginObjects = map[string]string{}, map[string]string{}, map[string]bool{}, slices.Clone(h.LoginObjects)

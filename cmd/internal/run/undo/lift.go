@@ -125,8 +125,8 @@ func (h *Hold) endByDeletion(o ReviewInput) string {
 	return ""
 }
 
-// ignoreOtherHolds adds the resources of the other holds to h.Apart. They stay listed after those holds end, because a fix can
-// take several edits.
+// ignoreOtherHolds adds the resources of the other holds to h.IgnoredEdits. They stay listed after those holds end, because
+// a fix can take several edits.
 func (h *Hold) ignoreOtherHolds(all Holds) {
 	for _, other := range all {
 		if other.Run != h.Run { // holds from the same run belong to the same change
@@ -165,8 +165,8 @@ func (h *Hold) endByConnectedEdit(o ReviewInput) string {
 	return ""
 }
 
-// isConnectedEdit reports whether the connected resource r was edited or added. Held resources, those in h.Apart, and those
-// without objects (commands) do not count.
+// isConnectedEdit reports whether the connected resource r was edited or added. Held resources, those in h.IgnoredEdits,
+// and those without objects (commands) do not count.
 func (h *Hold) isConnectedEdit(e *Edits, r *model.Resource) bool {
 	id := r.ID()
 	if h.HasChange(id) || slices.Contains(h.IgnoredEdits, id) || len(r.Objects) == 0 {

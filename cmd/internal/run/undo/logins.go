@@ -35,7 +35,7 @@ type Change struct {
 // Rulings are the result of a LoginPolicy.
 type Rulings struct {
 	Login   string   // replaces Order.Login
-	Changes []Ruling // one for each of Situation.Changes
+	Changes []Ruling // one for each of LoginPolicyInput.Changes
 }
 
 // Ruling is a LoginPolicy's decision for one object.

@@ -80,7 +80,7 @@ func (c *Recorder) Record() *Record {
 	return c.record
 }
 
-// Pending identifies a step between Intend and Conclude.
+// Pending identifies a step between BeginStep and EndStep.
 type Pending struct {
 	step    int
 	isThere bool
@@ -105,7 +105,7 @@ func (c *Recorder) BeginStep(ctx context.Context, walked *model.Manifest, n int,
 	return Pending{len(c.record.steps) - 1, true}, nil
 }
 
-// addNotes appends the pending notes to err, because Conclude will not report them for this resource.
+// addNotes appends the pending notes to err, because EndStep will not report them for this resource.
 func (c *Recorder) addNotes(err error) error {
 	for _, note := range c.notes {
 		err = fmt.Errorf("%w; %s", err, note)
@@ -305,7 +305,7 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 	return objects
 }
 
-// EndStep records the outcome of a step. traces is the number of o.Traces that Intend already recorded.
+// EndStep records the outcome of a step. traces is the number of o.Traces that BeginStep already recorded.
 func (c *Recorder) EndStep(ctx context.Context, p Pending, o *model.Result, traces int) error {
 	if !p.isThere {
 		return nil
