@@ -1,5 +1,5 @@
 // Package timer queries systemd about timers and failed units. Package run calls [FindStartingTimer] to record which timer started
-// it, and package examine calls [Ask] and [ListFailed].
+// it, and package examine calls [ReadState] and [ListFailed].
 package timer
 
 import (

@@ -27,7 +27,7 @@ type Policy struct {
 
 	run     *scope.Run
 	machine Machine
-	judge   *verdict.Judge // nil until Consult is called
+	judge   *verdict.Judge // nil until SetJudge is called
 
 	access    accessState
 	outsiders outsidersState

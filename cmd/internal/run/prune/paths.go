@@ -26,7 +26,7 @@ func (p *Records) ResolveCached(name string) string {
 	return path.Join(p.dirs[dir], path.Base(name))
 }
 
-// ListPathAliases returns other paths that lead to name through the symlinks that Locate has seen.
+// ListPathAliases returns other paths that lead to name through the symlinks that ResolveCached has seen.
 func (p *Records) ListPathAliases(name string) (names []string) {
 	resolved := p.ResolveCached(name)
 	for dir, target := range p.linked {

@@ -53,7 +53,7 @@ type Records struct {
 	// fingerprint is valid for one path only, so the record moves at the next change.
 	pathAliases map[model.CreationKey]model.CreationKey
 
-	dirs   map[string]string // cache for Locate
+	dirs   map[string]string // cache for ResolveCached
 	linked map[string]string // the entries of dirs whose path has a symlink
 
 	mu  sync.Mutex // guards all, whose lookups fill caches

@@ -107,7 +107,7 @@ func (p *Records) findOwner(c *model.Creation) (claimant, bool) {
 	return p.findTreeByLink(c, resolved)
 }
 
-// findOwnerByLink finds a claim that owns c's path through a symlink, and records the alias in p.respelled.
+// findOwnerByLink finds a claim that owns c's path through a symlink, and records the alias in p.pathAliases.
 func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant, bool) {
 	user, ok := p.findUser(c.Key())
 	if !ok || user.resource == nil {
@@ -123,7 +123,7 @@ func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant,
 	return user, true
 }
 
-// findTreeByLink finds a copied directory that includes c's path through a symlink, and records the alias in p.respelled.
+// findTreeByLink finds a copied directory that includes c's path through a symlink, and records the alias in p.pathAliases.
 func (p *Records) findTreeByLink(c *model.Creation, resolved string) (claimant, bool) {
 	for _, tree := range p.own().trees {
 		rest, isBelow := strings.CutPrefix(resolved, p.Options.EvalSymlinks(tree)+"/")

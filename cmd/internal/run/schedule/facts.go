@@ -219,7 +219,7 @@ func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
 	return s.Records.NameOwner(o, typ)
 }
 
-// findWaitingOwner returns the owner of a path in s.spared at or below o, or "". If there are several, it returns the
+// findWaitingOwner returns the owner of a path in s.protectedPaths at or below o, or "". If there are several, it returns the
 // smallest id.
 func (s *Schedule) findWaitingOwner(o model.Object) (id string) {
 	if o.Kind != model.ObjectPath || len(s.protectedPaths) == 0 {

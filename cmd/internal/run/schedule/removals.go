@@ -21,7 +21,7 @@ type Removal struct {
 	Early        Reason     // why the removal is moved before a declared resource
 	IsFollowed   bool       // a declared resource runs after this removal
 
-	// ExpiresAccount is set if the node expires the user account Of. It runs after all removals, even if they fail.
+	// ExpiresAccount is set if the node expires the user account in Orphan. It runs after all removals, even if they fail.
 	ExpiresAccount bool
 	Twin           int // a resource that may declare the same object with another spelling, or -1
 

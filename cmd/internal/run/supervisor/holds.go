@@ -36,8 +36,8 @@ func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked
 	}
 }
 
-// Hold returns the reason why an undo hold blocks a resource or a removal, or "".
-func (s *Supervisor) Hold(r *model.Resource) (reason string) {
+// FindHoldReason returns the reason why an undo hold blocks a resource or a removal, or "".
+func (s *Supervisor) FindHoldReason(r *model.Resource) (reason string) {
 	for _, h := range s.holds { // no early exit: each hold records what it skips
 		if own := h.skip(r); own != "" && (reason == "" || h.isHeld(r)) {
 			reason = own
@@ -46,14 +46,14 @@ func (s *Supervisor) Hold(r *model.Resource) (reason string) {
 	return reason
 }
 
-// WasUndone reports whether the removal with this id would repeat a rolled-back change.
-func (s *Supervisor) WasUndone(id string) bool {
+// IsRemovalHeld reports whether the removal with this id would repeat a rolled-back change.
+func (s *Supervisor) IsRemovalHeld(id string) bool {
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.isRemovalHeld(id) })
 }
 
-// AwaitsSight reports whether a resource is held after a lockout that this run could not detect. The resource is skipped
+// IsHeldUntilLoginTest reports whether a resource is held after a lockout that this run could not detect. The resource is skipped
 // until a run can, such as an apply over ssh.
-func (s *Supervisor) AwaitsSight(id string) bool {
+func (s *Supervisor) IsHeldUntilLoginTest(id string) bool {
 	return slices.ContainsFunc(s.holds, func(h *holdState) bool { return h.strict != nil && h.isInForce && h.stored.HasChange(id) })
 }
 

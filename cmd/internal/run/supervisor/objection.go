@@ -34,8 +34,8 @@ func removesOnlyFiles(checked *model.Result) bool {
 	return how.Lasting == "" && !slices.ContainsFunc(how.Subjects, isMore)
 }
 
-// FindObjection returns the id of a failing health check that should delay a removal at the end of the run, or "".
-func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) string {
+// FindPruneBlocker returns the id of a failing health check that should delay a removal at the end of the run, or "".
+func (s *Supervisor) FindPruneBlocker(ctx context.Context, checked *model.Result) string {
 	if known := s.pruneBlocker.id.Load(); known != nil && removesOnlyFiles(checked) {
 		return *known
 	}

@@ -217,7 +217,7 @@ func (c *choice) readDrift(ctx context.Context, n int) drift {
 		return noDrift
 	}
 	sum, err := it.readSum(ctx, c.reversers)
-	after := cmp.Or(it.sumAfterRun, it.sumAfterStep) // it.after is empty if the run was killed
+	after := cmp.Or(it.sumAfterRun, it.sumAfterStep) // it.sumAfterRun is empty if the run was killed
 	switch {
 	case err != nil: // the rollback may fix the error first, such as by starting a server
 		return mayHaveDrifted

@@ -118,7 +118,7 @@ func (j *Judge) RunChecks(ctx context.Context) []Answer {
 	return j.runChecks(ctx, func(Answer) bool { return true })
 }
 
-// runChecks is like Ask, but waits for a failure that is not a regression only if matters returns true for it.
+// runChecks is like RunChecks, but waits for a failure that is not a regression only if matters returns true for it.
 func (j *Judge) runChecks(ctx context.Context, matters func(Answer) bool) []Answer {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -134,7 +134,7 @@ func (j *Judge) runChecks(ctx context.Context, matters func(Answer) bool) []Answ
 	return slices.Clone(j.answers)
 }
 
-// Expire discards the cached results, so that the next Ask reruns the health checks.
+// Expire discards the cached results, so that the next RunChecks reruns the health checks.
 func (j *Judge) Expire() { j.isFresh = false }
 
 // RunChecksAfterUndo reruns the health checks after a rollback.

@@ -79,7 +79,7 @@ func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warn
 	if id := w.findLockOutRisk(ctx, ask); id != "" {
 		return staysOpen + ", because " + id + " has not succeeded", nil
 	}
-	if w.opts.Supervisor.IsRemovalHeld(ask.ID) { // calling Hold also reports the undo hold and keeps it in force
+	if w.opts.Supervisor.IsRemovalHeld(ask.ID) { // calling FindHoldReason also reports the undo hold and keeps it in force
 		return staysOpen + ": " + w.opts.Supervisor.FindHoldReason(&r.resource), nil
 	}
 	if !ask.Preview && r.isUnplannedExpiry() {

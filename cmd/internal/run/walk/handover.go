@@ -13,7 +13,7 @@ import (
 // started, but the successor may need its port. So the daemon is stopped first, and restarted if it is not removed after
 // all.
 //
-// The walk calls recall at the start and finish at the end. For each node it calls before, stopForRetry and after, or
+// The walk calls loadSuspended at the start and finish at the end. For each node it calls stopBeforeAttempt, stopForRetry and resumeOrNote, or
 // announce in a plan. These lock Walk.crossNode. A removal never runs in parallel, so it reads its own daemon field without
 // that lock.
 type handover struct {

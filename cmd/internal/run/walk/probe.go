@@ -10,7 +10,7 @@ import (
 )
 
 // Some decisions need the result of a resource's Check before or after the resource is processed. probe checks one
-// resource, and Foresee checks several in dependency order.
+// resource, and Predict checks several in dependency order.
 
 // probe calls a resource's Check out of order. It changes nothing, but callers may act on the result: the handover stops
 // the listed units, and a purge deletes the entries that its directory listed.
@@ -57,7 +57,7 @@ func Predict(ctx context.Context, plan *model.Plan, opts engine.Options) []model
 	return results
 }
 
-// planRemaining plans the nodes not processed yet, and stores the results in w.foreseen. Later calls do nothing.
+// planRemaining plans the nodes not processed yet, and stores the results in w.predictedResults. Later calls do nothing.
 func (w *Walk) planRemaining(ctx context.Context, skipGuards bool) {
 	if w.predictedResults != nil {
 		return

@@ -153,7 +153,7 @@ func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	return effect, err
 }
 
-// traceGone returns the ownership record updates for a finished removal, which drop the object's record. From ofType it
+// traceGone returns the ownership record updates for a finished removal, which drop the object's record. From typeSpec it
 // keeps only transfers to another object and ended group memberships.
 func (r *removal) traceGone(ofType []model.Trace) (traces []model.Trace) {
 	for _, t := range ofType {

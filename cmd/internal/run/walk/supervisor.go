@@ -15,7 +15,7 @@ type Supervisor interface {
 	BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result)
 	// FindHoldReason returns a message fragment if an undo hold blocks r, or "".
 	FindHoldReason(r *model.Resource) string
-	// NoteRemoval is called for each removal that would make a change, before Hold and IsRemovalHeld.
+	// NoteRemoval is called for each removal that would make a change, before FindHoldReason and IsRemovalHeld.
 	NoteRemoval(ctx context.Context, left model.Object, checked *model.Result)
 	// IsHeldUntilLoginTest reports whether an undo hold blocks the resource until a person runs an apply, which can detect a
 	// lockout. Revoking a removed user's access must not wait that long.

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// firewall is the firewall state read by the last AddSigns call.
+// firewall is the firewall state read by the last AddBuiltinChecks call.
 type firewall struct {
 	reached    []string // see model.LockOut.Reached
 	admitsPort bool     // a firewall may exist, but none blocks sshd's port

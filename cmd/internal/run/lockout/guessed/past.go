@@ -12,7 +12,7 @@ import (
 // undo record.
 type baseline verdict.Before
 
-// Prefixes of the keys in past.
+// Prefixes of the keys in baseline.
 const (
 	adminPrefix   = model.CheckAdmin + "/"      // followed by an admin's name
 	sourcePrefix  = model.CheckAdmin + " from " // followed by "ADMIN SOURCE"; see Reach.ListSources
