@@ -35,22 +35,23 @@ var rooms = map[string][]string{
 	"cmd/internal/catalogue":  {},
 	"cmd/internal/redact":     {"model"},
 	"cmd/internal/git":        {"model"},
+	"cmd/internal/checkout":   {"model", "providers", "cmd/internal/git"},
 	"cmd/internal/encrypted":  {"model", "providers", "cmd/internal/bounded"},
 	"cmd/internal/runinfo":    {"model", "cmd/internal/exit", "cmd/internal/mode"},
 	"cmd/internal/settletest": {"testdata/executable"},
 
-	// Of the packages below run, a project uses only these four, which know nothing of a run.
+	// Of the packages below run, a project uses only these three, which know nothing of a run.
 	"cmd/internal/project": {
 		"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/catalogue", "cmd/internal/bounded", "cmd/internal/mode",
-		"cmd/internal/run/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
+		"cmd/internal/checkout", "cmd/internal/run/declaredfacts", "cmd/internal/run/state", "cmd/internal/run/watchdog",
 	},
 
-	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/bounded", "cmd/internal/catalogue", "cmd/internal/git", "cmd/internal/checkout", "cmd/internal/project", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit", "cmd/internal/bounded", "cmd/internal/redact", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
-	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
+	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/bounded", "cmd/internal/git", "cmd/internal/checkout", "cmd/internal/project", "cmd/internal/run", "cmd/internal/report", "cmd/internal/runinfo", "cmd/internal/health", "cmd/internal/mode"},
 	"cmd/internal/health": {
 		"model", "providers", "manifests", "resources", "cmd/internal/bounded", "cmd/internal/exit", "cmd/internal/runinfo",
-		"cmd/internal/project", "cmd/internal/run/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",
+		"cmd/internal/project", "cmd/internal/checkout", "cmd/internal/run/identity", "cmd/internal/run/lockout", "cmd/internal/run/undo", "cmd/internal/run/verdict",
 	},
 	"cmd/internal/cli": {"model", "providers", "manifests", "resources", "cmd/internal"},
 	"cmd/settle":       {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},

@@ -4,7 +4,7 @@ import (
 	"context"
 	"os"
 
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 )
 

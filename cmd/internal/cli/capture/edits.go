@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )

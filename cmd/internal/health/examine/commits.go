@@ -3,8 +3,8 @@ package examine
 import (
 	"context"
 
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 )
 
 // CompareCommits sets how many commits each host is behind the git checkout in dir. It queries git once per distinct

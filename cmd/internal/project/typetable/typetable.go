@@ -12,8 +12,8 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/catalogue"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/cmd/internal/project/argfiles"
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"

@@ -3,7 +3,7 @@ package identity
 import (
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 )
 
 // maxOrigins limits Pipeline.Origins, because a host cannot detect which directories on a CI runner still exist.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 )
 
 const ciProject = "https://github.com/acme/shop"

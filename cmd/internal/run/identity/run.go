@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/checkout"
 	"github.com/settle-cm/settle/model"
 )
 

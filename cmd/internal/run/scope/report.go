@@ -8,7 +8,7 @@ type Progress interface {
 	Await(check string) (done func())
 	// Inform prints a message that is not part of the report.
 	Inform(message string)
-	// WarnNow prints a warning immediately, even if the report is not shown.
+	// Insist prints a warning immediately, even if the report is not shown.
 	Insist(warning model.Problem)
 }
 
