@@ -109,9 +109,9 @@ func (p *Policy) listAccessFailures() model.AccessRows {
 	return tests.ListPreviouslyWorking()
 }
 
-// ReloadSkippedSSHD reloads sshd if the run skipped its pending refresh and the new configuration lets an admin log in. The
+// ReloadSkippedSSHServer reloads sshd if the run skipped its pending refresh and the new configuration lets an admin log in. The
 // access test reads only the configuration files, so the running sshd has to match them.
-func (p *Policy) ReloadSkippedSSHD(ctx context.Context) {
+func (p *Policy) ReloadSkippedSSHServer(ctx context.Context) {
 	if !p.hasAccess() || !p.run.HasAutoUndo() || !p.run.NeedsVerification() {
 		return
 	}

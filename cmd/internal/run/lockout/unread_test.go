@@ -35,7 +35,7 @@ func TestWhenSettleReloadsSSHDForTheTest(t *testing.T) {
 			s.undo = c.mode
 			p := s.change(c.admitted)
 			s.postpone(c.postponed)
-			p.ReloadSkippedSSHD(s.t.Context())
+			p.ReloadSkippedSSHServer(s.t.Context())
 			expect(s.t, "reloads", hasReloaded(), c.reloads)
 			expect(s.t, "messages", s.spellLevels(), c.levels)
 		})

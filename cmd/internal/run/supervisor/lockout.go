@@ -27,7 +27,7 @@ func (s *Supervisor) undoLockOut(ctx context.Context) error {
 	return errors.Join(unsealed, err, more)
 }
 
-// undoLayers rolls a record back in stages (network, sshd, accounts and so on), until an admin can log in.
+// undoLayers rolls a record back in stages (network, ssh server, accounts and so on), until an admin can log in.
 func (s *Supervisor) undoLayers(ctx context.Context, record *undo.Record) error {
 	ctx = context.WithoutCancel(ctx) // if a signal stopped this, nobody could log in to resume it
 	s.logins.SaveBaseline(record.Run())

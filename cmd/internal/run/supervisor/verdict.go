@@ -17,7 +17,7 @@ import (
 func (s *Supervisor) VerifyAndUndo(ctx context.Context, walked scope.LastPass) error {
 	s.run.Walked = walked
 	failures, unheld := s.holdFailures() // first, because the run may be killed during slow health checks
-	s.logins.ReloadSkippedSSHD(ctx)
+	s.logins.ReloadSkippedSSHServer(ctx)
 	s.startStoppedServices(ctx)
 	answers := s.runFinalChecks(ctx)
 	s.logins.NoteLogin()

@@ -27,7 +27,7 @@ type Change struct {
 	Owners      []string // ids of all resources that changed it
 	Subscribers []string // ids of their subscribers
 
-	// The remaining fields are set only if Order.UsesHeuristics, and only for a readable sudo or sshd file.
+	// The remaining fields are set only if Order.UsesHeuristics, and only for a readable sudo or ssh server file.
 	Former, Present    []model.Grant
 	RefreshesRegressed bool // a regressed service subscribes to the file
 }
@@ -99,7 +99,7 @@ func (r *Record) MayCloseLogin() bool {
 	})
 }
 
-// HasChangedAfter reports whether a configuration file of program ("sshd" or "sudo") changed after the last change or
+// HasChangedAfter reports whether a configuration file of program (the ssh server or sudo) changed after the last change or
 // refresh of the given services.
 func (r *Record) HasChangedAfter(program string, services []string) (isUnread bool) {
 	isOfProgram := func(n int) bool { return model.FindGrantor(r.items[n].Name) == program }

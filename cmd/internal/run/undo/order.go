@@ -30,8 +30,8 @@ type Order struct {
 	// Layer is set if the `access` login test found a lockout. The accounts in Admins may then be restored too.
 	Layer  Layer    `json:"layer,omitempty"`
 	Admins []string `json:"admins,omitempty"`
-	// KeepsLogin is set if an admin can still log in. sshd, PAM and sudo are then not rolled back, because their old files
-	// may admit a removed user. The exceptions are the resources in Faulty, and sshd if HasServerFailed.
+	// KeepsLogin is set if an admin can still log in. The ssh server, PAM and sudo are then not rolled back, because their old files
+	// may admit a removed user. The exceptions are the resources in Faulty, and the ssh server if HasServerFailed.
 	KeepsLogin      bool     `json:"keeps_login,omitempty"`
 	Faulty          []string `json:"faulty,omitempty"`
 	HasServerFailed bool     `json:"sshd_failed,omitempty"`
@@ -47,10 +47,10 @@ func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Wor
 // access is restored.
 func (o *Order) UsesHeuristics() bool { return o.IsAutomatic && o.Layer == 0 && !o.KeepsLogin }
 
-// HasUnreachablePort reports whether the run configured sshd with an unreachable port.
+// HasUnreachablePort reports whether the run configured the ssh server with an unreachable port.
 func (o *Order) HasUnreachablePort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
-// endsLockOut reports whether the rollback is for a lockout, including one that would begin when sshd next starts.
+// endsLockOut reports whether the rollback is for a lockout, including one that would begin when the ssh server next starts.
 func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.HasUnreachablePort() || o.Layer > 0 }
 
 // includes reports whether step s is within the scope of the rollback.
