@@ -28,7 +28,7 @@ func Port(t *testing.T) int {
 	if runtime.GOOS == "linux" {
 		t.Cleanup(release)
 	} else {
-		defer release() // other systems would not let the server bind the port
+		defer release() // only Linux lets the server bind the port while this socket is open
 	}
 	var address syscall.Sockaddr
 	if err = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1); err == nil {

@@ -81,8 +81,8 @@ func listWays(uses ...*use) (ways [][]*use) {
 	return ways
 }
 
-// checkAdditions rejects a joined list if an item comes only from instances with `onlyif` or `unless`, because the item
-// would bypass that guard.
+// checkAdditions validates lists to which several role instances add items. It rejects an item that comes only from
+// instances with `onlyif` or `unless`, because the merged list would apply the item without that guard.
 func (l *lowering) checkAdditions() {
 	if l.sink.Budget.IsExhausted() { // collect has already charged the budget for the instance chains
 		return

@@ -64,7 +64,7 @@ type Rounds struct {
 
 	declared  map[string][]string // output names of each type that the manifest uses
 	listTypes func() []string     // returns the names of all types that are defined in folders
-	isPartial bool                // a type could not be read
+	isPartial bool                // a problem was reported, so a type may be missing
 	known     map[Key]Output
 	wanted    []Key // outputs read in the current round
 	places    map[Key]model.Pos

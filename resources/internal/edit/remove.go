@@ -48,7 +48,8 @@ func (p *piece) noteHeader(marks string) {
 	}
 }
 
-// prove returns the fingerprint for the ownership record, in the format "MARKS,VALIDATOR,MARKER:DIGEST".
+// prove returns the fingerprint for the ownership record, in the format "FLAGS,VALIDATOR,MARKER:DIGEST". FLAGS are
+// the one-letter marks from listMarks, and MARKER is the block's marker line in hex.
 func (p *piece) prove(marks string) string {
 	return strings.TrimRight(marks+","+p.writer.Validator.Store()+","+hex.EncodeToString([]byte(p.marker)), ",") + ":" + p.editor.env.Sum(p.section, p.text)
 }

@@ -130,7 +130,8 @@ func (r *resource) findFormer(have state, proof string) (former *resource, lasti
 	return former, r.join(have[saysLasting])
 }
 
-// splitFormer parses `@former` lines: given has the NAME=VALUE lines, and recalled the bare names.
+// splitFormer parses the `@former` lines, with which a script names the values that an undo restores. given has the
+// NAME=VALUE lines. recalled has the bare names, whose values come from the manifest of the last apply.
 func splitFormer(lines []string) (given state, recalled []string) {
 	given = state{}
 	for _, line := range lines {

@@ -118,7 +118,7 @@ func (s *survey) isCopy(f *file) bool {
 
 const pamPrefix = "/etc/pam.d/common-"
 
-// judgeRecorded compares a file with its package's recorded checksum.
+// judgeRecorded classifies a file of a package by its recorded checksum, owner and mode, and records any difference.
 func (s *survey) judgeRecorded(f *file) model.SurveyRule {
 	content := s.read(f.path)
 	isSame := dpkg.Sum(content) == s.db.FindSum(f.path)

@@ -12,8 +12,8 @@ const maxOrigins = 32
 // Pipeline records the paths at which the jobs of one CI project checked out a manifest. The runner chooses the path, so
 // all recorded paths count as the same manifest.
 type Pipeline struct {
-	Project string `json:"project"` // see checkout.Job
-	File    string `json:"file"`    // see checkout.Job
+	Project string `json:"project"` // the URL of the CI project
+	File    string `json:"file"`    // the path of the manifest inside the checkout
 
 	// Checkouts maps each manifest file that a job has applied on this machine to the directory of its checkout.
 	Checkouts map[string]string `json:"checkouts,omitempty"`

@@ -151,8 +151,8 @@ func (r *Run) findLastCommit() model.Certainty {
 	return has
 }
 
-// guessPreviousName returns the manifest that is probably this manifest's previous name, because the first apply declared most of
-// its objects. It returns "" once that manifest is applied again.
+// guessPreviousName detects an undeclared rename. It returns the name of another state if this manifest's first apply declared
+// most of the objects in that state. It returns "" once a manifest with that other name is applied again.
 func (r *Run) guessPreviousName() string {
 	switch known := r.Visit.Twin; {
 	case known != "" && known != r.Manifest.FormerName && r.State.IsIdle(known, r.Visit.TwinSince):

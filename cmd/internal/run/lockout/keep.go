@@ -23,7 +23,7 @@ var keepRules = []func(u *rollback, n int) string{
 type rollback struct {
 	undo.LoginPolicyInput
 	layers  []undo.Layer   // rollback stage of each change; nil unless Order.Layer is set
-	leavers map[int]string // see guessed.Leavers.Kept
+	leavers map[int]string // for the index of each change that is kept, the removed users whose access it affects
 }
 
 // RuleOnUndo implements undo.LoginPolicy: it decides which login-related changes are rolled back. It depends only on its

@@ -36,7 +36,7 @@ func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64
 	return p.Options.Now, isRefreshed || !p.HasSucceeded(r)
 }
 
-// nextStoppedSince returns r's entry in history.Stopped after result o.
+// nextStoppedSince returns since when a failing `onlyif` has kept service r from working, given its new result o.
 func (p *Records) nextStoppedSince(r *model.Resource, o *model.Result, id string) (since int64, ok bool) {
 	switch {
 	case IsStoppedByOnlyif(o):

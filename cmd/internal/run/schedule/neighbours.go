@@ -20,7 +20,7 @@ type neighbours struct {
 	byClaim          map[model.Object][]int  // resources that own or provide an object; symlinks in paths are resolved
 	byUse            map[string][]int        // by path in Footprint.Uses
 	readers          map[int][]model.Edge    // for each resource, the commands and services that depend on it
-	readersOf        map[string][]model.Edge // like readers, by the resource's parent directory (or its path, for a directory)
+	readersOf        map[string][]model.Edge // for each directory, the commands and services that depend on it or a file in it
 	byAfter          map[string][]int        // by directory in Footprint.After
 	inputs           []int                   // resources with `inputs`
 	orphanedServices map[string]bool         // ids of services whose units are orphaned

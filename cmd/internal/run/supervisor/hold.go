@@ -195,8 +195,8 @@ func (s *Supervisor) keep(h *holdState) *undo.Hold {
 	return h.stored
 }
 
-// isLiftedButUnapplied reports whether a lockout hold was lifted, but this run did not apply all of the held changes. The hold is
-// then kept, to protect later runs that could not detect the lockout.
+// isLiftedButUnapplied reports whether this run was allowed to retry changes that had locked an admin out, but did not apply all
+// of them. Their hold then stays on disk, so that a later run that cannot test the login does not apply them.
 func (s *Supervisor) isLiftedButUnapplied(h *holdState) bool {
 	if h.isInForce || !h.stored.IsUndetectableWith(undo.DetectFromConfig) {
 		return false

@@ -46,7 +46,7 @@ func IsActive() bool {
 	return Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
 }
 
-// HasSocket reports whether sshd is socket-activated, even if the socket unit has failed.
+// HasSocket reports whether sshd is activated by Debian's unit ssh.socket, even if that unit has failed.
 func HasSocket() bool {
 	return Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil
 }

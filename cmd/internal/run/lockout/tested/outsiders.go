@@ -66,6 +66,7 @@ func (o *Outsiders) addReturned(keys []RevokedKey) []RevokedKey {
 }
 
 // listRemovedAdmins returns the users that this run removed from `admins`, unless they are in `others`.
+// It returns nil if o.IsPartial.
 func (o *Outsiders) listRemovedAdmins() []string {
 	if o.Former.List == nil || o.IsPartial {
 		return nil
