@@ -101,12 +101,22 @@ func WriteTar(root *os.Root, entries []Entry, w io.Writer, limits Limits) error 
 	return p.tar.Close()
 }
 
+// WriteEntry writes the bytes that WriteTar writes for one entry, and returns the entry's header.
+func WriteEntry(root *os.Root, entry Entry, w io.Writer, limits Limits) (*tar.Header, error) {
+	p := &packer{root: root, limits: limits, tar: tar.NewWriter(w)}
+	if err := p.add(entry); err != nil {
+		return nil, err
+	}
+	return p.last, p.tar.Flush()
+}
+
 // packer writes one bundle. It reads through an os.Root, so that a link that changes
 // meanwhile cannot bring in a file from outside.
 type packer struct {
 	root    *os.Root
 	limits  Limits
 	tar     *tar.Writer
+	last    *tar.Header // of the latest entry
 	entries int
 	bytes   int64
 }
@@ -146,6 +156,7 @@ func (p *packer) add(e Entry) error {
 }
 
 func (p *packer) write(e Entry, header *tar.Header) error {
+	p.last = header
 	p.entries++
 	p.bytes += header.Size
 	if err := checkEntry(header, p.entries, p.bytes, p.limits); err != nil {
@@ -186,6 +197,11 @@ func (p *packer) copyFile(e Entry, size int64) error {
 		return errors.New("changed while it was packed: pack again")
 	}
 	return nil
+}
+
+// CheckEntry returns an error if a bundle must not contain an entry. entries and bytes are the totals including that entry.
+func (l Limits) CheckEntry(h *tar.Header, entries int, bytes int64) error {
+	return checkEntry(h, entries, bytes, l)
 }
 
 // checkEntry refuses an entry that a bundle must not hold.

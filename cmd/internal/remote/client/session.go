@@ -37,9 +37,9 @@ type Session struct {
 
 // Partner contains the controller's callbacks for the messages that a host sends during a run.
 type Partner struct {
-	Site    func() (*spool.Spool, error)   // returns the tar.gz of the manifest's directory
-	Decrypt func(digest string) wire.Clear // returns a file's plaintext, if the host may have it
-	Redact  func(*wire.Message)            // may be nil
+	Site    func() (*spool.Selection, error) // returns the tar.gz of the manifest's directory
+	Decrypt func(digest string) wire.Clear   // returns a file's plaintext, if the host may have it
+	Redact  func(*wire.Message)              // may be nil
 	Answer  func(wire.Question) wire.Answer
 	Login   func(wire.LoginQuestion) *wire.LoginAnswer // returns nil to send no answer
 	Reboot  func(wire.Reboot)

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
 	"maps"
@@ -26,21 +27,12 @@ type Pack struct {
 	Held    map[string]Fate // withheld paths, with the reason
 
 	// Data returns the tar.gz.
-	Data func() (*spool.Spool, error)
+	Data func() (*spool.Selection, error)
 
-	common, extra *spool.Spool // tar archives of the files for all hosts, and of the rest (may be nil)
+	tar *spool.Selection // the tar archive of all entries
 
 	searching sync.Mutex
 	answers   map[query]bool
-}
-
-// openTar returns a reader of the tar archive of all entries.
-func (p *Pack) openTar() io.Reader {
-	if p.extra == nil {
-		return p.common.Reader()
-	}
-	const trailer = 1024 // the two blocks that end a tar archive
-	return io.MultiReader(io.LimitReader(p.common.Reader(), p.common.Size()-trailer), p.extra.Reader())
 }
 
 // HasEncrypted reports whether the pack may contain age or Ansible Vault data.
@@ -60,22 +52,17 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 	if err != nil {
 		return nil, err
 	}
-	common, err := s.archive()
+	spans, err := s.snapshot.compose(extra)
 	if err != nil {
 		return nil, err
 	}
-	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, common: common, answers: map[query]bool{}}
-	if len(extra) > 0 {
-		if p.extra, err = s.writeTar(extra); err != nil {
-			return nil, err
-		}
-	}
-	hash := sha256.New()
-	if _, err := io.Copy(hash, p.openTar()); err != nil {
+	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, tar: s.snapshot.plain.Select(spans...), answers: map[query]bool{}}
+	hash, crc := sha256.New(), crc32.NewIEEE()
+	if _, err := io.Copy(io.MultiWriter(hash, crc), p.tar.Reader()); err != nil {
 		return nil, err
 	}
 	p.Digest = hex.EncodeToString(hash.Sum(nil))
-	p.Data = sync.OnceValues(func() (*spool.Spool, error) { return spool.Compress(p.openTar()) })
+	p.Data = sync.OnceValues(func() (*spool.Selection, error) { return s.snapshot.compress(spans, crc.Sum32()) })
 	s.packs[key] = p
 	return p, nil
 }
@@ -125,7 +112,7 @@ func (c *choice) addNamed(ctx context.Context, name string, fate Fate) error {
 	hasHeld := func() bool {
 		return slices.ContainsFunc(c.Held(Linked, Key, Values, Untracked), func(held string) bool { return IsBelow(held, name) })
 	}
-	if info, err := os.Stat(c.path(name)); err != nil || !info.IsDir() || fate == Sent && !hasHeld() {
+	if info, err := c.statOnce(name); err != nil || !info.IsDir() || fate == Sent && !hasHeld() {
 		c.add(name)
 		return nil //nolint:nilerr // a command may make it on the host
 	}
@@ -139,7 +126,7 @@ func (c *choice) addTree(ctx context.Context, name string, isNamed bool) error {
 	if !c.add(name) {
 		return nil
 	}
-	found, err := c.scan(ctx, name, isNamed)
+	found, err := c.scanOnce(ctx, name, isNamed)
 	if err != nil {
 		return err
 	}
@@ -171,22 +158,28 @@ func (c *choice) add(name string) bool {
 	if !c.add(path.Dir(name)) {
 		return false
 	}
-	info, err := os.Stat(c.path(name))
+	info, err := c.statOnce(name)
 	if err == nil {
 		c.extra[name] = bundle.Entry{Name: name, Type: info.Mode() & fs.ModeType, From: c.path(name)}
 	}
 	return err == nil
 }
 
-// writeTar snapshots entries into a tar archive. The digest and all uploads use this snapshot, not the live files.
-func (s *Site) writeTar(entries []bundle.Entry) (*spool.Spool, error) {
-	root, err := os.OpenRoot(s.Dir)
-	if err != nil {
-		return nil, err
-	}
-	defer root.Close()
-	archive := &spool.Spool{}
-	return archive, bundle.WriteTar(root, entries, archive, Limits)
+// statOnce returns the result of the first os.Stat of name.
+func (s *Site) statOnce(name string) (fs.FileInfo, error) {
+	return callOnce(&s.stats, name, func() (fs.FileInfo, error) { return os.Stat(s.path(name)) })
+}
+
+// scanOnce returns the result of the first scan with these arguments.
+func (s *Site) scanOnce(ctx context.Context, name string, isNamed bool) (*listing, error) {
+	return callOnce(&s.scans, fmt.Sprint(isNamed, " ", name), func() (*listing, error) { return s.scan(ctx, name, isNamed) })
+}
+
+// callOnce calls f only if results has nothing for key, and returns the stored result.
+func callOnce[T any](results *sync.Map, key string, f func() (T, error)) (T, error) {
+	stored, _ := results.LoadOrStore(key, sync.OnceValues(f))
+	first, _ := stored.(func() (T, error)) // a map has results of one type
+	return first()
 }
 
 // Limits restricts the size of the directory sent to a host. File modes are preserved, because a newly copied file takes

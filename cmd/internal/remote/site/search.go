@@ -30,7 +30,7 @@ func (p *Pack) search(q query) bool {
 	defer p.searching.Unlock()
 	isFound, isKnown := p.answers[q]
 	if !isKnown {
-		isFound = q.occursIn(p.openTar())
+		isFound = q.occursIn(p.tar.Reader())
 		p.answers[q] = isFound
 	}
 	return isFound

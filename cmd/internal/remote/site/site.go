@@ -18,7 +18,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/project"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
-	"github.com/settle-cm/settle/cmd/internal/remote/spool"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -80,11 +79,14 @@ type Site struct {
 	suspects     []fs.FileInfo
 	privateDirs  []string // directories that contain the private files
 	patterns     bundle.Patterns
-	common       *listing                     // files sent to all hosts
-	sent         map[string]bool              // names in common
-	archive      func() (*spool.Spool, error) // snapshot of common, so edits during a run reach no host
+	common       *listing        // files sent to all hosts
+	sent         map[string]bool // names in common
+	snapshot     *snapshot
 	pruningTypes func() []string
 	pruningFiles func() []string // paths under the `files` key of the types that prune
+
+	// The first result of each stat and scan is reused, so that all hosts get the same list of files.
+	stats, scans sync.Map
 
 	mu    sync.Mutex
 	packs map[string]*Pack // cached by name and Needs
@@ -111,7 +113,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	for _, entry := range s.common.entries {
 		s.sent[entry.Name] = true
 	}
-	s.archive = sync.OnceValues(func() (*spool.Spool, error) { return s.writeTar(s.common.entries) })
+	s.snapshot = newSnapshot(dir, s.common.entries)
 	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
 	s.pruningFiles = sync.OnceValue(s.listPruningFiles)
 	return s, nil

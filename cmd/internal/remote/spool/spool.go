@@ -1,5 +1,5 @@
 // Package spool buffers data that is uploaded to hosts, such as a project's archive, without keeping all of it in memory.
-// Packages site and client write a Spool once, and any number of connections then read it.
+// Packages site and client append to a Spool, and any number of connections read it.
 //
 // The first few MiB stay in memory, so a small project opens no file. The rest goes to a temporary file that is unlinked
 // before the first write, so nothing remains on disk however settle exits. A project may contain private keys and be stored
@@ -13,11 +13,9 @@ import (
 	"crypto/cipher"
 	"crypto/rand"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"os"
-
-	"github.com/settle-cm/settle/model"
+	"sync"
 )
 
 const (
@@ -27,8 +25,9 @@ const (
 	blocksInMemory = 16 // later blocks go to the temporary file
 )
 
-// Spool is a sequence of bytes. The zero value is empty. After the last Write, it is safe for concurrent use.
+// Spool is a sequence of bytes. The zero value is empty. It is safe for concurrent use.
 type Spool struct {
+	mu     sync.RWMutex
 	blocks [][]byte // each has BlockSize bytes; nil for a block that is in the file
 	rest   []byte   // the bytes after the last block
 
@@ -39,10 +38,16 @@ type Spool struct {
 }
 
 // Size returns the number of bytes that were written.
-func (s *Spool) Size() int64 { return int64(len(s.blocks))*BlockSize + int64(len(s.rest)) }
+func (s *Spool) Size() int64 {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return int64(len(s.blocks))*BlockSize + int64(len(s.rest))
+}
 
 // Write appends p. It never fails.
 func (s *Spool) Write(p []byte) (int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	for left := p; len(left) > 0; {
 		n := min(len(left), BlockSize-len(s.rest))
 		s.rest = append(s.rest, left[:n]...)
@@ -115,58 +120,8 @@ func (s *Spool) offset(n int) int64 {
 	return int64(n-blocksInMemory) * int64(BlockSize+s.cipher.Overhead())
 }
 
-// Reader returns a new reader of all bytes.
-func (s *Spool) Reader() io.Reader { return &reader{spool: s} }
-
-type reader struct {
-	spool  *Spool
-	next   int    // the number of the next block; rest follows the last block
-	unread []byte // remainder of the current block
-	buffer []byte // space for a block read from the file
-}
-
-func (r *reader) Read(p []byte) (int, error) {
-	for len(r.unread) == 0 {
-		if err := r.advance(); err != nil {
-			return 0, err
-		}
-	}
-	n := copy(p, r.unread)
-	r.unread = r.unread[n:]
-	return n, nil
-}
-
-// advance sets unread to the next block.
-func (r *reader) advance() error {
-	s := r.spool
-	switch {
-	case r.next > len(s.blocks):
-		return io.EOF
-	case r.next == len(s.blocks):
-		r.unread = s.rest
-	case s.blocks[r.next] != nil:
-		r.unread = s.blocks[r.next]
-	default:
-		if err := r.load(); err != nil {
-			return fmt.Errorf("read a temporary file in %s: %w", os.TempDir(), model.WithoutPath(err))
-		}
-	}
-	r.next++
-	return nil
-}
-
-// load reads the next block from the file, and decrypts it.
-func (r *reader) load() (err error) {
-	s := r.spool
-	if r.buffer == nil {
-		r.buffer = make([]byte, BlockSize+s.cipher.Overhead())
-	}
-	if _, err := s.file.ReadAt(r.buffer, s.offset(r.next)); err != nil {
-		return err
-	}
-	r.unread, err = s.cipher.Open(r.buffer[:0], s.nonce(r.next), r.buffer, nil)
-	return err
-}
+// Reader returns a new reader of the bytes written so far.
+func (s *Spool) Reader() io.Reader { return s.Select(Span{To: s.Size()}).Reader() }
 
 // Compress returns a Spool with the gzip-compressed content of r.
 func Compress(r io.Reader) (*Spool, error) {
