@@ -31,7 +31,7 @@ type Options struct {
 	UID, GID func(name string) (uint32, error)
 	StateDir string         // of settle, where nothing is unpacked; "": not known
 	Purged   *sync.Map      // gets the archive (model.Ref) of each directory with purge; may be nil
-	Copies   *sync.Map      // has the path of each file resource with a source, as a key; may be nil
+	Copies   *sync.Map      // has the path of each file resource with a source, as a key; see file.Options; may be nil
 	Redact   model.Redactor // removes the secrets of the manifest; nil: there are none
 
 	TreeOwners *kit.TreeOwners // the defaults of owner and group for the unpacked entries; may be nil

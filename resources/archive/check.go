@@ -86,7 +86,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	default:
 		d.Reason = v.note
 		a.noteStable(&v, ask, &d)
-		a.noteNewSource(ctx, &v, &d)
+		a.noteNewSource(ctx, &v, ask, &d)
 	}
 	return d, disk.FindMountPoint(d.Obstacles)
 }

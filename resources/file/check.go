@@ -44,6 +44,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 			f.addSubjects(reversal, c, ask.LastState)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)
+			f.announceCopy(ask, c)
 			err = cmp.Or(err, f.checkVault(&s, c))
 			if ask.RemembersState {
 				d.Traces = f.appendTraces(d.Traces, c)

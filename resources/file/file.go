@@ -39,6 +39,7 @@ type Options struct {
 	Redact model.Redactor // removes the secrets of the manifest; nil: there are none
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
 	// Copies gets the path of each resource with a source, as a key. It may be nil.
+	// In a plan, it also maps each file whose content will be copied to a kit.PendingCopy.
 	Copies *sync.Map
 	// TreeOwners gets the directories with recurse_owner. It may be nil.
 	TreeOwners *kit.TreeOwners

@@ -135,6 +135,20 @@ func (f *file) outcome(c *comparison) model.Outcome {
 	return o
 }
 
+// announceCopy records in Copies where a plan takes the new content of a file from. An outcome cannot replace this
+// record, because it has no content for a large file, a download or a file of a tree.
+func (f *file) announceCopy(ask model.Ask, c *comparison) {
+	if !ask.Preview || !c.showsContent || f.w.Copies == nil {
+		return
+	}
+	switch {
+	case c.download != nil:
+		f.w.Copies.Store(c.path, kit.PendingCopy{Checksum: c.download.Checksum})
+	case c.source != "":
+		f.w.Copies.Store(c.path, kit.PendingCopy{Source: c.source})
+	}
+}
+
 // isPrivate reports whether a file is sensitive, or unreadable by other users before or after the change.
 func (c *comparison) isPrivate() bool {
 	if c.kind != disk.Regular {
