@@ -89,8 +89,8 @@ func (s *Site) fillCopy(fill func() error) error {
 	return err
 }
 
-// passSite delivers an order whose line is followed by an archive, and returns when the archive has been read
-// from the connection. It discards the part that the receiver of the order does not read.
+// passSite delivers a protocol message that is followed by the project's archive, and returns when the archive has been read
+// from the connection. It discards the part of the archive that the receiver does not read.
 func (c *line) passSite(o wire.Order, in io.Reader) error {
 	archive := &io.LimitedReader{R: in, N: o.SiteSize}
 	r, w := io.Pipe()
