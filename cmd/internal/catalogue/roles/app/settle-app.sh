@@ -6,6 +6,8 @@ set -euo pipefail
 USAGE='usage: settle-app APPLICATION COMMAND [ARGUMENT...]'
 # These settings describe the service's own process, and do not suit another command.
 SERVICE_ONLY='^(Exec(Start|Stop|Reload|Condition)|Type|Restart|Standard|Syslog|Watchdog|Notify|PIDFile|RemainAfterExit|RuntimeMaxSec|SuccessExitStatus)'
+# These settings can contain a secret, so they must not be on a command line.
+SECRET='^(Environment|SetCredential|SetCredentialEncrypted)='
 # sh stays as the parent, because systemd reports success for a process that INT, TERM or PIPE has ended.
 # shellcheck disable=SC2016
 WRAPPER='cd "$1" || exit; shift; trap : INT QUIT; (exec "$@"); exit $?'
@@ -23,7 +25,7 @@ list_settings() {
     sub(/\\$/, " ") { start = start $0; next }
     { $0 = start $0; start = ""; sub(/[ \t]+$/, "") }
     /^\[/ { section = $0; next }
-    section == "[Service]" && sub(/[ \t]*=[ \t]*/, "=") && $0 !~ skipped { gsub(/%%/, "%"); print }'
+    section == "[Service]" && sub(/[ \t]*=[ \t]*/, "=") && $0 !~ skipped { print }'
 }
 
 # An application without command has no unit, and therefore no sandbox. Its user owns the data directory.
@@ -61,16 +63,24 @@ fi
 directory=$(find_directory)
 [[ -S /run/dbus/system_bus_socket ]] || fail 69 "systemd-run needs D-Bus; install the package dbus, and start it"
 
+unit=settle-app-$name-$$.service
+drop_in=/run/systemd/system/$unit.d
+# Without a terminal of its own, the command would outlive an interrupted settle-app.
+trap 'systemctl stop "$unit" 2>/dev/null || true; rm -rf "$drop_in"' EXIT
+install -d -m 700 "$drop_in"
+echo '[Service]' >"$drop_in/secret.conf"
+
 options=()
 while IFS= read -r setting; do
-  options+=("--property=$setting")
+  if [[ $setting =~ $SECRET ]]; then
+    echo "$setting" >>"$drop_in/secret.conf"
+  else
+    options+=("--property=${setting//%%/%}")
+  fi
 done <<<"$settings"
 options+=(--property=IgnoreSIGPIPE=no --property=RuntimeDirectoryPreserve=yes)
 words=(/bin/sh -c "$WRAPPER" settle-app "$directory" "$@")
 
-# Without a terminal of its own, the command would outlive an interrupted settle-app.
-unit=settle-app-$name-$$.service
-trap 'systemctl stop "$unit" 2>/dev/null || true' EXIT
-# With both --pty and --pipe, systemd-run uses a terminal only if it has one. systemd expands $ in the words, but not %.
+# With both --pty and --pipe, systemd-run uses a terminal only if all three streams are one. systemd expands $ in the words, but not %.
 systemd-run --quiet --wait --collect --pty --pipe --service-type=exec --unit="$unit" --description="A command in the application $name" \
   "${options[@]}" -- "${words[@]//\$/\$\$}"
