@@ -46,6 +46,7 @@ const (
 var artifacts = []struct {
 	name, pack  string
 	file        string // the name of the artifact; by default web
+	source      string // the name of its file, if code.name replaces it
 	strip       int
 	want, fault string // the unpacked files and links, or a part of the message
 }{
@@ -57,8 +58,15 @@ var artifacts = []struct {
 	{name: "a program", pack: "echo program >artifact", want: "web 755 8"},
 	{name: "a jar", pack: "craft zip a", file: "web.jar", want: "web.jar 755 107"},
 	{name: "a war", pack: "craft zip a", file: "web.WAR", want: "web.WAR 755 107"},
+	{name: "a jar with another name", pack: "craft zip a", source: "s-1.0.jar", want: "web 755 107"},
+	{name: "UTF-8 in a zip", pack: "craft zip ├╢", want: "├╢ 755 7"},
+	{name: "UTF-8 without the flag, as Debian's zip writes it", pack: `craft zip grXXe; LC_ALL=C sed -i 's/XX/ö/g' artifact`, want: "gröe 755 7"},
+	{name: "cp437 in a zip", pack: `craft zip grXe; LC_ALL=C sed -i 's/grX/gr\x94/g' artifact`, want: "gröe 755 7"},
 	{name: "zstd", pack: `printf '\050\265\057\375' >artifact`, fault: "zstd is not supported"},
-	{name: "a compressed program", pack: "gzip <top/bin/run >artifact", fault: "no tar or zip archive"},
+	{name: "a compressed program", pack: "gzip <top/bin/run >artifact", fault: "is compressed, but is no tar archive"},
+	{name: "a large compressed program", pack: "gzip </bin/sh >artifact", fault: "deploy the uncompressed file"},
+	{name: "a compressed tar of V7", pack: "tar --format=v7 -czf artifact top", want: wholeTree},
+	{name: "an empty compressed archive", pack: "tar -czf artifact -T /dev/null", fault: "it has no file"},
 	{name: "a page in place of an archive", pack: "echo '<html>' >artifact", file: "web.tar.gz", fault: "has the name of an archive"},
 	{name: "an empty file", pack: ": >artifact", fault: "it is empty"},
 	{name: "an empty archive", pack: "craft zip", fault: "it has no file"},
@@ -67,7 +75,9 @@ var artifacts = []struct {
 	{name: "strip of zip", pack: "python3 -m zipfile -c artifact top", strip: 1, want: strippedTree},
 	{name: "a leading dot", pack: "tar -cf artifact -C top .", want: strippedTree},
 	{name: "strip counts a leading dot", pack: "tar -cf artifact ./top", strip: 2, want: strippedTree},
-	{name: "strip of all", pack: "tar -cf artifact top", strip: 3, fault: "strip leaves no file"},
+	{name: "strip of a file at the top", pack: "tar -cf artifact -C top bin read", strip: 1, fault: "strip would drop 'read'"},
+	{name: "strip of a symlink at the top", pack: "craft zip t/a 'b>t/a'", strip: 1, fault: "strip would drop 'b'"},
+	{name: "strip of a hard link at the top", pack: "craft tar t/a b=t/a", strip: 1, fault: "strip would drop 'b'"},
 	{name: "strip of a program", pack: "echo program >artifact", strip: 1, fault: "remove strip"},
 
 	{name: "links", pack: "craft tar t/a 't/b/c>../a' t/d=t/a", strip: 1, want: "a 644 0, b/c > ../a, d 644 0"},
@@ -108,12 +118,12 @@ func TestUnpackArtifact(t *testing.T) {
 		t.Fatal(err)
 	}
 	const unpack = `
-mkdir code; cd code; umask 022; python3 -IS "$0" "$1" "$2" <../artifact
+mkdir code; cd code; umask 022; python3 -IS "$0" "$1" "$2" "$3" <../artifact
 find . -type f -printf '%P %m %s\n' -o -type l -printf '%P > %l\n' | LC_ALL=C sort`
 	for _, tt := range artifacts {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			cmd := exec.CommandContext(t.Context(), "sh", "-ec", packing+tt.pack+unpack, script, cmp.Or(tt.file, "web"), strconv.Itoa(tt.strip))
+			cmd := exec.CommandContext(t.Context(), "sh", "-ec", packing+tt.pack+unpack, script, cmp.Or(tt.file, "web"), strconv.Itoa(tt.strip), tt.source)
 			cmd.Dir = t.TempDir()
 			out, err := cmd.CombinedOutput()
 			got := strings.ReplaceAll(strings.TrimSpace(string(out)), "\n", ", ")

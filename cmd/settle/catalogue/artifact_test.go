@@ -112,12 +112,14 @@ func (p project) updateAppRoles(t *testing.T) {
 	before := p.expect(t, show, 0, "build\nmigrate\nbuild\nmigrate\n", "ActiveState=active")
 
 	p.replaceAppRoles(t, os.DirFS("../../internal/catalogue/roles"))
-	p.expect(t, "settle apply", 1, "held: app_version#bad", "!ends, because")
+	p.expect(t, "settle apply", 1, "held: app_version#bad", "!ends, because", "!was fetched from")
 	if after := p.expect(t, show, 0); after != before {
 		t.Errorf("after the update:\n%s\nbefore:\n%s", after, before)
 	}
 
 	t.Log("the plan names a repository that is new or has changed")
+	p.expect(t, `cp -a /srv/git/good /srv/git/same; sed s,git/good,git/same,g settle.yaml >same.yaml
+settle plan --strict --detailed-exitcode --only app#good same.yaml`, 0, "was fetched from /srv/git/good; the next fetch is from /srv/git/same")
 	p.expect(t, commitAll+"commit /srv/git/good; settle plan --only app#good", 0, "commit ", "!repository /")
 	p.expect(t, "cp -a /srv/git/good /srv/git/fork; sed -i s,git/good,git/fork,g settle.yaml; settle plan", 0,
 		"repository /srv/git/good → /srv/git/fork", "repository /srv/git/fork")

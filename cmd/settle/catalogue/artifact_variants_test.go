@@ -21,6 +21,7 @@ func TestArtifactVariants(t *testing.T) {
 		{"failures", project.failArtifacts},
 		{"forms", project.changeFormOfCode},
 		{"download", project.downloadArtifacts},
+		{"rollback", project.rollBackDownloads},
 		{"example", project.applyReleaseExample},
 		{"commands", project.runInOtherApplications},
 	} {
@@ -48,6 +49,13 @@ func (p project) missArtifact(t *testing.T) {
 	p.expect(t, apply, 0, "artifact "+first[:7]+" (web.tar.gz)", "with a migration", "\nfirst\n")
 	second := p.pack(t, "second")
 	p.expect(t, apply, 0, "\nsecond\n")
+
+	t.Log("the name of an archive does not count, and --quiet reports a wrong path")
+	p.declare(t, "app: [miss: {code: {file: dist/web-1.tar.gz}, migrate: '! grep bad top/version'}]")
+	p.expect(t, "settle apply -q", 0, "no new artifact is deployed without dist/web-1.tar.gz")
+	p.expect(t, "cp dist/web.tar.gz dist/web-1.tar.gz; settle apply --strict --detailed-exitcode", 0)
+	p.declare(t, "app: [miss: {code: {file: missing.tgz, checksum: 'sha256:"+second+"'}, migrate: '! grep bad top/version'}]")
+	p.expect(t, "settle apply --strict --detailed-exitcode", 0)
 
 	declare("checksum: 'sha256:"+first+"'", "")
 	p.expect(t, apply, 1, "dist/web.tar.gz has the checksum sha256:"+second+", but the manifest declares sha256:"+first)
@@ -105,6 +113,12 @@ func (p project) changeFormOfCode(t *testing.T) {
 	p.expect(t, "settle apply --strict"+list, 0, " → commit ", "repository /srv/git/form", "\nof-git\n")
 	p.expect(t, "settle undo --yes"+list, 0, "\nrenamed\n")
 
+	t.Log("a zip archive stays whole if one of its names is that of a jar")
+	declare("file: s.zip, name: shop")
+	p.expect(t, "python3 -m zipfile -c s.zip program-1; settle apply --strict"+list, 0, "\nprogram-1\n")
+	declare("file: s.jar, name: shop")
+	p.expect(t, "mv s.zip s.jar; settle apply --strict"+list, 0, "\nshop\n")
+
 	t.Log("the manifest itself builds the file")
 	p.declare(t, "exec: [build: {command: cp program-1 built, creates: built}]", "app: [form: {code: {file: built}, require: exec#build}]")
 	p.converge(t)
@@ -159,6 +173,37 @@ func (p project) downloadArtifacts(t *testing.T) {
 	p.expect(t, "echo more >>private/shop-1.4.tar.gz; settle apply || cat /opt/settle-app/private/current/top/version", 0, "download failed: sha256 is", "\nfirst\n")
 }
 
+func (p project) rollBackDownloads(t *testing.T) {
+	t.Helper()
+	p.serveReleases(t)
+	const apply = "settle apply --strict; settle-app back ./program"
+	declare := func(directory, content, more string) {
+		checksum := p.expect(t, "mkdir -p "+content+"; echo echo runs "+content+" | tee "+content+"/program | sha256sum", 0)[:64]
+		p.declare(t, "app: [back: {code: {archive: 'http://127.0.0.1:8090/"+directory+"/program#a/b', checksum: 'sha256:"+checksum+"'}, "+more+"}]")
+	}
+	declare("1", "1", "")
+	p.expect(t, "umask 077; "+apply, 0, "(program)", "runs 1")
+	declare("2", "2", "")
+	p.expect(t, apply, 0, "runs 2", "!note:")
+	t.Log("a new URL needs a new checksum")
+	declare("1", "2", "")
+	p.expect(t, "settle apply", 1, "sha256")
+
+	t.Log("only a new artifact needs the server")
+	declare("1", "1", "")
+	p.expect(t, "systemctl stop releases; "+apply, 0, "runs 1", "!archive#")
+	declare("1", "1", "build: echo echo built >>program")
+	p.expect(t, apply, 0, "runs 1\nbuilt")
+	declare("3", "3", "")
+	p.expect(t, "settle apply", 1, "connection refused")
+
+	t.Log("a download is removed with its last build")
+	p.serveReleases(t)
+	p.expect(t, "rm -r /opt/settle-app/back/commits/$(sha256sum 2/program | cut -c -12)-*; "+apply+"; ls /var/cache/settle-app/back | wc -l", 0, "runs 3\n2\n")
+	p.declare(t)
+	p.expect(t, "settle apply --prune", 0, "with the downloads in /var/cache/settle-app/back")
+}
+
 func (p project) applyReleaseExample(t *testing.T) {
 	t.Helper()
 	p.serveReleases(t)
@@ -191,11 +236,13 @@ func (p project) runInOtherApplications(t *testing.T) {
 	p.expect(t, "settle-app worker touch file; settle-app worker"+show, 0, `worker /var/lib/app-worker /srv/100% $a hidden "$b"`)
 
 	t.Log("a drop-in counts, no command line has a variable, and the command ends with settle-app")
-	p.expect(t, `printf '[Service]\n# A=1\nEnvironment = A=2 \\\n  B=3\nExecStartPost=/bin/false\n' | install -Dm 644 /dev/stdin /run/systemd/system/app-worker.service.d/a.conf
-systemctl daemon-reload; settle-app worker printenv A B; rm -r /run/systemd/system/app-worker.service.d; systemctl daemon-reload`, 0, "2\n3\n")
+	p.expect(t, `printf '[Service]\n# A=1\nEnvironment = A=2 \\\n  B=3%%%% TOKEN=of-drop-in\nExecStartPost=/bin/false\n' | install -Dm 644 /dev/stdin /run/systemd/system/app-worker.service.d/a.conf
+systemctl daemon-reload; settle-app worker printenv A B`, 0, "2\n3%\n")
 	p.expect(t, `settle-app worker sleep 9999 >/dev/null 2>&1 &
 timeout 60 sh -c 'until pgrep -xf "sleep 9999"; do sleep 0.1; done'
-ps -eww -o args; systemctl show 'settle-app-*'; kill $!; wait $! || ! pgrep -xf 'sleep 9999'`, 0, "systemd-run", "!hidden")
+ps -eww -o args; systemctl show 'settle-app-*' | sed 's/TOKEN=[a-z-]*//' # systemd shows this line of the service too
+kill $!; wait $! || ! pgrep -xf 'sleep 9999'`, 0, "systemd-run", "!hidden", "!of-drop-in")
+	p.expect(t, "rm -r /run/systemd/system/app-worker.service.d; systemctl daemon-reload; ls /run/systemd/system", 0, "!settle-app")
 
 	t.Log("the program stays until the last application is pruned")
 	p.declare(t, "app: ["+withoutCommand+"]")

@@ -42,6 +42,7 @@ vars:
 
       file is a path on the machine where you start settle, relative to the manifest. With checksum, any other file is refused.
       The server downloads archive, with username and password or with headers, as the type archive does.
+      The downloads of the kept builds stay in /var/cache/settle-app/NAME.
       An artifact is a tar archive (plain, gzip, bzip2 or xz), a zip archive, or else a single program. A .jar or .war stays whole.
       strip: 1 removes the top directory of an archive. name replaces the name of the file, which a single program keeps.
       The SHA-256 of an artifact counts as its commit. See "settle help artifacts".
@@ -269,7 +270,8 @@ resources:
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
       - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
-  # Each download replaces the previous one. An undo switches to a kept build, and needs no download.
+  # Each checksum has its own file, so a rollback needs no server. app_version removes the file with its last build.
+  # The file is not below /opt/settle-app, because the umask can close the directories that archive creates.
   - archive:
       - download:
           when: var.code?.archive != nil
@@ -278,7 +280,8 @@ resources:
           username: ${var.code?.username ?? nil}
           password: ${var.code?.password ?? nil}
           headers: ${var.code?.headers ?? nil}
-          path: /opt/settle-app/${var.name}/download
+          path: /var/cache/settle-app/${var.name}/${lower(string(var.code?.checksum ?? "none"))}
+          keep: true
           undo: false
           require: package#ca-certificates
           before: app_version#${var.name}
@@ -286,11 +289,11 @@ resources:
       - ${var.name}:
           when: var.code != nil
           file: ${var.code?.file ?? nil}
-          download: '${var.code?.archive == nil ? nil : "/opt/settle-app/" + var.name + "/download"}'
-          # By default, a download has the last name in the path of its URL.
-          artifact: >-
-            ${var.code?.name ?? (var.code?.archive == nil ? nil
-            : last(split(trimSuffix(split(var.code.archive, "?")[0], "/"), "/")))}
+          download: '${var.code?.archive == nil ? nil : "/var/cache/settle-app/" + var.name + "/" + lower(string(var.code?.checksum))}'
+          download_name: >-
+            ${var.code?.archive == nil ? nil
+            : last(split(trimSuffix(split(split(var.code.archive, "#")[0], "?")[0], "/"), "/"))}
+          artifact: ${var.code?.name ?? nil}
           checksum: ${var.code?.checksum ?? nil}
           strip: '${var.code?.strip == nil ? nil : int(var.code.strip)}'
           url: ${var.code?.url ?? nil}

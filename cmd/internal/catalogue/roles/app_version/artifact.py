@@ -10,6 +10,7 @@ from typing import BinaryIO
 
 from account import find_account
 from common import Failure, read_property
+from unpack import is_archive, is_java
 
 
 def read_source() -> str:
@@ -22,8 +23,24 @@ def is_missing() -> bool:
     return bool(read_property("file")) and not Path(read_property("file")).exists()
 
 
+def read_file_name() -> str:
+    return read_property("download_name") or Path(read_source()).name
+
+
 def read_name() -> str:
-    return read_property("artifact") or Path(read_source()).name
+    return read_property("artifact") or read_file_name()
+
+
+def has_java_name() -> bool:
+    return is_java(read_name(), read_file_name())
+
+
+def has_archive_content() -> bool:
+    """Reports whether the file is there, and begins like an archive."""
+    if not Path(read_property("file") or read_property("download")).exists():
+        return False
+    with open_file() as file:
+        return is_archive(file.read(512))
 
 
 def read_checksum() -> str:
@@ -73,7 +90,7 @@ def unpack(checksum: str, name: str, strip: int, directory: Path) -> None:
             raise Failure(f"{name} no longer has the checksum {checksum[:7]}; apply again")
         os.lseek(file.fileno(), 0, os.SEEK_SET)
         done = subprocess.run(
-            [sys.executable, "-IS", "-c", script, name, str(strip)],
+            [sys.executable, "-IS", "-c", script, name, str(strip), read_file_name()],
             cwd=directory, env={"LC_ALL": "C.UTF-8"}, stdin=file, capture_output=True, text=True, errors="replace",
             user=account.pw_uid, group=account.pw_gid, extra_groups=[])
     if done.returncode != 0:

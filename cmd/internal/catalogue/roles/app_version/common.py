@@ -15,4 +15,5 @@ def read_property(name: str) -> str:
 
 BASE = Path("/opt/settle-app", read_property("name"))
 DATA = Path("/var/lib/app-" + read_property("name"))
+DOWNLOADS = Path("/var/cache/settle-app", read_property("name"))  # the role app names each file sha256:HEX
 IS_UNDOING = "SETTLE_UNDOING" in os.environ

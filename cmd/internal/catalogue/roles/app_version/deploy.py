@@ -10,7 +10,7 @@ from pathlib import Path
 
 import artifact
 from account import hand_over, run_as_user
-from common import BASE, DATA, read_property
+from common import BASE, DATA, DOWNLOADS, read_property
 from remote import fetch
 from version import Version
 
@@ -121,6 +121,10 @@ def switch(directory: Path) -> None:
     for used in stamps[KEPT_BUILDS:]:
         if used.with_name("code") != (directory / "code").readlink():
             remove_commit(used.parent)
+    for download in DOWNLOADS.glob("sha256:*"):
+        checksum = download.name.removeprefix("sha256:")
+        if not any(BASE.glob(f"commits/{checksum[:12]}-*")):
+            download.unlink()
 
 
 def remove_commit(home: Path) -> None:

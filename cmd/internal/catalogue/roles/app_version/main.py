@@ -2,7 +2,6 @@
 """Answers settle's verbs get, set and remove for the version of an application. /opt/settle-app/NAME has:
 
     commits/ID/code     a commit or an artifact, built once. Beside it are the stamps built and used
-    download            the last artifact that the role app has downloaded
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
@@ -20,7 +19,7 @@ from dataclasses import asdict
 
 import artifact
 from account import is_of_user
-from common import BASE, DATA, IS_UNDOING, Failure, read_property
+from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
 from deploy import prepare, remove_versions, switch
 from remote import NoAnswer, read_origin
 from version import RESTORED, Settings, Version, choose, read_running
@@ -51,6 +50,8 @@ def list_former(running: Version) -> list[str]:
     former = ["commit=" + running.commit, "system=" + running.system]
     if running.artifact:
         former += ["former_artifact=" + running.artifact, f"former_strip={running.strip}"]
+    if running.is_whole:
+        former.append("former_whole=true")
     if settings.build_environment is None:
         former.append("without_build_environment=true")
     elif not read_property("build_environment"):
@@ -91,7 +92,10 @@ def describe_missing_file(wanted: Version) -> dict[str, object]:
     """Returns the warning that the deployed artifact stays, because neither the file nor a checksum names another."""
     if not artifact.is_missing() or artifact.read_checksum():
         return {}
-    return {"@warning": f"{artifact.describe_missing()}, so the deployed {wanted.describe()} stays"}
+    return {
+        "@warning": f"{artifact.describe_missing()}, so the deployed {wanted.describe()} stays",
+        "@alert": f"no new artifact is deployed without {artifact.read_source()}; build the file, or correct its path",  # --quiet hides a warning
+    }
 
 
 def describe_held(running: Version | None) -> dict[str, object]:
@@ -108,6 +112,10 @@ def awaits_migration(running: Version) -> bool:
 
 def list_notes(running: Version | None, wanted: Version) -> list[str]:
     notes = []
+    if running and running.commit == wanted.commit and not running.artifact:
+        origin = read_origin(running.locate() / "code")
+        if origin not in ("", read_property("url")):
+            notes.append(f"the running {running.describe()} was fetched from {origin}; the next fetch is from {read_property('url')}")
     if may_keep_former_values(running, wanted):
         notes.append("the build is kept, with any former value of environment that it has stored: "
                      "to build again when a value changes, put it into build_environment")
@@ -160,7 +168,7 @@ def describe_work(running: Version | None, wanted: Version) -> list[str]:
     work = []
     if not running or running.commit != wanted.commit:
         work += describe_code(running, wanted)
-    elif (running.artifact, running.strip) != (wanted.artifact, wanted.strip):
+    elif running.list_layout() != wanted.list_layout():
         work.append(f"{wanted.describe()} ({wanted.artifact}) has another name or strip")
     elif running.system and wanted.system and running.system != wanted.system:
         work.append(f"the system has gone from release {running.system} to {wanted.system}")
@@ -232,7 +240,7 @@ def deploy() -> None:
 def remove() -> None:
     (BASE / "version").unlink()
     remove_versions(None)
-    print(f"@note=the code in {BASE} is kept")
+    print(f"@note=the code in {BASE} is kept" + (f", with the downloads in {DOWNLOADS}" if DOWNLOADS.exists() else ""))
 
 
 if __name__ == "__main__":

@@ -34,7 +34,8 @@ vars:
   build_environment: {type: map, description: as for app}
   shared_files: {type: list, description: as for app}
   file: {type: file, description: an artifact in the project; it may be missing}
-  download: {type: path, pattern: '^/', compare: false, description: an artifact on the host. Only an apply reads it}
+  download: {type: path, pattern: '^/', compare: false, description: an artifact on the host; a plan does not need it}
+  download_name: {type: string, compare: false, description: the last name in the URL of download}
   checksum: {type: string, pattern: '^sha256:[0-9a-fA-F]{64}$', compare: false, description: the checksum of the artifact}
   artifact: {type: string, pattern: '^\.?[^/.\x00-\x1f][^/\x00-\x1f]*$', compare: false, description: "the name of the artifact; by default the name of its file"}
   strip: {type: int, compare: false, description: how many leading directories to remove from the names in the artifact}

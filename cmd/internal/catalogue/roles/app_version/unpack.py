@@ -1,5 +1,6 @@
-"""unpack.py NAME STRIP: puts the artifact on standard input into the working directory, which is empty.
+"""unpack.py NAME STRIP FILE_NAME: puts the artifact on standard input into the working directory, which is empty.
 
+NAME is the declared name of the artifact, and FILE_NAME is its name in the project or the URL.
 It runs as the application's user, who cannot read this folder, so it imports no other module of the role.
 """
 from __future__ import annotations
@@ -23,6 +24,7 @@ DECOMPRESSORS: dict[bytes, Callable[[IO[bytes]], Any]] = {b"\x1f\x8b": gzip.open
 ARCHIVE_SUFFIXES = (".tar", ".gz", ".tgz", ".bz2", ".xz", ".zst", ".zip")
 JAVA_SUFFIXES = (".jar", ".war")
 DAMAGE = (tarfile.TarError, zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError)
+ZIP_UTF8 = 0x800  # the flag of an entry whose name is UTF-8
 MAX_LINK = 4096  # bytes of a link's target
 
 
@@ -37,39 +39,39 @@ class Tree:
         self.strip = strip
         self.symlinks: dict[Path, str] = {}
 
-    def locate(self, name: str) -> Path | None:
-        """Returns the path of an entry, or None if strip removes its whole name."""
+    def locate(self, name: str, is_directory: bool = False) -> Path:
+        """Returns the path of an entry. strip may remove the whole name only of a directory."""
         path = Path(name)
         if path.is_absolute() or ".." in path.parts:
             raise Refusal(f"{name!r} leads outside the directory")
         has_dot = self.strip > 0 and name.startswith("./")  # tar and the type archive count it as a directory
         parts = path.parts[self.strip - has_dot:]
-        return Path(*parts) if parts else None
+        if self.strip and not parts and not is_directory:
+            raise Refusal(f"strip would drop {name!r}: lower or remove strip, or pack all files below one directory")
+        return Path(*parts)
 
     def add_directory(self, name: str) -> None:
-        if path := self.locate(name):
-            path.mkdir(parents=True, exist_ok=True)
+        self.locate(name, is_directory=True).mkdir(parents=True, exist_ok=True)
 
     def add_file(self, name: str, content: IO[bytes], mode: int) -> None:
         """Keeps only the executable bit, as git does. With the fixed time of a reproducible archive, browsers would miss a change."""
-        if path := self.locate(name):
-            make_room(path)
-            with path.open("xb") as file:
-                shutil.copyfileobj(content, file)
-            path.chmod(0o755 if mode & stat.S_IXUSR else 0o644)
+        path = self.locate(name)
+        make_room(path)
+        with path.open("xb") as file:
+            shutil.copyfileobj(content, file)
+        path.chmod(0o755 if mode & stat.S_IXUSR else 0o644)
 
     def add_hard_link(self, name: str, target: str) -> None:
-        if path := self.locate(name):
-            original = self.locate(target)
-            if not original or not original.is_file():
-                raise Refusal(f"{name!r} is a hard link to {target!r}, which is no unpacked file")
-            if original != path:  # tar stores a file that it was given twice as a link to itself
-                make_room(path)
-                os.link(original, path)
+        path = self.locate(name)
+        original = self.locate(target)
+        if not original.is_file():
+            raise Refusal(f"{name!r} is a hard link to {target!r}, which is no unpacked file")
+        if original != path:  # tar stores a file that it was given twice as a link to itself
+            make_room(path)
+            os.link(original, path)
 
     def add_symlink(self, name: str, target: str) -> None:
-        if path := self.locate(name):
-            self.symlinks[path] = target
+        self.symlinks[self.locate(name)] = target
 
     def finish(self) -> None:
         for path, target in self.symlinks.items():
@@ -81,7 +83,7 @@ class Tree:
             if not Path(os.path.realpath(path)).is_relative_to(Path.cwd()):
                 raise Refusal(f"the link {str(path)!r} leads outside the directory, to {target!r}")
         if not os.listdir():
-            raise Refusal("strip leaves no file" if self.strip else "it has no file")
+            raise Refusal("it has no file")
 
 
 def make_room(path: Path) -> None:
@@ -111,17 +113,37 @@ def unpack_tar(stream: IO[bytes], tree: Tree) -> None:
         pass
 
 
+def unpack_compressed(stream: IO[bytes], tree: Tree) -> None:
+    head = stream.read(tarfile.BLOCKSIZE)
+    try:
+        if any(head):  # an empty tar archive has only zeros
+            tarfile.TarInfo.frombuf(head, "utf-8", "surrogateescape")
+    except tarfile.HeaderError:
+        raise Refusal("it is compressed, but is no tar archive: deploy the uncompressed file, or pack it with tar") from None
+    stream.seek(0)
+    unpack_tar(stream, tree)
+
+
+def decode_name(entry: zipfile.ZipInfo) -> str:
+    """Returns the name of an entry. Debian's zip writes UTF-8 without the flag, and zipfile then decodes it as cp437."""
+    try:
+        return entry.filename if entry.flag_bits & ZIP_UTF8 else entry.filename.encode("cp437").decode("utf-8")
+    except UnicodeError:
+        return entry.filename
+
+
 def unpack_zip(file: IO[bytes], tree: Tree) -> None:
     with zipfile.ZipFile(file) as archive:
         for entry in archive.infolist():
+            name = decode_name(entry)
             mode = entry.external_attr >> 16
             with archive.open(entry) as content:
                 if entry.is_dir():
-                    tree.add_directory(entry.filename)
+                    tree.add_directory(name)
                 elif stat.S_ISLNK(mode):
-                    tree.add_symlink(entry.filename, os.fsdecode(content.read(MAX_LINK)))
+                    tree.add_symlink(name, os.fsdecode(content.read(MAX_LINK)))
                 else:
-                    tree.add_file(entry.filename, content, mode)
+                    tree.add_file(name, content, mode)
 
 
 def copy_whole(file: IO[bytes], name: str, tree: Tree) -> None:
@@ -131,21 +153,34 @@ def copy_whole(file: IO[bytes], name: str, tree: Tree) -> None:
     tree.add_file(name, file, 0o755)
 
 
-def unpack(file: IO[bytes], name: str, tree: Tree) -> None:
+def is_java(*names: str) -> bool:
+    return any(name.lower().endswith(JAVA_SUFFIXES) for name in names)
+
+
+def is_tar(head: bytes) -> bool:
+    return head[257:262] == b"ustar"
+
+
+def is_archive(head: bytes) -> bool:
+    """Reports whether the first block of a file has a format that unpack unpacks."""
+    return is_tar(head) or head.startswith((*ZIP_MAGIC, *DECOMPRESSORS))
+
+
+def unpack(file: IO[bytes], name: str, file_name: str, tree: Tree) -> None:
     head = file.read(tarfile.BLOCKSIZE)
     file.seek(0)
     decompressors = [opener for magic, opener in DECOMPRESSORS.items() if head.startswith(magic)]
     if not head:
         raise Refusal("it is empty")
-    if name.lower().endswith(JAVA_SUFFIXES):
+    if is_java(name, file_name):
         zipfile.ZipFile(file).close()  # fails if the file is truncated
         copy_whole(file, name, tree)
-    elif head[257:262] == b"ustar":
+    elif is_tar(head):
         unpack_tar(file, tree)
     elif head.startswith(ZIP_MAGIC):
         unpack_zip(file, tree)
     elif decompressors:
-        unpack_tar(decompressors[0](file), tree)
+        unpack_compressed(decompressors[0](file), tree)
     elif head.startswith(ZSTD_MAGIC):
         raise Refusal("zstd is not supported: compress it with gzip, bzip2 or xz")
     elif name.lower().endswith(ARCHIVE_SUFFIXES):  # such as the page of an error, which must not pass for a program
@@ -157,7 +192,7 @@ def unpack(file: IO[bytes], name: str, tree: Tree) -> None:
 
 def main() -> None:
     try:
-        unpack(sys.stdin.buffer, sys.argv[1], Tree(int(sys.argv[2])))
+        unpack(sys.stdin.buffer, sys.argv[1], sys.argv[3], Tree(int(sys.argv[2])))
     except (Refusal, RuntimeError) as error:  # zipfile raises RuntimeError for a password or an unknown compression
         sys.exit(str(error))
     except (OSError, *DAMAGE) as error:

@@ -5,7 +5,7 @@ import hashlib
 import json
 import os
 import re
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 
 import artifact
@@ -59,15 +59,20 @@ class Version:
     system: str  # the release of the distribution. A build, such as a virtual environment, does not outlive it
     artifact: str = ""  # the name of the artifact; "" for a commit of git
     strip: int = 0
+    is_whole: bool = False  # the artifact is not unpacked, but stored under its name
 
     def describe(self) -> str:
         return f"{'artifact' if self.artifact else 'commit'} {self.commit[:7]}"
 
+    def list_layout(self) -> list[str]:
+        """Returns what decides the names of an artifact's files, besides its content."""
+        return [self.artifact if self.is_whole else "", str(self.strip)]
+
     def locate(self) -> Path:
         """Returns the directory of the commit. Another build needs another directory."""
         inputs = self.settings.list_build_inputs()
-        if self.artifact:  # a single program is stored under its name
-            inputs += [self.artifact, str(self.strip)]
+        if self.artifact:
+            inputs += self.list_layout()
         return BASE / "commits" / f"{self.commit[:12]}-{digest(self.system, *inputs)}"
 
     def locate_cwd(self) -> Path:
@@ -112,7 +117,8 @@ def read_running() -> Version | None:
     except FileNotFoundError:
         return None
     settings = Settings(**stored["settings"], **stored.get("later_settings", {}))
-    return Version(settings, stored["commit"], stored["fixed_by"], stored["system"], stored.get("artifact", ""), stored.get("strip", 0))
+    return Version(settings, stored["commit"], stored["fixed_by"], stored["system"],
+                   stored.get("artifact", ""), stored.get("strip", 0), stored.get("is_whole", False))
 
 
 def read_settings() -> Settings:
@@ -139,7 +145,8 @@ def choose(running: Version | None) -> Version:
     settings = read_settings()
     former = read_property("commit")  # only an undo passes it
     if former:
-        return Version(settings, former, [], read_property("system"), read_property("former_artifact"), int(read_property("former_strip") or 0))
+        return Version(settings, former, [], read_property("system"),
+                       read_property("former_artifact"), int(read_property("former_strip") or 0), bool(read_property("former_whole")))
     system = read_system() if settings.build else ""
     if artifact.read_source():
         return choose_artifact(running, settings, system)
@@ -155,12 +162,14 @@ def choose_artifact(running: Version | None, settings: Settings, system: str) ->
         checksum = running.commit
     checksum = checksum or artifact.identify()
     wanted = Version(settings, checksum, [], system, artifact.read_name(), int(read_property("strip") or 0))
+    is_archive = wanted.is_built() or artifact.has_archive_content()  # a kept build shows it even without the file
+    wanted.is_whole = artifact.has_java_name() or not is_archive
     if not artifact.is_missing():
         return wanted
     if not artifact.read_checksum():
         if not running or not running.artifact:
             raise Failure(f"{artifact.describe_missing()}, and this host has no deployed artifact; build the file, or correct its path")
-        wanted = Version(settings, running.commit, [], system, running.artifact, running.strip)
+        wanted = replace(running, settings=settings, system=system)
     if not wanted.is_built():
         raise Failure(f"{artifact.describe_missing()}, and this host keeps no build of {wanted.describe()} with these settings; "
                       "get the file, or correct its path")
