@@ -79,7 +79,7 @@ func (j *Request) RunUndo(ctx context.Context, l *project.Loaded, show Progress,
 func (r *run) noteSkippedChecks(results []model.Result) {
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	if hasChanged && r.l.Store.ReadChecks() != nil {
-		r.scope.Note("settle undo asks no checks", "correct the manifest, and ask them with settle plan; apply --again would repeat the undone run")
+		r.scope.Note("settle undo runs no checks", "correct the manifest, and run them with settle plan; apply --again would repeat the undone run")
 	}
 }
 

@@ -101,7 +101,7 @@ func (h host) testClosedLogin(t *testing.T) {
 	h.Shell(t, `useradd -m -s /bin/sh -p '*' ana; install -D -o ana /root/effect.pub /home/ana/.ssh/authorized_keys
 echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana`)
 	for _, c := range []struct{ flags, resource, text string }{
-		{overSSH, noRoot, "PermitRootLogin keeps root out; with undo: auto, the apply goes back unless --next-login"},
+		{overSSH, noRoot, "PermitRootLogin keeps root out; with undo: auto, the apply is rolled back unless --next-login"},
 		{overSSH, "line: [a: {path: /etc/ssh/sshd_config, line: Port 2222}]", "sshd leaves port 22"},
 		{overSSH, "user: [root: {ssh_keys: []}]", "the run would revoke the last key"},
 		{"--ssh ana@h --sudo", dropIn("a.conf", "AllowGroups root"), "AllowGroups keeps ana out"},

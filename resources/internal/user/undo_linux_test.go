@@ -88,7 +88,7 @@ func (m box) testUndo(t *testing.T) {
 	m.settle(t, "settle apply"+inUndo, 0)
 	m.Shell(t, "useradd -m cal; groupadd hand; usermod -aG hand,adm -e 2999-01-01 -p '!"+hashOne+"' bea; chage -d 19000 -m 2 -W 3 bea")
 	m.writeUndo(t, band+"- user: [{bea: {group: hand}}]")
-	m.settle(t, "settle plan"+inUndo, 0, "!an undo cannot take back")
+	m.settle(t, "settle plan"+inUndo, 0, "!an undo cannot roll back")
 	m.settle(t, "chgrp hand /home/bea/.ssh; settle plan"+inUndo+"; chgrp bea /home/bea/.ssh", 0, "it changes the owners of the files in /home/bea")
 	for _, c := range undoCases {
 		t.Run(c.name, func(t *testing.T) {

@@ -25,7 +25,7 @@ func FindFaults(ctx context.Context, store journal.Store, w resources.World, now
 	runs := findRunFaults(store, stored, now)
 	h.IsApplying, h.IsPaused = runs.isApplying, runs.isPaused
 	if stored == nil {
-		h.Faults = append(runs.faults, NewNoChecksFault(now, "no apply has stored what to ask"))
+		h.Faults = append(runs.faults, NewNoChecksFault(now, "no apply has stored any checks"))
 		h.ExitCode = exit.Failed
 		return h
 	}

@@ -47,7 +47,7 @@ func (c *Command) keepLastRollout(ctx context.Context, r *rollout.Run) *exit.Ref
 	if len(kept) > 0 && len(left) > 0 {
 		r.Hosts, c.names = kept, names
 		_, _ = c.warn(model.Problems{{Pos: model.Pos{File: c.Payload.Path}, Note: true, Advice: model.Advice{ // cannot fail when isStrict is false
-			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to take back",
+			Message:    "the undo leaves " + model.ListPaths(left) + " alone, where the last rollout has no run to roll back",
 			Suggestion: "to undo other runs there, give --limit " + strings.Join(left, ","),
 		}}}, false)
 	}

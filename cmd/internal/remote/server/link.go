@@ -23,7 +23,7 @@ import (
 )
 
 // ErrClosed means that the controller will send nothing more.
-var ErrClosed = errors.New("the connection to the operator has ended")
+var ErrClosed = errors.New("the connection to your machine has ended")
 
 // stallTime is how long a run waits for a blocked connection. After that, progress messages are dropped until the
 // connection accepts data again.

@@ -47,7 +47,7 @@ func (s *Site) fetch(storesArchive bool) error {
 		return err
 	}
 	if answer.Site == nil {
-		return errors.New("the operator has sent no archive")
+		return errors.New("your machine has sent no archive")
 	}
 	defer answer.Site.Close()
 	return s.fillCopy(func() error {

@@ -137,7 +137,7 @@ func undoLines(r *model.Report) (lines []string) {
 	if u := r.Undo; u != nil {
 		lines = append(lines, undoResult(r))
 		if len(u.Broken) > 0 {
-			lines = append(lines, "the rest of the run went back too, because "+model.ListPaths(u.Broken)+" failed after the first part of the undo")
+			lines = append(lines, "the rest of the run was rolled back too, because "+model.ListPaths(u.Broken)+" failed after the first part of the undo")
 		}
 		lines = append(lines, listStayed(r)...)
 		if len(u.Outside) > 0 {
@@ -198,7 +198,7 @@ func listWaysOn(r *model.Report) (lines []string) {
 	broken := listFailingAfterUndo(r, isBrokenByUndo)
 	isMended := r.IsUndone() && len(worse) == 0
 	if len(pinned) > 0 && !isMended {
-		lines = append(lines, "next: settle undo --force also takes back "+model.ListPaths(pinned))
+		lines = append(lines, "next: settle undo --force also rolls back "+model.ListPaths(pinned))
 	}
 	if len(broken) > 0 {
 		lines = append(lines, "next: correct the manifest and apply; apply --again --undo manual brings the run back as it was, with "+

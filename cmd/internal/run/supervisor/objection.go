@@ -23,8 +23,8 @@ func (c *pruneBlockerCache) noteChange(r *model.Resource, checked *model.Result)
 	}
 }
 
-// removesOnlyFiles reports whether a removal deletes only files that any rollback can restore. If undo is off, every removal counts
-// as plain.
+// removesOnlyFiles reports whether a removal deletes only files that any rollback can restore. It also returns true if undo
+// is off.
 func removesOnlyFiles(checked *model.Result) bool {
 	how := checked.Reversal
 	if how == nil {

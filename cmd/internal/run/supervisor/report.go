@@ -20,7 +20,7 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 		case !s.judge.IsRegression(a):
 			s.noteBadStart(a)
 		case !s.run.HasAutoUndo(): // without automatic rollback, built-in checks only warn of a lockout
-			s.run.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
+			s.run.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle rolls such a run back")
 		case s.run.NeedsVerification():
 			s.reportCheck(a)
 		}

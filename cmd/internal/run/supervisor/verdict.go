@@ -70,7 +70,7 @@ func (s *Supervisor) acceptOrUndo(ctx context.Context, answers []verdict.Answer)
 			"the next apply that changes something is verified together with this one; settle undo --dry-run previews the rollback")
 	}
 	for _, a := range weighed[coversNoChange] {
-		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
+		s.run.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo rolls the run back")
 	}
 	outcome := undo.VerdictGiven
 	if len(postponed)+len(weighed[defersVerification]) > 0 {

@@ -196,7 +196,7 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 	case c.record.laterPins[id] != "":
 		stayed.Reason = "a later change of it cannot be undone"
 	default:
-		stayed.Reason = "the rest of its change goes back only with undo --force"
+		stayed.Reason = "the rest of its change is rolled back only with undo --force"
 	}
 	return stayed
 }

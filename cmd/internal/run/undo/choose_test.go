@@ -93,7 +93,7 @@ var choices = []choice{
 	{
 		name:    "the part of a lasting change that could return waits for --force",
 		changes: []change{{id: "user#ann", from: "there", lasting: "it removes her home"}},
-		want:    "user#ann stays: it removes her home; user#ann stays: the rest of its change goes back only with undo --force (force)",
+		want:    "user#ann stays: it removes her home; user#ann stays: the rest of its change is rolled back only with undo --force (force)",
 	},
 	{
 		name: "a file that was too large to record stays", changes: []change{{id: "path#dump", from: huge, to: "small"}, motd},
@@ -352,7 +352,7 @@ func TestAPlanNamesWhatCannotBeUndone(t *testing.T) {
 	resources := declare("", changes).Resources
 	notes := undo.NoteIrreversible(resources, results, strings.TrimSpace)
 	want := model.Advice{
-		Message:    "an undo cannot take back exec#migrate, exec#seed (it is a command); odd#one (its type cannot describe this change)",
+		Message:    "an undo cannot roll back exec#migrate, exec#seed (it is a command); odd#one (its type cannot describe this change)",
 		Suggestion: "give it undo",
 	}
 	if len(notes) != 1 || notes[0].Advice != want || !notes[0].Note {

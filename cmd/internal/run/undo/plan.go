@@ -31,7 +31,7 @@ func NoteIrreversible(resources []model.Resource, results []model.Result, redact
 	for i, reason := range reasons {
 		reasons[i] = model.ListPaths(ids[reason]) + " (" + reason + ")"
 	}
-	message := "an undo cannot take back " + strings.Join(reasons, "; ")
+	message := "an undo cannot roll back " + strings.Join(reasons, "; ")
 	note := model.Advice{Message: redact(message), Suggestion: redact(strings.Join(advice, "; "))}
 	return []model.Problem{{Advice: note, Note: true}}
 }

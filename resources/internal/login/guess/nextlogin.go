@@ -13,7 +13,7 @@ import (
 
 // DescribeClosedLogin formats the note for a plan that would break the controller's ssh login.
 func DescribeClosedLogin(cause string) string {
-	return "this closes the present login: " + cause + "; with undo: auto, the apply goes back unless --next-login names the new login"
+	return "this closes the present login: " + cause + "; with undo: auto, the apply is rolled back unless --next-login names the new login"
 }
 
 // ForeseeClosedLogin returns a note if applying the declared sshd settings would break the controller's ssh login.
