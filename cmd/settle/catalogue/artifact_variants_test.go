@@ -166,8 +166,8 @@ func (p project) downloadArtifacts(t *testing.T) {
 
 	second := release("second", strings.NewReplacer(".gz", ".gz?a=b/c", `headers: {Authorization: "Bearer ${var.token}"}`, "username: ana\n            password: ${var.token}"))
 	p.expect(t, "settle plan --out plan.json; settle apply --plan plan.json; "+apply, 0, "artifact "+first+" → "+second+" (shop-1.4.tar.gz)", "\nsecond\n")
-	p.expect(t, "rm -r private; settle undo --yes; cat /opt/settle-app/private/current/top/version", 0, "\nfirst\n")
-	p.expect(t, "settle apply", 1, "app_version#private would repeat")
+	p.expect(t, "rm -r private; settle undo --yes; cat /opt/settle-app/private/current/top/version", 0, "\nfirst\n", "!not undone")
+	p.expect(t, "settle apply", 1, "app_version#private", "would repeat")
 
 	release("third", strings.NewReplacer())
 	p.expect(t, "echo more >>private/shop-1.4.tar.gz; settle apply || cat /opt/settle-app/private/current/top/version", 0, "download failed: sha256 is", "\nfirst\n")
@@ -217,8 +217,8 @@ for version in 1.0.0 1.1.0; do
 done`, 0)
 	const apply = "settle apply --var-file values.yaml"
 	p.expect(t, apply+" --strict --var version=1.0.0", 0)
-	p.expect(t, apply, 1, "answers passes again")
-	p.expect(t, apply, 1, "app_version#example would repeat")
+	p.expect(t, apply, 1, "answers passes again", "!partly undone")
+	p.expect(t, apply, 1, "app_version#example", "would repeat")
 	p.expect(t, apply+" --var version=1.0.0; curl -fsS http://127.0.0.1:8080/version", 0, "!restarted", "\nworking\n")
 }
 

@@ -282,7 +282,6 @@ resources:
           headers: ${var.code?.headers ?? nil}
           path: /var/cache/settle-app/${var.name}/${lower(string(var.code?.checksum ?? "none"))}
           keep: true
-          undo: false
           require: package#ca-certificates
           before: app_version#${var.name}
   - app_version:

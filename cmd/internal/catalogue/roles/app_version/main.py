@@ -110,11 +110,16 @@ def awaits_migration(running: Version) -> bool:
     return RESTORED.exists() and running.needs_migration()
 
 
+def shorten_url(url: str) -> str:
+    """Returns a repository's URL without the endings that git treats as optional."""
+    return url.rstrip("/").removesuffix(".git")
+
+
 def list_notes(running: Version | None, wanted: Version) -> list[str]:
     notes = []
     if running and running.commit == wanted.commit and not running.artifact:
         origin = read_origin(running.locate() / "code")
-        if origin not in ("", read_property("url")):
+        if origin and shorten_url(origin) != shorten_url(read_property("url")):
             notes.append(f"the running {running.describe()} was fetched from {origin}; the next fetch is from {read_property('url')}")
     if may_keep_former_values(running, wanted):
         notes.append("the build is kept, with any former value of environment that it has stored: "

@@ -37,18 +37,23 @@ class Tree:
 
     def __init__(self, strip: int) -> None:
         self.strip = strip
+        self.top: tuple[str, ...] | None = None  # the directories that strip removes
         self.symlinks: dict[Path, str] = {}
 
     def locate(self, name: str, is_directory: bool = False) -> Path:
-        """Returns the path of an entry. strip may remove the whole name only of a directory."""
+        """Returns the path of an entry. With strip, all files must be below one directory, or some would be lost."""
         path = Path(name)
         if path.is_absolute() or ".." in path.parts:
             raise Refusal(f"{name!r} leads outside the directory")
         has_dot = self.strip > 0 and name.startswith("./")  # tar and the type archive count it as a directory
-        parts = path.parts[self.strip - has_dot:]
-        if self.strip and not parts and not is_directory:
-            raise Refusal(f"strip would drop {name!r}: lower or remove strip, or pack all files below one directory")
-        return Path(*parts)
+        depth = self.strip - has_dot
+        top, rest = path.parts[:depth], path.parts[depth:]
+        if self.strip and not is_directory:
+            self.top = self.top or top
+            if not rest or top != self.top:
+                advice = "pack with COPYFILE_DISABLE=1 on macOS" if path.name.startswith("._") else "lower or remove strip"
+                raise Refusal(f"strip needs all files below one directory, but {name!r} is not: {advice}")
+        return Path(*rest)
 
     def add_directory(self, name: str) -> None:
         self.locate(name, is_directory=True).mkdir(parents=True, exist_ok=True)
