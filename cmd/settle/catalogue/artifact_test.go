@@ -89,7 +89,10 @@ func (p project) runInApplication(t *testing.T) {
 	p.expect(t, "echo piped | settle-app shop sh -c 'cat; echo error >&2; exit 7' 2>/dev/null", 7, "piped\n", "!error")
 	p.expect(t, "settle-app shop sh -c 'kill $$'", 143)
 	p.expect(t, "settle-app shop ./missing", 127, "./missing")
-	p.expect(t, `echo ana | ssh -tt staging.example.org "settle-app shop sh -c 'test -t 0 && read name && echo hello \$name; exit 3'"`, 3, "hello ana")
+	// Type only after the prompt: systemd discards input that arrives before it has set up the terminal.
+	p.expect(t, `rm -f /tmp/screen; { timeout 120 sh -c 'until grep -qs name: /tmp/screen; do sleep 0.1; done'; echo ana; } |
+timeout 120 ssh -tt staging.example.org "settle-app shop sh -c 'test -t 0 && echo name: && read name && echo hello \$name; exit 3'" >/tmp/screen || code=$?
+cat /tmp/screen; exit $code`, 3, "hello ana")
 	p.expect(t, "settle-app shop", 64, "usage: ")
 	p.expect(t, "settle-app other true", 69, "no application other")
 	p.expect(t, "runuser -u shop settle-app shop true", 77, "use sudo")
