@@ -79,6 +79,7 @@ var artifacts = []struct {
 	{name: "strip of a symlink at the top", pack: "craft zip t/a 'b>t/a'", strip: 1, fault: "but 'b' is not"},
 	{name: "strip of a hard link at the top", pack: "craft tar t/a b=t/a", strip: 1, fault: "but 'b' is not"},
 	{name: "strip of two top directories", pack: "craft tar bin/x lib/x", strip: 1, fault: "but 'lib/x' is not: lower or remove strip"},
+	{name: "strip of a dot and another directory", pack: "craft tar ./x lib/x", strip: 1, fault: "but 'lib/x' is not"},
 	{name: "strip of metadata from macOS", pack: "craft tar ._t t/a", strip: 1, fault: "COPYFILE_DISABLE=1"},
 	{name: "strip of a program", pack: "echo program >artifact", strip: 1, fault: "remove strip"},
 

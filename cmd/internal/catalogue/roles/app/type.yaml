@@ -42,9 +42,9 @@ vars:
 
       file is a path on the machine where you start settle, relative to the manifest. With checksum, any other file is refused.
       The server downloads archive, with username and password or with headers, as the type archive does.
-      The downloads of the kept builds stay in /var/cache/settle-app/NAME.
+      The downloads of the kept builds stay in /var/cache/settle-app/NAME. An undo removes the download of the release that it rolls back.
       An artifact is a tar archive (plain, gzip, bzip2 or xz), a zip archive, or else a single program. A .jar or .war stays whole.
-      strip: 1 removes the top directory of an archive. name replaces the name of the file, which a single program keeps.
+      strip: 1 removes the top directory of an archive, which has to contain all files. name replaces the name of the file, which a single program keeps.
       The SHA-256 of an artifact counts as its commit. See "settle help artifacts".
 
       Every user can read the code, which is below /opt/settle-app/NAME. The last five builds, with the running one,
@@ -270,7 +270,7 @@ resources:
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
       - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
-  # Each checksum has its own file, so a rollback needs no server. app_version removes the file with its last build.
+  # Each checksum has its own file, so a rollback needs no server. app_version removes the file with its last build, and an undo removes a new file.
   # The file is not below /opt/settle-app, because the umask can close the directories that archive creates.
   - archive:
       - download:

@@ -203,7 +203,7 @@ def describe_code(running: Version | None, wanted: Version) -> list[str]:
     url = read_property("url")
     former_url = read_origin(running.locate() / "code") if running and not running.artifact else ""
     lines = [f"{change} ({read_property('ref')})"]
-    if former_url != url:
+    if shorten_url(former_url) != shorten_url(url):
         lines.append(f"repository {former_url} → {url}" if former_url else f"repository {url}")
     return lines
 

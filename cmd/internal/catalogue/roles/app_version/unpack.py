@@ -49,9 +49,10 @@ class Tree:
         depth = self.strip - has_dot
         top, rest = path.parts[:depth], path.parts[depth:]
         if self.strip and not is_directory:
-            self.top = self.top or top
+            if self.top is None:
+                self.top = top
             if not rest or top != self.top:
-                advice = "pack with COPYFILE_DISABLE=1 on macOS" if path.name.startswith("._") else "lower or remove strip"
+                advice = "on macOS, use zip -r, or tar with COPYFILE_DISABLE=1" if path.name.startswith("._") else "lower or remove strip"
                 raise Refusal(f"strip needs all files below one directory, but {name!r} is not: {advice}")
         return Path(*rest)
 
