@@ -42,7 +42,7 @@ vars:
 
       file is a path on the machine where you start settle, relative to the manifest. With checksum, any other file is refused.
       The server downloads archive, with username and password or with headers, as the type archive does.
-      The downloads of the kept builds stay in /var/cache/settle-app/NAME. An undo removes the download of the release that it rolls back.
+      The downloads of the kept builds stay in /var/cache/settle-app/NAME. An undo removes a file that the undone run downloaded.
       An artifact is a tar archive (plain, gzip, bzip2 or xz), a zip archive, or else a single program. A .jar or .war stays whole.
       strip: 1 removes the top directory of an archive, which has to contain all files. name replaces the name of the file, which a single program keeps.
       The SHA-256 of an artifact counts as its commit. See "settle help artifacts".
