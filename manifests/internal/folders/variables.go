@@ -27,6 +27,8 @@ type Variable struct {
 	IsPath      bool // `type: path`: the script receives the value after path.Clean
 	IsFile      bool // `type: file`: the value is the path of a project file
 
+	DistinctFrom []string // properties whose value, in any instance of the type, this property must not repeat
+
 	Demand, Adds bool   // merge rules; see model.Property
 	ExactIf      string // see model.Property.ExactIf
 }
@@ -76,6 +78,16 @@ func (r reader) declare() {
 	for _, v := range f.Variables {
 		r.checkMerging(v, parse.Lookup(written, v.Name))
 		r.checkFile(v, parse.Lookup(written, v.Name))
+		r.checkDistinct(v, parse.Lookup(written, v.Name))
+	}
+}
+
+// checkDistinct rejects a name under `distinct_from` that is not a property. n is the variable's declaration.
+func (r reader) checkDistinct(v Variable, n *yaml.Node) {
+	for _, name := range v.DistinctFrom {
+		if !slices.ContainsFunc(r.folder.Variables, func(other Variable) bool { return other.Name == name }) {
+			r.refuse("vars", n, fmt.Sprintf("distinct_from: the type has no property %q", name), "declare it under vars")
+		}
 	}
 }
 
@@ -117,7 +129,7 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	for key, under := range parse.Pairs(n) {
 		name := key.Value
 		switch {
-		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if", "doubtful", "verbatim"}, name):
+		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if", "doubtful", "verbatim", "distinct_from"}, name):
 			r.readLaterKey(&v, name, under)
 		case name == "type" && (under.Value == "path" || under.Value == "file"):
 			v.IsPath = under.Value == "path"
@@ -142,11 +154,18 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	return v, rest
 }
 
-// readLaterKey reads a variable's `doubtful`, `exact_if`, `demand`, `adds` or `verbatim`. These keys were added later, so
-// for compatibility they count only next to `type` or `default`.
+// readLaterKey reads a variable's `doubtful`, `distinct_from`, `exact_if`, `demand`, `adds` or `verbatim`. These keys were
+// added later, so for compatibility they count only next to `type` or `default`.
 func (r reader) readLaterKey(v *Variable, key string, n *yaml.Node) {
 	if key == "doubtful" {
 		v.Doubtful = r.readDoubt(n)
+		return
+	}
+	if key == "distinct_from" {
+		names, _ := r.shape("vars").Read(&model.Property{Kind: model.Lines}, n)
+		for _, name := range names.Each() {
+			v.DistinctFrom = append(v.DistinctFrom, name.Text)
+		}
 		return
 	}
 	if key == "exact_if" {

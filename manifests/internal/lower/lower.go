@@ -45,10 +45,12 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 		l.stages.Read(s, nil, func(c *decode.Declaration) { parts = append(parts, l.declare(c, nil)) })
 	}
 	for _, f := range slices.Backward(opts.Folders) { // outer types first, so that all uses of a type are known before it is expanded
-		for _, in := range l.instantiate(l.uses[f.Name]) {
+		instances := l.instantiate(l.uses[f.Name])
+		for _, in := range instances {
 			l.open(in)
 			l.wantSecrets(in)
 		}
+		l.checkDistinct(f, instances)
 	}
 	if !env.CloseOutputs(l.evaluateOutput) {
 		return entry.Entries{}
