@@ -123,8 +123,10 @@ timeout 60 sh -c 'until grep -qE "second|12345" /run/client; do sleep 0.2; done'
 `
 }
 
+// keepClients also tests that a restore which gives up starts the units again, except for the spare of an application.
 func (v victim) keepClients(t *testing.T) {
 	t.Helper()
+	v.expect(t, `printf '[Service]\nExecStart=sleep infinity\n' >/run/systemd/system/app-idle.spare.service; systemctl start app-idle.spare`, 0)
 	for database, client := range map[string]string{
 		"my-shop":          "runuser -u postgres -- psql my-shop",
 		"blog":             "mariadb --unbuffered blog",
@@ -133,6 +135,7 @@ func (v victim) keepClients(t *testing.T) {
 		v.expect(t, connect(client, "")+v.restore(database+" --yes || systemctl stop client"), 0, "the database "+database+" still has clients")
 	}
 	v.expectUnchanged(t)
+	v.expect(t, "systemctl is-active app-idle.spare", 3, "inactive")
 }
 
 // goBack also exchanges the uids of two accounts.

@@ -79,6 +79,7 @@ sh shop.sh /srv/git/shop.git shop.py`, 0)
 
 func (w web) refuseWrongValues(t *testing.T) {
 	t.Helper()
+	const served = "code: {url: /a}, command: a, port: 8000"
 	for _, c := range []struct{ resource, flags, want string }{
 		{`app: [a: {command: a, port: 80}]`, "", "from 1024"},
 		{`app: [a: {command: a, health: /up}]`, "", "health needs port"},
@@ -89,6 +90,13 @@ func (w web) refuseWrongValues(t *testing.T) {
 		{`app: [a: {}]`, "", "needs command, code or both"},
 		{`app: [a: {code: {url: /a}, port: 8000}]`, "", "need command"},
 		{`app: [a: {command: a, patience: 1m}]`, "", "patience needs port"},
+		{`app: [a: {command: a, port: 8000, spare_port: 8100}]`, "", "spare_port needs code"},
+		{`app: [a: {code: {url: /a}, command: a, drain_timeout: 1m}]`, "", "drain_timeout needs spare_port"},
+		{`app: [a: {` + served + `, spare_port: 80}]`, "", "from 1024"},
+		{`app: [a: {` + served + `, spare_port: 8000}]`, "", "same value as port of app#a"},
+		{`app: [a: {` + served + `, spare_port: 8100}, b: {command: b, port: 8100}]`, "", "same value as port of app#b"},
+		{`app: [a: {` + served + `, spare_port: 8100, patience: 1m30s}]`, "", "whole seconds or minutes"},
+		{`app: [a: {` + served + `, spare_port: 8100, environment: {LD_PRELOAD: a}}]`, "", "begins with LD_ in command"},
 		{`app: [a: {code: {url: /a}, build_environment: {}}]`, "", "needs build"},
 		{`app: [a: {code: {url: /a}, build: a, build_environment: {a b: c}}]`, "", "name of a variable"},
 		{`app: [a: {code: {url: /a}, shared: [b], shared_files: [b]}]`, "", "either under shared"},

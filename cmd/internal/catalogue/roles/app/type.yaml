@@ -4,7 +4,7 @@ description: |
 
   With code, the role deploys from git, or a built artifact. A version is a commit or an artifact, with its environment and
   command. It is fetched, built and migrated in a directory of its own, and only then one switch makes it the running one.
-  Without code, name the resources that bring the code in restart_on.
+  With spare_port, a release drops no request. Without code, name the resources that bring the code in restart_on.
 
   settle undoes a run after which the program no longer answers, or does not run for five seconds.
   systemd starts the program again when it ends, and "settle check" reports a recent crash.
@@ -125,6 +125,20 @@ vars:
       the port of 127.0.0.1 on which the program answers HTTP. It gets the number as PORT, and a check asks there
 
       If the program listens on all addresses, only the firewall keeps strangers from it.
+  spare_port:
+    type: int
+    distinct_from: [port, spare_port]
+    description: |
+      a second port, for releases that drop no request. It needs code, command and port, and a site in front
+
+      A new version has to answer on this port before it gets any request, and it serves from there while the service
+      restarts. This second copy is the unit app-NAME.spare.service, and gets the number as PORT. It runs only during a
+      release or a restart, with the same data. A drop-in of app-NAME.service does not apply to it.
+      See "settle help sites#releases-without-downtime".
+  drain_timeout:
+    type: string
+    pattern: '^[0-9]+[sm]$'
+    description: with spare_port, how long open requests may take to end before their copy is stopped, such as 45s or 2m; by default 10s
   health:
     type: string
     pattern: '^/\S*$'
@@ -166,6 +180,18 @@ check:
     message: the value of a variable is text, and no list or map
   - that: var.port == nil || var.port >= 1024 && var.port <= 65535
     message: the program has no privileges, so choose a port from 1024 to 65535; the role site serves ports 80 and 443
+  - that: var.spare_port == nil || var.code != nil && var.port != nil
+    message: spare_port needs code, command and port
+  - that: var.spare_port == nil || var.spare_port >= 1024 && var.spare_port <= 65535
+    message: the program has no privileges, so choose a port from 1024 to 65535
+  - that: var.drain_timeout == nil || var.spare_port != nil
+    message: drain_timeout needs spare_port
+  - that: (var.patience ?? "30s") matches "^[0-9]+[sm]$" || var.spare_port == nil
+    message: with spare_port, write patience in whole seconds or minutes, such as 90s or 2m
+  - that: 'none(keys(var.environment), # startsWith "LD_") || var.spare_port == nil'
+    message: >-
+      with spare_port, systemd also starts a program as root with these variables; set a variable that begins with LD_ in command instead,
+      as in "LD_PRELOAD=/usr/lib/libname.so ./shop"
   - that: var.code != nil || (var.build ?? var.migrate) == nil && len(concat(var.shared, var.shared_files)) == 0
     message: build, migrate, shared and shared_files need code
   - that: var.build_environment == nil || var.build != nil
@@ -220,7 +246,7 @@ checks:
   answers:
     when: var.port != nil
     url: http://127.0.0.1:${var.port}${var.health ?? "/"}
-    status: "${var.health == nil ? [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426] : nil}"
+    status: &statuses "${var.health == nil ? [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426] : nil}"
     patience: ${var.patience ?? "30s"}
     covers: all
   listens:
@@ -238,6 +264,17 @@ alerts:
     when: var.command != nil
     command: [/usr/local/lib/settle-check-program, crashes, "app-${var.name}.service"]
     for: 35m
+  spare:
+    when: var.spare_port != nil
+    command:
+      - sh
+      - -c
+      - |
+        test -e /run/app-${var.name}.spare/serving-* || exit 0
+        echo "the spare of ${var.name} has the requests, because app-${var.name} has not answered since its restart; see journalctl -u app-${var.name}"
+        exit 1
+    cwd: /
+    covers: [] # a fault of the service does not say that the spare serves
   # A reboot can start the program before the apply that migrates, and PHP runs without a start.
   # The role backup touches the file loaded, and app_version touches a stamp after each migration.
   migrated:
@@ -270,6 +307,34 @@ resources:
       - program-check: {when: var.command != nil, path: /usr/local/lib/settle-check-program, source: check.sh, mode: "0755"}
       - settle-app: {path: /usr/local/sbin/settle-app, source: settle-app.sh, mode: "0755"}
       - app-environment: {when: var.code == nil, path: "/etc/default/app-${var.name}", jinja: environment.j2, mode: "0600"}
+  - file:
+      - defaults: {when: var.spare_port != nil, mode: "0644", before: "app_version#${var.name}"}
+      - spare-program: {path: /usr/local/lib/settle-app-spare, source: spare.py, mode: "0755"}
+      - spare-settings:
+          path: /etc/settle-app/${var.name}.spare.json
+          jinja: spare.j2
+          with: {statuses: *statuses}
+          mode: "0600"
+          parents: true
+      - spare-unit: {path: "/etc/systemd/system/app-${var.name}.spare.service", jinja: service.j2, with: {is_spare: true}}
+      # The role site includes the snippet of its proxy's port. With open_file_cache, nginx would remember a removed flag.
+      - spare-snippet:
+          path: /etc/nginx/snippets/spare-${var.port ?? 0}.conf
+          content: |
+            # Managed by settle
+            open_file_cache off;
+            if (-e /run/app-${var.name}.spare/serving-${var.port ?? 0}-${var.spare_port ?? 0}) { proxy_pass http://127.0.0.1:${var.spare_port ?? 0}; }
+          parents: true
+  - exec:
+      - spare-snippet:
+          when: var.spare_port != nil
+          command: systemctl reload nginx
+          cwd: /
+          onlyif: systemctl --quiet is-active nginx
+          on_refresh: check
+          refreshonly: true
+          subscribe: file#spare-snippet
+          undo: again
   # Each checksum has its own file, so a rollback needs no server. app_version removes the file with its last build, and an undo removes a new file.
   # The file is not below /opt/settle-app, because the umask can close the directories that archive creates.
   - archive:
@@ -315,6 +380,7 @@ resources:
           migrate: ${var.migrate ?? nil}
           shared: ${var.shared}
           shared_files: '${len(var.shared_files) > 0 ? var.shared_files : nil}'
+          trial: '${var.spare_port == nil ? nil : ["/usr/local/lib/settle-app-spare", "try", var.name]}'
           require: file#app-data
           before: file#app-unit
           notify: service#program

@@ -1,4 +1,4 @@
-"""Fetches, builds and migrates a version, and switches to it."""
+"""Fetches, builds, migrates and tries a version, and switches to it."""
 from __future__ import annotations
 
 import re
@@ -9,8 +9,8 @@ import tempfile
 from pathlib import Path
 
 import artifact
-from account import hand_over, run_as_user
-from common import BASE, DATA, DOWNLOADS, read_property
+from account import hand_over, is_of_user, run_as_user
+from common import BASE, DATA, DOWNLOADS, IS_UNDOING, Failure, read_property
 from remote import fetch
 from version import Version
 
@@ -40,8 +40,10 @@ def prepare(version: Version) -> Path:
         migrate(version)
     if not (version.locate() / "used").exists():
         run_as_user("chmod", "chmod -R a-w .", version.locate() / "code", {})
-    (version.locate() / "used").touch()
-    return write_version(version)
+    directory = write_version(version)
+    run_trial(version)
+    (version.locate() / "used").touch()  # only now, so that rejected builds do not displace the kept ones
+    return directory
 
 
 def build(version: Version) -> None:
@@ -79,6 +81,17 @@ def migrate(version: Version) -> None:
     print("\n@hold=")  # it counts only if this call fails, which a timeout can cause without a further word
     run_as_user("migrate", version.settings.migrate, version.locate_cwd(), version.settings.list_variables())
     stamp(version.locate_migrated())
+
+
+def run_trial(version: Version) -> None:
+    trial = read_property("trial").splitlines()
+    # For a changed user, systemd would take the data away from the running version.
+    if not trial or IS_UNDOING or not is_of_user(DATA):
+        return
+    tried = subprocess.run(trial, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, encoding="utf-8", errors="replace")
+    if tried.returncode != 0:
+        print("\n@hold=")
+        raise Failure(f"the new version has failed on the spare port, and got no request: {tried.stderr.strip()}")
 
 
 def write_version(version: Version) -> Path:

@@ -5,6 +5,8 @@
     migrated/ID         the stamp of a commit's migration
     versions/RANDOM     start, environment, settings.json, and the link code
     version             the link to the running version, which is the only thing that a switch changes
+    next                the link to the version that is prepared and tried
+    spare               the link to the version that the spare of the role app has last run
     current             the link to version/code
     ssh                 the ssh of a build, which finds its keys in the data directory
 """

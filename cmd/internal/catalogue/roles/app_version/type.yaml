@@ -39,6 +39,10 @@ vars:
   checksum: {type: string, pattern: '^sha256:[0-9a-fA-F]{64}$', compare: false, description: the checksum of the artifact}
   artifact: {type: string, pattern: '^\.?[^/.\x00-\x1f][^/\x00-\x1f]*$', compare: false, description: "the name of the artifact; by default the name of its file"}
   strip: {type: int, compare: false, description: how many leading directories to remove from the names in the artifact}
+  trial:
+    type: list
+    compare: false
+    description: a program and its arguments that test the version behind the link next, before the switch. A failure is held. An undo skips the trial
 check:
   - {that: 'var.name matches "^[a-z][a-z0-9_-]*$"', message: the name has to be that of an application}
   - that: 'count([var.url ?? nil, var.file ?? nil, var.download ?? nil], # != nil) == 1'

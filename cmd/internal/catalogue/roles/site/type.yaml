@@ -31,6 +31,7 @@ vars:
       or a socket, such as unix:/run/gunicorn.sock
 
       www-data has to be able to write to a socket; give a program of the role app a port instead.
+      If the application has a spare_port, nginx sends the requests there during a restart.
       nginx does not verify the certificate of an https application, and looks a name up only when it starts or reloads.
       It buffers answers, so server-sent events need "proxy_buffering off;" under config.
   redirect:

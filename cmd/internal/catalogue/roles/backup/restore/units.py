@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 from pathlib import Path
 
 from common import STATE, run, write_durably
@@ -9,6 +10,8 @@ from common import STATE, run, write_durably
 MARKER = STATE / "unfinished"  # the backup reads it too
 PATTERNS = ["job-*.timer", "job-*.service", "app-*.service"]
 PREFIXES = ["job-.service", "app-.service"]  # systemd applies their drop-ins to each unit that begins so
+# A job whose run was cut short waits for its timer. The spare of an application runs only during a release.
+NEVER_STARTED = ["job-*.service", "app-*.spare.service"]
 
 
 def complete_names(units: list[str]) -> list[str]:
@@ -47,7 +50,6 @@ def release() -> None:
 
 
 def start(units: list[str]) -> None:
-    """A job whose run was cut short waits for its timer."""
-    wanted = [unit for unit in units if not (unit.startswith("job-") and unit.endswith(".service"))]
+    wanted = [unit for unit in units if not any(fnmatch.fnmatchcase(unit, pattern) for pattern in NEVER_STARTED)]
     if wanted:
         run("systemctl", "start", "--no-block", *wanted)
