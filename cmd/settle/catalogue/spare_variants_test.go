@@ -58,7 +58,7 @@ func (s spareHost) restartBehindOwnLocation(t *testing.T) {
 func (s spareHost) failAsMain(t *testing.T) {
 	t.Helper()
 	for _, version := range []string{"broken-on-8000", "crashing-on-8000"} {
-		s.underTraffic(t, func() { s.expect(t, spareTools+"build "+version+"; settle apply", 1, "is now held") }, version, "v2")
+		s.underTraffic(t, func() { s.expect(t, spareTools+"build "+version+"; settle apply", 1, "now held: app_version#shop") }, version, "v2")
 		s.expectOnlyMain(t, "v2")
 	}
 	s.expect(t, spareTools+"build v2; settle apply", 0, "!restarted")
