@@ -53,7 +53,7 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 		}
 	}
 	for _, w := range l.Report.Warnings {
-		if !a.Quiet {
+		if w.IsAlert || !a.Quiet {
 			a.err.PrintText(render.WarningText(w, render.Options{Color: a.err.Color, Excerpts: a.err.Terminal}))
 		}
 	}

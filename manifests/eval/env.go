@@ -61,6 +61,8 @@ type Env struct {
 	ccmData   ccmeval.Evaluator // of a CCM manifest
 	ccm       bool              // the manifest is a CCM manifest
 
+	varsFromAt map[string]model.Pos // by the path of a variable file: the `vars_from` entry that names it
+
 	locked  bool // an encrypted file was not opened
 	foreign bool // the facts and the environment are those of another machine
 

@@ -42,6 +42,7 @@ func (e *Env) overrideAll(sources []Source) {
 	if o.hierarchy != nil {
 		e.hasLevels, e.settings.levels = true, o.hierarchy.Order
 		o.fixed = e.variablesOf(o.hierarchy)
+		o.hierarchy.LimitToEnums(e.listEnum)
 	}
 	seen := map[*parse.File]bool{}
 	for _, s := range sources {
@@ -83,6 +84,7 @@ func (o *overriding) override(level string, b overridesBlock) {
 		}
 		v.overrides = append(v.overrides, override{level: level, file: b.file, node: under, secret: b.secret})
 		v.deep = o.hierarchy.Merge == levels.Deep
+		o.noteIgnoredLevel(v, level, b.file, under)
 	}
 }
 
@@ -178,7 +180,7 @@ func (o *overriding) refuseUndeclared(f Frame, key *yaml.Node) {
 
 // addDir adds the directory that overrides_from names.
 func (o *overriding) addDir(s Source, n *yaml.Node) {
-	d := &levels.Dir{Reader: o.reader(newFrame(s.File, "overrides_from")), Hierarchy: o.hierarchy, ReadFile: o.files.Read, List: o.files.List}
+	d := &levels.Dir{Reader: o.reader(newFrame(s.File, "overrides_from")), Hierarchy: o.hierarchy, ReadFile: o.files.Read, List: o.files.List, VarsFrom: o.varsFromAt}
 	if d.Open(n, s.Dir) {
 		o.dirs = append(o.dirs, d)
 	}

@@ -5,6 +5,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -21,6 +22,9 @@ func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
 	all := true
 	for s, path := range e.listVarsFrom(files, false) {
 		file, abs, ok := e.files.ReadValues(s.File, s.Dir, path)
+		if ok {
+			e.varsFromAt = entry.Put(e.varsFromAt, file.Path, path.Pos)
+		}
 		all = ok && e.giveFile(file, abs, true, in) && all
 	}
 	return all && !e.unread

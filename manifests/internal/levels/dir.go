@@ -24,6 +24,7 @@ type Dir struct {
 	Hierarchy    *Hierarchy
 	ReadFile     func(path string) ([]byte, error)  // may be nil
 	List         func(dir string) ([]string, error) // may be nil
+	VarsFrom     map[string]model.Pos               // the files that `vars_from` reads, by their paths as shown in messages
 
 	at   model.Pos
 	path string          // absolute
@@ -114,6 +115,7 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 	if isEncrypted && ext != ".yaml" && ext != ".yml" { // the name lacks .yaml before .age
 		ext = ""
 	}
+	d.noteOutsideEnums(name)
 	switch level := strings.TrimSuffix(plain, ext); {
 	case d.Hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && d.Hierarchy.mayHold(level): // a symlinked directory or another host's secrets: must only exist
 		_, err := d.ReadFile(filepath.Join(d.path, name))
@@ -128,6 +130,16 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 	}
 	if !exists {
 		d.Refuse(d.at, shown+" is a link to nothing", "repair or remove it")
+	}
+}
+
+// noteOutsideEnums adds a note for the file of a level that no value of an `enum` selects, such as prod.yaml for
+// "production". A file that `vars_from` reads needs no level.
+func (d *Dir) noteOutsideEnums(name string) {
+	path := filepath.Join(d.show, name)
+	level, isYAML := strings.CutSuffix(strings.TrimSuffix(name, outside.EncryptedExtension), ".yaml")
+	if _, isRead := d.VarsFrom[path]; isYAML && !isRead && d.Hierarchy.isOutsideEnums(level) {
+		d.Sink.Note(d.Problem(d.at, "no value of the enum selects "+parse.Quote(path), d.Hierarchy.suggestEnums()))
 	}
 }
 

@@ -28,6 +28,9 @@ type Hierarchy struct {
 	Order []*yaml.Node     // level names, usually with expressions
 	Merge string           // First, Variable or Deep
 	forms []*regexp.Regexp // per entry of Order: matches every name that it can expand to
+
+	selectable []*regexp.Regexp // like forms, but a variable with an `enum` matches only its values; see LimitToEnums
+	enums      []string         // describes those enums, for messages
 }
 
 // The ways to combine levels.
@@ -67,7 +70,7 @@ func Read(file *parse.File, isCCM bool, sink *entry.Sink) *Hierarchy {
 			continue
 		}
 		h.Order = append(h.Order, item)
-		if p, err := regexp.Compile(levelPattern(item.Value)); err == nil { // compiling fails only for invalid UTF-8
+		if p, err := regexp.Compile(levelPattern(item.Value, func(*value.Expr) string { return anyText })); err == nil { // compiling fails only for invalid UTF-8
 			h.forms = append(h.forms, p)
 		}
 	}
@@ -103,13 +106,17 @@ func readOrder(r shape.Reader, n *yaml.Node, isCCM bool) (order *yaml.Node, merg
 	return order, merge
 }
 
-// levelPattern returns a regexp for all names that a hierarchy entry can expand to. Each expression matches any string.
-func levelPattern(written string) string {
+// anyText is the regexp for an expression whose values are unknown.
+const anyText = ".*"
+
+// levelPattern returns a regexp for all names that a hierarchy entry can expand to. match returns the regexp for an
+// expression.
+func levelPattern(written string, match func(*value.Expr) string) string {
 	var pattern strings.Builder
 	parts, _ := value.Widest().Parse(written)
 	for _, p := range parts {
 		if p.Expr != nil {
-			pattern.WriteString(".*")
+			pattern.WriteString(match(p.Expr))
 		} else {
 			pattern.WriteString(regexp.QuoteMeta(p.Text))
 		}
@@ -143,9 +150,16 @@ func (h *Hierarchy) hasDirectory(name string) bool {
 	return slices.ContainsFunc(h.Order, func(n *yaml.Node) bool { return strings.HasPrefix(n.Value, name+"/") })
 }
 
-// WarnOfLevel warns about a level under `overrides` that no hierarchy entry can expand to. h may be nil.
+// WarnOfLevel warns about a level under `overrides` that no hierarchy entry can expand to. If only an `enum` excludes
+// the level, it adds a note. h may be nil.
 func (h *Hierarchy) WarnOfLevel(r shape.Reader, level *yaml.Node) {
-	if h == nil || len(h.Order) == 0 || !r.Sink.Spend(r.File.Pos(level), budget.Steps, len(h.forms)*len(level.Value)) || h.mayHold(level.Value) {
+	if h == nil || len(h.Order) == 0 || !r.Sink.Spend(r.File.Pos(level), budget.Steps, len(h.forms)*len(level.Value)) {
+		return
+	}
+	if h.isOutsideEnums(level.Value) {
+		r.Sink.Note(r.Problem(r.File.Pos(level), "no value of the enum selects the level "+parse.Quote(level.Value), h.suggestEnums()))
+	}
+	if h.mayHold(level.Value) {
 		return
 	}
 	var written []string

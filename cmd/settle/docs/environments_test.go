@@ -1,0 +1,65 @@
+//go:build unix
+
+package docs
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A reader creates the keys of secrets.md, the application of application.md, and then the environments of roles.md.
+func TestEnvironmentsGetTheirOwnSecrets(t *testing.T) {
+	t.Parallel()
+	w, err := newDocWorld(makeRoot(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.limit()()
+	typeBlock := func(b *docBlock) {
+		t.Helper()
+		var err error
+		if name, isFile := b.mark("file"); isFile {
+			err = w.put(name, b.text)
+		} else {
+			err = w.console(b)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	typeBlock(findBlock(t, "secrets.md", "sort keys/*.pub"))
+	typeBlock(&docBlock{text: "$ mkdir -p ~/.ssh types/worker/templates && cp ~/demo-key ~/.ssh/id_ed25519\n"})
+	typeBlock(findBlock(t, "application.md", "settle type add app"))
+	typeBlock(findBlock(t, "application.md", "vars_from:"))
+	for _, part := range []string{"description: a worker", "queue={{ name }}", "mkdir env", "overrides_from: env"} {
+		typeBlock(findBlock(t, "roles.md", part))
+	}
+	typeBlock(&docBlock{text: `$ echo 'include: [shop.yaml]' >>settle.yaml
+$ settle secret set env/production.yaml.age session_key --generate
+…
+$ settle validate -q --strict --var env=production
+note: shop.yaml:…: vars_from: session_key comes from shop-secrets.yaml.age, which overrides the value for "production" in env/production.yaml.age; …
+valid: …
+$ rm env/production.yaml.age
+`})
+	typeBlock(findBlock(t, "roles.md", "mv -n shop-secrets.yaml.age"))
+	for _, env := range []string{"test", "production"} {
+		typeBlock(&docBlock{text: strings.ReplaceAll(`$ settle validate -q --strict --var env=ENV
+$ settle render -q --var env=ENV | grep -E '^  (session_key|database_password):'
+  session_key: "ENV (env/ENV.yaml.age:…)"
+  database_password: "ENV (env/ENV.yaml.age:…)"
+`, "ENV", env)})
+	}
+}
+
+// findBlock returns the first block of a page that contains part.
+func findBlock(t *testing.T, page, part string) *docBlock {
+	t.Helper()
+	blocks, err := parsePage(readFile(t, top, "cmd/settle/docs/"+page))
+	at := slices.IndexFunc(blocks, func(b docBlock) bool { return strings.Contains(b.text, part) })
+	if err != nil || at < 0 {
+		t.Fatalf("%s has no block with %q: %v", page, part, err)
+	}
+	return &blocks[at]
+}

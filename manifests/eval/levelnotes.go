@@ -1,0 +1,40 @@
+package eval
+
+import (
+	"fmt"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// noteIgnoredLevel adds a note if `vars_from` overrides n, the value that a selected level has for v, with a different
+// value. --quiet prints the note too, because production may be running with the secrets of staging.
+//
+// The values are compared unevaluated, so nothing is decrypted for the note. Its position is the `vars_from` entry,
+// because an excerpt of either variable file would show a value.
+func (e *Env) noteIgnoredLevel(v *variable, level string, file *parse.File, n *yaml.Node) {
+	at, isFromVarsFrom := e.varsFromAt[v.by]
+	if !isFromVarsFrom || v.isSetting || isSameValue(outside.Written(v.givenIn, v.node), outside.Written(file, n)) {
+		return
+	}
+	message := fmt.Sprintf("%s comes from %s, which overrides the value for %s in %s", v.name, v.by, parse.Quote(level), file.Path)
+	note := entry.Subject{Property: "vars_from"}.Problem(at, message, "move the value from "+v.by+" to the levels that need it")
+	note.IsAlert = true
+	e.sink.Note(note)
+}
+
+// listEnum returns the values that a variable's `enum` allows. It returns nil if the variable has no enum, or is secret.
+func (e *Env) listEnum(name string) (values []string) {
+	v := e.vars.byName[name]
+	if v == nil || v.enum == nil || v.secret {
+		return nil
+	}
+	for _, item := range v.enum.Content {
+		values = append(values, value.Show(outside.Plain(item)))
+	}
+	return values
+}
