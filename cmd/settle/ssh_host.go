@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/remote/locale"
 	"github.com/settle-cm/settle/cmd/internal/remote/payload"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -68,6 +69,7 @@ func (a *app) listRelease(path string, lists []string) error {
 func (a *app) serve() error {
 	ctx, stop := a.signals.Watch(context.Background(), time.Hour) // long grace period, so that the report is sent even after a signal
 	defer stop()
+	locale.ReplaceMissing(ctx)
 	link := server.Open(a.in, a.out, func(number int) { early.Signals <- syscall.Signal(number) })
 	defer a.signals.StopWaiting() // do not block on a write to a dead connection
 	defer link.Close()

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/locale"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 )
 
@@ -34,7 +35,7 @@ type Shell struct {
 // OpenShell is like Connect, but prepares to run the shell command text instead of settle.
 func (d *Dialer) OpenShell(ctx context.Context, login hosts.Login, text string) (*Shell, error) {
 	own, end := *d, rand.Text()
-	own.executes = []string{"sh", text, end}
+	own.executes = []string{"sh", text, end, locale.Variables, locale.Fallback}
 	c, failure := own.logIn(ctx, login)
 	if failure != nil {
 		return nil, failure

@@ -1,5 +1,10 @@
 # Runs the text of settle run, and writes no file. $1 is that text, and $2 the line that follows its output.
 # The first line of the input starts it. Each further line is a signal of the operator.
+# Each variable in the list $3 that names a missing locale is set to $4, as in package locale.
+for settle_variable in $(command -v locale >/dev/null && echo "$3"); do
+  eval "settle_locale=\${$settle_variable-}"
+  [ -z "${settle_locale-}" ] || [ -z "$(env "LC_ALL=$settle_locale" locale charmap 2>&1 >/dev/null)" ] || export "$settle_variable=$4"
+done
 printf '\n@%s system - - -\n' settle
 read -r _ || exit
 exec 3<&0
