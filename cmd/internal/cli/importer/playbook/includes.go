@@ -38,7 +38,7 @@ func (r *reader) includeTasks(u *Unit, t *Task) []*Task {
 		return r.includeChoice(u, t, name)
 	}
 	var places []string
-	for _, dir := range r.listTaskDirs(u, t) {
+	for _, dir := range slices.Concat(listOwnDirs(u, t), r.listOuterDirs(u, t)) {
 		places = append(places, filepath.Join(dir, name))
 	}
 	path := cmp.Or(findFirst(places...), shorten(findFirst(name)), places[0])
@@ -63,9 +63,22 @@ func shorten(path string) string {
 	return path
 }
 
-// listTaskDirs returns the search path for included task files.
-func (r *reader) listTaskDirs(u *Unit, t *Task) []string {
-	return []string{filepath.Dir(t.Pos.File), filepath.Join(u.Dir, "tasks"), u.Dir, r.Dir}
+// listOwnDirs returns the directories in which an include looks first.
+func listOwnDirs(u *Unit, t *Task) []string {
+	return []string{filepath.Dir(t.Pos.File), filepath.Join(u.Dir, "tasks")}
+}
+
+// listOuterDirs returns the rest of an include's search path, in Ansible's order. A role also finds the files in tasks/ of
+// the working directory and of the play's directory. A role's handler looks in handlers/ instead.
+func (r *reader) listOuterDirs(u *Unit, t *Task) []string {
+	if u.Role == "" {
+		return []string{u.Dir, r.Dir}
+	}
+	subdir := "tasks"
+	if t.isHandler {
+		subdir = "handlers"
+	}
+	return []string{subdir, u.Dir, filepath.Join(r.playDir, subdir), filepath.Clean(r.playDir), r.Dir}
 }
 
 // includeFile returns the tasks in path. If the include has a loop, it creates a Unit instead and returns one task that
@@ -101,7 +114,13 @@ func (r *reader) includeChoice(u *Unit, t *Task, name string) (tasks []*Task) {
 	}
 	chooser := inserted().FindStringSubmatch(name)[1]
 	var choices []string
-	for _, dir := range r.listTaskDirs(u, t)[:2] {
+	own := listOwnDirs(u, t)
+	for at, dir := range slices.Concat(own, r.listOuterDirs(u, t)) {
+		// The outer directories also hold playbooks and the files of other roles, which a pattern must not pull in needlessly.
+		isForTasks := slices.Contains([]string{"tasks", "handlers"}, filepath.Base(dir))
+		if at >= len(own) && (choices != nil || !isForTasks) {
+			continue
+		}
 		before := filepath.Join(dir, fixed[0]+"*")
 		pattern := regexp.MustCompile("^" + regexp.QuoteMeta(strings.TrimSuffix(before, "*")) + "(.+)" + regexp.QuoteMeta(fixed[1]) + "$")
 		files, _ := filepath.Glob(before + fixed[1])

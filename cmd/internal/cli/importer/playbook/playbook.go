@@ -90,6 +90,7 @@ type reader struct {
 	roles    map[string]*Unit // cache of roles and looped task files
 	reading  []string         // include stack, for cycle detection
 	count    int              // tasks read so far
+	playDir  string           // directory of the playbook that contains the current play
 }
 
 // Read parses the playbook or role at path. hosts lists inventories and may be empty. Any error is a model.Problems.
@@ -196,6 +197,7 @@ func (r *reader) readPlay(f *parse.File, n *yaml.Node, outer Context) {
 	if !r.checkPlay(f, n, play) {
 		return
 	}
+	r.playDir = u.Dir
 	r.readConnection(n, play)
 	r.Plays, r.Units = append(r.Plays, u), append(r.Units, u)
 	r.noteValues(parse.Lookup(n, "vars"), "", Given)
