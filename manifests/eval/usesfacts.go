@@ -26,6 +26,16 @@ func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
 	})
 }
 
+// UsesStandInFacts reports whether the load is for a host of the inventory, as in `settle validate`, but has read the facts
+// of this machine. It is false if the user has given facts, and so has described the host.
+func (e *Env) UsesStandInFacts() bool {
+	if !e.facts.Asked || len(e.facts.Given) > 0 {
+		return false
+	}
+	inv := e.givenInventory()
+	return inv != nil && inv.IsPreview
+}
+
 // isOfProperty reports whether a value is used in a property, as opposed to a `when` condition.
 func isOfProperty(u model.ValueUse) bool { return strings.HasPrefix(u.Expression, "${") }
 

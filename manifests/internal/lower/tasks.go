@@ -242,6 +242,9 @@ func (l *lowering) endAtFail(r *resource) bool {
 		r.Set("tags", model.Value{Pos: r.Pos, Text: "always"})
 		return false
 	}
+	if r.Type == schema.Fail && l.env.UsesStandInFacts() { // the load for each host reports a `fail` that needs no fact
+		return true
+	}
 	l.stages.RefuseMissing(r.Declaration)
 	message := strings.TrimSpace(cmp.Or(r.Get("message"), &model.Value{}).Text)
 	if r.Type == schema.Decision {
