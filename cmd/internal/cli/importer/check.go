@@ -245,11 +245,21 @@ func (p *Project) findDraftAt(path string) (*draft, bool) {
 var (
 	inInstance  = model.Pattern(` \(in \S+ at \S+\)| for \w+#.+? at \S+:\d+`)
 	placeInType = model.Pattern(`[^\s(]*types/\w+/type\.yaml:\d+`)
+
+	refusesEnvLookup = model.Pattern(`the lookup "(ansible\.\w+\.)?env" is not supported`)
 )
+
+// insteadOfEnvLookup replaces the loader's suggestion of ${env.NAME}, which reads the host's environment. Ansible's lookup
+// reads the controller's.
+const insteadOfEnvLookup = "if it leads to a file on your machine, such as a key, copy the file into the project, and write its relative path there; " +
+	"otherwise replace the lookup with a new variable, declare that under vars in the manifest, and set it with --var or SETTLE_VAR_NAME"
 
 // describeProblem formats a validation error as the reason for a manual decision. Positions in generated files are replaced
 // by positions of Ansible tasks.
 func (p *Project) describeProblem(problem model.Problem, d *draft) string {
+	if refusesEnvLookup().MatchString(problem.Message) {
+		problem.Suggestion = insteadOfEnvLookup
+	}
 	text := placeInType().ReplaceAllStringFunc(inInstance().ReplaceAllString(problem.Advice.String(), ""), p.findTask)
 	text = strings.Replace(text, `give the value under with, such as`, `declare a variable under vars in the manifest, such as`, 1)
 	if problem.File != p.pathOf(d) {
