@@ -149,6 +149,7 @@ func Convert(ctx context.Context, o Options) (*Project, error) {
 	for _, play := range site.Plays {
 		p.convertUses(play)
 	}
+	p.decideLogins()
 	p.remarkOnPlays()
 	p.check(ctx)
 	return p, nil

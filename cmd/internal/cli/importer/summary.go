@@ -13,12 +13,18 @@ import (
 var idleModules = strings.Fields(`set_fact include_vars assert fail debug meta stat setup gather_facts ping pause role include include_tasks import_tasks
 	include_role import_role slurp find getent package_facts service_facts wait_for wait_for_connection`)
 
+// isChanging reports whether the task can change a host.
+func (s *step) isChanging() bool {
+	isQuery := func(e *entry) bool { return e.typ == model.FactType && !e.prepares }
+	return !slices.Contains(idleModules, s.task.Module) && !slices.ContainsFunc(s.entries, isQuery)
+}
+
 // tally counts tasks for one row of the summary.
 type tally struct{ tasks, converted, decisions, followers int }
 
 func (t *tally) add(d *draft) {
 	for _, s := range slices.Concat(d.steps, d.handlers) {
-		changes := !slices.Contains(idleModules, s.task.Module) && !slices.ContainsFunc(s.entries, func(e *entry) bool { return e.typ == model.FactType })
+		changes := s.isChanging()
 		if changes {
 			t.tasks++
 		}

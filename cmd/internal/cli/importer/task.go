@@ -57,6 +57,7 @@ func (p *Project) convert(d *draft, t *playbook.Task, assignments map[*playbook.
 	c.isForeign = slices.Contains(foreignModules, t.Module) && len(t.When) > 0
 	c.addKeywords()
 	c.keepCheck()
+	c.remarkOnUndo()
 	c.asDecision = c.makeDecision()
 	c.define()
 	return c.step
