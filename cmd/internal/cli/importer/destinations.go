@@ -25,6 +25,25 @@ func (c *conversion) isFolder(text string) bool {
 	return c.folders[text] || strings.HasSuffix(guessed, "/") || strings.HasSuffix(guessed, ".d") || slices.Contains(systemFolders(), guessed)
 }
 
+// isFolderInSite is like isFolder, but also compares the likely values of variables and the items of literal loops. Use it
+// only to ask for a manual decision, because a host may have other values.
+func (c *conversion) isFolderInSite(text string) bool {
+	return c.isFolder(text) || c.likelyFolders[path.Clean(c.guess(text))]
+}
+
+// noteLikelyFolders records the directories that contain the path of t, and the path itself if isFolder is true.
+func (p *Project) noteLikelyFolders(t *playbook.Task, isFolder bool) {
+	for _, text := range expandItems(t, playbook.TextOf(t.Argument("path", "dest"))) {
+		dir := p.guess(text)
+		if !isFolder {
+			dir = path.Dir(dir) // keeps the whole path if it ends in a slash
+		}
+		for dir = path.Clean(dir); dir != "." && dir != "/"; dir = path.Dir(dir) {
+			p.likelyFolders[dir] = p.likelyFolders[dir] || !slices.Contains(listNamesInText(dir), nameItem(t))
+		}
+	}
+}
+
 // holdsFiles matches directories that usually contain only files.
 var holdsFiles = model.Pattern(`(\.d|bin|/sites-available|/sites-enabled|^/etc/default)/$`)
 

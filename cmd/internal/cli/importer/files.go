@@ -154,13 +154,28 @@ var rolePath = model.Pattern(`^\{\{\s*(role_path|playbook_dir)\s*\}\}/`)
 // findSource returns the local files that the task's `src` may refer to, and the source path for the generated resource.
 func (c *conversion) findSource(subdir string) (paths []string, source string) {
 	source = c.text("src")
+	paths, source = c.locateSource(subdir, source, toGlob(source) != source)
+	if paths == nil && !playbook.IsTemplate(source) {
+		c.decide("the project has no file " + source + ", and a host gets only the files of the project: add it, or correct the path")
+	}
+	return paths, source
+}
+
+// toGlob turns a `src` into a pattern that matches each value of its Jinja.
+func toGlob(source string) string {
+	return output().ReplaceAllString(rolePath().ReplaceAllString(source, ""), "*")
+}
+
+// locateSource searches for source as Ansible does. It returns the matching files, and the source path for the generated
+// resource.
+func (c *conversion) locateSource(subdir, source string, isPattern bool) ([]string, string) {
 	dirs := []string{c.draft.Dir, filepath.Join(c.draft.Dir, "tasks"), filepath.Dir(c.Pos.File), c.site.Dir}
 	for _, play := range c.draft.plays {
 		if play != nil {
 			dirs = append(dirs, play.Dir)
 		}
 	}
-	name := output().ReplaceAllString(rolePath().ReplaceAllString(source, ""), "*")
+	name := toGlob(source)
 	for at, dir := range dirs {
 		for _, place := range []string{filepath.Join(dir, subdir, name), filepath.Join(dir, name)} {
 			if _, err := os.Stat(place); err == nil && !filepath.IsAbs(name) {
@@ -169,21 +184,31 @@ func (c *conversion) findSource(subdir string) (paths []string, source string) {
 				}
 				return []string{place}, source
 			}
-			if found, _ := filepath.Glob(place); len(found) > 0 && name != source && filepath.Dir(place) != filepath.Clean(dir) { // a malformed glob matches nothing
+			if found, _ := filepath.Glob(place); len(found) > 0 && isPattern && filepath.Dir(place) != filepath.Clean(dir) { // a malformed glob matches nothing
 				return found, source
 			}
 		}
 	}
-	if !playbook.IsTemplate(source) {
-		c.decide("the project has no file " + source + ", and a host gets only the files of the project: add it, or correct the path")
-	}
 	return nil, source
+}
+
+// narrowSources returns the files that the items of a literal loop select as `src`. If an item selects no file, it returns
+// all, the result of findSource, so that no secret is missed.
+func (c *conversion) narrowSources(subdir string, all []string) (paths []string) {
+	for _, source := range expandItems(c.Task, c.text("src")) {
+		found, _ := c.locateSource(subdir, source, true)
+		if found == nil {
+			return all
+		}
+		paths = append(paths, found...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(paths)))
 }
 
 func convertTemplate(c *conversion) {
 	paths, source := c.findSource("templates")
 	c.main.set("jinja", str(source))
-	c.templates = paths
+	c.templates = c.narrowSources("templates", paths)
 	c.checkPath("path")
 	c.takeUser()
 	c.placeInFolder(c.text("src"))
@@ -212,15 +237,24 @@ func convertCopy(c *conversion) {
 	case c.truth(false, "remote_src"):
 		e.set("source", str(source))
 		c.placeInFolder(source)
-		if !strings.HasPrefix(c.guess(source), "/") && !playbook.IsTemplate(source) || strings.HasSuffix(source, "/") {
-			c.decide("it copies a directory or a relative path on the host: write source with an absolute path, and recurse for a directory")
-		}
+		c.checkRemoteSource(source)
 		c.addNewCopy()
 	default:
 		c.copyFromProject()
 	}
 	c.sortProperties("path", "source", "content")
 	c.spareExisting()
+}
+
+// checkRemoteSource marks a copy with `remote_src` for a manual decision if its source is relative or a directory.
+func (c *conversion) checkRemoteSource(source string) {
+	switch {
+	case !strings.HasPrefix(c.guess(source), "/") && !playbook.IsTemplate(source):
+		c.decide("it copies a relative path on the host: write source with an absolute path, and recurse for a directory")
+	case slices.ContainsFunc(expandItems(c.Task, source), c.isFolderInSite):
+		c.decide("it copies a directory on the host: write a file with source and recurse, and add the directory's name to path unless src ends in a slash; " +
+			"settle gives each copy the mode of its source, and Ansible may not have, so look at the plan")
+	}
 }
 
 func (c *conversion) copyFromProject() {
@@ -232,17 +266,20 @@ func (c *conversion) copyFromProject() {
 	} else {
 		c.placeInFolder(c.text("src"))
 	}
-	c.readSources(listBelow(paths))
+	c.readSources(listBelow(c.narrowSources("files", paths)))
 }
 
 // readSources inspects the files to copy, and handles vaults, private keys and unusual modes.
 func (c *conversion) readSources(files []string) {
 	e, vaults, hasOwnMode := c.main, 0, false
+	secret := "" // one of the files that are secret
 	for _, file := range files {
 		if data, _ := bounded.ReadStart(file, bounded.Text); outside.IsVault(data) { // the test load reports read errors
 			vaults++
+			secret = file
 		} else if bounded.Contains(file, "PRIVATE KEY-----") {
 			e.set("sensitive", word("true"))
+			secret = file
 		}
 		info, err := os.Stat(file)
 		hasOwnMode = hasOwnMode || err == nil && info.Mode()&0o144 != 0o044
@@ -254,8 +291,8 @@ func (c *conversion) readSources(files []string) {
 	case vaults > 0 && vaults < len(files):
 		c.decide("some of its files are encrypted: write one resource with decrypt: true for these, and one for the others")
 	case e.get("mode") != nil:
-	case cmp.Or(e.get("decrypt"), e.get("sensitive")) != nil:
-		c.decide("it copies a secret without a mode. Ansible lets everybody read a new copy, and settle only its owner: write the mode")
+	case secret != "":
+		c.decide("it has no mode, and may copy the secret " + secret + ". Ansible lets everybody read a new copy, and settle only its owner: write the mode")
 	case hasOwnMode && e.get("recurse") != nil:
 		c.decide("some of its files are executable or private. Ansible gives a new copy the mode 0644, and settle that of its source: write the mode of these files")
 	case hasOwnMode:

@@ -63,6 +63,8 @@ type Project struct {
 	hidden      map[string]bool     // variables set by tasks with `no_log`
 	isBusy      map[string]bool     // whether a handler generates a resource; see isIdleHandler
 	hasManifest bool                // the manifest existed before the import
+
+	likelyFolders map[string]bool // see noteLikelyFolders
 }
 
 // draft is a settle type being generated from a play, a role, or a task file included in a loop.
@@ -134,7 +136,7 @@ func Convert(ctx context.Context, o Options) (*Project, error) {
 	p := &Project{
 		Options: o, site: site, types: map[string]*model.Type{}, byUnit: map[*playbook.Unit]*draft{},
 		withheld: map[string]origin{}, setBy: map[string][]*draft{}, texts: map[string][]string{}, folders: map[string]bool{}, causes: map[string]bool{},
-		readers: map[string][]*draft{}, notified: map[string]bool{}, hidden: map[string]bool{},
+		readers: map[string][]*draft{}, notified: map[string]bool{}, hidden: map[string]bool{}, likelyFolders: map[string]bool{},
 	}
 	for _, t := range typetable.ShippedTypes() {
 		p.types[t.Name] = &t
@@ -335,9 +337,11 @@ func (p *Project) survey() {
 			p.becomesOther = p.becomesOther || t.BecomeUser != ""
 			p.updatesIndex = p.updatesIndex || t.Argument("update_cache", "cache_valid_time") != nil
 			name := strings.TrimSuffix(playbook.TextOf(t.Argument("path", "dest")), "/")
-			if t.Module == "git" || t.Module == "unarchive" || t.Module == "file" && playbook.TextOf(t.Argument("state")) == "directory" {
+			isFolder := t.Module == "git" || t.Module == "unarchive" || t.Module == "file" && playbook.TextOf(t.Argument("state")) == "directory"
+			if isFolder {
 				p.noteFolder(name)
 			}
+			p.noteLikelyFolders(t, isFolder)
 			p.noteFolder(name[:max(0, strings.LastIndexByte(name, '/'))])
 			(&conversion{Project: p, Task: t, draft: d}).noteHidden()
 			for _, name := range listDefined(t) {
