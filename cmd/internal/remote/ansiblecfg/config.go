@@ -36,6 +36,7 @@ type Config struct {
 
 	IgnoredEndings  []string // file suffixes to skip in an inventory directory; nil for the defaults
 	IgnoredPatterns []string // regular expressions for file names to skip
+	YAMLEndings     []string // file suffixes with which Ansible reads a YAML inventory; nil for the defaults
 
 	VaultPasswordFile string
 	VaultIdentities   []string // each [ID@]FILE or [ID@]prompt
@@ -139,6 +140,7 @@ func Read(path string) (*Config, error) {
 	}
 	c.IgnoredEndings = split(cmp.Or(c.get("inventory", "ignore_extensions"), c.get("defaults", "inventory_ignore_extensions")))
 	c.IgnoredPatterns = split(cmp.Or(c.get("inventory", "ignore_patterns"), c.get("defaults", "inventory_ignore_patterns")))
+	c.YAMLEndings = split(cmp.Or(c.get("inventory_plugin_yaml", "yaml_valid_extensions"), c.get("defaults", "yaml_valid_extensions")))
 	c.readVault()
 	c.readForKey()
 	switch s := c.get("defaults", "hash_behaviour"); s.Text {

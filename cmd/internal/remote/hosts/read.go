@@ -22,6 +22,7 @@ type Options struct {
 	VarsDirs []string        // directories to search for group_vars and host_vars; later ones win
 	Config   ansiblecfg.Config
 	Vault    *vault.Passwords // may be nil
+	Notes    model.Problems   // from listing the directories; Read copies them to Inventory.Notes
 }
 
 // File is an inventory file, or the output of an inventory script.
@@ -46,6 +47,9 @@ func FromNames(flag string, names []string) (*Inventory, error) {
 // Read builds an inventory from files of any supported format. Every error is a *NameError or model.Problems.
 func Read(o Options, files ...File) (*Inventory, error) {
 	b := newBuilder(o)
+	for _, note := range o.Notes {
+		b.found.note(note.Pos, note.Message, note.Suggestion)
+	}
 	for _, file := range files {
 		if err := b.read(file); err != nil {
 			return nil, err

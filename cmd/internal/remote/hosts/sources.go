@@ -12,13 +12,30 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/bounded"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/model"
 )
 
 // ignoredEndings lists the file suffixes that are skipped by default in an inventory directory.
 var ignoredEndings = []string{".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst", ".orig", ".cfg", ".retry", ".age"}
 
-// ListDirectory returns the inventory files under dir, in the order in which Ansible reads them.
+// Directory lists the files of an inventory directory.
+type Directory struct {
+	Files   []string       // the inventory files, in the order in which Ansible reads them
+	Skipped []string       // old copies and examples of inventory files, which must not be sent to hosts either
+	Notes   model.Problems // about YAML files with an unknown ending
+}
+
+// ListDirectory returns the Files of ScanDirectory.
 func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
+	d, err := ScanDirectory(dir, c)
+	if err != nil {
+		return nil, err
+	}
+	return d.Files, nil
+}
+
+// ScanDirectory finds the inventory files under dir. After an error, the result has the files found so far.
+func ScanDirectory(dir string, c ansiblecfg.Config) (d Directory, err error) {
 	endings := ignoredEndings
 	if c.IgnoredEndings != nil {
 		endings = append([]string{".age"}, c.IgnoredEndings...)
@@ -29,20 +46,24 @@ func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 	}
 	ignored, err := regexp.Compile(strings.Join(patterns, "|"))
 	if err != nil {
-		return nil, fmt.Errorf("ignore_patterns in %s: %w", c.Path, err)
+		return d, fmt.Errorf("ignore_patterns in %s: %w", c.Path, err)
 	}
 	files, err := listInventories(dir, ignored)
-	files = slices.DeleteFunc(files, IsFactsFile)
-	isINI := func(file string) bool { return filepath.Ext(file) == ".ini" }
-	switch at := slices.IndexFunc(files, isINI); {
-	case err != nil:
-		return nil, err
-	case len(files) == 0:
-		return nil, errors.New("the directory has no file of hosts")
-	case at >= 0 && c.IgnoredEndings == nil && slices.ContainsFunc(files, func(file string) bool { return !isINI(file) }):
-		return nil, fmt.Errorf("only some versions of Ansible read %s beside the other files: name each file with --hosts", files[at])
+	for _, file := range slices.DeleteFunc(files, IsFactsFile) {
+		d.add(file, c)
 	}
-	return files, nil
+	isINI := func(file string) bool { return filepath.Ext(file) == ".ini" }
+	switch at := slices.IndexFunc(d.Files, isINI); {
+	case err != nil:
+		return d, err
+	case len(d.Files) == 0 && len(d.Skipped) > 0:
+		return d, fmt.Errorf("the directory has no file of hosts: %s", d.Notes[0])
+	case len(d.Files) == 0:
+		return d, errors.New("the directory has no file of hosts")
+	case at >= 0 && c.IgnoredEndings == nil && slices.ContainsFunc(d.Files, func(file string) bool { return !isINI(file) }):
+		return d, fmt.Errorf("only some versions of Ansible read %s beside the other files: name each file with --hosts", d.Files[at])
+	}
+	return d, nil
 }
 
 func listInventories(dir string, ignored *regexp.Regexp) (files []string, err error) {

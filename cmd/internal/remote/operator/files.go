@@ -24,7 +24,8 @@ type hostFiles struct {
 
 	options   hosts.Options
 	files     []hosts.File
-	badConfig error // error from reading ansible.cfg
+	skipped   []string // as in hosts.Directory, for all directories
+	badConfig error    // error from reading ansible.cfg
 }
 
 func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
@@ -99,9 +100,13 @@ func (in *hostFiles) readSource(ctx context.Context, by, named string, followsCo
 	}
 	paths, dir := []string{named}, filepath.Dir(named)
 	if info, err := os.Stat(named); err == nil && info.IsDir() {
-		if paths, err = hosts.ListDirectory(named, config); err != nil {
+		found, err := hosts.ScanDirectory(named, config)
+		if err != nil {
 			return exit.Refuse(exit.Unreadable, "%s %s: %w", by, named, err)
 		}
+		in.skipped = append(in.skipped, found.Skipped...)
+		in.options.Notes = append(in.options.Notes, found.Notes...)
+		paths = found.Files
 		dir = filepath.Clean(named)
 	}
 	for _, path := range paths {

@@ -158,7 +158,7 @@ type inventory struct {
 	selected []hosts.Host
 	rollout  project.Rollout
 	edition  int      // the manifest's edition
-	files    []string // inventory files that were read
+	files    []string // inventory files that were read or skipped
 
 	isReversed bool // process the groups in `order` last to first
 
@@ -184,6 +184,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
+		inv.files = in.skipped
 		for _, file := range in.files {
 			inv.files = append(inv.files, file.Path)
 		}

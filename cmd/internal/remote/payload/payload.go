@@ -143,8 +143,8 @@ func listHostFiles(head project.Head) []string {
 		}
 		config, _ := ansiblecfg.Read(path) // errors are reported when the inventory is read
 		for _, named := range config.Inventory {
-			inside, _ := hosts.ListDirectory(named, *config) // empty if named is a file
-			files = append(append(files, named), inside...)
+			inside, _ := hosts.ScanDirectory(named, *config) // empty if named is a file
+			files = slices.Concat(files, []string{named}, inside.Files, inside.Skipped)
 		}
 	}
 	return files
