@@ -35,6 +35,8 @@ type Check struct {
 	Sum string
 
 	Digests CheckDigests
+
+	Instance string // id of the instance whose type declares the check; "" if the manifest declares it
 }
 
 // ListUndone returns the ids of the resources to roll back if the health check regresses. nil means all.

@@ -20,6 +20,7 @@ func (l *lowering) readChecks(in *instance, section decode.Section) {
 	checks := l.stages.ReadChecks(section, in.id)
 	for i := range checks {
 		c := &checks[i]
+		c.Instance = in.id
 		if !c.IsAlert() {
 			c.Digests = l.digestCheck(in, c.Text)
 		}

@@ -19,11 +19,13 @@ type Hosts struct {
 	names   []string
 	isHeard []bool   // per host: its run-started event has arrived
 	lines   []string // per host: progress label to restore after a health check
+
+	checks [][]string // per host: ids of the running health checks, in the order of their start
 }
 
 // NewHosts returns a publisher for the named hosts, and publishes the first event.
 func NewHosts(o Options, names []string) *Hosts {
-	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names)), lines: slices.Clone(names)}
+	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names)), lines: slices.Clone(names), checks: make([][]string, len(names))}
 }
 
 // Begin starts the progress display for total hosts.
@@ -51,9 +53,11 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 		h.lines[n] = host + " " + e.ID
 		h.p.progress.Rename(n, h.lines[n])
 	case e.Type == runinfo.EventCheckStarted:
-		h.p.progress.Rename(n, host+" "+e.ID)
+		h.checks[n] = append(h.checks[n], e.ID)
+		h.p.progress.Rename(n, h.describeWork(n))
 	case e.Type == runinfo.EventCheckFinished:
-		h.p.progress.Rename(n, h.lines[n])
+		h.checks[n] = slices.DeleteFunc(h.checks[n], func(id string) bool { return id == e.ID })
+		h.p.progress.Rename(n, h.describeWork(n))
 	case e.Type == runinfo.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		if line := []byte(*e.Line); h.p.showsOutput(e.ID, line) {
@@ -68,6 +72,14 @@ func (h *Hosts) Event(n int, e runinfo.Event) {
 	}
 	e.Host, e.Report = host, nil
 	h.p.writeEvent(e)
+}
+
+// describeWork returns the progress label of host n: its longest-running health check, or else its last resource.
+func (h *Hosts) describeWork(n int) string {
+	if len(h.checks[n]) > 0 {
+		return h.names[n] + " " + h.checks[n][0]
+	}
+	return h.lines[n]
 }
 
 // Log shows a line that a host has logged.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -24,4 +25,20 @@ func TestTheProgressNamesTheCheckThatAResourceWaitsFor(t *testing.T) {
 	if got := describe(); strings.Count(got, "file#site") != 2 || strings.Contains(got, "check:site") {
 		t.Errorf("after the check:\n%s", got)
 	}
+}
+
+func TestOverlappingChecksAreSubtractedOnceFromAResourcesTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := NewProgress(NewConsole(&bytes.Buffer{}, Options{Color: "never"}))
+		p.Begin(2)
+		p.End()
+		p.Started(0, "file#site")
+		first, second := p.Await("check:first"), p.Await("check:second")
+		time.Sleep(time.Minute) // advances the fake clock
+		first()
+		second()
+		if got := time.Since(p.running[0].since); got != 0 {
+			t.Errorf("the resource has run for %v, want 0s", got)
+		}
+	})
 }

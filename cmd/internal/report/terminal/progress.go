@@ -35,6 +35,8 @@ type Progress struct {
 	done    int
 	failed  int
 	total   int
+
+	checksSince time.Time // when checks last ceased to be empty
 }
 
 // runningResource is a resource that was started and has not finished.

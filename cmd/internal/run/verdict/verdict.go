@@ -144,35 +144,6 @@ func (j *Judge) RunChecksAfterUndo(ctx context.Context) []Answer {
 	return j.RunChecks(ctx)
 }
 
-// runDeclaredChecks runs the manifest's health checks. A check gets its `tries` only if getsTries returns true.
-func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
-	for _, c := range j.run.FindWhole().Checks {
-		a := Answer{Check: c}
-		switch {
-		case c.Spec == nil || j.skips(c):
-		case getsTries(c.ID):
-			j.await(c.ID, func() { a.try(ctx) })
-		default:
-			j.await(c.ID, func() { a.ask(ctx) })
-		}
-		j.runPreviousVersion(ctx, &a)
-		answers = append(answers, a)
-	}
-	return answers
-}
-
-// skips reports whether c is not run: with --no-guards, or if none of the resources that it covers is selected.
-func (j *Judge) skips(c model.Check) bool {
-	if j.run.SkipGuards {
-		return true
-	}
-	if j.run.Selection.SelectsAll() || len(c.Covers) == 0 {
-		return false
-	}
-	selected := j.run.Project.Manifest.ListIDs()
-	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
-}
-
 // runBuiltinChecks runs the built-in health checks. Without automatic rollback, it runs only the lockout checks.
 func (j *Judge) runBuiltinChecks(ctx context.Context) []Answer {
 	signs := j.runBuiltinChecksOf(ctx, func(t model.Type) bool {

@@ -1,0 +1,96 @@
+package verdict
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// maxInstances is how many instances run their health checks at the same time.
+const maxInstances = 4
+
+// runDeclaredChecks runs the manifest's health checks, and returns their results in the manifest's order. A check gets its
+// `tries` only if getsTries returns true.
+//
+// The manifest's own checks come first, and run alone. The checks of instances then run concurrently, where only a pass
+// counts. The remaining checks run alone and in order, so a check that fails because of another check causes no rollback.
+func (j *Judge) runDeclaredChecks(ctx context.Context, getsTries func(id string) bool) (answers []Answer) {
+	for _, c := range j.run.FindWhole().Checks {
+		answers = append(answers, Answer{Check: c})
+	}
+	firstOfInstances := slices.IndexFunc(answers, func(a Answer) bool { return a.Instance != "" })
+	for i := range answers {
+		if i == firstOfInstances {
+			j.runConcurrently(ctx, answers[i:])
+		}
+		a := &answers[i]
+		switch {
+		case j.skips(a.Check) || a.Status() == model.CheckPassed:
+		case getsTries(a.ID):
+			j.await(a.ID, func() { a.try(ctx) })
+		default:
+			j.await(a.ID, func() { a.ask(ctx) })
+		}
+		j.runPreviousVersion(ctx, a)
+	}
+	return answers
+}
+
+// runConcurrently runs the checks of different instances at the same time. It runs nothing if there is only one instance.
+func (j *Judge) runConcurrently(ctx context.Context, answers []Answer) {
+	var instances []string
+	queues := map[string][]*Answer{}
+	for i := range answers {
+		a := &answers[i]
+		if j.skips(a.Check) {
+			continue
+		}
+		if queues[a.Instance] == nil {
+			instances = append(instances, a.Instance)
+		}
+		queues[a.Instance] = append(queues[a.Instance], a)
+	}
+	if len(instances) < 2 {
+		return
+	}
+	var running sync.WaitGroup
+	slots := make(chan struct{}, maxInstances)
+	for _, instance := range instances {
+		slots <- struct{}{}
+		running.Go(func() {
+			j.runUntilFailure(ctx, queues[instance])
+			<-slots
+		})
+	}
+	running.Wait()
+}
+
+// runUntilFailure runs each check of one instance once, without its `tries`. It stops at a failure, because the later checks
+// must run after the failed check has run again. It also stops before a check that failed in the previous run: that check
+// will probably fail again, and a second timeout would delay the fix.
+func (j *Judge) runUntilFailure(ctx context.Context, queue []*Answer) {
+	for _, a := range queue {
+		if passed, isKnown := j.last[a.ID]; isKnown && !passed {
+			return
+		}
+		j.await(a.ID, func() { a.ask(ctx) })
+		if a.Status() != model.CheckPassed {
+			return
+		}
+	}
+}
+
+// skips reports whether c is not run: while it depends on an unread fact, with --no-guards, or if none of the resources that
+// it covers is selected.
+func (j *Judge) skips(c model.Check) bool {
+	if c.Spec == nil || j.run.SkipGuards {
+		return true
+	}
+	if j.run.Selection.SelectsAll() || len(c.Covers) == 0 {
+		return false
+	}
+	selected := j.run.Project.Manifest.ListIDs()
+	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
+}
