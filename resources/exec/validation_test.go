@@ -1,0 +1,134 @@
+//go:build linux || darwin
+
+package exec_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/manifests"
+)
+
+// listFindings returns the errors and warnings of a load, each with its property.
+func listFindings(loaded manifests.Result) string {
+	var lines []string
+	for _, p := range loaded.Problems {
+		lines = append(lines, "error: "+p.Property+": "+p.Message)
+	}
+	for _, p := range loaded.Warnings {
+		lines = append(lines, "warning: "+p.Property+": "+p.Message)
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestValidationOfAnExec(t *testing.T) {
+	w := newWorkdir(t)
+	for _, row := range []struct{ name, properties, want string }{
+		{"absent is refused", "ensure: absent", "error: ensure: a command cannot be absent"},
+		{"present has no effect", "ensure: present", ""},
+		{"an empty program is refused", `command: "'' x"`, "error: command: command is empty"},
+		{"an unquoted umask is refused", "umask: 22", "error: umask: umask 22 is a number to YAML"},
+		{"an empty list of paths is refused", "creates: []", "error: creates: the list is empty"},
+		{"an exclusion is refused", `inputs: ["*.c", "!test.c"]`, `error: inputs: "!test.c" excludes nothing: inputs has no exclusions`},
+		{"a broken pattern is refused", `inputs: "[a"`, `error: inputs: "[a" is not a valid pattern`},
+		{"inputs cannot start a refreshonly command", "inputs: a, refreshonly: true", "error: inputs: a command with refreshonly runs only when refreshed, whatever its inputs are"},
+		{"a check cannot pin", "unchanged: true, pins: exec#other", "error: pins: a command that always counts as unchanged is not recorded, so it cannot pin anything"},
+		{"a command can pin", "pins: exec#other", ""},
+
+		{"a command in the place of the shell is refused", "shell: make all", `error: shell: "make all" is no program: shell names the one that runs the command`},
+		{"a shell and its options as one word", "command: a, shell: bash -c", `warning: shell: "bash -c" is one word`},
+		{"a shell without -c", "command: a, shell: [bash, -e]", "warning: shell: bash takes what the command says for the name of a script"},
+		{"a shell with -c among its options", "command: a, shell: [bash, -ec]", ""},
+		{"another interpreter", "command: a, shell: [perl, -e]", ""},
+
+		{"a variable without a shell", "command: echo $HOME", `warning: command: "$HOME" is not expanded`},
+		{"provider: posix confirms it", "command: echo $HOME, provider: posix", ""},
+		{"so does a list of words", "command: [echo, $HOME], undo: [echo, $HOME]", ""},
+		{"a shell expands it", "command: echo $HOME, provider: shell", ""},
+		{"a tilde in a path", "creates: ~/out", "warning: creates: ~ is not expanded here"},
+		{"a variable in the environment", "environment: {A: $HOME/bin}", "warning: environment: $ is not expanded here"},
+		{"a price is no variable", "environment: {A: $5}", ""},
+		{"a script in the environment has its own variables", `environment: {A: "cd $HOME\nls"}`, ""},
+		{"a pattern in creates", `creates: "out/*.o"`, `warning: creates: "out/*.o" matches no files here: it is taken as it stands`},
+		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
+
+		{"a guard beside subscribe is ambiguous", "creates: out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
+		{"on_refresh decides it", "creates: out, subscribe: exec#other, on_refresh: run", ""},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			if got := listFindings(w.read("- exec: [other: {}]\n" + oneExec(row.properties))); got != row.want {
+				t.Errorf("got  %s\nwant %s", got, row.want)
+			}
+		})
+	}
+}
+
+// These commands are only loaded.
+func TestValidationWarnsOfAnUndeclaredReboot(t *testing.T) {
+	w := newWorkdir(t)
+	for properties, isWarned := range map[string]bool{
+		`creates: a, command: "/sbin/reboot"`:                   true,
+		`creates: a, command: "sudo nohup reboot"`:              true,
+		`creates: a, command: "(sync) && systemctl reboot"`:     true,
+		`creates: a, command: "shutdown -r now"`:                true,
+		`creates: a, command: "init 6"`:                         true,
+		`creates: a, command: "reboot --help"`:                  false,
+		`creates: a, command: "systemctl restart reboot-timer"`: false,
+		`creates: a, command: "echo reboot"`:                    false,
+		`creates: a, command: reboot, reboots: true`:            false,
+		`creates: a, command: reboot, reboots: false`:           false,
+		`onlyif: "test -e a", command: reboot`:                  false,
+	} {
+		got := listFindings(w.load(oneExec("provider: shell, " + properties)))
+		if strings.Contains(got, "the next run would reboot again") != isWarned {
+			t.Errorf("%s: findings %q, want a warning: %v", properties, got, isWarned)
+		}
+	}
+}
+
+func TestValidationOfOtherManifestsWithCommands(t *testing.T) {
+	const file = "- exec: [other: {}]\n- file: [f: {path: f, "
+	w := newWorkdir(t)
+	for _, row := range []struct{ name, yaml, want string }{
+		{"CCM runs an absent command", "ccm: {resources: [exec: [x: {ensure: absent}]]}", "warning: ensure: absent has no effect: the command runs"},
+		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `warning: unless: "$HOME" is not expanded`},
+		{"a refresh skips the guard of a file", file + "unless: a, subscribe: exec#other}]", "warning: subscribe: after a refresh the guards are not read"},
+		{"on_refresh confirms it", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},
+		{"a file without a guard needs no on_refresh", file + "subscribe: exec#other}]", ""},
+		{"creates of a provision is not expanded", "- provision: [a: {helper: a, creates: $HOME/a}]", "warning: creates: $ is not expanded here"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			if got := listFindings(w.read(row.yaml)); got != row.want {
+				t.Errorf("got  %s\nwant %s", got, row.want)
+			}
+		})
+	}
+}
+
+func TestPipeInTheGuardOfAFileDoesNotSuggestAProvider(t *testing.T) {
+	problems := newWorkdir(t).read("- file: [f: {path: f, unless: a | b}]").Problems
+	if len(problems) != 1 || problems[0].Suggestion != "write sh -c '…' around it" {
+		t.Errorf("problems: %v", problems)
+	}
+}
+
+func TestPathsThatPruningKeepsForACommand(t *testing.T) {
+	w := newWorkdir(t)
+	for _, row := range []struct{ name, properties, want string }{
+		{"a program from PATH is none", "command: make", ""},
+		{"its directory", "cwd: build", "DIR/build"},
+		{"its program", "command: bin/tool --fast", "DIR/bin/tool"},
+		{"creates starts at cwd", "cwd: /srv, creates: [out, /var/../opt/out]", "/srv /srv/out /opt/out"},
+		{"a path that unless tests", "unless: test -f done", "DIR/done"},
+		{"not a path that onlyif tests", "onlyif: test -f todo", ""},
+		{"not a path in a home that is not known yet", "user: deploy, creates: [out, /out]", "/out"},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			uses := w.load(oneExec(row.properties)).Manifest.Resources[0].Footprint.Uses
+			if want := strings.Fields(strings.ReplaceAll(row.want, "DIR", w.dir)); !slices.Equal(uses, want) {
+				t.Errorf("uses %q, want %q", uses, want)
+			}
+		})
+	}
+}
