@@ -1,0 +1,76 @@
+//go:build unix
+
+package file_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/resources/file"
+)
+
+// relocateEtc gives the file type an /etc in the playground, and one account whose keys are in home/keys. As for sshd,
+// that account's logins end if others may write to a path on the way.
+func (p *playground) relocateEtc() {
+	functions := files.Disk()
+	look := functions.Look
+	functions.Look = func(path string) (disk.State, error) {
+		if strings.HasPrefix(path, "/etc/") {
+			path = p.path(path)
+		}
+		return look(path)
+	}
+	p.types = []model.Type{file.Type(file.Options{
+		Disk:     functions,
+		KeyFiles: func(context.Context) []string { return []string{p.path("home/keys")} },
+		EndsLogins: func(_ context.Context, path, _, _ string, mode uint32) string {
+			if mode&0o002 == 0 || !disk.IsWithin(p.path("home/keys"), path) {
+				return ""
+			}
+			return fmt.Sprintf("mode %04o of %s ends logins", mode, path)
+		},
+	})}
+}
+
+// These resources are only checked.
+func TestChangesThatWouldLockAnAdminOut(t *testing.T) {
+	const (
+		sudoers = "warning: sudo ignores the rules in /etc/sudoers.d/ops"
+		hostKey = "/etc/ssh/ssh_host_ed25519_key"
+		open    = "home: ensure: directory, mode: a+w"
+	)
+	for _, row := range []struct{ name, entries, edition, declaration, want string }{
+		{"sudo rules of root", "", "3", `/etc/sudoers.d/ops: mode: "0440"`, ""},
+		{"sudo rules of another user", "", "3", "/etc/sudoers.d/ops: owner: deploy", sudoers + " unless it belongs to root; set owner: root"},
+		{"sudo rules that others can write", "", "3", `/etc/sudoers.d/ops: mode: "0666"`, sudoers + " while others may write to it; set mode: go-w"},
+		{"sudo rules that the group root can write", "", "3", `/etc/sudoers.d/ops: mode: "0660"`, ""},
+		{"a file that sudo never reads", "", "3", `/etc/sudoers.d/ops.bak: mode: "0666"`, ""},
+		{
+			"a public host key", "etc/ssh/ssh_host_ed25519_key@0600", "3", hostKey + `: mode: "0644"`,
+			"warning: sshd ignores the host key " + hostKey + ` while others have access to it, and takes no login without one; set mode: "0600"`,
+		},
+		{"a host key for the group ssh_keys", "", "3", hostKey + `: mode: "0640", group: ssh_keys`, ""},
+		{"a writable home", "home/keys", "3", open, "warning: mode 0777 of DIR/home ends logins"},
+		{"edition 2 has a note", "home/keys", "2", open, "note: mode 0777 of DIR/home ends logins"},
+		{"a home that was writable before", "home/@0757", "3", open, ""},
+		{"writable keys below a directory", "home/@0777 home/keys", "3", open + ", recurse_mode: true", "warning: mode 0666 of DIR/home/keys ends logins"},
+		{"edition 2 has a note for them", "home/@0777 home/keys", "2", open + ", recurse_mode: true", "note: mode 0666 of DIR/home/keys ends logins"},
+		{"keys that were writable before", "home/@0777 home/keys@0646", "3", open + ", recurse_mode: true", ""},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			p := newPlayground(t, row.entries)
+			p.relocateEtc()
+			d, err := p.check("edition: "+row.edition+"\nresources:\n"+declareFiles(row.declaration), model.Ask{})
+			if !d.Act {
+				t.Errorf("no change: %s, %v", d.Reason, err)
+			}
+			d.Act = false // the reason is not compared
+			p.expect(p.describe(d, err), row.want)
+		})
+	}
+}
