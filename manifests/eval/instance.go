@@ -164,6 +164,14 @@ func (s *Scope) Peek(name string) (result any, isSecret bool) {
 	return v.value, v.secret
 }
 
+// PeekOrDefault is like Peek, but returns the type's default if no value was passed.
+func (s *Scope) PeekOrDefault(name string) (result any, isSecret bool) {
+	if s.vars[name] == nil && s.outer != nil {
+		return s.outer.Peek(name)
+	}
+	return s.Peek(name)
+}
+
 // Bind adds strings to the manifest's hash, so that a saved plan becomes invalid if they change.
 func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 

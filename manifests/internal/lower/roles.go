@@ -87,15 +87,19 @@ var secretName = model.Pattern(`(?i)pass|secret|token|key|credential`)
 // omitted, not truncated, because the redactor would miss a partial secret.
 const maxValue = 2000
 
-// listGiven formats the properties passed to the instance, in manifest order and with secrets masked.
+// listGiven formats the properties passed to the instance, in manifest order and with secrets masked. It adds the default of
+// `user`, because a reviewer has to see which account runs a role's commands.
 func (in *instance) listGiven(hidesValues bool) (list []model.Given) {
 	names := slices.SortedFunc(maps.Keys(in.given), func(a, b string) int {
 		first := in.given[a].pos()
 		second := in.given[b].pos()
 		return cmp.Or(cmp.Compare(first.Line, second.Line), cmp.Compare(first.Column, second.Column), cmp.Compare(a, b))
 	})
+	if user, _ := in.scope.PeekOrDefault("user"); user != nil && user != "" && !slices.Contains(names, "user") {
+		names = append(names, "user")
+	}
 	for _, name := range names {
-		v, isSecret := in.scope.Peek(name)
+		v, isSecret := in.scope.PeekOrDefault(name)
 		_, isSwitch := v.(bool)
 		text := secret.HideCredentials(writeFlow(v))
 		switch {
