@@ -152,7 +152,7 @@ type Resource struct {
 	Instances              []string      // ids of the instances that it is part of, each before those within it
 	Role                   *RoleInstance // the first role that declares it; nil when the manifest declares it itself
 	Defaults               []string      // of a type with a program: the properties that its declaration leaves out
-	IsKnown                bool          // an earlier apply has created or started it on this machine; only set with Role
+	IsKnown                bool          // it, or a role instance that declares it, is not new on this machine; only set with Role
 	Sharing                *Sharing      // nil unless instances with different requirements share it
 	Verbs                  Verbs         // of its type
 	Digests                ResourceDigests

@@ -12,6 +12,7 @@ type Footprint struct {
 	// These describe the path that the resource manages.
 	Directory bool // it must be a directory
 	Leaf      bool // it must not be a directory
+	Absent    bool // it must not exist
 	Replaces  bool // the resource replaces a directory with a file, or the reverse, by itself
 	Parents   bool // the resource creates missing parent directories
 

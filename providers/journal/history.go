@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -192,6 +193,18 @@ func (p *Snapshot) Report(run string) (model.RunRecord, *model.Report, error) {
 	}
 	report, err := p.store.report(runs[at].Run)
 	return runs[at], report, err
+}
+
+// ReadLastReport returns the newest readable report of a run that was not rolled back, or nil.
+func (s Store) ReadLastReport() *model.Report {
+	files, _ := os.ReadDir(s.Locate(runsDir)) // sorted by name, and a run's id begins with its time
+	for _, file := range slices.Backward(files) {
+		report, _ := s.report(strings.TrimSuffix(file.Name(), ".json")) // nil if it is damaged
+		if report != nil && !report.IsUndone() {
+			return report
+		}
+	}
+	return nil
 }
 
 func (s Store) report(run string) (*model.Report, error) {

@@ -87,6 +87,7 @@ func (f *file) claim(b *model.Body) {
 	if p.Leaf = !p.Directory && !f.hasOnlyAttributes(); b.Occupied.Target != "" {
 		p.Uses = []string{b.Occupied.Target}
 	}
+	p.Absent = b.Occupied.Absent
 	if f.kind != disk.Missing {
 		b.NeedsAccount("owner", "group")
 	}

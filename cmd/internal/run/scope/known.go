@@ -1,9 +1,6 @@
 package scope
 
-import (
-	"github.com/settle-cm/settle/cmd/internal/health"
-	"github.com/settle-cm/settle/model"
-)
+import "github.com/settle-cm/settle/cmd/internal/health"
 
 // IsKnown reports whether an earlier apply that was not rolled back created the resource, managed the service or ran the
 // health check with this id. It is not safe for concurrent use.
@@ -28,12 +25,4 @@ func (r *Run) listKnown() map[string]bool {
 		}
 	}
 	return known
-}
-
-// MarkKnown sets IsKnown on the resources that belong to a role, so that the report does not show a drift correction as an
-// addition.
-func (r *Run) MarkKnown(resources []model.Resource) {
-	for i := range resources {
-		resources[i].IsKnown = resources[i].Role != nil && r.IsKnown(resources[i].ID())
-	}
 }

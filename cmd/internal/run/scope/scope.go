@@ -57,7 +57,8 @@ type Run struct {
 	HasLogin    bool        // a fresh ssh login, possibly as another user, can detect a lockout
 	TestsAccess atomic.Bool // logins are tested using the `access` key instead of heuristics
 
-	known map[string]bool // cache for IsKnown
+	known  map[string]bool // cache for IsKnown
+	exists map[string]bool // by the id of a role instance: it was on the machine before this run; see MarkKnown
 }
 
 // State returns the manifest's state store. Its Dir is "" for a run without state.
