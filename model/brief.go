@@ -6,7 +6,7 @@ type RoleInstance struct {
 	Given []Given `json:"given,omitempty"` // in manifest order
 }
 
-// Given is a property that the manifest sets on a role instance.
+// Given is a property that the manifest sets on a role instance, or the default of its property `user`.
 type Given struct {
 	Name  string `json:"name"`
 	Value string `json:"value"` // formatted for display; *** for a secret
@@ -21,6 +21,9 @@ type Brief struct {
 
 	Diff   string `json:"diff,omitempty"`   // a shorter diff, or ""
 	Alters bool   `json:"alters,omitempty"` // the change also modifies or removes other existing objects
+
+	// IsInSync marks a "may run" result of a resource that needs no change now, and that no refresh can reach.
+	IsInSync bool `json:"in_sync,omitempty"`
 
 	// These replace the full reason if a plan cannot check the resource until earlier resources have run.
 	Reason string `json:"reason,omitempty"` // names only the first of those resources

@@ -163,6 +163,7 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 
 // doubt sets the reason for a resource whose Check may give a different result after t.Upstream has run.
 func doubt(t *Task, d *model.Decision, o *model.Result) {
+	o.Brief.IsInSync = isInSync(t, d)
 	switch reason := describeDoubt(t, d, o.Reason); {
 	case reason == "":
 		follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
@@ -218,13 +219,12 @@ func follow(o *model.Result, id, reason string) {
 // describeDoubt returns a message that explains how t.Upstream may change the outcome. It returns "" if t.Upstream can at
 // most make the same change first.
 func describeDoubt(t *Task, d *model.Decision, reason string) string {
-	hasObject := slices.ContainsFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
 	switch {
 	case d.Keep != "":
 		return fmt.Sprintf("will be kept (%s), unless %s changes that", d.Keep, t.Upstream)
 	case d.Hedged:
 		return reason
-	case len(d.Read) > 0 && (len(d.Guards) > 0 || !hasObject || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
+	case dependsOnRead(t, d):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
 	case !d.Act:
 		return describeCondition(t, d)
@@ -232,6 +232,23 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 		return reason + "; known after " + t.Upstream
 	}
 	return ""
+}
+
+// dependsOnRead reports whether a value that Check read, such as a guard or `creates`, decides if the resource runs.
+func dependsOnRead(t *Task, d *model.Decision) bool {
+	hasObject := slices.ContainsFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
+	return len(d.Read) > 0 && (len(d.Guards) > 0 || !hasObject || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction)
+}
+
+// isInSync reports whether the resource's object is as declared, and the only doubt is that t.Upstream may alter the object.
+func isInSync(t *Task, d *model.Decision) bool {
+	switch {
+	case d.Act, d.Hedged, d.Keep != "":
+		return false
+	case d.Action == model.ActionRemove, t.Resource.Removal, t.Resource.Footprint.Purge != nil: // it would delete what t.Upstream creates
+		return false
+	}
+	return t.MayBy == "" && !dependsOnRead(t, d)
 }
 
 // describeCondition returns a message that explains when a resource that is up to date now would need a change.

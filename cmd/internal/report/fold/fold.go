@@ -1,9 +1,12 @@
 // Package fold decides which resources a human-readable report folds into one summary row per role instance. Package render
 // calls it; start with [Find].
 //
-// An "addition" is a file or package that a role creates for the first time, and is folded. A "follower" is folded only
-// along with an addition: a service's first start, a refresh caused by additions, or the new object of the role's own
-// script. All other resources keep their rows, including drift corrections.
+// An "addition" is a file or package that a new role instance creates, and is folded. A "follower" is folded only along
+// with an addition: a service's first start, a refresh caused by additions, or the new object of the role's own script.
+// All other resources keep their rows, including drift corrections and whatever is added to an existing instance. The run
+// marks both with Brief.IsKnown.
+//
+// [IsInSync] selects the "may run" rows that a plan counts in one row, whether or not they belong to a role.
 package fold
 
 import (
@@ -98,7 +101,7 @@ func (f *finder) findRefresher(o *model.ResourceReport) *Role {
 	return f.adders[o.RefreshedBy[0]]
 }
 
-// IsAddition reports whether a resource is a new file or a new package of a role.
+// IsAddition reports whether a resource is a new file or a new package of a new role instance.
 func IsAddition(o *model.ResourceReport) bool {
 	if !isPlainPart(o) || !creates(o) || slices.ContainsFunc(o.Causes, isOwnReason) {
 		return false
@@ -131,6 +134,18 @@ func isFollower(o *model.ResourceReport) bool {
 func hasOnlyProperties(o *model.ResourceReport) bool {
 	isRemark := func(c model.Cause) bool { return c.Kind == model.CauseInitial && c.Property == "" }
 	return o.Diff == "" && !slices.ContainsFunc(o.Causes, isRemark)
+}
+
+// IsInSync reports whether o's row would say only that o needs no change now, but may need one after an earlier resource.
+// The only cause of such a resource names that earlier resource.
+func IsInSync(o *model.ResourceReport) bool {
+	switch {
+	case o.Status != model.MayRun, !o.Brief.IsInSync, o.Type == "exec":
+		return false
+	case len(o.Warnings) > 0, len(o.Guards) > 0, o.Diff != "":
+		return false
+	}
+	return len(o.Causes) == 1 && o.Causes[0].Kind == model.CauseUpstream
 }
 
 // IsLoginFile reports whether o manages a configuration file of sudo, sshd or PAM.

@@ -109,6 +109,29 @@ func TestEveryOtherRowStays(t *testing.T) {
 	}
 }
 
+func TestOnlyAMayRunRowWithNothingElseToSayIsCounted(t *testing.T) {
+	inSync := edit(part("file#/a", model.NoAction, model.Cause{Kind: model.CauseUpstream}), func(o *report) {
+		o.Status = model.MayRun
+		o.Brief.IsInSync = true
+	})
+	if !fold.IsInSync(&inSync) {
+		t.Error("a file that needs no change now keeps its row")
+	}
+	for name, change := range map[string]func(*report){
+		"another doubt":  func(o *report) { o.Brief.IsInSync = false },
+		"a failure":      func(o *report) { o.Status = model.Failed },
+		"a command":      func(o *report) { o.Type = "exec" },
+		"a note":         func(o *report) { o.Warnings = []model.Problem{{Note: true}} },
+		"a guard":        func(o *report) { o.Guards = []model.GuardResult{{Property: "onlyif"}} },
+		"a diff":         func(o *report) { o.Diff = "-a" },
+		"a second cause": func(o *report) { o.Causes = append(o.Causes, model.Cause{Kind: model.CauseOwed}) },
+	} {
+		if o := edit(inSync, change); fold.IsInSync(&o) {
+			t.Errorf("a row with %s is counted", name)
+		}
+	}
+}
+
 func TestASharedServiceFollowsTheRoleThatRefreshesIt(t *testing.T) {
 	second := edit(newFile("/b.conf"), func(o *report) { o.Brief.Role.ID = "site#b" })
 	roles := fold.Find([]report{refreshed("file#/b.conf"), second}, nil)

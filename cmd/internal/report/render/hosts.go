@@ -135,7 +135,7 @@ func (t *hostsText) listChanges(r *runinfo.HostRun) []row {
 			rows = append(rows, resourceRow(&r.Report, &o, t.Options))
 		}
 	}
-	return append(rows, checkRows(&r.Report, t.Verbose)...)
+	return slices.Concat(rows, inSyncRows(&r.Report, t.Options), checkRows(&r.Report, t.Verbose))
 }
 
 func (t *hostsText) listUndo(r *runinfo.HostRun) []string {

@@ -142,8 +142,11 @@ func listChangeParts(r *runinfo.HostRun) (parts []markdownPart) {
 		}
 		parts = append(parts, p)
 	}
-	for _, row := range markdownRows(checkRows(&r.Report, false)) {
+	for _, row := range markdownRows(append(inSyncRows(&r.Report, Options{}), checkRows(&r.Report, false)...)) {
 		parts = append(parts, markdownPart{row: row})
+	}
+	if block := inSyncBlock(&r.Report); block != "" {
+		roles = append(roles, markdownPart{block: block})
 	}
 	return append(parts, roles...)
 }

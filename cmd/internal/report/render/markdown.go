@@ -101,7 +101,7 @@ func (m *markdownReport) tables(r *model.Report, listed []bool) {
 		rows = append(rows, markdownRow(row))
 	}
 	for i := range r.Resources {
-		if o := &r.Resources[i]; !isListed(o, Options{}) {
+		if o := &r.Resources[i]; o.Status == model.Stable {
 			unchanged = append(unchanged, markdownRow(resourceRow(r, o, Options{})))
 		}
 	}
@@ -112,6 +112,7 @@ func (m *markdownReport) tables(r *model.Report, listed []bool) {
 	}
 	steps := markdownRows(undoRows(r, Options{}))
 	m.table(model.CountNoun(len(steps), "step")+" of the undo", steps)
+	m.block(inSyncBlock(r), 0)
 	m.table(fmt.Sprintf("%d unchanged", len(unchanged)), unchanged)
 }
 

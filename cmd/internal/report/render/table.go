@@ -57,7 +57,7 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 		}
 		rows = append(rows, resourceRow(r, o, opts))
 	}
-	return rows
+	return append(rows, inSyncRows(r, opts)...)
 }
 
 func isListed(o *model.ResourceReport, opts Options) bool {
@@ -67,7 +67,7 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 	case o.Status == model.Stable:
 		return opts.Verbose || showsDuration(o, opts)
 	}
-	return true
+	return opts.Verbose || !fold.IsInSync(o)
 }
 
 // foldKey returns the key that rows share which may be folded: their status and
