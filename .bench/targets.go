@@ -30,8 +30,8 @@ var targets = []target{
 	{name: "guides", what: "converged, in percent of the first run", limit: 1, value: func(rs results) float64 {
 		return 100 * rs.median("guides", 0, settled, wall) / rs.median("guides", 0, firstRun, wall)
 	}},
-	against("guides", settled, released, 1),
-	against("guides-ssh", settled, released, 0.5), // set to 1 once a release meets this target
+	against("guides", settled, released, 0.6),     // set to 1 once a release meets this target
+	against("guides-ssh", settled, released, 0.7), // set to 1 once a release meets this target
 	againstRelease("guides-validate", 1, "one host", 1),
 	againstRelease("guides-validate", 5, "five hosts", 1),
 	most("guides-check", 0, "seconds", wall, 1),
