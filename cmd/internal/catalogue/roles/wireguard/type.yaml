@@ -71,10 +71,16 @@ outputs:
 checks:
   # They ask no other host, whose outage says nothing about this run.
   interface: [wg, show, "${var.name}", listen-port]
-  port: {command: [&script /usr/local/lib/settle-alert-wireguard, port, "${var.name}", "${var.port}"], patience: 0}
+  # An interface that exists has its port, so the slower script runs only without an interface.
+  port:
+    command: |
+      wg show ${var.name} listen-port >/dev/null 2>&1 ||
+        /usr/local/lib/settle-alert-wireguard port ${var.name} ${var.port}
+    provider: shell
+    patience: 0
 alerts:
   peers:
-    command: [*script, "${var.name}"]
+    command: [&script /usr/local/lib/settle-alert-wireguard, "${var.name}"]
     for: 5m # a peer may reboot
 resources:
   - package:
@@ -141,6 +147,6 @@ resources:
   - exec:
       - restore-peers:
           command: systemctl reload wireguard-${var.name}
-          unless: /usr/bin/python3 -I tunnels.py as_declared ${var.name}
+          unless: sh as-declared.sh ${var.name}
           undo: skip
           require: [service#tunnels, package#ufw]
