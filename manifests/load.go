@@ -56,6 +56,9 @@ type Source struct {
 	DecodeFact func(*model.Body) model.Spec
 	// Readings are the answers for the Result.Facts of earlier loads, by id.
 	Readings map[string]model.Reading
+	// AssumesFacts uses the usual value of an unread fact, if its type states one. The manifest is then valid only if the caller
+	// confirms Result.Assumed. Otherwise the caller loads again without AssumesFacts.
+	AssumesFacts bool
 	// Shared names the facts for Result.Shared. With NeedsShared, Result.Facts has the facts that their declarations wait for.
 	Shared      []string
 	NeedsShared bool
@@ -137,6 +140,8 @@ type Result struct {
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
+	// Assumed are the facts whose usual value was used; see Source.AssumesFacts.
+	Assumed []AssumedFact
 
 	Places []entry.Place // where its resources act, also those that are off; see Source.ListsPlaces
 
@@ -147,6 +152,10 @@ type Result struct {
 // Read reads a manifest of resources of the given types.
 func Read(src Source, types []model.Type) Result {
 	l := load(src, types, false)
+	if l.sink.Count() > 0 && l.env != nil && len(l.env.ListAssumedFacts()) > 0 { // a wrong assumption may be the cause
+		src.AssumesFacts = false
+		l = load(src, types, false)
+	}
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
@@ -160,6 +169,7 @@ func Read(src Source, types []model.Type) Result {
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
 		r.Places = l.entries.Places
+		r.Assumed = l.assumed
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
 	} else if name := folders.NameOf(src.Identity); name != "" && r.Name == "" {
 		r.Problems, r.Warnings = refuseDefinition(src.Path, name), nil
@@ -237,6 +247,7 @@ type loaded struct {
 	facts    []model.Fact // as in Result
 
 	displaced model.Problems        // as in Result
+	assumed   []AssumedFact         // the same
 	shared    map[string]SharedFact // the same
 
 	types     schema.Types  // with the folders that were read
@@ -267,7 +278,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
-		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues,
+		ListsEncrypted: src.ListsEncrypted, LacksValues: src.LacksValues, AssumesFacts: src.AssumesFacts,
 	}
 	if src.AnsibleManaged != nil {
 		in.Managed = sync.OnceValue(func() outside.Managed { return src.AnsibleManaged(src.Path) })

@@ -57,6 +57,8 @@ type Loaded struct {
 	options    LoadOptions
 	checkout   *checkout.Dir // see ReadCheckout
 	formerName string        // set by FromName
+
+	assumed []manifests.AssumedFact // see ConfirmFacts
 }
 
 // LoadOptions say how to load a manifest.
@@ -70,6 +72,8 @@ type LoadOptions struct {
 	IsLocal  bool                     // with NeedsPlainName: the key hosts does not count
 	Readings map[string]model.Reading // of declared facts, from an earlier load
 	Values                            // for its expressions
+
+	AssumesFacts bool // as in manifests.Source, for the first load; the caller must call ConfirmFacts
 
 	Gathers []string // the facts that settle gather asks for
 
@@ -128,6 +132,7 @@ func load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	}
 	src.Inputs, src.RefusesDecisions = o.Inputs, o.Mode == mode.Validate
 	src.ListsPlaces = o.Guest != nil
+	src.AssumesFacts = o.AssumesFacts
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, InputFiles: &inputfiles.Memory{}, Guest: o.Guest, Guards: &declaredfacts.Guards{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.InputFiles
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
@@ -156,6 +161,8 @@ func (l *Loaded) Decode(ctx context.Context) {
 	}
 	l.Types = read.Types
 	l.IsIncomplete = read.Incomplete
+	l.assumed = read.Assumed
+	l.Source.AssumesFacts = false
 	if l.Source.ListsPlaces {
 		l.Places = read.Places
 		l.Source.ListsPlaces = false

@@ -17,10 +17,11 @@ import (
 // and reads the fact only if none of them needs a change. It does nothing if the state shows that the run may have to wait
 // or will be refused.
 func (j *Request) readFactsEarly(ctx context.Context, l *project.Loaded) {
-	if l.Refused != nil || len(l.Facts.Unread) == 0 {
+	if l.Refused != nil || len(l.Facts.Unread) == 0 && !l.HasAssumedFacts() {
 		return
 	}
 	memory, ok := j.peekState(l)
+	l.ConfirmFacts(ctx, ok)
 	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.Recall = l.Guards.Recall
 		return engine.Preview(ctx, t)

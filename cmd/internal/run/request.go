@@ -94,7 +94,10 @@ func (j *Request) World() resources.World {
 
 // LoadOptions returns how to load the manifests of the request.
 func (j *Request) LoadOptions(values project.Values) project.LoadOptions {
-	return project.LoadOptions{Mode: j.Mode, Strict: j.Strict, Refresh: j.Refresh, World: j.World(), Values: values, Readings: j.readings}
+	o := project.LoadOptions{Mode: j.Mode, Strict: j.Strict, Refresh: j.Refresh, World: j.World(), Values: values, Readings: j.readings}
+	// A wrong assumption could cause a warning that fails --strict. --no-guards and a saved plan limit which facts are read.
+	o.AssumesFacts = !j.Strict && !j.SkipGuards && j.saved == nil
+	return o
 }
 
 // Prepare selects the resources of the loaded manifests, and refuses those that cannot run. It sees
@@ -105,6 +108,8 @@ func (j *Request) Prepare(ctx context.Context, all []*project.Loaded) {
 		l.Facts.SkipCommands = j.SkipGuards
 		if i == 0 || j.Mode == mode.Plan { // an earlier manifest may change the facts of a later one
 			j.readFactsEarly(ctx, l)
+		} else {
+			l.ConfirmFacts(ctx, false)
 		}
 	}
 	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types

@@ -64,6 +64,11 @@ facts:
     command: [sh, find-cluster.sh]
     require: package#postgresql
     prune: true
+# With this value, settle loads the manifest only once. The key is internal to settle.
+x-settle-usual-facts:
+  cluster: >-
+    ${var.server != nil && var.server != inventory.name ? nil
+    : {"bookworm": "15/main", "trixie": "17/main"}[host.codename ?? ""]}
 outputs:
   url:
     value: >-

@@ -1,0 +1,114 @@
+package run_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/mode"
+	"github.com/settle-cm/settle/cmd/internal/project"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/manifests"
+)
+
+// clusterType is a role whose fact prints the file "version", and names a managed file.
+const clusterType = `
+vars: {dir: {required: true}, has_usual: true}
+facts:
+  cluster: {command: [cat, "${var.dir}/version"], require: exec#install}
+x-settle-usual-facts:
+  cluster: '${var.has_usual ? "15" : nil}'
+resources:
+  - exec: [install: {command: "true", creates: "${var.dir}/version"}]
+  - file: [config: {path: "${var.dir}/config-${host.cluster}", content: role}]
+`
+
+// assumption is a machine and a manifest with one instance of clusterType.
+type assumption struct {
+	name, version        string // version is the fact's value; "" if the fact's requirement has not run
+	properties, resource string // more for the instance, and for the manifest
+	request              run.Request
+	isSecond             bool // another manifest is applied first
+
+	want         string // the name of the role's file; "" if it waits for the fact
+	isLoadedOnce bool
+}
+
+// prepare loads the manifest in dir and reads its facts. It also reports whether the first load was the only one.
+func (c assumption) prepare(t *testing.T, dir string) (l *project.Loaded, isLoadedOnce bool) {
+	t.Helper()
+	manifest := "edition: 3\nresources:\n  - db: [main: {dir: '" + dir + "', " + c.properties + "}]\n" + c.resource
+	files := map[string]string{"settle.yaml": manifest, "first.yaml": "resources: [exec: [a: {command: 'true'}]]", "types/db/type.yaml": clusterType}
+	if c.version != "" {
+		files["version"] = c.version + "\n"
+	}
+	for name, text := range files {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.request.Mode = mode.Apply
+	c.request.StateDir = filepath.Join(dir, "state")
+	opts := c.request.LoadOptions(project.Values{})
+	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
+	var all []*project.Loaded
+	if c.isSecond {
+		all = append(all, project.Load(t.Context(), filepath.Join(dir, "first.yaml"), opts))
+	}
+	l = project.Load(t.Context(), filepath.Join(dir, "settle.yaml"), opts)
+	first := l.Whole
+	c.request.Prepare(t.Context(), append(all, l))
+	if l.Refused != nil {
+		t.Fatal(l.Refused, l.Report.Problems)
+	}
+	return l, l.Whole == first
+}
+
+func TestAUsualFactSavesTheSecondLoad(t *testing.T) {
+	for _, c := range []assumption{
+		{name: "the usual value", version: "15", want: "config-15", isLoadedOnce: true},
+		{name: "another value", version: "16", want: "config-16"},
+		{name: "the fact cannot be read yet"},
+		{name: "no usual value", version: "15", properties: "has_usual: false", want: "config-15"},
+		{name: "--strict", version: "15", request: run.Request{Strict: true}, want: "config-15"},
+		{name: "--no-guards", version: "15", request: run.Request{SkipGuards: true}, isLoadedOnce: true},
+		{name: "an earlier manifest may change the fact", version: "15", isSecond: true},
+		{
+			name: "a dependency of the user may change the fact", version: "15",
+			properties: "require: exec#upgrade", resource: "  - exec: [upgrade: {command: 'true', creates: upgraded}]",
+		},
+		{
+			name: "the usual value would conflict with another resource", version: "16", want: "config-16",
+			resource: "  - file: [old: {path: config-15, content: user}]",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			l, isLoadedOnce := c.prepare(t, t.TempDir())
+			got := ""
+			for _, r := range l.Whole.Resources {
+				if len(r.Instances) > 0 && len(r.Objects) > 0 && strings.Contains(r.Objects[0].Name, "config-") {
+					got = filepath.Base(r.Objects[0].Name)
+				}
+			}
+			if got != c.want || isLoadedOnce != c.isLoadedOnce {
+				t.Errorf("got the file %q, loaded once: %v; want %q, %v", got, isLoadedOnce, c.want, c.isLoadedOnce)
+			}
+		})
+	}
+}
+
+// A saved plan contains the hash, and its apply assumes nothing.
+func TestAConfirmedFactGivesTheSameHashAsASecondLoad(t *testing.T) {
+	dir := t.TempDir()
+	assumed, _ := assumption{version: "15"}.prepare(t, dir)
+	reloaded, _ := assumption{version: "15", request: run.Request{Strict: true}}.prepare(t, dir)
+	if assumed.Whole.Hash != reloaded.Whole.Hash {
+		t.Errorf("got the hash %s, want %s", assumed.Whole.Hash, reloaded.Whole.Hash)
+	}
+}
