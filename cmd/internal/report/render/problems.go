@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -56,11 +57,11 @@ func WarningText(p model.Problem, o Options) string {
 // allWarnings returns the warnings of the manifest, those of its resources, and the notes of
 // objects that are left behind.
 func allWarnings(r *model.Report) []model.Problem {
-	all := r.Warnings
+	all := slices.Clone(r.Warnings)
 	for i := range r.Resources {
-		all = append(all[:len(all):len(all)], r.Resources[i].Warnings...)
+		all = append(all, r.Resources[i].Warnings...)
 	}
-	return append(all[:len(all):len(all)], leftBehindNotes(r)...)
+	return append(all, leftBehindNotes(r)...)
 }
 
 // splitWarnings returns the warnings about the whole run, such as those about its state,
