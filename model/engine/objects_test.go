@@ -64,9 +64,9 @@ func TestCheckInAPlanSeesWhatEarlierResourcesWillLeave(t *testing.T) {
 		doubt   string // the resource that makes the prediction uncertain
 	}{
 		{"the planned state of a dependency", []scripted{writer}, scripted{require: "a"}, true, ""},
-		{"that of another owner of the object", []scripted{writer}, scripted{resource: owningPath("/conf")}, true, ""},
-		{"that of a removal", []scripted{remover}, scripted{}, true, ""},
-		{"not that of an unrelated resource", []scripted{writer}, scripted{}, false, ""},
+		{"the planned state of another owner of the object", []scripted{writer}, scripted{resource: owningPath("/conf")}, true, ""},
+		{"the planned state of a removal", []scripted{remover}, scripted{}, true, ""},
+		{"nothing of an unrelated resource", []scripted{writer}, scripted{}, false, ""},
 		{"an owned object without a planned state is unknown", []scripted{scriptedFile("a", "/conf")}, scripted{require: "a"}, false, "t#a"},
 		{"an object that is only read stays as it is", []scripted{{name: "a", resource: claiming(model.RoleNeeds, conf), decision: decidesToAct}}, scripted{require: "a"}, false, ""},
 		{"a known end state is as uncertain as the command before it", []scripted{{name: "command", decision: decidesToAct}, follower}, scripted{require: "a"}, true, "t#command"},

@@ -160,9 +160,13 @@ func TestResourceThatIsNotReachedNamesTheTransactionThatServedIt(t *testing.T) {
 
 func TestNothingIsReachedOnceTheStateCannotBeSaved(t *testing.T) {
 	m := scriptedManifest([]scripted{{name: "a", decision: decidesToAct}, {name: "b", subscribe: "a"}})
-	results, err := engine.Run(t.Context(), &model.Plan{Manifest: m}, engine.Options{Act: engine.Apply, Journal: &tape{fail: 1}, Now: clock})
+	journal := &tape{fail: 1}
+	results, err := engine.Run(t.Context(), &model.Plan{Manifest: m}, engine.Options{Act: engine.Apply, Journal: journal, Now: clock})
 	if err == nil || !strings.Contains(err.Error(), "no space left") {
-		t.Errorf("error %v, want that of the journal", err)
+		t.Errorf("error %v, want the journal's error", err)
+	}
+	if journal.calls != 1 {
+		t.Errorf("%d appends, want none after the one that failed", journal.calls)
 	}
 	for _, o := range results {
 		if o.Status != model.NotReached || o.Reason != "the run stopped: its state cannot be saved" {

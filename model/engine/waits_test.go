@@ -111,6 +111,7 @@ func TestPlanOfAResourceWhoseCheckCannotSucceedYet(t *testing.T) {
 			[]scripted{nginx, {name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}},
 			"failed: broken; if t#nginx creates it, add require: t#nginx",
 		},
+		{"require is not suggested without a candidate", 1, []scripted{{name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}}, "failed: broken"},
 		{
 			"a type can accept any dependency", 1,
 			[]scripted{other, {name: "b", require: "other", about: other.about, checkErr: model.UnreadyError{Err: errScripted, AnyEdge: true}}},

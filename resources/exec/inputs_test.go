@@ -29,7 +29,9 @@ func TestWhatMakesACommandWithInputsRunAgain(t *testing.T) {
 		{"not a timeout", nil, build + ", timeout: 1h", unchanged},
 		{"new content", map[string]string{"src/a": "newer"}, build, "would_run: input src/a changed"},
 		{
-			"many new files", map[string]string{"src/b": "", "src/c": "", "src/d": "", "src/e": "", "src/f": ""}, build,
+			"many new files",
+			map[string]string{"src/b": "", "src/c": "", "src/d": "", "src/e": "", "src/f": ""},
+			build,
 			"would_run: input src/b is new, input src/c is new, input src/d is new and 2 more",
 		},
 		{"a missing creates path", nil, build + ", creates: out", "would_run: creates DIR/out is missing"},

@@ -192,7 +192,12 @@ func TestUndoFalseKeepsTheChangeAndAgainIsARefresh(t *testing.T) {
 	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil || d.Reversal.Lasting != "it has undo: false" || !kept.Stays {
 		t.Errorf("undo: false: %+v, %v", d.Reversal, err)
 	}
-	if refresh := w.load(oneExec("undo: again")).Manifest.Resources[0].Footprint.Refresh; refresh == nil || refresh.Part != model.PartRefresh {
-		t.Errorf("undo: again: a rollback refreshes %+v", refresh)
+	again := w.load(oneExec("undo: again")).Manifest.Resources[0].Footprint.Refresh
+	if again == nil {
+		t.Fatal("undo: again: a rollback refreshes nothing")
+	}
+	step := resources.NewTable(w.world).Reversers[again.Reverser].Return(model.Return{Subject: *again})
+	if d, err := step.Check(t.Context(), model.Ask{Refresh: model.Yes, RefreshedBy: []string{"file#conf"}}); err != nil || d.Reason != "refreshed by file#conf" {
+		t.Errorf("undo: again: %+v, %v", d, err)
 	}
 }

@@ -28,6 +28,7 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"absent is refused", "ensure: absent", "error: ensure: a command cannot be absent"},
 		{"present has no effect", "ensure: present", ""},
 		{"an empty program is refused", `command: "'' x"`, "error: command: command is empty"},
+		{"a blank script is refused", `command: " ", provider: shell`, "error: command: command is empty"},
 		{"an unquoted umask is refused", "umask: 22", "error: umask: umask 22 is a number to YAML"},
 		{"an empty list of paths is refused", "creates: []", "error: creates: the list is empty"},
 		{"an exclusion is refused", `inputs: ["*.c", "!test.c"]`, `error: inputs: "!test.c" excludes nothing: inputs has no exclusions`},

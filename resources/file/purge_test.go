@@ -160,3 +160,17 @@ func TestPurgeThatCannotProceedRemovesNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestPurgeOfAnUnreadableDirectoryIsUncertainInAPlanAndFails(t *testing.T) {
+	if os.Geteuid() == 0 {
+		t.Skip("root reads every directory")
+	}
+	p := newPlayground(t, "d/@0300")
+	spec := p.load(declareFiles(purgedDirectory)).Resources[0].Spec
+	if d, err := spec.Check(t.Context(), model.Ask{Owner: p.ownedBy(nil)}); err != nil || len(d.Unread) == 0 {
+		t.Errorf("decision %+v, error %v", d, err)
+	}
+	if _, err := spec.Run(t.Context(), model.Stage{}); !errors.Is(err, model.ErrNotPermitted) {
+		t.Errorf("error %v, want a lack of rights", err)
+	}
+}

@@ -43,6 +43,7 @@ func TestEntriesThatARecursiveAttributeChanges(t *testing.T) {
 			owners{"d/app": "git#app"},
 			"d/b | note: recurse_owner leaves a declared checkout to its resource; set user there: DIR/d/app",
 		},
+		{"a directory in which nothing is checked out yet", "d/app/", []string{ownedTree}, owners{"d/app": "git#app"}, "d/app"},
 		{"a checkout that is not declared", "d/app/.git/", []string{ownedTree}, owners{}, "d/app d/app/.git"},
 		{"nothing while the user is unknown", "d/a", []string{"d: ensure: directory, owner: no-such-user, recurse_owner: true"}, nil, ""},
 		{"nothing while the group is unknown", "d/a", []string{"d: ensure: directory, group: no-such-group, recurse_owner: true"}, nil, ""},

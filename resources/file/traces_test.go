@@ -100,3 +100,16 @@ func TestCopyKeepsTheEntriesThatItsSourceMayHave(t *testing.T) {
 		})
 	}
 }
+
+// Earlier releases stored the state of a download without its URL.
+func TestDriftOfADownloadIsNoticedWithAStateOfAnEarlierRelease(t *testing.T) {
+	p := newPlayground(t, "")
+	yaml := declareFiles("f: " + newFileServer(t).source("one"))
+	effect, err := p.load(yaml).Resources[0].Spec.Run(t.Context(), model.Stage{RemembersState: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, withoutURL, _ := strings.Cut(effect.LastState, " ")
+	p.add("f=edited")
+	p.expect(p.describe(p.check(yaml, model.Ask{LastState: withoutURL})), "content (changed outside)")
+}
