@@ -49,6 +49,7 @@ build plugin 1.0 'Depends: tool (>= 1.1)\n' '' ''
 build addon 1.0 'Depends: tool\n' '' ''
 build bad 0.9 '' '' ''
 build friend 1.0 'Recommends: mta\n' '' ''
+for v in 1.0 2.0; do build core $v "Depends: core-data (= $v)\n" '' ''; build core-data $v '' '' ''; done
 publish
 rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/* /var/lib/apt/extended_states
 echo "deb [trusted=yes] file:$repo ./" >/etc/apt/sources.list
@@ -214,6 +215,13 @@ func (h *host) testHold() {
 	h.Shell(h.t, "apt-mark unhold app")
 	h.converges("tool: {ensure: latest, hold: false}")
 	h.expect("tool", "2:0.5-1 ii")
+
+	h.converges("core: {ensure: '1.0', hold: true}", "core-data: {ensure: '1.0', hold: true}")
+	h.fails("is to be installed: name both in one list, package: [core=VERSION, core-data=VERSION]\n",
+		"core: {ensure: '2.0', hold: true}", "core-data: {ensure: '2.0', hold: true}")
+	h.converges("both: {package: [core=2.0, core-data=2.0], hold: true}")
+	h.expect("core-data", "2.0 hi")
+	h.Shell(h.t, "apt-mark unhold core core-data; dpkg -P core core-data")
 }
 
 func (h *host) testConfigurationFile() {

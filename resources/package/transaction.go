@@ -100,18 +100,38 @@ func (r *resource) predict(ctx context.Context, db *database, request packages.R
 // advise adds a suggestion to the error of an impossible transaction.
 func (r *resource) advise(m Manager, table packages.Table, err error) error {
 	words := strings.Fields(err.Error())
+	list, unhold := r.suggestOneList(m, words), r.suggestUnhold(m, table, words)
+	switch {
+	case list == "" && unhold == "":
+		return err
+	case list == "", unhold != "" && words[1] != "depends": // one list does not resolve a conflict with a held package
+		return fmt.Errorf("%w: %s", err, unhold)
+	case unhold == "", r.hold != nil: // with the property hold, the list may change held packages
+		return fmt.Errorf("%w: %s", err, list)
+	}
+	return fmt.Errorf("%w: %s; %s", err, list, unhold)
+}
+
+// suggestOneList returns advice if the words of an error name two packages whose versions do not fit, or "". Packages
+// built from one source package often require matching versions.
+func (r *resource) suggestOneList(m Manager, words []string) string {
+	if len(words) < 4 || !strings.HasSuffix(strings.Join(words, " "), " is to be installed") {
+		return ""
+	}
+	if r.names(m, words[0]) && r.names(m, words[3]) {
+		return ""
+	}
+	return fmt.Sprintf("name both in one list, package: [%s=VERSION, %s=VERSION]", words[0], words[3])
+}
+
+// suggestUnhold returns advice if the words of an error include a held package that the resource does not name, or "".
+func (r *resource) suggestUnhold(m Manager, table packages.Table, words []string) string {
 	for _, word := range words {
-		for _, p := range find(m, table, word) {
-			if p.Held && !r.names(m, word) {
-				return fmt.Errorf("%w: %s is held (%s): run %s %s", err, word, m.HoldWith, m.UnholdWith, word)
-			}
+		if slices.ContainsFunc(find(m, table, word), isHeld) && !r.names(m, word) {
+			return fmt.Sprintf("%s is held (%s): run %s %s", word, m.HoldWith, m.UnholdWith, word)
 		}
 	}
-	// Packages built from one source package often require matching versions.
-	if len(words) > 3 && strings.HasSuffix(err.Error(), " is to be installed") && (!r.names(m, words[0]) || !r.names(m, words[3])) {
-		return fmt.Errorf("%w: name both in one list, package: [%s=VERSION, %s=VERSION]", err, words[0], words[3])
-	}
-	return err
+	return ""
 }
 
 // repairs returns a change for each half-installed package on the host, which Run will repair. It omits packages that the
