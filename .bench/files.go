@@ -62,3 +62,19 @@ func newFiles(l *lab, n int) ([]program, error) {
 	}
 	return []program{p}, nil
 }
+
+// plannedFiles plans n files whose directory is missing. Each file gets a warning, after a search for an earlier resource
+// that creates the directory. The time has to grow linearly with n.
+func plannedFiles(l *lab, n int) ([]program, error) {
+	var manifest strings.Builder
+	manifest.WriteString("resources:\n- file:\n")
+	manifest.WriteString("  - first: {path: first}\n") // only a resource with a dependency searches
+	for k := range n {
+		fmt.Fprintf(&manifest, "  - f%d: {path: missing/%[1]d/file, content: x, require: file#first}\n", k)
+	}
+	file, err := l.write("settle", "files-plan", n, "settle.yaml", manifest.String())
+	if err != nil {
+		return nil, err
+	}
+	return []program{{name: settled, argv: []string{l.settle, "plan", "--no-state", file}, want: fmt.Sprint(n+1, " to create")}}, nil
+}

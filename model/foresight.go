@@ -25,6 +25,9 @@ type Outcome struct {
 type Outcomes struct {
 	mu       sync.RWMutex
 	byObject map[Object]foreseen
+	// children maps a directory to its direct entries that have a prediction, or that have one below them. Without this
+	// index, each lookup below a directory would read all predictions, and a plan would take quadratic time.
+	children map[string][]string
 }
 
 type foreseen struct {
@@ -39,6 +42,7 @@ func (t *Outcomes) Add(id string, certain bool, outcomes []Outcome) {
 	defer t.mu.Unlock()
 	if t.byObject == nil {
 		t.byObject = map[Object]foreseen{}
+		t.children = map[string][]string{}
 	}
 	for _, o := range outcomes {
 		next := foreseen{o, id, certain}
@@ -46,8 +50,41 @@ func (t *Outcomes) Add(id string, certain bool, outcomes []Outcome) {
 			next.Content, next.Unknown = last.Content, o.Unknown || last.Unknown
 			next.Private = o.Private || last.Private
 		}
+		if o.Kind == ObjectPath && !t.isIndexed(o.Name) {
+			t.index(o.Name)
+		}
 		t.byObject[o.Object] = next
 	}
+}
+
+// isIndexed reports whether a path is listed in t.children under its directory.
+func (t *Outcomes) isIndexed(name string) bool {
+	_, ok := t.byObject[PathObject(name)]
+	return ok || len(t.children[name]) > 0
+}
+
+// index adds a new path and its new parent directories to t.children. The key of the root directory is "".
+func (t *Outcomes) index(name string) {
+	end := strings.LastIndexByte(name, '/')
+	if end < 0 {
+		return
+	}
+	dir := name[:end]
+	if !t.isIndexed(dir) {
+		t.index(dir)
+	}
+	t.children[dir] = append(t.children[dir], name)
+}
+
+// appendBelow appends the predicted states of the paths below dir to list.
+func (t *Outcomes) appendBelow(list []Outcome, dir string) []Outcome {
+	for _, name := range t.children[dir] {
+		if found, ok := t.byObject[PathObject(name)]; ok {
+			list = append(list, found.Outcome)
+		}
+		list = t.appendBelow(list, name)
+	}
+	return list
 }
 
 // Foresight returns a view of the predictions for one call of Check, or nil if there are none.
@@ -100,6 +137,16 @@ func (f *Foresight) Of(o Object) (Outcome, bool) {
 	return found.Outcome, true
 }
 
+// Peek is like Of, but also returns an unknown prediction, and never changes the resource's status. It is for details of a
+// report on which the decision does not depend.
+func (f *Foresight) Peek(o Object) (Outcome, bool) {
+	if f == nil {
+		return Outcome{}, false
+	}
+	found, ok := f.outcomes.find(o)
+	return found.Outcome, ok
+}
+
 // Distrust makes the resource's status "may run" if any earlier resource changes o. It is for a Check that cannot use the
 // predicted state.
 func (f *Foresight) Distrust(o Object) {
@@ -119,12 +166,7 @@ func (f *Foresight) ChangesBelow(dir string) bool {
 	}
 	f.outcomes.mu.RLock()
 	defer f.outcomes.mu.RUnlock()
-	for o := range f.outcomes.byObject {
-		if o.Kind == ObjectPath && strings.HasPrefix(o.Name, dir+"/") {
-			return true
-		}
-	}
-	return false
+	return len(f.outcomes.children[dir]) > 0
 }
 
 // ListBelow returns the predicted states of the paths below dir, in no particular order.
@@ -134,12 +176,7 @@ func (f *Foresight) ListBelow(dir string) (list []Outcome) {
 	}
 	f.outcomes.mu.RLock()
 	defer f.outcomes.mu.RUnlock()
-	for o, found := range f.outcomes.byObject {
-		if o.Kind == ObjectPath && strings.HasPrefix(o.Name, dir+"/") {
-			list = append(list, found.Outcome)
-		}
-	}
-	return list
+	return f.outcomes.appendBelow(nil, dir)
 }
 
 // Doubt returns the id of an earlier resource that makes the result of Check uncertain, or "".
