@@ -105,7 +105,7 @@ type NewFile struct {
 	InPlace bool
 	// Parents creates missing directories above the path.
 	Parents bool
-	// SameParents gives these directories Mode, UID and GID.
+	// SameParents gives these directories UID and GID, and also Mode if Kind is Directory.
 	SameParents bool
 	// Was is the state that the caller compared. Put fails when the entry has
 	// changed since then. nil: no check.

@@ -21,7 +21,10 @@ import (
 func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 	above := disk.NewFile{Kind: disk.Directory, Labelling: disk.Labelling{ByPolicy: n.Labelling.ByPolicy}}
 	if n.SameParents {
-		above.Mode, above.UID, above.GID = n.Mode, n.UID, n.GID
+		above.UID, above.GID = n.UID, n.GID
+	}
+	if n.SameParents && n.Kind == disk.Directory { // a file's mode, such as 0644, would make a directory unusable
+		above.Mode = n.Mode
 	}
 	p, base, err := openOrMakeParent(path, n.Parents, above)
 	if err != nil {

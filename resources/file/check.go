@@ -41,6 +41,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
 			err = f.summarize(ctx, &s, c)
+			f.addParents(&s, c, ask.Preview)
 			f.addSubjects(reversal, c, ask.LastState)
 			f.warnOfLogins(ctx, &s, c)
 			f.noteMounts(&s, c)

@@ -24,12 +24,11 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f := &file{
 		w: w, ref: b.Ref, pos: b.Pos, base: b.Base, kind: kinds[b.Text("ensure")], recurse: b.Bool("recurse"), target: b.Text("target"),
 		owner: b.Text("owner"), group: b.Text("group"),
-		onlyCreate: b.Has("replace") && !b.Bool("replace"), inPlace: b.Text("write") == "in_place", parents: b.Bool("parents"), backup: b.Bool("backup"), force: b.Bool("force"),
+		onlyCreate: b.Has("replace") && !b.Bool("replace"), inPlace: b.Text("write") == "in_place", backup: b.Bool("backup"), force: b.Bool("force"),
 		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), own: b.Bool("own"),
 	}
 	f.mode, f.symbolic = decodeAnyMode(b)
-	f.sameParents = b.Bool("same_parents") && f.kind == disk.Directory
-	f.parents = f.parents || f.sameParents
+	f.decodeParents(b)
 	if b.Has("content") {
 		content := b.Text("content")
 		f.content = &content
@@ -199,7 +198,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		found                         bool
 		property, message, suggestion string
 	}{
-		{isOwn(b, "same_parents") && b.Bool("same_parents") && !f.sameParents, "same_parents", "same_parents is for a directory", "set ensure: directory, or write parents: true"},
+		{isOwn(b, "same_parents") && b.Bool("same_parents") && !f.sameParents, "same_parents", "same_parents means nothing with ensure: absent", ""},
 		{f.kind == disk.Link && !b.Has("target"), "target", "a link needs a target", ""},
 		{f.kind != disk.Link && isOwn(b, "target"), "target", "target is for links", "set ensure: link"},
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},

@@ -63,6 +63,8 @@ type world struct {
 	env   *kit.Env
 	paths sync.Map // path -> *file, of every resource
 
+	plannedParents sync.Map // missing directory -> path of the first resource of a plan that creates it as a parent
+
 	indexLinked sync.Once
 	linked      sync.Map // path without links -> *file, of those that declare it through a link
 
@@ -134,6 +136,10 @@ type file struct {
 	own         bool
 
 	keepsVaults bool // decrypt: false
+
+	// goalHasParents adds same_parents to Reversal.Goal, so that setting it ends a hold. It is false for the uses that
+	// 0.7 accepted, whose stored holds have to keep their goal.
+	goalHasParents bool
 
 	ownsTree bool // recurse_owner
 

@@ -62,6 +62,9 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 	if f.setype != "" {
 		_, _ = io.WriteString(h, f.setype)
 	}
+	if f.goalHasParents {
+		_, _ = io.WriteString(h, "same_parents")
+	}
 	if c.download != nil {
 		_, _ = fmt.Fprintf(h, "%q", []string{c.download.URL, c.download.Checksum.Hex})
 	}

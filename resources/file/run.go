@@ -96,6 +96,9 @@ func (f *file) remove(c *comparison) (done bool, err error) {
 // replace creates the new entry and moves it to its place. A download is written there
 // directly: nothing sees the new file before its checksum was compared.
 func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
+	if _, err := f.listNewParents(c, false); err != nil {
+		return err
+	}
 	n := c.newFile(f.inPlace)
 	n.Force, n.Parents, n.SameParents = f.force, f.parents, f.sameParents
 	n.Labelling = disk.Labelling{Type: c.setype, ByPolicy: model.LabelsByPolicy.In(f.base.Edition)}

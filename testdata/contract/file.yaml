@@ -103,3 +103,9 @@
     - file: [deep: {path: old/new/deep, ensure: directory, mode: "0750", same_parents: true}]
   verify: test "$(stat -c %a old old/new old/new/deep | xargs)" = '755 750 750'
   pruned: test ! -e old/new
+
+- name: parents of a file do not get its mode
+  resources: |
+    - file: [deep: {path: new/deep, content: x, mode: "0600", same_parents: true}]
+  verify: test "$(stat -c %a new new/deep | xargs)" = '755 600'
+  pruned: test ! -e new
