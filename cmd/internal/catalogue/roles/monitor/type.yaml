@@ -58,7 +58,19 @@ check:
     message: heartbeat is a URL that begins with https:// or http://
 checks:
   program:
-    command: [/usr/local/sbin/settle-monitor, program, "${var.name}"]
+    # The monitor's script is slow to start, so it runs only to explain a failure. It chooses the program in the same way.
+    command: |
+      set -e
+      program=${var.program ?? ""}
+      if test -z "$program"; then
+        program=/var/lib/settle-ssh/settle
+        test -e $program || program=settle
+      fi
+      case $("$program" check --help 2>/dev/null) in
+      *--declaring*) ;;
+      *) /usr/local/sbin/settle-monitor program ${var.name} ;;
+      esac
+    provider: shell
     undo: false
 alerts:
   # Each of these is told by itself, so a data disk that is known to be full does not hide the root file system.
