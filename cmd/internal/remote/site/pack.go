@@ -186,11 +186,8 @@ func callOnce[T any](results *sync.Map, key string, f func() (T, error)) (T, err
 // its source's mode.
 var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
 
-// Digest returns the hex SHA-256 of the concatenated data.
-func Digest(data ...[]byte) string {
-	hash := sha256.New()
-	for _, part := range data {
-		_, _ = hash.Write(part) // never fails
-	}
-	return hex.EncodeToString(hash.Sum(nil))
+// Digest returns the hex SHA-256 of data.
+func Digest(data []byte) string {
+	sum := sha256.Sum256(data)
+	return hex.EncodeToString(sum[:])
 }

@@ -233,7 +233,6 @@ func plan(part *model.Manifest, changes []change, statuses map[string]model.Stat
 	return results
 }
 
-// Another value of a variable in a check's command or URL is no edit of the check, and ends no hold.
 func TestWhenAHoldEnds(t *testing.T) {
 	for _, c := range endings {
 		t.Run(c.name, func(t *testing.T) {
