@@ -24,20 +24,20 @@ func TestResultShowsWhatCheckAndRunReported(t *testing.T) {
 		want     shown
 	}{
 		{
-			"causes are worded if there is no reason",
+			"without a reason, the causes are described",
 			scripted{decision: model.Decision{Act: true, Causes: []model.Cause{{Kind: model.CauseDiffers, Property: "mode", From: "0600", To: "0644"}}}},
 			shown{Reason: "mode 0600 → 0644"},
 		},
-		{"the detailed diff is shown", scripted{decision: model.Decision{Act: true, Diff: "large", ShownDiff: "large, 3 MB"}}, shown{Diff: "large, 3 MB"}},
+		{"ShownDiff replaces Diff", scripted{decision: model.Decision{Act: true, Diff: "large", ShownDiff: "large, 3 MB"}}, shown{Diff: "large, 3 MB"}},
 		{"the diff of a public file has context", scripted{decision: model.Decision{Act: true, Diff: diff, Leaves: []model.Outcome{{}}}}, shown{Diff: diff}},
-		{"the diff of a private file has none", scripted{decision: model.Decision{Act: true, Diff: diff, Leaves: []model.Outcome{{Private: true}}}}, shown{Diff: "-a\n+b\n"}},
+		{"the diff of a private file has no context", scripted{decision: model.Decision{Act: true, Diff: diff, Leaves: []model.Outcome{{Private: true}}}}, shown{Diff: "-a\n+b\n"}},
 		{
-			"the reason and the diff of the run replace those of the check",
+			"the reason and diff from Run replace the reason and diff from Check",
 			scripted{decision: model.Decision{Act: true, Reason: "due", Diff: "+a"}, effect: model.Effect{Reason: "written", Diff: "+b"}},
 			shown{Reason: "written", Diff: "+b"},
 		},
 		{
-			"warnings of both are kept",
+			"the warnings of Check and Run are joined",
 			scripted{decision: model.Decision{Act: true, Warnings: []string{"one"}}, effect: model.Effect{Warnings: []string{"two"}}},
 			shown{Warnings: "one; two"},
 		},
@@ -83,7 +83,7 @@ func TestFailureHasItsCauseAsData(t *testing.T) {
 	}
 }
 
-func TestOnlyAVisibleChangeRefreshesSubscribers(t *testing.T) {
+func TestQuietChangeDoesNotRefreshSubscribers(t *testing.T) {
 	for name, isQuiet := range map[string]bool{"an ordinary change": false, "a quiet change": true} {
 		t.Run(name, func(t *testing.T) {
 			list := []scripted{
@@ -116,6 +116,7 @@ func TestInterruptEndsTheRunningResourceAndStartsNoOther(t *testing.T) {
 			ctx, cancel := context.WithCancelCause(t.Context())
 			defer cancel(nil)
 			interrupt := errors.New("interrupted by SIGINT")
+			// The interrupt must also end the pause between two attempts, so the test never waits for TrySleep.
 			a := scripted{name: "a", decision: decidesToAct, effect: model.Effect{Began: true}, resource: model.Resource{Tries: 3, TrySleep: time.Hour}}
 			a.onRun = func(model.Stage) error { cancel(interrupt); return errScripted }
 			if row.inCheck {
@@ -176,12 +177,12 @@ func TestRestartOnTurnsARefreshIntoARestart(t *testing.T) {
 		want            bool
 	}{
 		{name: "a change under restart_on restarts", restarts: restartOn, changes: "unit", want: true},
-		{name: "a change under subscribe does not", restarts: restartOn, changes: "conf"},
+		{name: "a change under subscribe only refreshes", restarts: restartOn, changes: "conf"},
 		{name: "an owed refresh under restart_on restarts", restarts: restartOn, owedBy: "t#unit", want: true},
-		{name: "an owed refresh under subscribe does not", restarts: restartOn, owedBy: "t#conf"},
+		{name: "an owed refresh under subscribe only refreshes", restarts: restartOn, owedBy: "t#conf"},
 		{name: "a publisher that has left the manifest restarts", restarts: restartOn, owedBy: "t#gone", want: true},
-		{name: "--refresh does not", restarts: restartOn, owedBy: model.ByHand},
-		{name: "without restart_on, a change does not", changes: "unit"},
+		{name: "--refresh only refreshes", restarts: restartOn, owedBy: model.ByHand},
+		{name: "without restart_on, a change only refreshes", changes: "unit"},
 		{name: "an owed restart outlasts the removal of restart_on", owedBy: model.ByRestart, want: true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -194,7 +195,7 @@ func TestRestartOnTurnsARefreshIntoARestart(t *testing.T) {
 				{name: "conf", decision: model.Decision{Act: row.changes == "conf"}},
 				{name: "service", subscribe: "unit conf", resource: model.Resource{Restarts: row.restarts}, decision: decidesToAct},
 			}, plan, engine.Options{}).spec("service")
-			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.asked.Restart != row.want {
+			if stage := service.stages[0]; !stage.Refreshed || stage.Restart != row.want || service.lastAsk.Restart != row.want {
 				t.Errorf("refreshed: %v, restart: %v; want restart: %v", stage.Refreshed, stage.Restart, row.want)
 			}
 		})

@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
+// The count does not depend on timing: the engine starts all ready resources before it handles a result.
 func TestResourcesThatMustNotRunAtTheSameTime(t *testing.T) {
 	removal, conf := model.Resource{Removal: true}, model.PathObject("/conf")
 	for _, row := range []struct {
@@ -16,7 +17,7 @@ func TestResourcesThatMustNotRunAtTheSameTime(t *testing.T) {
 		most      int // at the same time
 	}{
 		{"owners of different objects run together", []model.Resource{owningPath("/a"), owningPath("/b")}, 2},
-		{"owners of one object do not", []model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.RoleRemoves, conf)}, 1},
+		{"owners of one object run one after the other", []model.Resource{owningPath("/conf"), owningPath("/conf"), claiming(model.RoleRemoves, conf)}, 1},
 		{"readers of one object run together", []model.Resource{claiming(model.RoleNeeds, conf), claiming(model.RoleNeeds, conf)}, 2},
 		{"an owner of two parts does not wait for itself", []model.Resource{claiming(model.RoleOwns, conf, conf)}, 1},
 		{"a removal runs alone", []model.Resource{{}, removal, removal, {}}, 1},
@@ -48,7 +49,7 @@ func TestOwnerOfAnObjectRunsAfterAnotherOwnerHasFailed(t *testing.T) {
 	}
 }
 
-func TestCheckInAPlanSeesWhatEarlierResourcesWillLeave(t *testing.T) {
+func TestCheckInAPlanGetsThePlannedStateOfEarlierResources(t *testing.T) {
 	conf := model.PathObject("/conf")
 	writer := scriptedFile("a", "/conf")
 	writer.decision.Leaves = []model.Outcome{{Object: conf, Directory: true}}
@@ -69,12 +70,12 @@ func TestCheckInAPlanSeesWhatEarlierResourcesWillLeave(t *testing.T) {
 		{"nothing of an unrelated resource", []scripted{writer}, scripted{}, false, ""},
 		{"an owned object without a planned state is unknown", []scripted{scriptedFile("a", "/conf")}, scripted{require: "a"}, false, "t#a"},
 		{"an object that is only read stays as it is", []scripted{{name: "a", resource: claiming(model.RoleNeeds, conf), decision: decidesToAct}}, scripted{require: "a"}, false, ""},
-		{"a known end state is as uncertain as the command before it", []scripted{{name: "command", decision: decidesToAct}, follower}, scripted{require: "a"}, true, "t#command"},
+		{"a planned state is uncertain if it depends on a command", []scripted{{name: "command", decision: decidesToAct}, follower}, scripted{require: "a"}, true, "t#command"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			reader := row.reader
 			reader.name = "reader"
-			ahead := planScripted(t, append(row.earlier, reader)...).spec("reader").asked.Ahead
+			ahead := planScripted(t, append(row.earlier, reader)...).spec("reader").lastAsk.Ahead
 			if outcome, _ := ahead.Of(conf); outcome.Directory != row.isSeen || ahead.Doubt() != row.doubt {
 				t.Errorf("seen: %v, doubt %q; want %v, %q", outcome.Directory, ahead.Doubt(), row.isSeen, row.doubt)
 			}
@@ -83,7 +84,7 @@ func TestCheckInAPlanSeesWhatEarlierResourcesWillLeave(t *testing.T) {
 }
 
 // A removal is ordered after all other resources, which must not make its dependents uncertain.
-func TestRemovalPassesOnOnlyItsOwnChange(t *testing.T) {
+func TestDependentOfARemovalIgnoresUnrelatedPlannedChanges(t *testing.T) {
 	w := planScripted(t,
 		scripted{name: "command", decision: decidesToAct},
 		scripted{name: "removal", resource: model.Resource{Removal: true}},
@@ -91,7 +92,7 @@ func TestRemovalPassesOnOnlyItsOwnChange(t *testing.T) {
 		scripted{name: "unrelated"},
 	)
 	for name, want := range map[string]bool{"removal": true, "reload": false, "unrelated": false} {
-		if got := w.spec(name).asked.Early; got != want {
+		if got := w.spec(name).lastAsk.Early; got != want {
 			t.Errorf("%s follows a planned change: %v, want %v", name, got, want)
 		}
 	}

@@ -39,7 +39,7 @@ func TestJournalRecordsHowAResourceEnded(t *testing.T) {
 	}
 }
 
-// The next run finds the process of a killed run by this record.
+// If settle is killed, the next run uses this record to find the process that is still running.
 func TestProcessIsRecordedWhileItRuns(t *testing.T) {
 	for _, jobs := range []int{1, 4} {
 		a := scripted{name: "a", about: model.About{Journaled: true}, decision: decidesToAct, onRun: func(stage model.Stage) error {
@@ -53,16 +53,16 @@ func TestProcessIsRecordedWhileItRuns(t *testing.T) {
 	}
 }
 
-func TestOnlyARebootRecordsItsBoot(t *testing.T) {
+func TestBootIDIsRecordedOnlyForAResourceThatReboots(t *testing.T) {
 	for reboots, want := range map[bool]string{true: "boot-1", false: ""} {
 		a := scripted{name: "a", about: model.About{Journaled: true, Reboots: reboots}, decision: decidesToAct}
 		if begin := walkScripted(t.Context(), []scripted{a}, model.Plan{}, engine.Options{Boot: "boot-1"}).records[0]; begin.Boot != want {
-			t.Errorf("reboots: %v: the begin has the boot %q, want %q", reboots, begin.Boot, want)
+			t.Errorf("reboots: %v: the first record has the boot id %q, want %q", reboots, begin.Boot, want)
 		}
 	}
 }
 
-func TestLastStateThatTheNextRunGets(t *testing.T) {
+func TestStateThatIsStoredForTheNextRun(t *testing.T) {
 	final := func(state string) model.Effect {
 		return model.Effect{LastState: "new", Finally: func() string { return state }}
 	}
@@ -71,16 +71,16 @@ func TestLastStateThatTheNextRunGets(t *testing.T) {
 		resource   scripted
 		state, run string
 	}{
-		{"a success replaces it", scripted{effect: model.Effect{LastState: "new"}}, "new", "r1"},
-		{"a failure without an effect keeps it", scripted{runErr: errScripted}, "old", "r0"},
-		{"a failure with an effect drops it", scripted{effect: model.Effect{Began: true, LastState: "new"}, runErr: errScripted}, "", ""},
+		{"a success replaces the state", scripted{effect: model.Effect{LastState: "new"}}, "new", "r1"},
+		{"a failure without an effect keeps the state", scripted{runErr: errScripted}, "old", "r0"},
+		{"a failure with an effect drops the state", scripted{effect: model.Effect{Began: true, LastState: "new"}, runErr: errScripted}, "", ""},
 		{
 			"a type that keeps its state stores it after a failure too",
 			scripted{about: model.About{KeepsState: true}, effect: model.Effect{Began: true, LastState: "new"}, runErr: errScripted},
 			"new", "r0",
 		},
-		{"a state from the end of the walk wins", scripted{effect: final("final")}, "final", "r1"},
-		{"an empty state from the end of the walk does not", scripted{effect: final("")}, "new", "r1"},
+		{"the state from Effect.Finally replaces LastState", scripted{effect: final("final")}, "final", "r1"},
+		{"an empty state from Effect.Finally is ignored", scripted{effect: final("")}, "new", "r1"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			a := row.resource
@@ -95,8 +95,9 @@ func TestLastStateThatTheNextRunGets(t *testing.T) {
 	}
 }
 
-// One package transaction may install the package of another resource, which a later run would find unchanged.
-func TestSharedWorkOwesTheRefreshesOfTheOtherResource(t *testing.T) {
+// One package transaction may install the package of another resource. A later run finds that resource unchanged, so its
+// refreshes must be stored now.
+func TestSharedTransactionStoresThePendingRefreshesOfOtherResources(t *testing.T) {
 	transaction := scripted{
 		name: "transaction", about: model.About{Journaled: true}, effect: model.Effect{Began: true}, runErr: errScripted,
 		decision: model.Decision{Act: true, Shared: &model.SharedWork{For: []string{"t#nginx"}}},
@@ -129,7 +130,7 @@ func TestSharedWorkOwesTheRefreshesOfTheOtherResource(t *testing.T) {
 	}
 }
 
-func TestResourceThatIsNotReachedNamesTheTransactionThatServedIt(t *testing.T) {
+func TestUnreachedResourceReportsTheTransactionThatDidItsWork(t *testing.T) {
 	const served = "; the transaction of t#a has done a part of its work"
 	for _, row := range []struct {
 		name                     string
@@ -158,7 +159,7 @@ func TestResourceThatIsNotReachedNamesTheTransactionThatServedIt(t *testing.T) {
 	}
 }
 
-func TestNothingIsReachedOnceTheStateCannotBeSaved(t *testing.T) {
+func TestRunStopsWhenTheJournalCannotBeWritten(t *testing.T) {
 	m := scriptedManifest([]scripted{{name: "a", decision: decidesToAct}, {name: "b", subscribe: "a"}})
 	journal := &tape{fail: 1}
 	results, err := engine.Run(t.Context(), &model.Plan{Manifest: m}, engine.Options{Act: engine.Apply, Journal: journal, Now: clock})
@@ -167,6 +168,9 @@ func TestNothingIsReachedOnceTheStateCannotBeSaved(t *testing.T) {
 	}
 	if journal.calls != 1 {
 		t.Errorf("%d appends, want none after the one that failed", journal.calls)
+	}
+	if len(results) != len(m.Resources) {
+		t.Errorf("%d results, want %d", len(results), len(m.Resources))
 	}
 	for _, o := range results {
 		if o.Status != model.NotReached || o.Reason != "the run stopped: its state cannot be saved" {

@@ -24,14 +24,15 @@ func TestSavedPlanIsNotAppliedToAnEditedFile(t *testing.T) {
 	for _, row := range []struct {
 		name, manifest  string
 		atPlan, atApply string // the content of the file
+		isFlagged       bool   // SavedDecision.Edited, which the engine's caller sets for a file that may run
 		difference      string // why the apply stops
 	}{
-		{"an untouched file is written", alone, "old", "old", ""},
-		{"an edit changes the diff", alone, "old", "edited", "it would make another change than the plan showed"},
-		{"an edit of a file that needed no change", alone, "declared", "edited", "the plan said it is unchanged, now it would run"},
-		{"an untouched file that may run is written", afterCommand, "old", "old", ""},
-		{"an edit of a file that may run", afterCommand, "old", "edited", "its file was changed after the plan was made"},
-		{"an edit that leaves nothing to overwrite", afterCommand, "old", "declared", ""},
+		{"an untouched file is written", alone, "old", "old", false, ""},
+		{"an edit changes the diff", alone, "old", "edited", false, "it would make another change than the plan showed"},
+		{"an edit of a file that needed no change", alone, "declared", "edited", false, "the plan said it is unchanged, now it would run"},
+		{"an untouched file that may run is written", afterCommand, "old", "old", false, ""},
+		{"an edit of a file that may run", afterCommand, "old", "edited", true, "its file was changed after the plan was made"},
+		{"an edit that leaves nothing to overwrite", afterCommand, "old", "declared", true, ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -51,7 +52,7 @@ func TestSavedPlanIsNotAppliedToAnEditedFile(t *testing.T) {
 			}
 			decisions := savedDecisions(m, results)
 			conf := decisions["file#conf"]
-			conf.Edited = conf.Status == model.MayRun && row.atApply != row.atPlan // the engine's caller compares these files
+			conf.Edited = row.isFlagged
 			decisions[conf.ID] = conf
 
 			_, _, err = walkWith(row.atApply, engine.Hold(decisions, sumWithTestKey))
@@ -60,7 +61,7 @@ func TestSavedPlanIsNotAppliedToAnEditedFile(t *testing.T) {
 				difference, _, _ = strings.Cut(differs.Difference, ":")
 				want = row.atApply
 			}
-			if difference != row.difference {
+			if difference != row.difference || (err == nil) != (difference == "") {
 				t.Errorf("stopped by %v, want %q", err, row.difference)
 			}
 			if got, err := os.ReadFile(path); err != nil || string(got) != want {

@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// sumWithTestKey differs from its input, so that a comparison of a sum with a plain text fails.
+// sumWithTestKey is the digest function of these saved plans. Its result differs from its input, so a test fails if the
+// engine compares a digest with plain text.
 func sumWithTestKey(text string) string { return "sum(" + text + ")" }
 
 func savedDecisions(m *model.Manifest, results []model.Result) map[string]model.SavedDecision {
@@ -24,6 +25,7 @@ func applySavedPlan(t *testing.T, planned, now []scripted) *scriptedWalk {
 	return walkScripted(t.Context(), now, model.Plan{}, engine.Options{Act: act})
 }
 
+// decidesSteps returns the decision of a package transaction. Each step is one package to install.
 func decidesSteps(steps ...string) model.Decision {
 	return model.Decision{Act: true, Reason: "differs", Diff: strings.Join(steps, "\n"), Shared: &model.SharedWork{Steps: steps}}
 }
@@ -63,12 +65,12 @@ func TestSavedPlanAllowsOnlyTheChangeThatItShowed(t *testing.T) {
 		{"new optional work is left to the next run", unchanged, decision{Act: true, Optional: true}, model.Stable, ""},
 		{"work that someone else did is refused", diff("+a"), unchanged, model.NotReached, "the plan said it would run, now it is unchanged: as declared"},
 		{"may run allows any diff", decision{Act: true, MayChange: true}, diff("+b"), model.Changed, ""},
-		{"may run allows no change", decision{Act: true, MayChange: true}, unchanged, model.Stable, ""},
+		{"may run allows an unchanged resource", decision{Act: true, MayChange: true}, unchanged, model.Stable, ""},
 		{"fewer steps than planned are accepted", decidesSteps("nginx", "libc"), decidesSteps("nginx"), model.Changed, ""},
 		{"a new step is refused by its name", decidesSteps("nginx"), decidesSteps("nginx", "perl"), model.NotReached, otherChange + "perl"},
 		{"steps that the plan could not know are accepted", decidesSteps(), decidesSteps("nginx"), model.Changed, ""},
 		{
-			"steps that a plan always knows are refused if it had none",
+			"with AlwaysKnown, steps are refused if the plan had none",
 			diff("+a"),
 			decision{Act: true, Reason: "differs", Diff: "+b", Shared: &model.SharedWork{Steps: []string{"b"}, AlwaysKnown: true}},
 			model.NotReached, otherChange + "differs",
@@ -111,7 +113,7 @@ func TestSavedPlanAfterEarlierResources(t *testing.T) {
 			stop: "t#b: the plan said it would run, now it is unchanged: onlyif exit 1",
 		},
 		{
-			name: "an object that has to stay does not show that either", planned: []scripted{first, due},
+			name: "an object that is kept does not show that the work is done", planned: []scripted{first, due},
 			now: []scripted{first, {name: "b", require: "a", decision: model.Decision{Keep: "in use", Reason: "kept"}}}, statuses: "changed not_reached",
 			stop: "t#b: the plan said it would run, now it is unchanged: kept",
 		},
@@ -185,7 +187,7 @@ func TestSavedPlanApprovesStepsThatAreFoundWhileActing(t *testing.T) {
 	}
 }
 
-func TestSavedPlanBatchesOnlyResourcesThatItShowedAlike(t *testing.T) {
+func TestSavedPlanBatchesOnlyResourcesWithPlannedSteps(t *testing.T) {
 	var batch []string
 	joins := model.About{Joins: true}
 	list := []scripted{

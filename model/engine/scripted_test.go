@@ -16,7 +16,8 @@ import (
 // scripted is a resource with the id t#NAME, whose Check and Run return what a table row declares.
 type scripted struct {
 	name string
-	// The names of its dependencies, separated by spaces. reads and needs are implicit dependencies.
+	// The names of its dependencies, separated by spaces. reads and needs are implicit dependencies: on the writer of a source
+	// file, and on the provider of an object such as a user.
 	require, subscribe, reads, needs string
 
 	resource model.Resource
@@ -29,8 +30,8 @@ type scripted struct {
 	onCheck func(model.Ask, *model.Decision) error // replaces checkErr
 	onRun   func(model.Stage) error                // replaces runErr
 
-	asked  model.Ask     // the input of the last Check
-	stages []model.Stage // the input of each Run
+	lastAsk model.Ask     // the input of the last Check
+	stages  []model.Stage // the input of each Run
 }
 
 var (
@@ -41,7 +42,7 @@ var (
 func (s *scripted) About() model.About { return s.about }
 
 func (s *scripted) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
-	s.asked = ask
+	s.lastAsk = ask
 	d, err := s.decision, s.checkErr
 	if s.onCheck != nil {
 		err = s.onCheck(ask, &d)
@@ -87,7 +88,7 @@ func scriptedManifest(list []scripted) *model.Manifest {
 	return m
 }
 
-// scriptedWalk is a finished walk of scripted resources.
+// scriptedWalk is the outcome of one engine.Run over scripted resources.
 type scriptedWalk struct {
 	manifest *model.Manifest
 	results  []model.Result
@@ -95,7 +96,7 @@ type scriptedWalk struct {
 	err      error
 }
 
-// walkScripted walks the resources as the run r1. Without opts.Act it applies them.
+// walkScripted calls engine.Run with the run id r1 and a journal in memory. If opts.Act is nil, it applies the resources.
 func walkScripted(ctx context.Context, list []scripted, plan model.Plan, opts engine.Options) *scriptedWalk {
 	journal := &tape{}
 	plan.Manifest, plan.Run = scriptedManifest(list), "r1"
@@ -144,7 +145,7 @@ func (w *scriptedWalk) errorText() string {
 	return w.err.Error()
 }
 
-// claiming returns a resource with one claim on each object.
+// claiming returns a resource that has the same relation to each object, such as model.RoleOwns.
 func claiming(role model.Role, objects ...model.Object) (r model.Resource) {
 	for _, o := range objects {
 		r.Objects = append(r.Objects, model.Claim{Object: o, Role: role})
@@ -161,7 +162,7 @@ func scriptedPackage(name string) scripted {
 	return scripted{name: name, resource: r, decision: decidesToAct}
 }
 
-// scriptedFile returns a file that needs a change, which a plan can predict.
+// scriptedFile returns a file that needs a change, and whose result a plan can predict.
 func scriptedFile(name, path string) scripted {
 	return scripted{name: name, resource: owningPath(path), about: model.About{Independent: true}, decision: decidesToAct}
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// aroundAPackage puts a resource between a package and the repository that the package waits for.
+// aroundAPackage declares a package, the resource as "a", and the package's repository. The package waits for the repository,
+// so "a" runs before the package although it is declared after it. If "a" fails, the engine tries it again after the package.
 func aroundAPackage(between scripted) []scripted {
 	between.name = "a"
 	return []scripted{
@@ -27,8 +28,8 @@ func TestFailuresThatGetASecondTryAfterAPackage(t *testing.T) {
 		tries    int
 	}{
 		{name: "an ordinary failure", resource: scripted{effect: warns}, tries: 2},
-		{name: "not with a warning under --strict", resource: scripted{effect: warns}, isStrict: true, tries: 1},
-		{name: "not one that must not be repeated", resource: scripted{effect: model.Effect{Began: true, Holds: true}}, tries: 1},
+		{name: "no second try after a warning under --strict", resource: scripted{effect: warns}, isStrict: true, tries: 1},
+		{name: "no second try after a failure that sets a hold", resource: scripted{effect: model.Effect{Began: true, Holds: true}}, tries: 1},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			a := row.resource
@@ -41,14 +42,14 @@ func TestFailuresThatGetASecondTryAfterAPackage(t *testing.T) {
 	}
 }
 
-func TestSecondTryStartsFromWhatTheFirstLeft(t *testing.T) {
+func TestSecondTryGetsTheStateThatTheFirstTryLeft(t *testing.T) {
 	a := scripted{
 		about: model.About{Creates: true}, decision: model.Decision{Act: true, Missing: true},
 		effect: model.Effect{Began: true}, runErr: errScripted,
 	}
 	memory := model.Memory{LastStates: map[string]string{"t#a": "old"}}
 	second := walkScripted(t.Context(), aroundAPackage(a), model.Plan{Memory: memory}, engine.Options{RemembersState: true}).spec("a")
-	if ask := second.asked; ask.Unfinished != "r1" || ask.LastState != "" {
+	if ask := second.lastAsk; ask.Unfinished != "r1" || ask.LastState != "" {
 		t.Errorf("unfinished in %q, last state %q; want r1 and none", ask.Unfinished, ask.LastState)
 	}
 	if tag := second.stages[0].ProcessTag; tag == second.stages[1].ProcessTag {

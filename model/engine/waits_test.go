@@ -25,11 +25,12 @@ func describeAwaited(o *model.Result) string {
 	return text
 }
 
-func waitsFor(refusals int, objects ...model.Object) error {
-	return model.WaitError{Err: errScripted, Objects: objects, Refusals: refusals}
+// waitsFor returns the error of a Check that had this number of failures because the objects are missing.
+func waitsFor(failures int, objects ...model.Object) error {
+	return model.WaitError{Err: errScripted, Objects: objects, Refusals: failures}
 }
 
-func TestPlanExcusesAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
+func TestPlanAcceptsAMissingObjectThatAnEarlierResourceProvides(t *testing.T) {
 	path, program := model.PathObject, model.Object{Kind: model.ObjectProgram, Name: "psql"}
 	with := func(footprint model.Footprint) model.Resource {
 		r := owningPath("/srv/app")
@@ -90,30 +91,30 @@ func TestPlanOfAResourceWhoseCheckCannotSucceedYet(t *testing.T) {
 		{"each of two errors needs a provider", 1, []scripted{key, {name: "b", checkErr: waitsFor(2, both...)}}, "failed: broken"},
 		{"two providers are both named", 1, []scripted{key, cert, {name: "b", checkErr: waitsFor(2, both...)}}, "after t#cert t#key"},
 		{"one of two alternatives is enough", 1, []scripted{key, {name: "b", checkErr: waitsFor(1, both...)}}, "after t#key"},
-		{"a provider that needs no change is no excuse", 1, []scripted{{name: "key", resource: key.resource}, {name: "b", checkErr: noKey}}, "failed: broken"},
-		{"a planned removal is no excuse", 1, []scripted{absent, {name: "b", checkErr: noKey}}, "failed: broken"},
+		{"a provider that needs no change creates nothing", 1, []scripted{{name: "key", resource: key.resource}, {name: "b", checkErr: noKey}}, "failed: broken"},
+		{"a planned removal creates nothing", 1, []scripted{absent, {name: "b", checkErr: noKey}}, "failed: broken"},
 		{"a later provider is suggested", 1, []scripted{{name: "b", checkErr: noKey}, key}, advice},
-		{"a later provider that is off is not", 1, []scripted{{name: "b", checkErr: noKey}, off}, "failed: broken"},
+		{"a later provider that is disabled is not suggested", 1, []scripted{{name: "b", checkErr: noKey}, off}, "failed: broken"},
 		{"several jobs do not keep the manifest's order", 4, []scripted{key, {name: "b", checkErr: noKey}}, advice},
 		{"several jobs keep indirect dependencies", 4, []scripted{key, {name: "a", needs: "key"}, {name: "b", needs: "a", checkErr: noKey}}, "after t#key"},
 		{"a command may create anything", 1, []scripted{command, {name: "b", checkErr: noKey}}, "after t#command"},
 		{"a package is likelier than a command", 1, []scripted{command, nginx, {name: "b", checkErr: noKey}}, "after t#nginx"},
 		{"a required resource is likelier than a package", 1, []scripted{nginx, other, {name: "b", require: "other", checkErr: noKey}}, "after t#other"},
-		{"an implicit dependency on a file is no excuse", 1, []scripted{other, {name: "b", needs: "other", checkErr: noKey}}, "failed: broken"},
+		{"an implicit dependency on another file is not a provider", 1, []scripted{other, {name: "b", needs: "other", checkErr: noKey}}, "failed: broken"},
 
 		{"an ordinary error needs a dependency", 1, []scripted{nginx, {name: "b", checkErr: errScripted}}, "failed: broken"},
 		{"a missing program waits for an earlier package", 1, []scripted{command, nginx, {name: "b", checkErr: unready}}, "after t#nginx"},
-		{"a missing program fails without one", 1, []scripted{other, {name: "b", checkErr: unready}}, "failed: broken"},
+		{"a missing program fails without an earlier package", 1, []scripted{other, {name: "b", checkErr: unready}}, "failed: broken"},
 		{"a client waits for an earlier service", 1, []scripted{service, {name: "b", checkErr: unready}}, "after t#service"},
-		{"a service does not", 1, []scripted{service, {name: "b", resource: serviceResource("b.service"), checkErr: unready}}, "failed: broken"},
+		{"a service does not wait for an earlier service", 1, []scripted{service, {name: "b", resource: serviceResource("b.service"), checkErr: unready}}, "failed: broken"},
 		{
-			"a type can insist on require", 1,
+			"NeedsEdge accepts only a declared dependency", 1,
 			[]scripted{nginx, {name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}},
 			"failed: broken; if t#nginx creates it, add require: t#nginx",
 		},
 		{"require is not suggested without a candidate", 1, []scripted{{name: "b", checkErr: model.UnreadyError{Err: errScripted, NeedsEdge: true}}}, "failed: broken"},
 		{
-			"a type can accept any dependency", 1,
+			"AnyEdge accepts any dependency", 1,
 			[]scripted{other, {name: "b", require: "other", about: other.about, checkErr: model.UnreadyError{Err: errScripted, AnyEdge: true}}},
 			"after t#other",
 		},
@@ -171,7 +172,7 @@ func TestPlanNotesAMissingProgram(t *testing.T) {
 	}{
 		{"nothing installs it", scriptedFile("conf", "/conf"), "", missing + ": install it, or declare its package"},
 		{"an earlier package may install it", scriptedPackage("tools"), "", missing + ", unless t#tools installs it"},
-		{"a required package is expected to", scriptedPackage("tools"), "tools", ""},
+		{"no note if it requires a package", scriptedPackage("tools"), "tools", ""},
 		{"its package comes earlier", scriptedPackage("rsync"), "", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -184,6 +185,7 @@ func TestPlanNotesAMissingProgram(t *testing.T) {
 	}
 }
 
+// An obstacle is an error that Check expects Run to return.
 func TestPlanReportsWhyAChangeWouldFail(t *testing.T) {
 	noUser, noDirectory := model.MissingAccountError{Object: model.UserObject("app")}, fs.ErrNotExist
 	for _, row := range []struct {
@@ -197,7 +199,7 @@ func TestPlanReportsWhyAChangeWouldFail(t *testing.T) {
 		{name: "a type can expect a failure", mayFail: true, fails: model.Maybe},
 		{name: "an obstacle is a certain failure", obstacle: errScripted, fails: model.Yes, warning: "broken"},
 		{name: "a command may remove an obstacle", require: "command", obstacle: errScripted, fails: model.Maybe, warning: "broken"},
-		{name: "the apply may have more rights", obstacle: model.NotPermitted(errors.New("denied")), warning: "denied"},
+		{name: "a permission error is only a warning, because the apply may run as root", obstacle: model.NotPermitted(errors.New("denied")), warning: "denied"},
 		{name: "a missing directory", obstacle: noDirectory, fails: model.Yes, warning: noDirectory.Error()},
 		{name: "a dependency may create a directory", require: "file", obstacle: noDirectory},
 		{name: "a file creates no account", require: "file", obstacle: noUser, warning: noUser.Error()},
@@ -205,7 +207,8 @@ func TestPlanReportsWhyAChangeWouldFail(t *testing.T) {
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			d := decidesToAct
-			if d.MayFail = row.mayFail; row.obstacle != nil {
+			d.MayFail = row.mayFail
+			if row.obstacle != nil {
 				d.Obstacles = []error{row.obstacle}
 			}
 			b := planScripted(t, scripted{name: "command", decision: decidesToAct}, scriptedFile("file", "/conf"), scripted{name: "b", require: row.require, decision: d}).result("b")

@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-func TestGuardsOfAnotherType(t *testing.T) {
+func TestOnlyifAndUnlessOnAFile(t *testing.T) {
 	const refreshed = ", subscribe: exec#first"
 	for _, row := range []struct{ name, guards, want string }{
 		{"a passing onlyif lets it act", "onlyif: test -e there", "changed: missing"},
@@ -21,7 +21,7 @@ func TestGuardsOfAnotherType(t *testing.T) {
 		{"a passing unless stops it", "unless: test -e there", "stable: unless exit 0"},
 		{"a guard that cannot start fails it", "unless: ./gone", "failed: unless: DIR/gone does not exist"},
 		{"a refresh skips the guards", "onlyif: test -e gone, on_refresh: run" + refreshed, "changed: missing"},
-		{"on_refresh: check reads them", "onlyif: test -e gone, on_refresh: check" + refreshed, "stable: onlyif exit 1"},
+		{"on_refresh: check runs the guards", "onlyif: test -e gone, on_refresh: check" + refreshed, "stable: onlyif exit 1"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t, "there")
@@ -34,7 +34,7 @@ func TestGuardsOfAnotherType(t *testing.T) {
 	}
 }
 
-func TestPlanWithoutGuardsIsUnsureOnlyOfADueResource(t *testing.T) {
+func TestSkippedGuardMakesAPlanUncertainOnlyIfAChangeIsNeeded(t *testing.T) {
 	w := newWorkdir(t, "there")
 	w.options.SkipGuards = true
 	for path, want := range map[string]model.Status{"there": model.Stable, "gone": model.MayRun} {
@@ -44,16 +44,16 @@ func TestPlanWithoutGuardsIsUnsureOnlyOfADueResource(t *testing.T) {
 	}
 }
 
-// The guard stops each check before it would ask the service manager.
+// The guard stops each check before it calls the service manager.
 func TestRefreshOfAServiceThatAGuardStops(t *testing.T) {
 	for _, row := range []struct {
 		name, edition, guard string
 		isOwed               bool
 		want                 string
 	}{
-		{"onlyif keeps it owed", "2", "onlyif: 'false'", true, "stable: onlyif exit 1 | warning: onlyif exit 1: the refresh stays owed until the guard passes"},
-		{"edition 1 drops it", "1", "onlyif: 'false'", false, "stable: onlyif exit 1 | note: onlyif exit 1: the refresh is dropped; with edition: 2 it stays owed"},
-		{"unless says that it is not needed", "2", "unless: 'true'", false, "stable: unless exit 0"},
+		{"a failing onlyif keeps the refresh pending", "2", "onlyif: 'false'", true, "stable: onlyif exit 1 | warning: onlyif exit 1: the refresh stays owed until the guard passes"},
+		{"edition 1 drops the refresh", "1", "onlyif: 'false'", false, "stable: onlyif exit 1 | note: onlyif exit 1: the refresh is dropped; with edition: 2 it stays owed"},
+		{"a passing unless drops the refresh", "2", "unless: 'true'", false, "stable: unless exit 0"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
@@ -68,7 +68,11 @@ func TestRefreshOfAServiceThatAGuardStops(t *testing.T) {
 }
 
 func TestEachTypeHasOnePropertyForEachGuard(t *testing.T) {
-	for _, typ := range newWorkdir(t).load(oneExec("")).Types {
+	types := newWorkdir(t).load(oneExec("")).Types
+	if len(types) == 0 {
+		t.Fatal("no types")
+	}
+	for _, typ := range types {
 		guards := slices.DeleteFunc(slices.Clone(typ.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
 		if len(guards) != 2 {
 			t.Errorf("%s has %d properties for onlyif and unless", typ.Name, len(guards))
@@ -76,12 +80,12 @@ func TestEachTypeHasOnePropertyForEachGuard(t *testing.T) {
 	}
 }
 
-func TestAdviceOnGuardsThatDoNotMeanWhatTheySay(t *testing.T) {
+func TestAdviceOnCommonMistakesInGuards(t *testing.T) {
 	for _, row := range []struct{ name, guard, want string }{
-		{"a builtin is no program", "unless: command -v git, path: DIR", "failed: unless: command is part of the shell, and no program: write sh -c 'command -v git'"},
+		{"a shell builtin needs sh -c", "unless: command -v git, path: DIR", "failed: unless: command is part of the shell, and no program: write sh -c 'command -v git'"},
 		{"another missing program gets no advice", "unless: git status, path: DIR", "failed: unless: git not found in DIR"},
 		{
-			"SIGPIPE is no answer", "onlyif: sh -c 'exit 141'",
+			"exit 141 gets a note about SIGPIPE", "onlyif: sh -c 'exit 141'",
 			"stable: onlyif exit 141 | note: onlyif exit 141 is SIGPIPE: with pipefail, a pipe into grep -q or head fails although it matches; write grep PATTERN >/dev/null",
 		},
 	} {
@@ -92,7 +96,7 @@ func TestAdviceOnGuardsThatDoNotMeanWhatTheySay(t *testing.T) {
 	}
 }
 
-func TestErrorOfASensitiveGuardHidesItsWords(t *testing.T) {
+func TestErrorOfASensitiveGuardHidesTheCommand(t *testing.T) {
 	for _, yaml := range []string{oneExec("command: a, sensitive: true, unless: hunter2"), "- file: [f: {path: f, sensitive: true, unless: hunter2}]"} {
 		if o := newWorkdir(t).walk(yaml, engine.Apply); o.Status != model.Failed || strings.Contains(o.Reason, "hunter2") {
 			t.Errorf("%s: %s: %s", yaml, o.Status, o.Reason)

@@ -11,6 +11,8 @@ import (
 	"github.com/settle-cm/settle/providers/inputs"
 )
 
+const firstRun = "changed: no earlier success is recorded"
+
 func TestWhatMakesACommandWithInputsRunAgain(t *testing.T) {
 	const (
 		build     = `inputs: "src/*", command: "true"`
@@ -24,7 +26,7 @@ func TestWhatMakesACommandWithInputsRunAgain(t *testing.T) {
 		want       string
 	}{
 		{"nothing", nil, build, unchanged},
-		{"not a new time", map[string]string{"src/a": "old"}, build, unchanged},
+		{"not a file that is rewritten with the same content", map[string]string{"src/a": "old"}, build, unchanged},
 		{"not another file", map[string]string{"README": "new"}, build, unchanged},
 		{"not a timeout", nil, build + ", timeout: 1h", unchanged},
 		{"new content", map[string]string{"src/a": "newer"}, build, "would_run: input src/a changed"},
@@ -44,7 +46,7 @@ func TestWhatMakesACommandWithInputsRunAgain(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorkdir(t, "src/a").withState()
-			w.expect(w.walk(oneExec(build), engine.Apply), "changed: no earlier success is recorded")
+			w.expect(w.walk(oneExec(build), engine.Apply), firstRun)
 			for name, content := range row.write {
 				w.write(name, content)
 			}
@@ -56,11 +58,11 @@ func TestWhatMakesACommandWithInputsRunAgain(t *testing.T) {
 func TestCommandWithInputsOverSeveralRuns(t *testing.T) {
 	w := newWorkdir(t, "a").withState()
 	yaml := oneExec(`inputs: a, command: "grep -qv broken a"`)
-	w.walk(yaml, engine.Apply)
+	w.expect(w.walk(yaml, engine.Apply), firstRun)
 
 	w.write("a", "broken")
 	w.expect(w.walk(yaml, engine.Apply), "failed: exit 1")
-	w.expect(w.walk(yaml, engine.Preview), "would_run: input a changed") // the failure accepts nothing
+	w.expect(w.walk(yaml, engine.Preview), "would_run: input a changed") // a failed run does not record its inputs
 
 	w.write("a", "repaired")
 	w.expect(w.walk(yaml, engine.Apply), "changed: input a changed")
@@ -72,7 +74,6 @@ func TestCommandWithInputsOverSeveralRuns(t *testing.T) {
 }
 
 func TestFirstRunOfACommandWithInputs(t *testing.T) {
-	const first = "changed: no earlier success is recorded"
 	for _, row := range []struct {
 		name, properties string
 		hasState         bool
@@ -80,8 +81,8 @@ func TestFirstRunOfACommandWithInputs(t *testing.T) {
 	}{
 		{"without state it always runs", `inputs: a, command: "true"`, false, "changed: without state, inputs count as changed"},
 		{"a missing path is an error", `inputs: b, command: "true"`, true, "failed: input b is missing"},
-		{"a pattern without a file is a warning", `inputs: "*.c", command: "true"`, true, first + " | warning: inputs *.c matches no file"},
-		{"an input that it changes is a warning", `inputs: a, provider: shell, command: "echo more >>a"`, true, first + " | warning: its inputs changed while it ran (input a changed): it will run again"},
+		{"a pattern without a file is a warning", `inputs: "*.c", command: "true"`, true, firstRun + " | warning: inputs *.c matches no file"},
+		{"an input that it changes is a warning", `inputs: a, provider: shell, command: "echo more >>a"`, true, firstRun + " | warning: its inputs changed while it ran (input a changed): it will run again"},
 		{"a creates path is no input", `inputs: "*", creates: out, command: touch out`, true, "changed: creates DIR/out is missing"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -96,7 +97,6 @@ func TestFirstRunOfACommandWithInputs(t *testing.T) {
 }
 
 func TestCommandWaitsForTheWritersOfItsInputs(t *testing.T) {
-	w := newWorkdir(t)
 	for _, row := range []struct {
 		name, writer, inputs string
 		waits                bool
@@ -107,6 +107,7 @@ func TestCommandWaitsForTheWritersOfItsInputs(t *testing.T) {
 		{"a command that creates it", "exec: [w: {creates: src/a.c}]", "src/a.c", true},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			w := newWorkdir(t)
 			edges := w.load(oneExec(`inputs: "`+row.inputs+`"`) + "- " + row.writer).Manifest.Resources[0].Upstream
 			if waits := slices.Contains(edges, model.Edge{On: 1, By: model.ByInputs}); waits != row.waits {
 				t.Errorf("dependencies %v, want one on the writer: %v", edges, row.waits)
@@ -115,10 +116,10 @@ func TestCommandWaitsForTheWritersOfItsInputs(t *testing.T) {
 	}
 }
 
-// A saved plan compares InputSum, so it must not have inputs that a dependency may still write.
-func TestPlanBindsOnlyInputsThatAreFinal(t *testing.T) {
+// Applying a saved plan compares InputSum, so the digest must be empty if a dependency may still write the inputs.
+func TestPlanHashesInputsOnlyIfNoDependencyMayChangeThem(t *testing.T) {
 	w := newWorkdir(t, "a").withState()
-	w.walk(oneExec(`inputs: a, command: "true"`), engine.Apply)
+	w.expect(w.walk(oneExec(`inputs: a, command: "true"`), engine.Apply), firstRun)
 	w.write("a", "edited")
 	for require, isFinal := range map[string]bool{"": true, ", require: exec#first": false} {
 		o := w.walk("- exec: [first: {command: 'true'}]\n"+oneExec(`inputs: [a, "*.c"], command: "true"`+require), engine.Preview)

@@ -42,7 +42,6 @@ func TestPlanNoticesThatACommandCannotStart(t *testing.T) {
 func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 	var planned model.Outcomes
 	planned.Add("user#new", true, []model.Outcome{{Object: model.UserObject("new-user")}})
-	w := newWorkdir(t)
 	for _, row := range []struct{ name, properties, decides, err string }{
 		{"creates will decide", "user: new-user, creates: out, unless: a", "creates", ""},
 		{"a guard will decide", "user: new-user, unless: a", "unless", ""},
@@ -50,6 +49,7 @@ func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 		{"a user that nothing creates is an error", "user: no-such-user, creates: out", "", `user "no-such-user" does not exist`},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			w := newWorkdir(t)
 			spec := w.load(oneExec(row.properties)).Manifest.Resources[0].Spec
 			d, err := spec.Check(t.Context(), model.Ask{Preview: true, Early: true, Ahead: planned.Foresight()})
 			message := ""
@@ -63,15 +63,15 @@ func TestCheckOfACommandWhoseUserThePlanCreates(t *testing.T) {
 	}
 }
 
-func TestSurroundingsOfARealCommand(t *testing.T) {
+func TestDirectoryEnvironmentAndUserOfACommand(t *testing.T) {
 	me, err := user.Current()
 	if err != nil {
 		t.Skip(err)
 	}
 	uid, gid := strconv.Itoa(os.Geteuid()), strconv.Itoa(os.Getegid())
-	home := me.HomeDir
-	if _, err := os.Stat(home); err != nil {
-		home = "/"
+	home, err := filepath.EvalSymlinks(me.HomeDir)
+	if err != nil {
+		home = "/" // settle uses / if the home directory is missing
 	}
 	const shell = "logoutput: true, provider: shell, "
 	for _, row := range []struct {
@@ -79,11 +79,11 @@ func TestSurroundingsOfARealCommand(t *testing.T) {
 		needsRoot        bool
 	}{
 		{name: "it runs in the manifest's directory", yaml: oneExec(shell + "command: pwd"), want: "DIR"},
-		{name: "a relative cwd starts there", yaml: oneExec(shell + "command: pwd, cwd: sub"), want: "DIR/sub"},
+		{name: "a relative cwd starts at the manifest's directory", yaml: oneExec(shell + "command: pwd, cwd: sub"), want: "DIR/sub"},
 		{name: "it gets stdin", yaml: oneExec(shell + "command: cat, stdin: hello"), want: "hello"},
 		{name: "a list has its exact words", yaml: oneExec("logoutput: true, command: [printf, '%s|', a b, $HOME]"), want: "a b|$HOME|"},
 		{name: "HOME and USER are always set", yaml: oneExec(shell + "command: echo $HOME $USER"), want: me.HomeDir + " " + me.Username},
-		{name: "with user, it runs in the home directory", yaml: oneExec(shell + "command: pwd, user: '" + uid + "'"), want: home},
+		{name: "with user, it runs in the home directory", yaml: oneExec(shell + "command: pwd -P, user: '" + uid + "'"), want: home},
 		{name: "settle's own account keeps the environment", yaml: oneExec(shell + "command: echo $OUTER, user: '" + uid + "', group: '" + gid + "'"), want: "outer"},
 		{name: "CCM has its own directory and locale", yaml: "ccm: {resources: [exec: [x: {" + shell + "command: echo $PWD $LC_ALL $OUTER}]]}", want: "/ C"},
 		{
@@ -107,14 +107,14 @@ func TestSurroundingsOfARealCommand(t *testing.T) {
 	}
 }
 
-func TestLogoutputDecidesWhoSeesTheOutput(t *testing.T) {
+func TestLogoutputSelectsStreamedAndReportedOutput(t *testing.T) {
 	for _, row := range []struct {
 		name, properties   string
 		streamed, reported string
 	}{
-		{"by default a success shows none", "command: echo hello", "", ""},
-		{"by default a failure reports it", "command: sh -c 'echo hello; false'", "", "hello"},
-		{"true streams it", "command: echo hello, logoutput: true", "hello", "hello"},
+		{"by default a success shows no output", "command: echo hello", "", ""},
+		{"by default a failure reports the output", "command: sh -c 'echo hello; false'", "", "hello"},
+		{"logoutput: true streams the output", "command: echo hello, logoutput: true", "hello", "hello"},
 		{"a secret that the command declares is redacted", "command: echo hunter2, logoutput: true", "***", "***"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -186,12 +186,15 @@ func TestRollbackOfARealCommand(t *testing.T) {
 	}
 }
 
-func TestUndoFalseKeepsTheChangeAndAgainIsARefresh(t *testing.T) {
-	w := newWorkdir(t)
-	kept := w.load(oneExec("undo: false")).Manifest.Resources[0]
+func TestUndoFalseKeepsTheChange(t *testing.T) {
+	kept := newWorkdir(t).load(oneExec("undo: false")).Manifest.Resources[0]
 	if d, err := kept.Spec.Check(t.Context(), model.Ask{NeedsReversal: true}); err != nil || d.Reversal.Lasting != "it has undo: false" || !kept.Stays {
 		t.Errorf("undo: false: %+v, %v", d.Reversal, err)
 	}
+}
+
+func TestUndoAgainRefreshesTheCommandInARollback(t *testing.T) {
+	w := newWorkdir(t)
 	again := w.load(oneExec("undo: again")).Manifest.Resources[0].Footprint.Refresh
 	if again == nil {
 		t.Fatal("undo: again: a rollback refreshes nothing")

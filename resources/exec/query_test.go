@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
+// describeReading returns the value of a fact or health check, "missing", or its error.
 func (w *workdir) describeReading(r model.Reading) string {
 	text := r.Text
 	switch {
@@ -27,16 +28,16 @@ func TestCommandOfAFact(t *testing.T) {
 	for _, row := range []struct{ name, properties, want string }{
 		{"its value is standard output", shell + `"echo value; echo noise >&2"`, "value"},
 		{"it runs in the manifest's directory", "command: pwd", "DIR"},
-		{"returns names the successes", shell + `"echo value; exit 3", returns: [3]`, "value"},
+		{"returns lists the successful exit codes", shell + `"echo value; exit 3", returns: [3]`, "value"},
 		{"a failure quotes the last line of standard error", shell + `"echo one >&2; echo two >&2; exit 3"`, "error: exit 3: two"},
 		{"a silent failure has only its code", "command: 'false'", "error: exit 1"},
 		{"a secret fact quotes nothing", shell + `"echo hunter2 >&2; exit 3", secret: true`, "error: exit 3"},
-		{"a signal is no success", shell + `"kill -KILL $$"`, "error: killed by SIGKILL"},
+		{"a signal is a failure", shell + `"kill -KILL $$"`, "error: killed by SIGKILL"},
 		{"a timeout is a failure", "command: sleep 600, timeout: 10ms", "error: timed out after 10ms"},
-		{"a missing program allows the default", "command: no-such-program", "missing"},
-		{"so does one that the shell misses", shell + "no-such-program", "missing"},
-		{"exit 127 without a shell does not", "command: sh -c 'exit 127'", "error: exit 127"},
-		{"a missing user does not", "command: pwd, user: no-such-user", `error: user "no-such-user" does not exist`},
+		{"a missing program makes the fact missing", "command: no-such-program", "missing"},
+		{"a program that the shell cannot find makes the fact missing", shell + "no-such-program", "missing"},
+		{"exit 127 without provider: shell is an error", "command: sh -c 'exit 127'", "error: exit 127"},
+		{"a missing user is an error", "command: pwd, user: no-such-user", `error: user "no-such-user" does not exist`},
 		{
 			"format: result accepts any exit code", shell + `"echo a; echo b; echo c >&2; exit 3", format: result`,
 			`{"rc":3,"failed":true,"changed":false,"stdout":"a\nb","stdout_lines":["a","b"],"stderr":"c","stderr_lines":["c"]}`,
@@ -45,7 +46,7 @@ func TestCommandOfAFact(t *testing.T) {
 			"format: result gives a missing program the code 2, as Ansible does", "command: no-such-program, format: result",
 			`{"rc":2,"failed":true,"changed":false,"stdout":"","stdout_lines":[],"stderr":"","stderr_lines":[]}`,
 		},
-		{"format: result keeps to returns", "command: 'false', format: result, returns: [0]", "error: exit 1"},
+		{"format: result fails on a code outside returns", "command: 'false', format: result, returns: [0]", "error: exit 1"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			w := newWorkdir(t)
@@ -58,7 +59,7 @@ func TestCommandOfAFact(t *testing.T) {
 }
 
 // settle check runs the stored form of a health check, without the manifest.
-func TestStoredHealthCheckRunsLikeTheDeclaredOne(t *testing.T) {
+func TestStoredHealthCheckRunsAsDeclared(t *testing.T) {
 	for _, row := range []struct{ name, properties, want string }{
 		{"it keeps its directory", "command: test -e marker, cwd: sub", ""},
 		{"it keeps its environment", `command: 'test "$A" = b=c', provider: shell, environment: {A: b=c}`, ""},

@@ -34,8 +34,8 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"an exclusion is refused", `inputs: ["*.c", "!test.c"]`, `error: inputs: "!test.c" excludes nothing: inputs has no exclusions`},
 		{"a broken pattern is refused", `inputs: "[a"`, `error: inputs: "[a" is not a valid pattern`},
 		{"inputs cannot start a refreshonly command", "inputs: a, refreshonly: true", "error: inputs: a command with refreshonly runs only when refreshed, whatever its inputs are"},
-		{"a check cannot pin", "unchanged: true, pins: exec#other", "error: pins: a command that always counts as unchanged is not recorded, so it cannot pin anything"},
-		{"a command can pin", "pins: exec#other", ""},
+		{"pins is refused with unchanged: true", "unchanged: true, pins: exec#other", "error: pins: a command that always counts as unchanged is not recorded, so it cannot pin anything"},
+		{"pins is accepted otherwise", "pins: exec#other", ""},
 
 		{"a command in the place of the shell is refused", "shell: make all", `error: shell: "make all" is no program: shell names the one that runs the command`},
 		{"a shell and its options as one word", "command: a, shell: bash -c", `warning: shell: "bash -c" is one word`},
@@ -44,18 +44,18 @@ func TestValidationOfAnExec(t *testing.T) {
 		{"another interpreter", "command: a, shell: [perl, -e]", ""},
 
 		{"a variable without a shell", "command: echo $HOME", `warning: command: "$HOME" is not expanded`},
-		{"provider: posix confirms it", "command: echo $HOME, provider: posix", ""},
-		{"so does a list of words", "command: [echo, $HOME], undo: [echo, $HOME]", ""},
-		{"a shell expands it", "command: echo $HOME, provider: shell", ""},
+		{"provider: posix silences the warning about a variable", "command: echo $HOME, provider: posix", ""},
+		{"a list of words silences the warning about a variable", "command: [echo, $HOME], undo: [echo, $HOME]", ""},
+		{"a variable with provider: shell", "command: echo $HOME, provider: shell", ""},
 		{"a tilde in a path", "creates: ~/out", "warning: creates: ~ is not expanded here"},
 		{"a variable in the environment", "environment: {A: $HOME/bin}", "warning: environment: $ is not expanded here"},
-		{"a price is no variable", "environment: {A: $5}", ""},
+		{"$5 is not a variable", "environment: {A: $5}", ""},
 		{"a script in the environment has its own variables", `environment: {A: "cd $HOME\nls"}`, ""},
 		{"a pattern in creates", `creates: "out/*.o"`, `warning: creates: "out/*.o" matches no files here: it is taken as it stands`},
 		{"a pattern in inputs", `inputs: "src/*.c"`, ""},
 
 		{"a guard beside subscribe is ambiguous", "creates: out, subscribe: exec#other", "warning: subscribe: a refresh runs the command whatever creates and guards say"},
-		{"on_refresh decides it", "creates: out, subscribe: exec#other, on_refresh: run", ""},
+		{"on_refresh silences the warning about subscribe", "creates: out, subscribe: exec#other, on_refresh: run", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			if got := listFindings(w.read("- exec: [other: {}]\n" + oneExec(row.properties))); got != row.want {
@@ -65,7 +65,7 @@ func TestValidationOfAnExec(t *testing.T) {
 	}
 }
 
-// These commands are only loaded.
+// The manifests are only validated, so none of these commands runs.
 func TestValidationWarnsOfAnUndeclaredReboot(t *testing.T) {
 	w := newWorkdir(t)
 	for properties, isWarned := range map[string]bool{
@@ -95,7 +95,7 @@ func TestValidationOfOtherManifestsWithCommands(t *testing.T) {
 		{"CCM runs an absent command", "ccm: {resources: [exec: [x: {ensure: absent}]]}", "warning: ensure: absent has no effect: the command runs"},
 		{"the guard of a file has no shell", file + "unless: test -e $HOME}]", `warning: unless: "$HOME" is not expanded`},
 		{"a refresh skips the guard of a file", file + "unless: a, subscribe: exec#other}]", "warning: subscribe: after a refresh the guards are not read"},
-		{"on_refresh confirms it", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},
+		{"on_refresh silences the warning about the guard", file + "unless: a, subscribe: exec#other, on_refresh: run}]", ""},
 		{"a file without a guard needs no on_refresh", file + "subscribe: exec#other}]", ""},
 		{"creates of a provision is not expanded", "- provision: [a: {helper: a, creates: $HOME/a}]", "warning: creates: $ is not expanded here"},
 	} {
@@ -115,9 +115,8 @@ func TestPipeInTheGuardOfAFileDoesNotSuggestAProvider(t *testing.T) {
 }
 
 func TestPathsThatPruningKeepsForACommand(t *testing.T) {
-	w := newWorkdir(t)
 	for _, row := range []struct{ name, properties, want string }{
-		{"a program from PATH is none", "command: make", ""},
+		{"not a program from PATH", "command: make", ""},
 		{"its directory", "cwd: build", "DIR/build"},
 		{"its program", "command: bin/tool --fast", "DIR/bin/tool"},
 		{"creates starts at cwd", "cwd: /srv, creates: [out, /var/../opt/out]", "/srv /srv/out /opt/out"},
@@ -126,6 +125,7 @@ func TestPathsThatPruningKeepsForACommand(t *testing.T) {
 		{"not a path in a home that is not known yet", "user: deploy, creates: [out, /out]", "/out"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			w := newWorkdir(t)
 			uses := w.load(oneExec(row.properties)).Manifest.Resources[0].Footprint.Uses
 			if want := strings.Fields(strings.ReplaceAll(row.want, "DIR", w.dir)); !slices.Equal(uses, want) {
 				t.Errorf("uses %q, want %q", uses, want)

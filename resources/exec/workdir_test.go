@@ -26,7 +26,7 @@ type workdir struct {
 	records []model.Record
 }
 
-// newWorkdir returns a directory without state, with a file of each name.
+// newWorkdir returns a directory without state, with a file of each name and the content "old".
 func newWorkdir(t *testing.T, files ...string) *workdir {
 	t.Helper()
 	dir, err := filepath.EvalSymlinks(t.TempDir())
@@ -40,6 +40,7 @@ func newWorkdir(t *testing.T, files ...string) *workdir {
 	return w
 }
 
+// withState adds a state directory, so that a run can compare its inputs with the previous run.
 func (w *workdir) withState() *workdir {
 	w.world.StateDir, w.world.Inputs = w.t.TempDir(), &inputs.Memory{}
 	return w
@@ -66,7 +67,7 @@ func (w *workdir) read(yaml string) manifests.Result {
 	return manifests.Read(manifests.Source{Path: "m.yaml", Dir: w.dir, Bytes: text, DecodeFact: table.Fact}, table.Types)
 }
 
-// load is read for a manifest that has to be valid.
+// load calls read, and fails the test if the manifest is invalid.
 func (w *workdir) load(yaml string) manifests.Result {
 	w.t.Helper()
 	loaded := w.read(yaml)

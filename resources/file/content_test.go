@@ -18,7 +18,7 @@ func TestComparisonOfTwoContents(t *testing.T) {
 	}{
 		{"equal over several blocks", strings.NewReader(block + "a"), true, nil},
 		{"a difference in the last block", strings.NewReader(block + "b"), false, nil},
-		{"one ends with a block", strings.NewReader(block), false, nil},
+		{"the shorter content ends at a block boundary", strings.NewReader(block), false, nil},
 		{"a read error is not the end of the file", io.MultiReader(strings.NewReader(block+"a"), iotest.ErrReader(errDisk)), false, errDisk},
 	} {
 		if isSame, err := sameBytes(t.Context(), strings.NewReader(block+"a"), row.other); isSame != row.isSame || !errors.Is(err, row.err) {

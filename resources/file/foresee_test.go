@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-func TestPlanComparesWithWhatAnEarlierResourceWillLeave(t *testing.T) {
+func TestPlanComparesWithThePlannedStateOfAnEarlierResource(t *testing.T) {
 	attributes := map[string]string{"owner": "app", "mode": "0750"}
 	content := func() (string, error) { return "first\n", nil }
 	home, written := model.Outcome{Directory: true, Values: attributes}, model.Outcome{Content: content, Values: attributes}
@@ -74,14 +74,15 @@ func listChangedLines(diff string) string {
 	return strings.Join(lines, " ")
 }
 
-func TestWhatAPlannedChangeLeavesForLaterResources(t *testing.T) {
+func TestPlannedStateThatLaterResourcesGet(t *testing.T) {
+	server := newFileServer(t)
 	for _, row := range []struct{ name, entries, declaration, want string }{
 		{"its content", "src=copied", "f: source: src", "copied"},
 		{"no file", "f", "f: ensure: absent", "absent"},
 		{"a directory", "", "f: ensure: directory", "directory"},
 		{"a directory whose entries change", "f/a", "f: ensure: directory, mode: u+x, recurse_mode: true", "directory"},
 		{"a symlink may lead anywhere", "", "f: ensure: link, target: a", "unknown"},
-		{"a download is not known", "", `f: source: "https://example.com/f", replace: false`, "unknown"},
+		{"a download is not known", "", `f: source: "` + server.URL + `/f", replace: false`, "unknown"},
 		{"a private file", "", `f: content: key, mode: "0600"`, "key private"},
 		{"a copy with a private file", "src/a=new f/a@0600", "f: source: src, recurse: true", "unknown private"},
 	} {
@@ -110,13 +111,14 @@ func TestWhatAPlannedChangeLeavesForLaterResources(t *testing.T) {
 	}
 }
 
-func TestWhichFilesAPlanCanPredict(t *testing.T) {
+// A resource is independent if a plan can predict everything that it reads and changes.
+func TestWhichFileResourcesAreIndependent(t *testing.T) {
 	p := newPlayground(t, "")
 	for _, row := range []struct {
 		name          string
 		declarations  []string
 		isIndependent bool
-		sources       string // that a saved plan is bound to
+		sources       string // the paths that must not change after a plan is saved
 	}{
 		{"a file", []string{"f: content: a"}, true, ""},
 		{"a copied file", []string{"f: source: src"}, true, "DIR/src"},

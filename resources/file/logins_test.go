@@ -14,8 +14,9 @@ import (
 	"github.com/settle-cm/settle/resources/file"
 )
 
-// relocateEtc gives the file type an /etc in the playground, and one account whose keys are in home/keys. As for sshd,
-// that account's logins end if others may write to a path on the way.
+// relocateEtc makes the file type look up /etc in the playground, and simulates an account whose authorized keys are in
+// home/keys, because a test cannot change the host's accounts. As with sshd, the account cannot log in if others may write
+// to that file or to a parent.
 func (p *playground) relocateEtc() {
 	functions := files.Disk()
 	look := functions.Look
@@ -37,7 +38,7 @@ func (p *playground) relocateEtc() {
 	})}
 }
 
-// These resources are only checked.
+// The test calls only Check, so the host's /etc is never written.
 func TestChangesThatWouldLockAnAdminOut(t *testing.T) {
 	const (
 		sudoers = "warning: sudo ignores the rules in /etc/sudoers.d/ops"
@@ -56,10 +57,10 @@ func TestChangesThatWouldLockAnAdminOut(t *testing.T) {
 		},
 		{"a host key for the group ssh_keys", "", "3", hostKey + `: mode: "0640", group: ssh_keys`, ""},
 		{"a writable home", "home/keys", "3", open, "warning: mode 0777 of DIR/home ends logins"},
-		{"edition 2 has a note", "home/keys", "2", open, "note: mode 0777 of DIR/home ends logins"},
+		{"a writable home is a note in edition 2", "home/keys", "2", open, "note: mode 0777 of DIR/home ends logins"},
 		{"a home that was writable before", "home/@0757", "3", open, ""},
 		{"writable keys below a directory", "home/@0777 home/keys", "3", open + ", recurse_mode: true", "warning: mode 0666 of DIR/home/keys ends logins"},
-		{"edition 2 has a note for them", "home/@0777 home/keys", "2", open + ", recurse_mode: true", "note: mode 0666 of DIR/home/keys ends logins"},
+		{"writable keys are a note in edition 2", "home/@0777 home/keys", "2", open + ", recurse_mode: true", "note: mode 0666 of DIR/home/keys ends logins"},
 		{"keys that were writable before", "home/@0777 home/keys@0646", "3", open + ", recurse_mode: true", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {

@@ -47,6 +47,9 @@ func TestCopyDoesNotCompareAnAttributeThatAnotherResourceDeclares(t *testing.T) 
 		{"mode: g+w", `mode: "0700"`},
 		{"mode: g+w", "ensure: directory"},
 	} {
+		if alone, err := p.check(declareFiles(copiedTree+", "+row.attribute), model.Ask{}); err != nil || !strings.Contains(alone.Reason, "; a: ") {
+			t.Errorf("%s alone: reason %q, error %v; want a change of d and d/a", row.attribute, alone.Reason, err)
+		}
 		d, err := p.check(declareFiles(copiedTree+", "+row.attribute, "d/a: "+row.other), model.Ask{})
 		if err != nil || !d.Act || strings.Contains(d.Reason, "; a: ") {
 			t.Errorf("beside %s: reason %q, error %v; want a change of d alone", row.other, d.Reason, err)
@@ -54,7 +57,7 @@ func TestCopyDoesNotCompareAnAttributeThatAnotherResourceDeclares(t *testing.T) 
 	}
 }
 
-func TestTwoPathsOfOneFile(t *testing.T) {
+func TestTwoResourcesThatReachOneFileThroughSymlinks(t *testing.T) {
 	conflict := func(other, line string) string {
 		return "failed: change DIR/l/f: it is DIR/" + other + ", which file#" + other + " at m.yaml:" + line + " writes: declare it in one place"
 	}
@@ -116,9 +119,9 @@ func TestForceNamesWhatItRemoves(t *testing.T) {
 	}
 }
 
-func TestRootDistrustsTheSymlinkOfAnotherUser(t *testing.T) {
+func TestRootRefusesToFollowTheSymlinkOfAnotherUser(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root distrusts symlinks")
+		t.Skip("needs root to change the owner of the symlink")
 	}
 	for _, row := range []struct {
 		name, declaration string

@@ -21,7 +21,8 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// playground is a temporary directory with a manifest, and the state directory "state". hunter2 is a secret there.
+// playground is a temporary directory in which manifests are planned and applied. Its state directory is "state", and the
+// string hunter2 is registered as a secret.
 type playground struct {
 	t     *testing.T
 	dir   string
@@ -42,9 +43,12 @@ func newPlayground(t *testing.T, entries string) *playground {
 	return p
 }
 
-// withKey creates the key of the state directory, which the proofs of ownership need.
+// withKey creates the key of the state directory, which ownership records need for their fingerprints.
 func (p *playground) withKey() *playground {
-	journal.Key(p.world.StateDir)(true)
+	p.t.Helper()
+	if journal.Key(p.world.StateDir)(true) == nil {
+		p.t.Fatal("cannot create the key of the state directory")
+	}
 	return p
 }
 
@@ -84,7 +88,7 @@ func (p *playground) add(entries string) {
 	}
 }
 
-// list returns the entries below a directory with their modes and contents, as standing describes them.
+// list returns the entries below a directory with their modes and contents, in the format of the function standing.
 func (p *playground) list(dir string) string {
 	p.t.Helper()
 	var entries []string
@@ -111,7 +115,7 @@ func (p *playground) read(yaml string) manifests.Result {
 	return manifests.Read(source, resources.Types(p.world))
 }
 
-// load is read for a manifest that has to be valid.
+// load calls read, and fails the test if the manifest is invalid.
 func (p *playground) load(yaml string) *model.Manifest {
 	p.t.Helper()
 	loaded := p.read(yaml)
@@ -167,7 +171,7 @@ func (p *playground) expect(got, want string) {
 	}
 }
 
-// ownedBy returns a model.Ask.Owner that knows the owners of these paths. "d/*" stands for any name in the directory d.
+// ownedBy returns a model.Ask.Owner that looks paths up in owners. "d/*" stands for any name in the directory d.
 func (p *playground) ownedBy(owners map[string]string) func(model.Object) string {
 	return func(o model.Object) string {
 		name := strings.TrimPrefix(o.Name, p.dir+"/")

@@ -85,7 +85,7 @@ func TestPurgeLeavesTheStateDirectory(t *testing.T) {
 	p.expect(p.describe(d, err), "not declared: a")
 }
 
-// The loader sees only the path as it is written. These directories are only checked.
+// Validation does not resolve symlinks, so Check must refuse these paths. The test never calls Run.
 func TestPurgeRefusesADangerousDirectoryBehindASymlink(t *testing.T) {
 	p := newPlayground(t, "root->/ up->..")
 	for path, want := range map[string]string{
@@ -97,12 +97,12 @@ func TestPurgeRefusesADangerousDirectoryBehindASymlink(t *testing.T) {
 	}
 }
 
-func TestPurgeRefusesToRunWithoutTheOtherResources(t *testing.T) {
+func TestPurgeFailsIfTheOwnersOfEntriesAreUnknown(t *testing.T) {
 	p := newPlayground(t, "d/a")
 	p.expect(p.describe(p.check(declareFiles(purgedDirectory), model.Ask{})), "error: purge: this run does not know the entries of other resources")
 }
 
-func TestPurgeKeepsWhatTheRunHasWrittenSinceTheDirectory(t *testing.T) {
+func TestPurgeKeepsFilesWrittenAfterTheDirectoryWasChecked(t *testing.T) {
 	p := newPlayground(t, "d/rewritten d/stale")
 	_, d, err := p.checkPurge(declareFiles(purgedDirectory), model.Ask{Owner: p.ownedBy(nil)}, func() {
 		p.add("d/new")
@@ -171,6 +171,6 @@ func TestPurgeOfAnUnreadableDirectoryIsUncertainInAPlanAndFails(t *testing.T) {
 		t.Errorf("decision %+v, error %v", d, err)
 	}
 	if _, err := spec.Run(t.Context(), model.Stage{}); !errors.Is(err, model.ErrNotPermitted) {
-		t.Errorf("error %v, want a lack of rights", err)
+		t.Errorf("error %v, want model.ErrNotPermitted", err)
 	}
 }

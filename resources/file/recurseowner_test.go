@@ -76,7 +76,7 @@ func TestRecursiveOwnerForAUserThatThePlanCreates(t *testing.T) {
 	p.expect(p.describeBelow(p.check(yaml, model.Ask{Ahead: planned.Foresight()})), "d/a")
 }
 
-// The loader sees only the path as it is written. The directory is only checked.
+// Validation does not resolve symlinks, so Check must refuse this path. The test never calls Run.
 func TestRecursiveOwnerRefusesASystemDirectoryBehindASymlink(t *testing.T) {
 	p := newPlayground(t, "usr->/usr")
 	got := p.describeBelow(p.check(declareFiles(`usr/share: ensure: directory, owner: "0", recurse_owner: true`), model.Ask{}))
@@ -85,13 +85,16 @@ func TestRecursiveOwnerRefusesASystemDirectoryBehindASymlink(t *testing.T) {
 
 func TestRecursiveOwnerIsApplied(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root gives files away")
+		t.Skip("needs root to change owners")
 	}
 	p := newPlayground(t, "d/sub/a d/l->../target target outside")
 	if err := os.Link(p.path("outside"), p.path("d/hardlink")); err != nil {
 		t.Fatal(err)
 	}
-	p.walk(declareFiles(ownedTree), engine.Apply)
+	if got := p.walk(declareFiles(ownedTree), engine.Apply); !strings.HasPrefix(got, "changed") {
+		t.Error(got)
+	}
+	// The target of the symlink and the hard-linked file are outside of d, so they keep their owner.
 	for name, want := range map[string]uint32{"d": 4711, "d/sub": 4711, "d/sub/a": 4711, "d/l": 4711, "target": 0, "outside": 0} {
 		var stat syscall.Stat_t
 		if err := syscall.Lstat(p.path(name), &stat); err != nil || stat.Uid != want {

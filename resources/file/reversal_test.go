@@ -32,14 +32,14 @@ func TestWhatAnUndoSavesBeforeAFileChanges(t *testing.T) {
 	for _, row := range []struct{ name, entries, declaration, want string }{
 		{"the whole file for new content", "f", "f: content: new", "DIR/f"},
 		{"only the attributes for a new mode", "f", `f: mode: "0600"`, "DIR/f attributes"},
-		{"a file that is written in place returns in place", "f", "f: content: new, write: in_place", "DIR/f in_place"},
-		{"a file without declared content may get data", "", "f:", "DIR/f data"},
-		{"so may one with replace: false", "", "f: content: new, replace: false", "DIR/f data"},
+		{"a file that is written in place is restored in place", "f", "f: content: new, write: in_place", "DIR/f in_place"},
+		{"a file without declared content is marked as data", "", "f:", "DIR/f data"},
+		{"a file with replace: false is marked as data", "", "f: content: new, replace: false", "DIR/f data"},
 		{"a removed file", "f", "f: ensure: absent", "DIR/f removed"},
 		{"each entry of a removed directory", "d/a", "d: ensure: absent, force: true", "DIR/d removed, DIR/d/a removed"},
 		{"only the differing entries of a copy", "src/a src/b=new d/a d/b", "d: source: src, recurse: true", "DIR/d/b"},
 		{"a secret in the content is marked", "f", "f: content: is hunter2", "DIR/f secret"},
-		{"so is one in the source", "f src=hunter2", "f: source: src", "DIR/f secret"},
+		{"a secret in the source is marked", "f src=hunter2", "f: source: src", "DIR/f secret"},
 		{"the modes below a directory", "d/a d/b@0600", "d: ensure: directory, mode: o-r, recurse_mode: true", "DIR/d, DIR/d/a attributes"},
 		{"not the owners below a directory", "d/a", `d: ensure: directory, owner: "4711", recurse_owner: true`, "DIR/d, lasting: it changes owners recursively"},
 	} {
@@ -54,10 +54,11 @@ func TestWhatAnUndoSavesBeforeAFileChanges(t *testing.T) {
 	}
 }
 
-// A hold blocks the change that was rolled back, and must end when the manifest declares another.
-func TestEachDeclaredStateHasItsOwnGoal(t *testing.T) {
+// After a rollback, settle does not reapply a change with the same Reversal.Goal. Any edit of the declaration must change
+// Goal, or the corrected resource would stay blocked.
+func TestReversalGoalIdentifiesTheDeclaredState(t *testing.T) {
 	p := newPlayground(t, "f one=1 two=2 d/a")
-	const download = `f: source: "https://example.com/a", checksum: `
+	download := `f: source: "` + newFileServer(t).URL + `/a", checksum: `
 	seen := map[string]string{}
 	for _, declaration := range []string{
 		"f: content: a", "f: content: b", "f: source: one", "f: source: two", "f: ensure: absent",
@@ -77,7 +78,8 @@ func TestEachDeclaredStateHasItsOwnGoal(t *testing.T) {
 		if other, ok := seen[first]; ok {
 			t.Errorf("%q has the goal of %q", declaration, other)
 		}
-		if seen[first] = declaration; goal() != first {
+		seen[first] = declaration
+		if goal() != first {
 			t.Errorf("the goal of %q differs between two runs", declaration)
 		}
 	}

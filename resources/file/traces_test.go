@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// describeTraces returns ownership records as one line. A proof is the fingerprint of the file that pruning compares.
 func describeTraces(traces []model.Trace) string {
 	kinds := map[model.TraceKind]string{model.TraceChanged: "changed", model.TraceCreated: "created", model.TraceGone: "gone", model.TraceSeen: "seen"}
 	var parts []string
@@ -27,7 +28,7 @@ func describeTraces(traces []model.Trace) string {
 
 // Pruning removes only what settle has created or owns, and only while the proof still matches.
 func TestOwnershipRecordsOfAFile(t *testing.T) {
-	download := fmt.Sprintf(`f: source: "https://example.com/f", checksum: "%x"`, sha256.Sum256([]byte("old")))
+	download := fmt.Sprintf(`f: source: "%s/f", checksum: "%x"`, newFileServer(t).URL, sha256.Sum256([]byte("old")))
 	p := newPlayground(t, "f same=hunter2 link->f src/a copy/a half/").withKey()
 	for _, row := range []struct{ name, declaration, want string }{
 		{"a new file", "new: content: a", "DIR/new created with proof"},
@@ -37,7 +38,7 @@ func TestOwnershipRecordsOfAFile(t *testing.T) {
 		{"a sensitive file has no proof", "new: content: a, sensitive: true", "DIR/new created"},
 		{"a sensitive file with own: true", "new: content: a, sensitive: true, own: true", "DIR/new created with proof"},
 		{"an existing file is not created", "f: content: new", "DIR/f changed with proof"},
-		{"a new mode proves nothing", `f: mode: "0600"`, "DIR/f seen"},
+		{"a new mode records no proof", `f: mode: "0600"`, "DIR/f seen"},
 		{"an unchanged file is not hashed", "f: content: old", "DIR/f seen"},
 		{"an unchanged file with own: true", "f: content: old, own: true", "DIR/f seen with proof"},
 		{"an unchanged download with own: true", download + ", own: true", "DIR/f seen with proof"},
@@ -64,7 +65,7 @@ func TestFileThatIsCreatedOnceKeepsTheProofOfItsFirstContent(t *testing.T) {
 	}
 }
 
-func TestDownloadWithoutSHA256IsProvedOnceItIsThere(t *testing.T) {
+func TestDownloadWithoutSHA256GetsItsProofFromRun(t *testing.T) {
 	server := newFileServer(t)
 	declaration := fmt.Sprintf(`f: source: "%s/f", checksum: "sha512:%x"`, server.URL, sha512.Sum512([]byte("one")))
 	for properties, want := range map[string]string{"": "DIR/f changed with proof", ", sensitive: true": ""} {
@@ -77,17 +78,17 @@ func TestDownloadWithoutSHA256IsProvedOnceItIsThere(t *testing.T) {
 	}
 }
 
-func TestCopyKeepsTheEntriesThatItsSourceMayHave(t *testing.T) {
+func TestPruningKeepsCopiedEntriesThatTheSourceMayStillHave(t *testing.T) {
 	for _, row := range []struct {
 		name, entries, part string
 		isKept              bool
 	}{
 		{"an entry that is in the source", "src/a", model.PartCopy, true},
-		{"also if another resource created it", "src/a", model.Whole, true},
-		{"not one that has left the source", "src/b", model.PartCopy, false},
+		{"an entry in the source that another resource created", "src/a", model.Whole, true},
+		{"not an entry that was removed from the source", "src/b", model.PartCopy, false},
 		{"all copies while the source is empty", "src/", model.PartCopy, true},
 		{"all copies while the source is missing", "", model.PartCopy, true},
-		{"but not the files of other resources", "src/", model.Whole, false},
+		{"not the file of another resource while the source is empty", "src/", model.Whole, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			p := newPlayground(t, row.entries)

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// These resources are only loaded.
+// The manifests are only validated, so the system directories are never changed.
 func TestDangerousDeclarationsAreRefused(t *testing.T) {
 	const (
 		directory = "ensure: directory, "
@@ -34,7 +34,7 @@ func TestDangerousDeclarationsAreRefused(t *testing.T) {
 			"refusing to change the mode of all of /etc/ssh: sshd takes no login once others can read its host keys",
 		},
 		{"a file in the state directory", "var/state/f: content: a", "DIR/var/state/f is in the state directory of settle"},
-		{"but not the mode of that directory", "var/state: " + directory + `mode: "0700"`, ""},
+		{"the mode of the state directory is accepted", "var/state: " + directory + `mode: "0700"`, ""},
 		{"force above the state directory", "var: ensure: absent, force: true", "force would remove the state directory of settle in DIR/var"},
 		{"content for the name of a directory", "d/: content: a", "the path ends in /, but a file is written there"},
 		{"a whole label as setype", `f: setype: "system_u:object_r:bin_t:s0"`, `"system_u:object_r:bin_t:s0" is not the name of an SELinux type`},
@@ -137,7 +137,7 @@ func TestDiffHidesASecretThatAFileHeldBefore(t *testing.T) {
 	}
 }
 
-func TestBackupWithoutAStateDirectoryIsAnObstacle(t *testing.T) {
+func TestBackupFailsWithoutAStateDirectory(t *testing.T) {
 	p := newPlayground(t, "f")
 	p.world.StateDir = ""
 	yaml := declareFiles("f: content: new, backup: true")

@@ -12,12 +12,13 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// planWithHelper plans the site's provision as with --ask-helpers.
+// planWithHelper plans the provision resource and runs its helper program, as --ask-helpers does.
 func (s *site) planWithHelper(properties string) *model.Result {
 	s.Helper()
 	return s.walkWith(engine.Preview, s.manifest(properties), true)
 }
 
+// expectText compares two strings, with DIR for the test's directory.
 func (s *site) expectText(got, want string) {
 	s.Helper()
 	if got = strings.ReplaceAll(got, s.dir, "DIR"); got != want {
@@ -35,7 +36,7 @@ func TestNoteOnPoliciesThatAReplyLeavesInForce(t *testing.T) {
 			"a policy that settle has written", "", 0o400,
 			`the reply has no action_policies, so these policies stay in force: policies/a.policy; to remove them, let the helper return "action_policies": {}`,
 		},
-		{"not one that is managed by hand", "", 0o644, ""},
+		{"not a policy that is managed by hand", "", 0o644, ""},
 		{"not if the reply has the key", `, "action_policies": {"a.policy": "A"}`, 0o400, ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -50,7 +51,7 @@ func TestNoteOnPoliciesThatAReplyLeavesInForce(t *testing.T) {
 	}
 }
 
-func TestShutdownWithoutACommandStopsTheServerOnceItHasOne(t *testing.T) {
+func TestShutdownReplyGetsANoteUntilOnShutdownIsDeclared(t *testing.T) {
 	s := newSite(t)
 	s.answers(fixture(t, "06-shutdown"))
 	for _, o := range []*model.Result{s.planWithHelper(""), s.apply("")} {
@@ -59,7 +60,9 @@ func TestShutdownWithoutACommandStopsTheServerOnceItHasOne(t *testing.T) {
 		}
 	}
 	s.want(s.apply("on_shutdown: cp reply.json stopped"), model.Shutdown, "…")
-	s.read("stopped")
+	if _, err := os.Stat(s.path("stopped")); err != nil {
+		t.Errorf("on_shutdown has not run: %v", err)
+	}
 }
 
 func TestFailuresOfTheCommandsAroundTheHelper(t *testing.T) {
@@ -86,7 +89,7 @@ func TestFailuresOfTheCommandsAroundTheHelper(t *testing.T) {
 	}
 }
 
-func TestWhatStandsAtTheDirectoryOfAServer(t *testing.T) {
+func TestSymlinkInPlaceOfTheConfigurationDirectory(t *testing.T) {
 	for _, row := range []struct{ name, target, want string }{
 		{"a symlink to a directory is followed", "real", "would_run: would be changed: server.conf written"},
 		{"a symlink to a file is left alone", "real/file", "failed: DIR/etc is a link, not a directory"},
@@ -110,9 +113,9 @@ func TestApplyRemovesTheTemporaryFileOfAKilledRun(t *testing.T) {
 	s.answers(minimal(""))
 	s.want(s.apply("pause_file: paused"), model.Changed, "server.conf written") // a missing pause file pauses nothing
 	s.write("etc/.server.conf.settle-new", "half")
-	s.apply("")
-	if tree := s.tree(); strings.Contains(tree, "settle-new") {
-		t.Errorf("the directory has\n%s", tree)
+	o := s.apply("")
+	if tree := s.tree(); o.Status == model.Failed || strings.Contains(tree, "settle-new") {
+		t.Errorf("%s (%s), and the directory has\n%s", o.Status, o.Reason, tree)
 	}
 }
 

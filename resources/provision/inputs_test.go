@@ -43,15 +43,15 @@ func TestPrepareReturnsTheInputAndWritesNothing(t *testing.T) {
 		t.Error("a key was stored")
 	}
 	if _, err := provision.Prepare(t.Context(), command); err == nil {
-		t.Error("an exec has the input of a helper")
+		t.Error("Prepare accepts an exec resource")
 	}
 	if _, ok := provision.Site(command); ok {
-		t.Error("an exec has a site")
+		t.Error("Site accepts an exec resource")
 	}
 }
 
 func TestDenyListStopsACertificateRequest(t *testing.T) {
-	for name, pattern := range map[string]string{"a plain expression": `^node1\.`, "one between slashes, as in Choria": `/^node1\./`} {
+	for name, pattern := range map[string]string{"a plain expression": `^node1\.`, "an expression between slashes, as in Choria": `/^node1\./`} {
 		t.Run(name, func(t *testing.T) {
 			server, _ := newSite(t).loadSpecs("features: [pki]\ncert_deny_list: ['"+pattern+"']", resources.World{})
 			if _, err := provision.Prepare(t.Context(), server); err == nil || !strings.Contains(err.Error(), "no certificate is requested") {
@@ -73,7 +73,7 @@ func TestServerFilesInTheStateDirectoryAreRefused(t *testing.T) {
 
 func TestSecretsOfTheManifestAndOfTheTokenAreBothRedacted(t *testing.T) {
 	s := newSite(t)
-	newIssuer(s)
+	newIssuer(s) // its provisioning.jwt contains the secret "toomanysecrets"
 	s.script("cat >/dev/null; echo hunter2 toomanysecrets >&2; exit 1")
 	redactor, _ := secret.New([]string{"hunter2"})
 	server, _ := s.loadSpecs("features: [jwt]\njwt_verify: issuer.public\njwt: provisioning.jwt", resources.World{Redact: redactor.Stream})
@@ -87,9 +87,12 @@ func TestSensitiveProvisionHidesTheOutputOfItsCommands(t *testing.T) {
 	s := newSite(t)
 	o := s.apply("sensitive: true\nversion_command: sh -c 'echo hunter2 >&2; exit 3'")
 	s.want(o, model.Failed, "version_command ***: exited 3")
+	if output := o.Output + strings.Join(s.heard, "\n"); strings.Contains(output, "hunter2") {
+		t.Errorf("the output is shown: %q", output)
+	}
 }
 
-func TestSeedAndClaimsOfAServerToken(t *testing.T) {
+func TestServerKeepsItsKeyAcrossRunsAndGetsTheClaimsOfTheReply(t *testing.T) {
 	s := newSite(t)
 	issuer := newIssuer(s)
 	publicKey := func() string {
@@ -117,7 +120,7 @@ func TestSeedAndClaimsOfAServerToken(t *testing.T) {
 	s.want(s.apply(ed25519), model.Stable, "as the helper says")
 }
 
-func TestTrialHidesAKeyOfTheHelper(t *testing.T) {
+func TestTryRedactsAPrivateKeyInTheReply(t *testing.T) {
 	how := newSigning(t)
 	key, err := contract.ParseKey(how.CAKey)
 	if err != nil {

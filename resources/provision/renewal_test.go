@@ -40,7 +40,7 @@ func issueCertificate(t *testing.T, template x509.Certificate, seed string, issu
 }
 
 // A helper may sign a new certificate in each call, which must not restart the server in each run.
-func TestWhenTheInstalledCertificateStays(t *testing.T) {
+func TestWhenTheInstalledCertificateIsKept(t *testing.T) {
 	authority := x509.Certificate{IsCA: true, BasicConstraintsValid: true}
 	root, otherRoot := issueCertificate(t, authority, "root", nil), issueCertificate(t, authority, "other root", nil)
 	middle, renewedMiddle := issueCertificate(t, authority, "middle", root), issueCertificate(t, authority, "middle", root)
@@ -56,7 +56,7 @@ func TestWhenTheInstalledCertificateStays(t *testing.T) {
 		stays                   bool
 	}{
 		{"before two thirds of its lifetime", plain, leaf(x509.Certificate{}), root, 59, true},
-		{"not after them", plain, leaf(x509.Certificate{}), root, 61, false},
+		{"not after two thirds of its lifetime", plain, leaf(x509.Certificate{}), root, 61, false},
 		{"not with a new IP address", plain, leaf(x509.Certificate{IPAddresses: []net.IP{net.IPv4(192, 0, 2, 1)}}), root, 1, false},
 		{"not with a new URI", plain, leaf(x509.Certificate{URIs: []*url.URL{{Scheme: "spiffe", Host: "node"}}}), root, 1, false},
 		{"with names in another order", leaf(x509.Certificate{DNSNames: []string{"a", "b"}}), leaf(x509.Certificate{DNSNames: []string{"b", "a"}}), root, 1, true},
