@@ -127,7 +127,11 @@ func (p *Project) readInventory() *hosts.Inventory {
 	for _, source := range p.site.ListInventories() {
 		paths := []string{source}
 		if playbook.IsDir(source) {
-			paths, _ = hosts.ListDirectory(source, *p.site.Config) // plan and apply report the errors later
+			found, err := hosts.ScanDirectory(source, *p.site.Config)
+			if err != nil { // plan and apply report it later
+				continue
+			}
+			paths = found.Files
 		}
 		for _, path := range paths {
 			data, _ := bounded.ReadFile(path, bounded.Text)

@@ -69,11 +69,11 @@ func TestEndingsInDirectory(t *testing.T) {
 func TestSkippedFileIsNoInventory(t *testing.T) {
 	t.Parallel()
 	dir := makeDirectory(t, map[string]string{"hosts.ini": "a\n", "hosts.yml.example": yamlInventory})
-	if files, err := ListDirectory(dir, ansiblecfg.Config{}); err != nil || len(files) != 1 {
-		t.Errorf("beside an INI file: %q, %v", files, err)
+	if d, err := ScanDirectory(dir, ansiblecfg.Config{}); err != nil || len(d.Files) != 1 {
+		t.Errorf("beside an INI file: %q, %v", d.Files, err)
 	}
 	dir = makeDirectory(t, map[string]string{"hosts.yml.example": yamlInventory})
-	if _, err := ListDirectory(dir, ansiblecfg.Config{}); err == nil || !strings.Contains(err.Error(), "hosts.yml.example: settle skips") {
+	if _, err := ScanDirectory(dir, ansiblecfg.Config{}); err == nil || !strings.Contains(err.Error(), "hosts.yml.example: settle skips") {
 		t.Errorf("alone: %v", err)
 	}
 }

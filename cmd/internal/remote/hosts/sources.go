@@ -25,15 +25,6 @@ type Directory struct {
 	Notes   model.Problems // about YAML files with an unknown ending
 }
 
-// ListDirectory returns the Files of ScanDirectory.
-func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
-	d, err := ScanDirectory(dir, c)
-	if err != nil {
-		return nil, err
-	}
-	return d.Files, nil
-}
-
 // ScanDirectory finds the inventory files under dir. After an error, the result has the files found so far.
 func ScanDirectory(dir string, c ansiblecfg.Config) (d Directory, err error) {
 	endings := ignoredEndings
